@@ -112,6 +112,10 @@ export const PROTOCOL_SETTINGS = {
     500,
     "one of the last spans that takes longer than this is split into 16 pieces to avoid a straggler",
   ),
+  maxRunMs: ms(
+    10_000,
+    "a run that has been scanned for this long stops after its current span, and becomes a checkpoint",
+  ),
   cacheHintMs: ms(2000, "interval at which a busy node sends the keys of the spans that it has cached"),
   previewMs: ms(1000, "timeout for collecting finished partials for a preview"),
   overdueMs: ms(15_000, "how long a job that restarts with wider types after its deadline may go without progress"),

@@ -6,7 +6,7 @@ import type { FinishOutput, FinishTask, MergeAccumulator, UnparsedLine } from ".
 import type { GroupBucket, RowBlock, SpilledRuns } from "../engine/front/partials.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { ScanCounters } from "../job/result.js";
-import type { MergeOptions, PrunedCounters, ScanRange, ZoneStats } from "../ports/executor.js";
+import type { MergeOptions, PrunedCounters, ScanRange, ScanStop, ScanStops, ZoneStats } from "../ports/executor.js";
 import {
   type PartialDraft,
   type PartialSource,
@@ -59,6 +59,7 @@ export type ThreadRequest =
       readonly ledger: Int32Array;
       readonly passedOver?: PrunedCounters | undefined;
       readonly draft?: PartialDraft | undefined;
+      readonly stops?: ScanStops | undefined;
     }
   /** Like `scan`, but keeps the groups in this thread's memory. */
   | {
@@ -119,6 +120,7 @@ export type ThreadReply =
       readonly kind: "partial";
       readonly partial: Uint8Array | WrittenPartial;
       readonly seen?: readonly ZoneStats[];
+      readonly stoppedAt?: ScanStop | undefined;
     }
   | ({
       readonly kind: "rows";

@@ -87,6 +87,8 @@ export interface ChunkEvents {
   /** Reports how many bytes of the chunk have been read. */
   onProgress?(chunk: ScanRange, doneBytes: number): void;
   onDone?(chunk: ScanRange): void;
+  /** Whether to leave the remaining chunks. */
+  isStopped?(): boolean;
   /** See {@link ScanEvents}. */
   onSeen?(chunk: ScanRange, stats: RangeStats): void;
 }
@@ -136,7 +138,7 @@ export class ChunkScanner {
     while (scannedBytes < budgetBytes) {
       const index = this.#ledger.take(this.#thread);
       const chunk = index === undefined ? undefined : chunks[index];
-      if (index === undefined || chunk === undefined || quota?.isBeyond(index) === true) {
+      if (index === undefined || chunk === undefined || quota?.isBeyond(index) === true || events.isStopped?.()) {
         this.#accumulator.endScan();
         this.#ledger.rest(this.#thread);
         return false;

@@ -37,7 +37,7 @@ export class SpanScan {
     this.#events = events;
     this.#recovery = new CrashRecovery(task, {
       solos: () => context.solos,
-      rescan: (chunks) => this.#scan(chunks, undefined),
+      rescan: (chunks) => this.#scan(chunks, {}),
       absorb: (partial) => this.#partials.push(handleOf(partial)),
     });
   }
@@ -63,7 +63,7 @@ export class SpanScan {
 
   async #run(): Promise<PartialHandle> {
     const { suspects, merge } = this.#context;
-    const { work, ranges, draft } = this.#task;
+    const { work, ranges } = this.#task;
     const sound: ScanRange[] = [];
     const solos: Promise<void>[] = [];
     for (const chunk of chunksOf(ranges)) {
@@ -71,7 +71,7 @@ export class SpanScan {
       else solos.push(this.#recovery.runAlone(chunk));
     }
     // A partial of only some chunks is not the vertex's value, so it stays in memory.
-    await Promise.all([...solos, this.#scan(sound, solos.length === 0 ? draft : undefined)]);
+    await Promise.all([...solos, this.#scan(sound, solos.length === 0 ? this.#task : {})]);
     const { skipped } = this.#recovery;
     const notes = { skipped: skipped.length === 0 ? NOTHING_SKIPPED : skipped, seen: this.#seen };
     const [only, ...others] = this.#partials;
@@ -83,7 +83,7 @@ export class SpanScan {
     return { ...merged, ...notes };
   }
 
-  async #scan(chunks: readonly ScanRange[], draft: ScanTask["draft"]): Promise<void> {
+  async #scan(chunks: readonly ScanRange[], { draft, stops }: Pick<ScanTask, "draft" | "stops">): Promise<void> {
     const { work, map, passedOver, urgency = "bulk" } = this.#task;
     if (chunks.length === 0 && passedOver === undefined) return;
     const ledger = newLedger(chunks.length, 1);
@@ -97,6 +97,7 @@ export class SpanScan {
           ledger: ledger.shared,
           passedOver,
           draft,
+          stops,
           stopsEarly: urgency !== "bulk",
         },
         urgency,
@@ -109,7 +110,8 @@ export class SpanScan {
     if (outcome instanceof Error) await this.#recovery.recover(chunks, ledger, [{ thread: 0, error: outcome }]);
     else if (outcome.kind === "failed") await this.#scanUpToCut(chunks, outcome.error);
     else if (outcome.kind === "partial") {
-      this.#partials.push(handleOf(outcome.partial));
+      const { partial, stoppedAt } = outcome;
+      this.#partials.push({ ...handleOf(partial), ...(stoppedAt && { stoppedAt }) });
       // With a zone map, a later query could pass over a truncated file and count as complete.
       if (!chunks.some(({ encoding }) => encoding === "gzip-prefix")) this.#seen.push(...(outcome.seen ?? []));
     }
@@ -121,6 +123,6 @@ export class SpanScan {
     if (error.code !== "cut-off" || cut === undefined) throw receiveError(error);
     this.#recovery.skipped.push(cutEndOf(cut.fileIndex, cut.scanSize));
     const prefix: ScanRange = { ...cut, encoding: "gzip-prefix", mayBeCut: false };
-    await this.#scan(chunks.with(chunks.indexOf(cut), prefix), undefined);
+    await this.#scan(chunks.with(chunks.indexOf(cut), prefix), {});
   }
 }

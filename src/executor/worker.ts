@@ -5,11 +5,11 @@ import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
 import { closeCodeProcess } from "../engine/front/code.js";
-import { type Accumulator, runFinishTask } from "../engine/front/execution.js";
+import { runFinishTask } from "../engine/front/execution.js";
 import { ALL_GROUPS, PendingPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
 import { NO_COUNTERS } from "../job/result.js";
-import { RESULT_TOO_LARGE, type ZoneStats } from "../ports/executor.js";
+import { RESULT_TOO_LARGE, type ScanStop, type ZoneStats } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
@@ -49,6 +49,8 @@ const SHRINK_BYTES = 48 * MIB;
 const SHRINK_MS = { idle: 500, busy: 10_000 };
 
 type RequestOf<Kind extends ThreadRequest["kind"]> = Extract<ThreadRequest, { readonly kind: Kind }>;
+
+type ScanOutcome = Pick<Extract<ThreadReply, { readonly kind: "partial" }>, "seen" | "stoppedAt">;
 
 class RequestHandler {
   readonly #start: ThreadStart;
@@ -117,7 +119,7 @@ class RequestHandler {
     }
   }
 
-  #scan({ work, map, chunks, ledger, passedOver, draft, stopsEarly }: RequestOf<"scan">): void {
+  #scan({ work, map, chunks, ledger, passedOver, draft, stops, stopsEarly }: RequestOf<"scan">): void {
     const accumulator = this.#accumulators.begin(map);
     if (passedOver !== undefined) accumulator.addCounters(passedOver.counters, passedOver.coverageBytes);
     const notes = this.#notes;
@@ -126,6 +128,7 @@ class RequestHandler {
     const mayStop = stopsEarly === true && chunks.every(({ encoding }) => encoding === undefined);
     const quota = mayStop ? quotaOf(map, makeQuota(chunks.length)) : undefined;
     let finishedBytes = 0;
+    let stoppedAt: ScanStop | undefined;
     let reportedAtMs = monotonicMs();
     try {
       scanner.scan(chunks, quota, {
@@ -137,7 +140,10 @@ class RequestHandler {
         },
         onDone: (chunk) => {
           finishedBytes += chunk.end - chunk.start;
+          if (stops !== undefined && quota === undefined && Atomics.load(stops.isDue, 0) !== 0)
+            stoppedAt = stops.places.find(({ end }) => end === chunk.end);
         },
+        isStopped: () => stoppedAt !== undefined,
         onSeen: ({ fileIndex, start, end }, stats) => seen.push({ fileIndex, start, end, ...stats }),
       });
     } finally {
@@ -149,7 +155,8 @@ class RequestHandler {
         NO_COUNTERS,
         chunks.reduce((sum, chunk) => sum + bytesOf(chunk), -finishedBytes),
       );
-    this.#replySealed(accumulator, map, draft, seen);
+    const file = draft && stoppedAt ? { ...draft, key: stoppedAt.key } : draft;
+    this.#replyWith(accumulator.beginSeal(), map, file, { seen, stoppedAt });
   }
 
   #scanShared(request: RequestOf<"scan-shared">): void {
@@ -177,16 +184,10 @@ class RequestHandler {
 
   #merge(request: RequestOf<"merge">): void {
     const { map, draft, maxBytes } = request;
-    const accumulator = this.#accumulators.begin(map);
-    const merged = mergePartials(accumulator, request);
-    if (merged === undefined) {
-      const message = "the top-k candidates do not cover the result";
-      this.#reply({ kind: "failed", error: { name: "Error", message } });
-      return;
-    }
-    const written = draft && merged instanceof PendingPartial && writePartial(merged, accumulator, map, draft);
-    if (written) this.#reply({ kind: "partial", partial: written, seen: [] });
-    else this.#replyInMemory(merged, [], maxBytes);
+    const merged = mergePartials(this.#accumulators.begin(map), request);
+    const message = "the top-k candidates do not cover the result";
+    if (merged === undefined) this.#reply({ kind: "failed", error: { name: "Error", message } });
+    else this.#replyWith(merged, map, draft, { maxBytes });
   }
 
   #finish({ plan, partials, maxBytes, ledger }: RequestOf<"finish">): void {
@@ -227,22 +228,22 @@ class RequestHandler {
     this.#reply({ kind: "finish-output", output });
   }
 
-  #replySealed(
-    accumulator: Accumulator,
+  /** Writes a large partial of the current accumulator to its draft, and returns any other in memory. */
+  #replyWith(
+    merged: MergedPartial,
     map: MapPlan,
     draft: PartialDraft | undefined,
-    seen: readonly ZoneStats[],
+    { maxBytes = this.#outputBytes, ...scanned }: ScanOutcome & { readonly maxBytes?: number | undefined },
   ): void {
-    const pending = accumulator.beginSeal();
-    const written = draft === undefined ? undefined : writePartial(pending, accumulator, map, draft);
-    if (written === undefined) this.#replyInMemory(pending, seen);
-    else this.#reply({ kind: "partial", partial: written, seen });
-  }
-
-  #replyInMemory(pending: MergedPartial, seen: readonly ZoneStats[], maxBytes = this.#outputBytes): void {
-    if (pending.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
-    const partial = pending.toBytes();
-    this.#reply({ kind: "partial", partial, seen }, partial);
+    const written =
+      draft && merged instanceof PendingPartial && writePartial(merged, this.#accumulators.current, map, draft);
+    if (written) {
+      this.#reply({ kind: "partial", partial: written, ...scanned });
+      return;
+    }
+    if (merged.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
+    const partial = merged.toBytes();
+    this.#reply({ kind: "partial", partial, ...scanned }, partial);
   }
 
   /** The buffer of `transferred` is moved instead of copied. */

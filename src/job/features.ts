@@ -38,6 +38,10 @@ export const FEATURES = {
     release: "0.6",
     without: "until every node is upgraded, a large GROUP BY sends twice as many bytes",
   },
+  scannedRuns: {
+    release: "0.6",
+    without: "until every node is upgraded, a large job stores a partial for each span",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

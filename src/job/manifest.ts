@@ -308,6 +308,7 @@ function buildShape(manifest: Manifest): TreeShape {
       group: holderOf(file),
       ...(isFile(file) && file.encoding !== undefined && { isWhole: true }),
       ...(isFile(file) && file.tailDigests !== undefined && { growsFrom: file.sealedSize }),
+      ...(isFile(file) && spanLevel.hasRuns && { sealedBytes: file.sealedSize }),
       ...(isListing(file) && { isWhole: true, isAlone: true }),
       ...((fileCountOf(file) === 0 || isDropped(manifest, file)) && { bytes: 0, isOmitted: true }),
     })),

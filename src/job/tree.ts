@@ -6,6 +6,9 @@
  * lowest one that covers the whole file. A files vertex at level h ≥ 1 covers files [index · 16^h, (index + 1) · 16^h)
  * of the sorted list. The children of level 1 are the files' top ranges.
  *
+ * In a large job, up to {@link RUN_SPANS} consecutive spans of a file are a *run*, which takes their place among their
+ * parent's children, and is scanned as one span. A run never includes the end of its file, so an append leaves it intact.
+ *
  * In a cluster with several zones, the root has one child per zone: the root restricted to that zone's spans. Such a
  * zone vertex has the same children as the unrestricted vertex, each restricted in turn.
  */
@@ -14,6 +17,8 @@ import { assert } from "../base/assert.js";
 
 export const LEAF_BYTES = 1024 * 1024;
 export const FAN_IN = 16;
+/** The same for every job and cluster, so that a run stays cached when either grows. */
+export const RUN_SPANS = 8;
 
 interface Restriction {
   /** Restricts a vertex above the spans to the spans of one zone. An index into `Manifest.zones`. */
@@ -25,6 +30,12 @@ export interface RangeVertex extends Restriction {
   readonly file: number;
   readonly level: number;
   readonly index: number;
+  /** Set for a run: the number of ranges from `index` on, at least two. */
+  readonly count?: number;
+}
+
+export interface Run extends RangeVertex {
+  readonly count: number;
 }
 
 export interface FilesVertex extends Restriction {
@@ -39,6 +50,8 @@ export type Vertex = RangeVertex | FilesVertex;
 export interface SpanLevel {
   readonly kind: "range" | "files";
   readonly level: number;
+  /** Whether consecutive ranges form runs. */
+  readonly hasRuns?: true;
 }
 
 export interface TreeShape {
@@ -47,13 +60,15 @@ export interface TreeShape {
    * `group` identifies the file's holders; a span never mixes groups. `isWhole` marks a file that can only be read
    * sequentially, so its top range is a span at any span level. `growsFrom` marks a file that is being appended to: a
    * range that ends at or after this offset is divided down to its leaves, so that a later job scans only new leaves.
-   * Only the jobs of alert rules set it: a query that runs once would just pay for up to 30 more vertices per file.
+   * Without runs, only repeated jobs set it: a query that runs once would just pay for up to 30 more vertices per file.
    */
   readonly files: readonly {
     readonly bytes: number;
     readonly group: string;
     readonly isWhole?: boolean;
     readonly growsFrom?: number;
+    /** A run ends before this offset. The default is the file's size. */
+    readonly sealedBytes?: number;
     /** The entry is never part of a span of several files. */
     readonly isAlone?: boolean;
     /** The tree has no vertex for this file. Applies to whole groups, and never to all files. */
@@ -70,15 +85,15 @@ export interface ByteRange {
 }
 
 /**
- * Returns the canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3), `f1.0`, or `f1.0@2`
- * (the same in zone 2).
+ * Returns the canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3), `r0.1.8+5` (a run of five),
+ * `f1.0`, or `f1.0@2` (the same in zone 2).
  */
 export function vertexName(vertex: Vertex): string {
   const prefix = vertex.kind === "range" ? `r${vertex.file}.` : "f";
-  return `${prefix}${vertex.level}.${vertex.index}${vertex.zone === undefined ? "" : `@${vertex.zone}`}`;
+  return `${prefix}${vertex.level}.${vertex.index}${isRun(vertex) ? `+${vertex.count}` : ""}${vertex.zone === undefined ? "" : `@${vertex.zone}`}`;
 }
 
-const VERTEX_NAME = /^(?:r(\d{1,9})\.|f)(\d{1,2})\.(\d{1,9})(?:@(\d{1,4}))?$/;
+const VERTEX_NAME = /^(?:r(\d{1,9})\.|f)(\d{1,2})\.(\d{1,9})(?:\+([2-9])|@(\d{1,4}))?$/;
 
 /**
  * Inverse of {@link vertexName}. Returns undefined for invalid names. Use {@link hasVertex} to check that the vertex
@@ -87,9 +102,35 @@ const VERTEX_NAME = /^(?:r(\d{1,9})\.|f)(\d{1,2})\.(\d{1,9})(?:@(\d{1,4}))?$/;
 export function parseVertexName(name: string): Vertex | undefined {
   const match = VERTEX_NAME.exec(name);
   if (match === null) return undefined;
-  const [, file, level, index, zone] = match;
+  const [, file, level, index, count, zone] = match;
   const place = { level: Number(level), index: Number(index), ...(zone !== undefined && { zone: Number(zone) }) };
-  return file === undefined ? { kind: "files", ...place } : { kind: "range", file: Number(file), ...place };
+  if (file === undefined) return count === undefined ? { kind: "files", ...place } : undefined;
+  return { kind: "range", file: Number(file), ...place, ...(count !== undefined && { count: Number(count) }) };
+}
+
+export const isRun = (vertex: Vertex): vertex is Run => vertex.kind === "range" && vertex.count !== undefined;
+
+/** Returns the first `spans` ranges from a vertex on, as one vertex. */
+export const prefixOf = ({ file, level, index }: RangeVertex, spans: number): RangeVertex => ({
+  kind: "range",
+  file,
+  level,
+  index,
+  ...(spans > 1 && { count: spans }),
+});
+
+/** Returns the spans of a run, or else the vertex itself. */
+export const withoutRun = <Given extends Vertex>(vertex: Given): readonly (Given | RangeVertex)[] =>
+  isRun(vertex)
+    ? Array.from({ length: vertex.count }, (_, at) => prefixOf({ ...vertex, index: vertex.index + at }, 1))
+    : [vertex];
+
+/** Returns the number of spans in the run that starts at a range: 1 if there is none. */
+function runLengthAt(shape: TreeShape, first: RangeVertex): number {
+  const file = shape.files[first.file];
+  if (shape.spanLevel.hasRuns !== true || file === undefined || first.index % RUN_SPANS !== 0) return 1;
+  const sealedRanges = Math.ceil((file.sealedBytes ?? file.bytes) / gridBytes(first.level)) - 1;
+  return isSpan(shape, first) ? Math.max(1, Math.min(RUN_SPANS, sealedRanges - first.index)) : 1;
 }
 
 const unrestricted = ({ zone: _zone, ...vertex }: Vertex): Vertex => vertex;
@@ -105,7 +146,7 @@ export function topLevelOf(bytes: number): number {
 
 export function rangeOf(vertex: RangeVertex, fileBytes: number): ByteRange {
   const size = gridBytes(vertex.level);
-  return { start: vertex.index * size, end: Math.min((vertex.index + 1) * size, fileBytes) };
+  return { start: vertex.index * size, end: Math.min((vertex.index + (vertex.count ?? 1)) * size, fileBytes) };
 }
 
 const topRange = (shape: TreeShape, file: number): RangeVertex => {
@@ -139,6 +180,7 @@ export function hasVertex(shape: TreeShape, vertex: Vertex): boolean {
   if (vertex.kind === "range") {
     const entry = shape.files[vertex.file];
     if (entry === undefined || vertex.level > topLevelOf(entry.bytes)) return false;
+    if (isRun(vertex)) return vertex.count <= runLengthAt(shape, prefixOf(vertex, 1));
     return vertex.index === 0 || vertex.index * gridBytes(vertex.level) < entry.bytes;
   }
   const root = rootOf(shape);
@@ -166,15 +208,23 @@ const zonesOf = (shape: TreeShape, vertex: Vertex): readonly number[] => [
 /** Returns the children of a vertex regardless of zones. */
 export function gridChildrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
   if (vertex.kind === "range") {
+    if (isRun(vertex)) return withoutRun(vertex);
     if (vertex.level === 0) return [];
     const { start, end } = rangeOf(vertex, shape.files[vertex.file]?.bytes ?? 0);
     const count = Math.ceil((end - start) / gridBytes(vertex.level - 1));
-    return Array.from({ length: count }, (_, child) => ({
-      kind: "range",
-      file: vertex.file,
-      level: vertex.level - 1,
-      index: vertex.index * FAN_IN + child,
-    }));
+    // A span is divided only to spread it over several nodes.
+    const hasRuns = shape.spanLevel.hasRuns === true && !isSpan(shape, vertex);
+    const ranges: RangeVertex[] = [];
+    for (let child = 0; child < count; child += ranges.at(-1)?.count ?? 1) {
+      const first: RangeVertex = {
+        kind: "range",
+        file: vertex.file,
+        level: vertex.level - 1,
+        index: vertex.index * FAN_IN + child,
+      };
+      ranges.push(hasRuns ? prefixOf(first, runLengthAt(shape, first)) : first);
+    }
+    return ranges;
   }
   const width = FAN_IN ** (vertex.level - 1);
   const first = vertex.index * FAN_IN;
@@ -290,6 +340,25 @@ export function chooseSpanLevel(fileBytes: readonly number[], threads: number, k
   let level = keptBytes > total * MIN_KEPT_SHARE ? 1 : 0;
   while (gridBytes(level + 1) <= target) level += 1;
   return { kind: "range", level };
+}
+
+/** A smaller job has so few spans that runs would save little. */
+const MIN_RUNS_BYTES = 256 * 1024 * 1024;
+/** Enough to keep every thread busy, since the last runs can be divided. */
+const MIN_RUNS_PER_THREAD = 1.5;
+/** Runs of 16 MiB spans replace spans of 256 MiB up to this size. The manifest then has 16 times as many digests. */
+const MAX_REFINED_BYTES = 16 * 1024 ** 3;
+/** The end of a file is a span of its own, which would double the spans of smaller files. */
+export const MIN_REFINED_FILE_BYTES = 64 * 1024 * 1024;
+
+/** Returns the level with runs that replaces that of {@link chooseSpanLevel}, or undefined if the job should have none. */
+export function chooseRunLevel(plain: SpanLevel, fileBytes: readonly number[], threads: number): SpanLevel | undefined {
+  const total = fileBytes.reduce((sum, bytes) => sum + bytes, 0);
+  const level = Math.min(plain.level, 1);
+  if (plain.kind !== "range" || total < MIN_RUNS_BYTES) return undefined;
+  if (total < MIN_RUNS_PER_THREAD * threads * RUN_SPANS * gridBytes(level)) return undefined;
+  const isRefinable = total <= MAX_REFINED_BYTES && total >= fileBytes.length * MIN_REFINED_FILE_BYTES;
+  return level === plain.level || isRefinable ? { kind: "range", level, hasRuns: true } : undefined;
 }
 
 /** Returns the span level for a local query. The whole job is one span, which the threads share in chunks. */

@@ -22,6 +22,7 @@ import {
   childrenOf,
   FAN_IN,
   gridChildrenOf,
+  isRun,
   LEAF_BYTES,
   type RangeVertex,
   rangeOf,
@@ -30,6 +31,7 @@ import {
   topLevelOf,
   type Vertex,
   vertexName,
+  withoutRun,
 } from "./tree.js";
 
 export const SAMPLE_PAGE_BYTES = 4096;
@@ -168,6 +170,9 @@ export class VertexKeys {
    * a digest of its own, which stays the same as the span grows.
    */
   #rangeDigest(file: ManifestFile, vertex: RangeVertex): Digest | undefined {
+    if (isRun(vertex)) {
+      return digestOf(...withoutRun(vertex).map((span) => this.#rangeDigest(file, span) ?? ""));
+    }
     const spanLevel = spanRangeLevelOf(this.#manifest.spanLevel, file);
     const { tailDigests = [], scanSize } = file;
     const leaf = vertex.index * FAN_IN ** vertex.level - (Math.ceil(scanSize / LEAF_BYTES) - tailDigests.length);

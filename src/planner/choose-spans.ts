@@ -4,7 +4,7 @@ import type { Extent } from "../job/extent.js";
 import type { Encoding } from "../job/manifest.js";
 import type { JobRequest, Seek } from "../job/request.js";
 import { isEvaluation } from "../job/submitter.js";
-import { chooseSpanLevel, LEAF_BYTES } from "../job/tree.js";
+import { chooseRunLevel, chooseSpanLevel, LEAF_BYTES } from "../job/tree.js";
 import { SMALL_JOB_BYTES } from "../job/urgency.js";
 import { type DescribedFile, isGrowing, type SpanChoice, seekableFile } from "./manifest-files.js";
 import { seekOffsets } from "./seek-offsets.js";
@@ -24,6 +24,8 @@ export interface SpanRequest extends Pick<JobRequest, "submitter"> {
   readonly seek: Seek | undefined;
   readonly extent?: Extent | undefined;
   readonly repeats: boolean;
+  /** Whether every node knows runs, and can find their cached prefixes. */
+  readonly allowsRuns?: boolean;
   readonly nowMs: number;
 }
 
@@ -47,7 +49,12 @@ export function chooseSpans(found: readonly DescribedFile[], request: SpanReques
   const isSmall = !dividesTails && (isShortRule || hasTinyFiles || costAfterSeeking(found, request) <= SMALL_JOB_BYTES);
   const sizes = files.map(({ scanSize }) => scanSize);
   const keptBytes = bytesIn(files.filter(({ isKept }) => isKept));
-  return { spanLevel: chooseSpanLevel(sizes, isSmall ? 0 : threads, keptBytes), dividesTails };
+  const plain = chooseSpanLevel(sizes, isSmall ? 0 : threads, keptBytes);
+  const mayHaveRuns = request.allowsRuns === true && !isSmall && !isEvaluation(request);
+  const runs = mayHaveRuns ? chooseRunLevel(plain, sizes, threads) : undefined;
+  // What a job reads of a time range may be in a few spans, which a run would put on one thread.
+  const isNarrow = request.seek !== undefined || extent !== undefined;
+  return { spanLevel: runs === undefined || (isNarrow && runs.level === plain.level) ? plain : runs, dividesTails };
 }
 
 /** A search without a start time may go on to scan everything with the same spans, so its cost is unlimited. */

@@ -2,6 +2,8 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
+import { isPlaced } from "../cluster/placement/ring.js";
+import { MAX_HINTED_MEMBERS } from "../cluster/placement/runs.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
 import { hasFeature, jobScope } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
@@ -66,6 +68,8 @@ export function draftManifest(
     seek: request.seek,
     extent: listedExtentOf(request),
     repeats: isRepeated(request),
+    allowsRuns:
+      hasFeature(jobScope(header), "scannedRuns") && job.view.members.filter(isPlaced).length <= MAX_HINTED_MEMBERS,
     nowMs: header.nowMs,
   });
   const described = found.map(({ format }) => format);
@@ -140,7 +144,9 @@ function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDr
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
   const { indexed, ...snapshot } = snapshotOf(earlier);
   const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
-  const draft = { ...snapshot, ...files, ...header };
+  const { hasRuns: _hasRuns, ...plain } = earlier.spanLevel;
+  const spanLevel = hasFeature(jobScope(header), "scannedRuns") ? earlier.spanLevel : plain;
+  const draft = { ...snapshot, ...files, spanLevel, ...header };
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));

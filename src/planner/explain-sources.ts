@@ -6,7 +6,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import type { ResultTable } from "../job/result.js";
-import { chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
+import { chooseRunLevel, chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
 import { selectAccessLogs } from "./access-logs.js";
 import { compileStage } from "./compile-stage.js";
 import { counted, explanation } from "./explanation.js";
@@ -77,8 +77,9 @@ export function explainSources(
   const working = members.filter(({ name, state }) => state === "alive" && holders.has(name));
   const threads = working.reduce((sum, member) => sum + member.threads, 0);
   const sizes = read.map(({ bytes }) => Number(bytes));
+  const plain = chooseSpanLevel(sizes, Math.max(1, threads));
   const shape = {
-    spanLevel: chooseSpanLevel(sizes, Math.max(1, threads)),
+    spanLevel: chooseRunLevel(plain, sizes, Math.max(1, threads)) ?? plain,
     files: read.map((file, index) => ({ bytes: sizes[index] ?? 0, group: file.holders.join(" ") })),
   };
   return explanation(

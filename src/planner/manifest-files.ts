@@ -7,7 +7,7 @@ import { hasUnlistedKeys, reachOf } from "../engine/front/formats.js";
 import { compareFiles, type ManifestFile } from "../job/manifest.js";
 import type { ManifestEntry, ManifestListing } from "../job/manifest-entry.js";
 import type { Seek } from "../job/request.js";
-import type { SpanLevel } from "../job/tree.js";
+import { LEAF_BYTES, MIN_REFINED_FILE_BYTES, type SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
 import type { SourceFile } from "./source-files.js";
@@ -34,6 +34,13 @@ interface Reading extends SpanChoice {
 export const isGrowing = (file: Pick<ManifestFile, "encoding" | "mtimeMs">, nowMs: number): boolean =>
   file.encoding === undefined && nowMs - file.mtimeMs < IDLE_FILE_MS;
 
+/** An append should not cause more than this share of a large file to be scanned again. */
+const MAX_TAIL_SHARE = 0.04;
+
+/** With runs, dividing the last span into leaves adds only one or two scans. */
+const isLongTail = ({ encoding, scanSize }: ManifestFile, leaves: number): boolean =>
+  encoding === undefined && scanSize >= MIN_REFINED_FILE_BYTES && leaves * LEAF_BYTES > MAX_TAIL_SHARE * scanSize;
+
 export function manifestFiles(
   found: readonly DescribedFile[],
   { spanLevel, formats, seek, tables, dividesTails, nowMs }: Reading,
@@ -43,8 +50,9 @@ export function manifestFiles(
     const { summary, leafDigests } = source.description;
     if (summary !== undefined) return manifestListing(source, summary.fileCount, tables?.has(index) === true);
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
-    const isDivided = dividesTails && isGrowing(file, nowMs);
-    const tailDigests = isDivided ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
+    const isRepeated = dividesTails && isGrowing(file, nowMs);
+    const tail = isRepeated || spanLevel.hasRuns ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
+    const tailDigests = isRepeated || isLongTail(file, tail?.length ?? 0) ? tail : undefined;
     return { ...file, ...definedOnly({ seekOffset: tables?.has(index) ? undefined : offsets[index], tailDigests }) };
   });
 }

@@ -1,5 +1,6 @@
 /** CPU-bound work that runs off the event loop: scanning spans, merging partials and finishing the root. */
 
+import type { VertexKey } from "../base/ids.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { RangeStats } from "../engine/plan-time.js";
 import type { BundledFile } from "../job/bundled-files.js";
@@ -104,7 +105,24 @@ export interface PrunedCounters {
   readonly coverageBytes: number;
 }
 
+/** A place where the scan of a run may end early. */
+export interface ScanStop {
+  /** The number of spans that precede it. */
+  readonly spans: number;
+  /** The offset at which the last of them ends. */
+  readonly end: number;
+  /** The key of their partial, which replaces that of the draft. */
+  readonly key: VertexKey;
+}
+
+export interface ScanStops {
+  readonly places: readonly ScanStop[];
+  /** One flag in shared memory. Once it is set, an executor may end the scan at the next place. */
+  readonly isDue: Int32Array;
+}
+
 export interface ScanTask {
+  readonly stops?: ScanStops;
   /** The default is `bulk`. */
   readonly urgency?: Urgency;
   /** Identifies the computation by content and plan, so that its chunks are recognized after a restart. */
@@ -123,6 +141,8 @@ export interface PartialHandle {
   readonly written?: WrittenPartial;
   /** Ranges omitted because reading them crashes the reader. */
   readonly skipped?: readonly SkippedRange[];
+  /** Set if the scan ended early. The partial covers only the ranges before that. */
+  readonly stoppedAt?: ScanStop;
   /** Zone map statistics collected during the scan. */
   readonly seen?: readonly ZoneStats[];
 }

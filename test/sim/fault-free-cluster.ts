@@ -31,6 +31,10 @@ export class FaultFreeCluster {
   wastedMs = 0;
   /** Every merge of a hash bucket and every finish that has started. */
   readonly merges: { readonly node: string; readonly name: string }[] = [];
+  /** Set this before the first node starts. */
+  hasRuns = false;
+  /** Bytes of all scans, including those that were abandoned. */
+  scannedBytes = 0;
   /** Added to the duration of each merge and finish. */
   mergeDelayMs = 0;
   readonly sources: ToySources;
@@ -75,7 +79,7 @@ export class FaultFreeCluster {
       toy: {
         files: this.#files,
         sources: this.sources,
-        spanLevel: { kind: "range", level: this.#spanLevel },
+        spanLevel: { kind: "range", level: this.#spanLevel, ...(this.hasRuns && { hasRuns: true }) },
         taskMs: (leaves) => leafMs * leaves,
       },
       threads: 2,
@@ -97,9 +101,21 @@ export class FaultFreeCluster {
             const range = task.ranges.map(({ fileName, start }) => `${fileName}@${start}`).join();
             const atMs = this.time.nowMs;
             this.startedScans += 1;
+            let countedBytes = 0;
+            const count = (doneBytes: number): void => {
+              this.scannedBytes += doneBytes - countedBytes;
+              countedBytes = doneBytes;
+            };
             const cancel = ports.executor.scan(task, {
               ...events,
+              onProgress: (doneBytes) => {
+                count(doneBytes);
+                events.onProgress?.(doneBytes);
+              },
               onDone: (partial) => {
+                count(
+                  task.ranges.slice(0, partial.stoppedAt?.spans).reduce((sum, { start, end }) => sum + end - start, 0),
+                );
                 this.scans.push({ node: name, range, atMs });
                 events.onDone(partial);
               },

@@ -56,6 +56,8 @@ export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: 
   readonly zoneDelayMs: number;
   readonly files: number;
   readonly maxFileLeaves: number;
+  /** Consecutive spans are scanned as runs, which stop after half a second. */
+  readonly hasRuns: boolean;
   readonly jobs: number;
   /** Jobs that a client cancels. */
   readonly cancels: number;
@@ -99,6 +101,7 @@ export function optionsOf(seed: number): SimOptions {
     zoneOutages: zones > 0 ? upTo("zoneOutages", 1) : 0,
     files: random.integer(gone > 0 ? 2 : 1, 4),
     maxFileLeaves: random.pick([1, 4, 20, 40]),
+    hasRuns: stream("runs").chance(0.5),
     jobs: random.integer(1, 3),
     cancels: random.chance(0.1) ? 1 : 0,
     hasPrivateFiles: otherVersions === 0 && (gone > 0 || random.chance(0.5)),

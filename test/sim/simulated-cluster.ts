@@ -132,7 +132,7 @@ export class SimulatedCluster {
     // About four hash buckets per root. The number of slices is vertices times buckets.
     const partBytes = 50 + 60 * maxFileLeaves;
     const small = inlineBytes === 0 ? {} : { inlineBytes, partBytes, pinnedBytes: 2000 };
-    return protocolWith({ retentionMs, ...small, ...this.mutation.protocol });
+    return protocolWith({ retentionMs, maxRunMs: 500, ...small, ...this.mutation.protocol });
   }
 
   #makeFiles(): readonly ToyFile[] {
@@ -163,7 +163,8 @@ export class SimulatedCluster {
     const toy = {
       files: sources.files,
       sources,
-      spanLevel,
+      spanLevel:
+        this.options.hasRuns && spanLevel.kind === "range" ? { ...spanLevel, hasRuns: true as const } : spanLevel,
       taskMs: (leaves: number) => work.between(0.5, 1.5) * leafMs * leaves,
       isNarrow: this.options.lateTypes > 0,
       ...(watcher.onPlanned && { onPlanned: watcher.onPlanned }),

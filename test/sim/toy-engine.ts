@@ -19,7 +19,14 @@ import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
 import { jobZonesOf } from "../../src/planner/job-zones.js";
 import type { Cancel, Clock } from "../../src/ports/clock.js";
-import type { Executor, MergeOptions, PartialHandle, ScanRange, TaskEvents } from "../../src/ports/executor.js";
+import type {
+  Executor,
+  MergeOptions,
+  PartialHandle,
+  ScanRange,
+  ScanTask,
+  TaskEvents,
+} from "../../src/ports/executor.js";
 import type { Planner } from "../../src/ports/planner.js";
 import type { Listing, OpenOutcome, SourceCatalog } from "../../src/ports/source-catalog.js";
 import type { PartialSource } from "../../src/ports/stored-partial.js";
@@ -271,7 +278,29 @@ export class ToyExecutor implements Executor {
     this.#sources = sourcesOf(options);
   }
 
-  scan({ ranges }: { readonly ranges: readonly ScanRange[] }, events: TaskEvents<PartialHandle>): Cancel {
+  scan({ ranges, stops }: Pick<ScanTask, "ranges" | "stops">, events: TaskEvents<PartialHandle>): Cancel {
+    if (stops === undefined) return this.#scan(ranges, events);
+    const parts: ToyCounts[] = [];
+    let cancel: Cancel = () => undefined;
+    const scanNext = (doneBytes: number): void => {
+      const [range, index] = [ranges[parts.length] as ScanRange, parts.length];
+      const cancelSpan = this.#scan([range], {
+        onProgress: (bytes) => events.onProgress?.(doneBytes + bytes),
+        onFailed: (error) => events.onFailed(error),
+        onDone: (part) => {
+          parts.push((part as ToyHandle).value);
+          const stoppedAt = stops.isDue[0] === 0 ? undefined : stops.places[index];
+          if (stoppedAt === undefined && parts.length < ranges.length) scanNext(doneBytes + range.end - range.start);
+          else events.onDone(Object.assign(this.#handle(mergeCounts(parts, this.#options.semantics)), { stoppedAt }));
+        },
+      });
+      if (parts.length === index) cancel = cancelSpan;
+    };
+    scanNext(0);
+    return () => cancel();
+  }
+
+  #scan(ranges: readonly ScanRange[], events: TaskEvents<PartialHandle>): Cancel {
     for (const range of ranges) {
       const name = `${range.fileName}@${range.start}`;
       this.scans.set(name, (this.scans.get(name) ?? 0) + 1);

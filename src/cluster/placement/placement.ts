@@ -255,7 +255,7 @@ export class Placement {
         }
         return ring.firstFrom(position, (id) => ids.has(id));
       };
-      const placed = this.hasRuns ? firstOfRun(span) : span;
+      const placed = this.hasRuns ? firstOfRun(span, this.#shape.spanLevel) : span;
       const owner = members.length <= 1 ? members[0]?.id : onRing(this.#positionOf(placed));
       if (owner === undefined) continue;
       capacity.set(owner, (capacity.get(owner) ?? 0) - bytes);

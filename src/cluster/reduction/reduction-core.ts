@@ -12,6 +12,7 @@ import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { JobActivity } from "../../job/status.js";
 import type { View } from "../member.js";
+import { cachedPrefixOf } from "./computing/run-pieces.js";
 import { serveSlices, serveValue } from "./computing/serve-values.js";
 import type { Waiter } from "./computing/vertex-task.js";
 import type { VertexTasks } from "./computing/vertex-tasks.js";
@@ -24,6 +25,7 @@ import { type ReductionOptions, ReductionState } from "./reduction-state.js";
 import { doneByNode, queuedBytesOf } from "./root-progress.js";
 import { type RunningJob, runningJob } from "./running-job.js";
 import { IdleReports } from "./stragglers/idle-reports.js";
+import { stopLongRuns } from "./stragglers/long-runs.js";
 import { OwnSlowness } from "./stragglers/own-slowness.js";
 import { stalledHolders } from "./stragglers/stalled-holders.js";
 import type { VertexFetches } from "./vertex-fetches.js";
@@ -122,7 +124,8 @@ export class ReductionCore {
         this.#tasks.progressed(input.key, input.doneBytes);
         break;
       case "task-done":
-        this.#tasks.done(input.key);
+        if (input.spans === undefined) this.#tasks.done(input.key);
+        else this.#tasks.stopped(input.key, input.spans);
         break;
       case "children-lost":
         this.#tasks.childrenLost(input.key, input.children);
@@ -162,6 +165,7 @@ export class ReductionCore {
     this.#report();
     this.#slowness.update(this.#state);
     this.#advanceAll();
+    stopLongRuns(this.#state);
     this.#previews.advance();
     this.#state.sendHints();
   }
@@ -190,6 +194,7 @@ export class ReductionCore {
     // A node that learns of a job late has missed reports, so it waits for none.
     if (placement?.hasRuns && (isStarting || job.idleReports === undefined))
       job.idleReports = new IdleReports(isStarting ? placement.owners : []);
+    if (placement?.hasRuns && isStarting) job.firstView = view;
     if (root && job.root === undefined) this.#roots.start(job);
     if (isStarting) this.#startOwnSpans(job);
   }
@@ -209,6 +214,7 @@ export class ReductionCore {
       const key: VertexKey = job.context.keyOf(span);
       const isCachedElsewhere = (this.#state.cachedAt(key) ?? view.self) !== view.self;
       if (tasks.has(key) || options.hasValue(key) || isCachedElsewhere) continue;
+      if (cachedPrefixOf(job.context, span, this.#state) > 0) continue;
       this.#tasks.join(job.context, span, { kind: "own", jobId });
     }
   }

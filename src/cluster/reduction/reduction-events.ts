@@ -77,7 +77,8 @@ export type ReductionInput =
   | { readonly kind: "cache-cleared" }
   | { readonly kind: "puller-gone"; readonly puller: Puller }
   | { readonly kind: "task-progress"; readonly key: VertexKey; readonly doneBytes: number }
-  | { readonly kind: "task-done"; readonly key: VertexKey }
+  /** With `spans`, the scan of a run ended after that many. The driver then holds the value under the key of that prefix. */
+  | { readonly kind: "task-done"; readonly key: VertexKey; readonly spans?: number }
   /** The merge did not run, because the store lost these children. */
   | { readonly kind: "children-lost"; readonly key: VertexKey; readonly children: readonly VertexKey[] }
   | {
@@ -137,6 +138,8 @@ export type ReductionEffect =
     }
   /** Group local values under `key` as the input of a bucket merge, which reads only that bucket. */
   | { readonly kind: "slice"; readonly key: VertexKey; readonly of: readonly VertexKey[] }
+  /** End the scan of a run after its current span, if the executor can. */
+  | { readonly kind: "stop-scan"; readonly key: VertexKey }
   | { readonly kind: "cancel-task"; readonly key: VertexKey }
   | {
       readonly kind: "pull";

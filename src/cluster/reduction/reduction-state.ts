@@ -5,10 +5,11 @@
 import type { Digest, JobId, NodeId, VertexKey } from "../../base/ids.js";
 import type { PartialSize, TopKOrder } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
+import type { Vertex } from "../../job/tree.js";
 import type { View } from "../member.js";
 import { generationOf } from "../member.js";
 import type { Protocol } from "../protocol.js";
-import { CacheHints, SPLIT } from "./cache-hints.js";
+import { CacheHints, type ReportedRate, SPLIT } from "./cache-hints.js";
 import type { VertexTask } from "./computing/vertex-task.js";
 import type { AttemptContext } from "./fetching/attempt.js";
 import { FileRefusals } from "./fetching/file-refusals.js";
@@ -68,6 +69,7 @@ export class ReductionState implements AttemptContext {
   scannedBytes = 0;
   #nextPull = 1;
   #hintDueMs = 0;
+  readonly #sentRates = new WeakSet<ReportedRate>();
   /** Members that have joined or restarted, and so have no hints. */
   readonly #newcomers = new Set<NodeId>();
   #introduceAtMs = 0;
@@ -145,10 +147,12 @@ export class ReductionState implements AttemptContext {
     const idleJobs = spans < this.options.scanSlots ? [...this.jobs] : [];
     const idle = idleJobs.filter(([, job]) => job.idleReports?.takeDue(this.nowMs)).map(([id]) => id);
     const isDue = this.nowMs >= this.#hintDueMs || this.jobs.size + spans === 0 || hasJobEnded;
-    if (idle.length === 0 && !(isDue && this.hints.hasUnsent)) return;
+    const rates = [...this.jobs.values()].flatMap(({ rate }) => rate ?? []);
+    const hasNews = this.hints.hasUnsent || rates.some((rate) => !this.#sentRates.has(rate));
+    if (idle.length === 0 && !(isDue && hasNews)) return;
+    for (const rate of rates) this.#sentRates.add(rate);
     this.#hintDueMs = this.nowMs + this.protocol.cacheHintMs;
     const { to, hint } = this.hints.takeUnsent(this.view);
-    const rates = [...this.jobs.values()].flatMap(({ rate }) => rate ?? []);
     this.emit({
       kind: "send-hint",
       to,
@@ -159,6 +163,17 @@ export class ReductionState implements AttemptContext {
   /** Tests whether a peer owns runs of a job, and has not reported being idle. */
   hasOwnWork(member: NodeId, { manifest }: JobContext): boolean {
     return member !== this.view.self && this.jobs.get(manifest.jobId)?.idleReports?.isBusy(member) === true;
+  }
+
+  /**
+   * Returns the member that began a vertex, if it is still healthy. Exact shares move many spans when a member fails, and their
+   * new owners would repeat the scans in progress.
+   */
+  firstOwnerOf(context: JobContext, vertex: Vertex): NodeId | undefined {
+    const job = this.jobs.get(context.manifest.jobId);
+    if (job?.context !== context || job.firstView === undefined || job.firstView === this.view) return undefined;
+    const [owner] = context.candidatesOf(vertex, job.firstView);
+    return owner !== undefined && this.alive.has(owner) && this.healthy.has(owner) ? owner : undefined;
   }
 
   nextPull(): Pull {

@@ -1,6 +1,7 @@
 /** The state of a job that this node works on. */
 
 import type { VertexKey } from "../../base/ids.js";
+import type { View } from "../member.js";
 import type { ReportedRate } from "./cache-hints.js";
 import type { Cover } from "./cover.js";
 import type { Attempt } from "./fetching/attempt.js";
@@ -27,6 +28,8 @@ export interface RunningJob {
   hasSpeculated: boolean;
   /** Set only if the job is placed in runs. */
   idleReports?: IdleReports;
+  /** The view in which the owners of such a job started their spans. */
+  firstView?: View;
   /** The latest local scan of such a job. */
   rate?: ReportedRate;
   /** The progress last reported to the job core. */

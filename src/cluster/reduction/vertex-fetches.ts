@@ -66,6 +66,7 @@ export class VertexFetches {
       return;
     }
     if (cachedAt !== SPLIT && cachedAt !== undefined) fetch.expectCachedAt(cachedAt, this.#state);
+    if (fetch.isNew && fetch.want.kind === "value") fetch.prefer(this.#state.firstOwnerOf(fetch.context, fetch.vertex));
     const node = fetch.next(this.#state, loads.speedClasses(view, nowMs), refusals);
     // A local value is usable even if no node could compute it.
     const isWanted = node !== undefined || fetch.candidates(view).length === 0;

@@ -137,7 +137,7 @@ export class PullEffects {
   sendHint({ to, hint }: Extract<ReductionEffect, { kind: "send-hint" }>): void {
     // The store refuses a value if the disk is full, and is not offered one with skipped ranges.
     const scanned = hint.scanned.filter((key) => this.#ports.store.hasVertex(key));
-    if (scanned.length + hint.split.length === 0 && hint.idle === undefined) return;
+    if (scanned.length + hint.split.length === 0 && hint.idle === undefined && hint.rates === undefined) return;
     const bytes = encodeControl({ core: "reduction", message: { ...hint, scanned } });
     for (const peer of to) this.#ports.peerNetwork?.send(peer, bytes);
   }

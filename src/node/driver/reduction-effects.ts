@@ -6,7 +6,7 @@ import type { JobInput } from "../../cluster/job/job-events.js";
 import type { JobFailure, JobRecord, JobResult } from "../../cluster/job/job-record.js";
 import { encodeResult, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { View } from "../../cluster/member.js";
-import type { Puller, ReductionEffect, VertexFailure } from "../../cluster/reduction/reduction-events.js";
+import type { Pull, Puller, ReductionEffect, VertexFailure } from "../../cluster/reduction/reduction-events.js";
 import { ALL_BUCKETS } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest, totalCountersOf } from "../../job/manifest.js";
 import type { LazyResultTable, ScanCounters } from "../../job/result.js";
@@ -91,8 +91,9 @@ export class ReductionEffects {
       case "send-hint":
         this.#pulls.sendHint(effect);
         break;
+      case "stop-scan":
       case "cancel-task":
-        this.#worker.cancel(effect.key);
+        this.#worker[effect.kind === "stop-scan" ? "stopScan" : "cancel"](effect.key);
         break;
       case "pull":
         this.#pulls.pull(effect);
@@ -101,8 +102,7 @@ export class ReductionEffects {
         this.#pulls.cut(effect);
         break;
       case "cancel-pull":
-        this.#pulls.cancel(effect.pull);
-        this.previews.cancelPull(effect.pull);
+        this.#cancelPull(effect.pull);
         return;
       case "preview-pull":
         this.previews.pull(effect);
@@ -146,6 +146,11 @@ export class ReductionEffects {
     }
   }
 
+  #cancelPull(pull: Pull): void {
+    this.#pulls.cancel(pull);
+    this.previews.cancelPull(pull);
+  }
+
   #workEvents(key: VertexKey): WorkEvents {
     return {
       onProgress: (doneBytes) => this.#inbox.reduction({ kind: "task-progress", key, doneBytes }),
@@ -156,7 +161,8 @@ export class ReductionEffects {
 
   #scan({ key, manifest, vertex }: Extract<ReductionEffect, { kind: "scan" }>): void {
     const events = this.#workEvents(key);
-    const onDone = (): void => {
+    const onDone: WorkEvents["onDone"] = (stoppedAt) => {
+      if (stoppedAt !== undefined) return this.#inbox.reduction({ kind: "task-done", key, spans: stoppedAt.spans });
       const bytes = this.#worker.minResultBytes(key, manifest);
       if (bytes > 0 && this.#sizeBound.exceeds(manifest, vertex, bytes)) this.#failTooLarge(manifest);
       events.onDone();

@@ -6,11 +6,12 @@ import type { VertexFailure } from "../../cluster/reduction/reduction-events.js"
 import type { LazyResultTable } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
 import type { Cancel } from "../../ports/clock.js";
-import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
+import type { PartialHandle, ScanRange, ScanStop, TaskEvents } from "../../ports/executor.js";
 
 export interface WorkEvents {
   onProgress(doneBytes: number): void;
-  onDone(): void;
+  /** `stoppedAt` is set if a scan ended early. Its value then has the key of that place. */
+  onDone(stoppedAt?: ScanStop): void;
   onFailed(failure: VertexFailure, detail: string): void;
 }
 
@@ -53,6 +54,8 @@ export class VertexRun {
   readonly leases: (() => void)[] = [];
   /** Cancels the executor task, once there is one. */
   cancel: Cancel = () => undefined;
+  /** Set for the scan of a run. See `ScanStops.isDue`. */
+  stopFlag: Int32Array | undefined;
 
   constructor(events: WorkEvents, keep: Keep, onEnd: () => void) {
     this.#events = events;
@@ -73,7 +76,7 @@ export class VertexRun {
       this.#events.onFailed("failed", messageOf(error));
       return;
     }
-    this.#events.onDone();
+    this.#events.onDone(handle.stoppedAt);
   }
 
   fail(failure: VertexFailure, detail: string): void {

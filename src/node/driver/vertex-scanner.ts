@@ -3,7 +3,7 @@
 import type { VertexKey } from "../../base/ids.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import type { Manifest } from "../../job/manifest.js";
-import type { Vertex } from "../../job/tree.js";
+import { isRun, type Vertex } from "../../job/tree.js";
 import { SMALL_JOB_BYTES, urgencyOf } from "../../job/urgency.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
@@ -14,6 +14,7 @@ import { FileCheckSchedule } from "./file-check-schedule.js";
 import { FileNumbering } from "./file-numbering.js";
 import type { JobPlans } from "./job-plans.js";
 import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
+import { rangesBySpan, stopsOf } from "./run-ranges.js";
 import { type FileProblem, VertexFiles } from "./vertex-files.js";
 import type { VertexRun } from "./vertex-run.js";
 import { failureOfError } from "./vertex-run.js";
@@ -55,13 +56,15 @@ export class VertexScanner {
       if (file.lease !== undefined && !run.isOver) run.leases.push(file.lease());
       if (isRelocated(file)) kept.push(file.locator.path);
     };
+    if (isRun(vertex)) run.stopFlag ??= new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
     const again = (): void => this.scan(run, key, manifest, vertex, attempt + 1);
-    const start: Parameters<VertexFiles["open"]>[2] = (opened, parts) => {
+    const start: Parameters<VertexFiles["open"]>[2] = (found, parts) => {
       if (run.isOver) return;
-      if ("failure" in opened) {
-        run.fail(opened.failure, opened.detail);
+      if ("failure" in found) {
+        run.fail(found.failure, found.detail);
         return;
       }
+      const opened = rangesBySpan(manifest, vertex, found);
       const { map } = this.#context.plans.planOf(manifest);
       const count = this.#scanCounter();
       const checks = new FileCheckSchedule(this.#ports.clock);
@@ -82,6 +85,9 @@ export class VertexScanner {
       const scannedBytes = bytesIn(ranges);
       const urgency = run.transient ? "small" : urgencyOf(manifest);
       const name = onlyFileOf(opened);
+      // The counters of input that is passed over belong to no particular span.
+      const isDue = scannedBytes === bytesIn(opened) && !passedOver?.coverageBytes ? run.stopFlag : undefined;
+      const offset = opened[0]?.start ?? 0;
       const numbering = new FileNumbering(manifest, vertex);
       run.cancel = this.#ports.executor.scan(
         {
@@ -90,6 +96,7 @@ export class VertexScanner {
           map,
           ranges: numbering.toJob(ranges),
           ...(passedOver === undefined ? {} : { passedOver }),
+          ...(isDue && { stops: { isDue, places: stopsOf(manifest, vertex, opened) } }),
           ...(run.transient ? {} : this.#context.draftFor(key, manifest)),
         },
         {
@@ -99,7 +106,7 @@ export class VertexScanner {
             if (checks.isDue()) this.#abortIfChanged(run, manifest, vertex);
           },
           onDone: (handle) => {
-            count(scannedBytes);
+            count(handle.stoppedAt === undefined ? scannedBytes : handle.stoppedAt.end - offset);
             // The result is valid only if the files still match the manifest.
             this.#recheck(manifest, vertex, (problem, now) => {
               if (problem !== undefined || now.length > kept.length) {

@@ -335,6 +335,12 @@ export class VertexWorker {
     }
   }
 
+  /** Asks the scan of a run to end after its current span. */
+  stopScan(key: VertexKey): void {
+    const flag = this.#running.get(key)?.stopFlag;
+    if (flag !== undefined) Atomics.store(flag, 0, 1);
+  }
+
   cancel(key: VertexKey): void {
     const run = this.#running.get(key);
     run?.end();
@@ -344,7 +350,7 @@ export class VertexWorker {
   #begin(key: VertexKey, manifest: Manifest, events: WorkEvents, onEnd: () => void = () => undefined): VertexRun {
     const run = new VertexRun(
       events,
-      (handle, ranges) => this.#set(key, handle, { manifest, ranges }),
+      (handle, ranges) => this.#set(handle.stoppedAt?.key ?? key, handle, { manifest, ranges }),
       () => {
         if (this.#running.get(key) === run) this.#running.delete(key);
         onEnd();

@@ -28,7 +28,7 @@ import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job
 import { isCurrent } from "../../job/releases.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
-import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
+import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex, withoutRun } from "../../job/tree.js";
 import { urgencyOf } from "../../job/urgency.js";
 import { vertexKeysOf } from "../../job/vertex-key.js";
 import { isGrowing } from "../../planner/manifest-files.js";
@@ -108,7 +108,9 @@ export class ZoneMaps {
     if (seen.length === 0) return;
     const byFile = groupBy(seen, ({ fileIndex }) => fileIndex);
     for (const { key, fileIndex, start, end } of this.#contentsOf(manifest, span)) {
-      const pieces = (byFile.get(fileIndex) ?? []).sort((left, right) => left.start - right.start);
+      const pieces = (byFile.get(fileIndex) ?? [])
+        .filter((zone) => zone.start >= start && zone.start < end)
+        .sort((left, right) => left.start - right.start);
       if (pieces.length === 0) continue;
       const fields = fieldsIn(manifest, map, fileIndex);
       const file = fileAt(manifest, fileIndex);
@@ -139,13 +141,15 @@ export class ZoneMaps {
   }
 
   /** Returns the ranges of a span with their content keys. A range without a key has no zone map. */
-  #contentsOf(manifest: Manifest, span: Vertex): readonly Content[] {
+  #contentsOf(manifest: Manifest, scanned: Vertex): readonly Content[] {
     const keys = vertexKeysOf(manifest);
     const shape = treeShapeOf(manifest);
-    return scanRangesOf(shape, span).map(({ file, start, end }) => {
-      const top: RangeVertex = { kind: "range", file, level: topLevelOf(shape.files[file]?.bytes ?? 0), index: 0 };
-      return { key: keys.contentKeyOf(span.kind === "range" ? span : top), fileIndex: file, start, end };
-    });
+    return withoutRun(scanned).flatMap((span) =>
+      scanRangesOf(shape, span).map(({ file, start, end }) => {
+        const top: RangeVertex = { kind: "range", file, level: topLevelOf(shape.files[file]?.bytes ?? 0), index: 0 };
+        return { key: keys.contentKeyOf(span.kind === "range" ? span : top), fileIndex: file, start, end };
+      }),
+    );
   }
 }
 

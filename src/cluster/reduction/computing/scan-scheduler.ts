@@ -62,6 +62,7 @@ export function overtakingSpan(tasks: Iterable<VertexTask>): VertexTask | undefi
 
 function comesBefore(task: VertexTask, other: VertexTask, passOf: (task: VertexTask) => number): boolean {
   if (task.isWanted !== other.isWanted) return task.isWanted;
+  if (passOf(task) === passOf(other)) return task.isResumed && !other.isResumed;
   return passOf(task) < passOf(other);
 }
 

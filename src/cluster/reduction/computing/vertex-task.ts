@@ -2,7 +2,7 @@
 
 import type { JobId, VertexKey } from "../../../base/ids.js";
 import type { HashBucket } from "../../../job/hash-bucket.js";
-import { childrenOf, spansOf, type Vertex } from "../../../job/tree.js";
+import { childrenOf, spansOf, type Vertex, withoutRun } from "../../../job/tree.js";
 import type { View } from "../../member.js";
 import type { Attempt } from "../fetching/attempt.js";
 import { VertexFetch } from "../fetching/vertex-fetch.js";
@@ -12,6 +12,7 @@ import type { Puller, VertexProgress } from "../reduction-events.js";
 import { isBucket, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import type { Expansion } from "./expansion.js";
 import { FirstRows } from "./first-rows.js";
+import type { Split } from "./run-pieces.js";
 import { batchesOf, openBatches, type SliceBatch } from "./slice-batches.js";
 
 /**
@@ -63,11 +64,15 @@ export class VertexTask {
   scannedBytes = 0;
   /** When the scan started. */
   startedAtMs = 0;
+  /** The scan of a run has been told to end after its current span. */
+  isStopping = false;
+  /** The span belongs to a run that was stopped here, so it keeps the run's place in the queue. */
+  isResumed = false;
   /** Guards against reentrant requests for the children. */
   isRequesting = false;
 
-  constructor(context: JobContext, vertex: Vertex, want: VertexWant, view: View, division?: "split" | Expansion) {
-    const isSplit = division === "split";
+  constructor(context: JobContext, vertex: Vertex, want: VertexWant, view: View, division?: Split | Expansion) {
+    const isSplit = division !== undefined && "pieces" in division;
     const expansion = isSplit ? undefined : division;
     this.context = context;
     this.vertex = vertex;
@@ -78,7 +83,12 @@ export class VertexTask {
     this.bytes = context.bytesOf(vertex);
     this.children =
       expansion?.vertices.map((child) => new VertexFetch(expansion.context, child, this.key)) ??
-      this.#childrenFor(want, view);
+      (isSplit
+        ? division.pieces.map(
+            (piece, at) =>
+              new VertexFetch(context, piece, this.key, want, division.holders?.[at % division.holders.length]),
+          )
+        : this.#childrenFor(want, view));
     this.#openChildren = isBucket(want) ? openBatches(want) : this.children.length;
     const firstRows = want.kind === "first" ? want.rows : expansion?.firstRows;
     this.#first = firstRows === undefined ? undefined : new FirstRows(firstRows);
@@ -90,7 +100,11 @@ export class VertexTask {
     if (isBucket(want)) {
       return batchesOf(want, context.placement(view)).map((batch) => this.#fetchOfSlices(batch, want.part));
     }
-    if (want.kind === "first") return spansOf(context.shape, vertex).map((span) => this.#fetchOf(span, WHOLE));
+    // The first rows are usually in far less than a run.
+    if (want.kind === "first")
+      return spansOf(context.shape, vertex)
+        .flatMap(withoutRun)
+        .map((span) => this.#fetchOf(span, WHOLE));
     return this.isSpan ? [] : childrenOf(context.shape, vertex).map((child) => this.#fetchOf(child, want));
   }
 

@@ -7,7 +7,7 @@
 import type { VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import { manifestDigest } from "../../../job/manifest.js";
-import { isTop, type Vertex } from "../../../job/tree.js";
+import { childrenOf, isRun, isTop, prefixOf, type Vertex } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { JobContext } from "../job-context.js";
@@ -15,9 +15,11 @@ import { lostDetail, MAX_LOSSES } from "../lost-values.js";
 import type { VertexFailure, VertexProgress } from "../reduction-events.js";
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
+import { helpersOf } from "../stragglers/run-helpers.js";
 import { isBucket, isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { expansionOf } from "./expansion.js";
 import { listed } from "./piece-list.js";
+import { cachedPrefixOf, piecesAfter, type Split } from "./run-pieces.js";
 import { overtakingSpan, ScanScheduler } from "./scan-scheduler.js";
 import { serveValue } from "./serve-values.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
@@ -76,6 +78,11 @@ export class VertexTasks {
       known.waiters.push(waiter);
       return;
     }
+    if (want.kind === "value" && cachedPrefixOf(context, vertex, this.#state) > 0) {
+      this.#state.hints.add("split", { context, vertex, key }, this.#state.view);
+      this.#beginSplit(context, vertex, [waiter], this.#splitOf(context, vertex));
+      return;
+    }
     const expansion = want.kind === "value" ? expansionOf(context, vertex, this.#state) : undefined;
     const isLost = expansion !== undefined && "failure" in expansion;
     const task = new VertexTask(context, vertex, want, this.#state.view, isLost ? undefined : expansion);
@@ -86,21 +93,60 @@ export class VertexTasks {
     this.mergeIfComplete(task);
   }
 
-  /** Like {@link join}, but merges a span from its children. A scan that has already started continues. */
+  /** Like {@link join}, but merges a span from its children. A scan that has started continues, unless it is a run for no one else. */
   split(context: JobContext, vertex: Vertex, waiter: Waiter): void {
     const { tasks } = this.#state;
     const want = this.#workFor(waiter);
     const key = keyOfWant(context.keyOf(vertex), want);
+    const known = tasks.get(key);
+    if (known?.isSpan === true && isRun(vertex) && !known.isWanted) this.drop(known);
     const queued = tasks.get(key);
-    if (queued !== undefined && queued.state !== "queued") {
-      this.join(context, vertex, waiter);
-      return;
-    }
-    const task = new VertexTask(context, vertex, want, this.#state.view, "split");
-    task.waiters = [...(queued?.waiters ?? []), waiter];
-    tasks.set(key, task);
+    if (queued !== undefined && queued.state !== "queued") this.join(context, vertex, waiter);
+    else this.#beginSplit(context, vertex, [...(queued?.waiters ?? []), waiter], this.#splitOf(context, vertex));
+  }
+
+  #splitOf(context: JobContext, span: Vertex): Split {
+    if (!isRun(span)) return { pieces: childrenOf(context.shape, span) };
+    const { idle, busy } = helpersOf(context, span, this.#state);
+    const spans = Math.max(1, cachedPrefixOf(context, span, this.#state));
+    return { pieces: piecesAfter(context, span, spans), holders: [...idle, ...busy] };
+  }
+
+  /** A speculative waiter is dropped, because it would have large pieces pulled and merged for no one. */
+  #beginSplit(context: JobContext, vertex: Vertex, all: readonly Waiter[], split: Split): VertexTask | undefined {
+    const waiters = all.filter(({ kind }) => kind !== "own");
+    const last = waiters.at(-1);
+    if (last === undefined) return undefined;
+    const task = new VertexTask(context, vertex, this.#workFor(last), this.#state.view, split);
+    task.waiters = waiters;
+    this.#state.tasks.set(task.key, task);
     this.requestChildren(task);
     this.mergeIfComplete(task);
+    return task;
+  }
+
+  /** Stores the prefix at which the scan of a run has stopped, and queues the other spans. */
+  stopped(key: VertexKey, spans: number): void {
+    const { tasks, held, hints, view } = this.#state;
+    const task = tasks.get(key);
+    if (task?.state !== "working" || !task.isSpan || !isRun(task.vertex)) return;
+    const { context, vertex, waiters } = task;
+    const prefix = { context, vertex: prefixOf(vertex, spans), key: context.keyOf(prefixOf(vertex, spans)) };
+    this.#scannedPart(task, prefix);
+    hints.add("split", task, view);
+    this.#end(task);
+    held.hold(prefix.key);
+    this.#state.emit({ kind: "keep", key: prefix.key });
+    for (const waiter of waiters) if (waiter.kind === "fetch") waiter.fetch.isSplit = true;
+    // This node has the prefix, so it gets another span last.
+    const holders = [view.self, ...helpersOf(context, vertex, this.#state).idle];
+    const pieces = piecesAfter(context, vertex, spans);
+    for (const child of this.#beginSplit(context, vertex, waiters, { pieces, holders })?.children ?? []) {
+      const rest = tasks.get(child.key);
+      if (rest !== undefined) rest.isResumed = true;
+    }
+    held.release(prefix.key);
+    this.#state.forgetUnheld(prefix.key);
   }
 
   /** Returns what to compute for a waiter. A whole vertex requires whole children. */
@@ -248,7 +294,11 @@ export class VertexTasks {
 
   progressed(key: VertexKey, doneBytes: number): void {
     const task = this.#state.tasks.get(key);
-    if (task !== undefined) this.#scanned(task, Math.min(doneBytes, task.bytes));
+    if (task === undefined) return;
+    this.#scanned(task, Math.min(doneBytes, task.bytes));
+    // A slow node should learn the usual rate before the others have finished a whole run.
+    const { nowMs, protocol } = this.#state;
+    if (task.isSpan && isRun(task.vertex) && nowMs - task.startedAtMs >= protocol.rateWindowMs) this.#shareRate(task);
   }
 
   #scanned(task: VertexTask, doneBytes: number): void {
@@ -256,22 +306,29 @@ export class VertexTasks {
     task.scannedBytes = doneBytes;
   }
 
-  #scannedWhole(task: VertexTask): void {
-    const { rates, hints, jobs, view, nowMs } = this.#state;
-    const { context, vertex } = task;
-    this.#scanned(task, task.bytes);
-    hints.add("scanned", task, view);
-    const bytesPerMs = task.bytes / Math.max(1, nowMs - task.startedAtMs);
-    rates.record(context.workOf(vertex), view.self, bytesPerMs);
+  /** Records that a scan has ended with the value of `part`. */
+  #scannedPart(task: VertexTask, part: Pick<VertexTask, "context" | "vertex" | "key">): void {
+    const { rates, hints, view } = this.#state;
+    const { context, vertex } = part;
+    this.#scanned(task, context.bytesOf(vertex));
+    hints.add("scanned", part, view);
+    rates.record(context.workOf(vertex), view.self, this.#shareRate(task));
+  }
+
+  /** Returns the bytes per millisecond of a scan, and adds that to the next hint. */
+  #shareRate({ context, vertex, scannedBytes, startedAtMs }: VertexTask): number {
+    const { jobs, nowMs } = this.#state;
+    const bytesPerMs = scannedBytes / Math.max(1, nowMs - startedAtMs);
     const job = jobs.get(context.manifest.jobId);
     if (job?.idleReports !== undefined && job.context === context && vertex.kind === "range")
       job.rate = { job: context.manifest.jobId, file: vertex.file, bytesPerMs };
+    return bytesPerMs;
   }
 
   done(key: VertexKey): void {
     const task = this.#state.tasks.get(key);
     if (task === undefined) return;
-    if (task.isSpan) this.#scannedWhole(task);
+    if (task.isSpan) this.#scannedPart(task, task);
     this.#end(task);
     const { held } = this.#state;
     held.hold(key);

@@ -54,8 +54,8 @@ export class VertexFetch {
   finished: readonly FinishedVertex[] | undefined;
   /** The node that supplied the value. */
   source: NodeId | undefined;
-  /** A node that is known to have the value. */
-  readonly #holder: NodeId | undefined;
+  /** A node that is known to have the value, or is expected to compute it. */
+  #holder: NodeId | undefined;
   /** The node that has cached the span, how long no other node is tried, and when the pull may be repeated. */
   #cached: { readonly node: NodeId; readonly untilMs: number; retryAtMs: number } | undefined;
   /** Bytes scanned by attempts that lost the race. */
@@ -101,6 +101,11 @@ export class VertexFetch {
   /** Whether no node has been tried yet. */
   get isNew(): boolean {
     return this.#round === 0 && this.#tried.size === 0;
+  }
+
+  /** Tries this node first, unless another one is known to be better. */
+  prefer(node: NodeId | undefined): void {
+    this.#holder ??= node;
   }
 
   /** Tries this peer first, and waits longer for it, because any other node would have to scan the span. */
@@ -234,7 +239,10 @@ export class VertexFetch {
     const holder = view.members.find(({ id }) => id === this.#holder);
     if (want.kind === "slices") return holder?.state === "alive" || holder?.state === "suspect" ? [holder.id] : [];
     const nodes = context.candidatesOf(vertex, view);
-    return holder?.state === "alive" ? [holder.id, ...nodes.filter((node) => node !== holder.id)] : nodes;
+    // For a value, the holder is only asked first. It may be unable to read the file by now.
+    return holder?.state === "alive" && want.kind !== "value"
+      ? [holder.id, ...nodes.filter((node) => node !== holder.id)]
+      : nodes;
   }
 
   /** Tests whether a batch of slices has failed because its node is gone or stalled. */

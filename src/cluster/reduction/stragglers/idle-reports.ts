@@ -10,18 +10,23 @@ const REPEAT_MS = 1000;
 
 export class IdleReports {
   readonly #busy: Set<NodeId>;
-  readonly #owners: number;
+  readonly #owners: ReadonlySet<NodeId>;
   #dueMs = Number.NEGATIVE_INFINITY;
   #delayMs = REPEAT_MS;
 
   constructor(owners: Iterable<NodeId>) {
     this.#busy = new Set(owners);
-    this.#owners = this.#busy.size;
+    this.#owners = new Set(this.#busy);
   }
 
   /** Whether at least half of the owners have reported. */
   get areMostIdle(): boolean {
-    return 2 * this.#busy.size <= this.#owners;
+    return 2 * this.#busy.size <= this.#owners.size;
+  }
+
+  /** Tests whether a member is an owner that has reported. */
+  isIdle(member: NodeId): boolean {
+    return this.#owners.has(member) && !this.#busy.has(member);
   }
 
   /** Tests whether a member is an owner that has not reported yet. */

@@ -8,7 +8,7 @@
  */
 
 import type { NodeId } from "../../../base/ids.js";
-import { isDivisible } from "../../../job/tree.js";
+import { isDivisible, isRun } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
@@ -47,7 +47,11 @@ export class LateSpans {
   constructor(state: ReductionState, actions: LateSpanActions) {
     this.#state = state;
     this.#actions = actions;
-    this.#slow = new SlowSpans(state, (fetch, node) => actions.ask(fetch, node, false));
+    this.#slow = new SlowSpans(
+      state,
+      (fetch, node) => actions.ask(fetch, node, false),
+      (fetch) => actions.split(fetch),
+    );
     this.#balancer = new QueueBalancer(state, (fetch, from, to) => actions.move(fetch, from, to));
   }
 
@@ -118,7 +122,9 @@ export class LateSpans {
     const holders = new Set(fetch.candidates(view));
     const threads = view.members.reduce((sum, { id, threads }) => sum + (holders.has(id) ? threads : 0), 0);
     const isCoarse = FINE_SPANS_PER_THREAD * threads * bytes > context.bytesOf(context.root);
-    const mayBeLate = view.members.some(({ state, demoted }) => state === "suspect" || state === "dead" || demoted);
+    // A run that turns out to be late can still be split or stopped.
+    const mayBeLate =
+      !isRun(vertex) && view.members.some(({ state, demoted }) => state === "suspect" || state === "dead" || demoted);
     const isPeerDone = [...holders].some((id) => id !== view.self && !this.#state.hasOwnWork(id, context));
     const leavesThreadIdle = isPeerDone || queuedBytesOf(tasks) <= (options.scanSlots - 1) * bytes;
     return ((isCoarse && leavesThreadIdle) || mayBeLate) && holders.size > 1 && isDivisible(context.shape, vertex);

@@ -6,10 +6,13 @@
  *   is tried if the second is just as slow.
  * - No other rates are known, and the scan takes very long.
  *
+ * A run is split instead, and only in the second case. In the others, it hands over its spans by itself: see long-runs.ts.
+ *
  * A scan that has just started or is nearly done is left alone, so a healthy job scans everything once.
  */
 
 import type { NodeId } from "../../../base/ids.js";
+import { isRun } from "../../../job/tree.js";
 import type { Attempt, SpanMeasurement } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
@@ -25,8 +28,14 @@ const MIN_CONCLUSIVE_RATES = 3;
 export class SlowSpans {
   readonly #state: ReductionState;
   readonly #request: (fetch: VertexFetch, node: NodeId) => void;
+  readonly #split: (fetch: VertexFetch) => void;
 
-  constructor(state: ReductionState, request: (fetch: VertexFetch, node: NodeId) => void) {
+  constructor(
+    state: ReductionState,
+    request: (fetch: VertexFetch, node: NodeId) => void,
+    split: (fetch: VertexFetch) => void,
+  ) {
+    this.#split = split;
     this.#state = state;
     this.#request = request;
   }
@@ -50,6 +59,11 @@ export class SlowSpans {
       if (fetch.isDone) continue;
       for (const attempt of fetch.attempts) attempt.isVerySlow = this.#isVerySlow(fetch, attempt);
       if (!this.#isAnotherNeeded(fetch, siblings, rates)) continue;
+      if (isRun(fetch.vertex)) {
+        const canMove = firstOf(takeoverCandidates(fetch, this.#state)) !== undefined;
+        if (canMove && fetch.attempts.some((attempt) => attempt.isVerySlow)) this.#split(fetch);
+        continue;
+      }
       const other = idle().nodeFor(fetch) ?? firstOf(takeoverCandidates(fetch, this.#state));
       if (other === undefined) continue;
       idle().take(other);
@@ -94,6 +108,7 @@ export class SlowSpans {
     if (measurement === undefined) return false;
     const others = rates.matching(fetch.work, (id) => id !== attempt.node && healthy.has(id));
     if (isVerySlow(measurement, fetch.bytes, others)) return true;
+    if (isRun(fetch.vertex)) return false;
     if (others.length === 0 && this.#isLong(attempt, fetch, measurement)) return true;
     return others.length < MIN_CONCLUSIVE_RATES && !healthy.has(attempt.node) && this.#takesLong(fetch, measurement);
   }
