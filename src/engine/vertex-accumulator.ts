@@ -17,12 +17,12 @@ import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import { ALL_GROUPS, type GroupBucket } from "./partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "./partial/group-rows.js";
-import { isPackedPartial, openEnds, openPartial, verifyChecksum } from "./partial/partial-format.js";
+import { isPackedPartial, openEnds, openPartial, type PartialHead, verifyChecksum } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSchema } from "./partial/row-schema.js";
 import { type RowSource, rangeOf, sourceOf } from "./partial/row-source.js";
 import type { TableInput } from "./partial/row-window.js";
-import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
+import { PendingPartial } from "./partial/seal-partial.js";
 import { DerivedGroups } from "./pipeline/derived-groups.js";
 import {
   DEFAULT_SLOT_SEED,

@@ -343,7 +343,7 @@ export function chooseSpanLevel(fileBytes: readonly number[], threads: number, k
 }
 
 /** A smaller job has so few spans that runs would save little. */
-const MIN_RUNS_BYTES = 256 * 1024 * 1024;
+const MIN_RUNS_BYTES = 192 * 1024 * 1024;
 /** Enough to keep every thread busy, since the last runs can be divided. */
 const MIN_RUNS_PER_THREAD = 1.5;
 /** Runs of 16 MiB spans replace spans of 256 MiB up to this size. The manifest then has 16 times as many digests. */

@@ -3,9 +3,8 @@
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import { finishPartial, partialBytes, type TableSize, writeHeader } from "./partial-format.js";
+import { finishPartial, type PartialHead, partialBytes, type TableSize, writeHeader } from "./partial-format.js";
 import type { TableLayout } from "./row-window.js";
-import type { PartialHead } from "./seal-partial.js";
 
 const BLOCK_BYTES = 2 * 1024 * 1024;
 

@@ -44,6 +44,12 @@ export interface PartialContents {
   readonly coverageBytes: number;
 }
 
+/** The data for a partial's header. */
+export interface PartialHead {
+  readonly planDigest: Digest;
+  readonly contents: PartialContents;
+}
+
 /** The rows of a table, in canonical order. */
 interface OpenedRows {
   readonly rowCount: number;

@@ -1,7 +1,6 @@
 /** Serializes a vertex's tables as a partial. The same rows and metadata always produce the same bytes. */
 
 import { crc32 } from "node:zlib";
-import type { Digest } from "../../base/ids.js";
 import type { PartialSize } from "../../job/hash-bucket.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { GroupRow } from "./group-rows.js";
@@ -10,7 +9,7 @@ import {
   beginPartial,
   endOfPartial,
   finishPartial,
-  type PartialContents,
+  type PartialHead,
   partialBytes,
   partialHeaderBytes,
   type TableSize,
@@ -20,12 +19,6 @@ import { partialDigestOf } from "./partial-size.js";
 import type { PartialTable } from "./partial-table.js";
 import { MARKED_BUCKETS, RowMarker, type RowMarks } from "./row-marks.js";
 import { type Append, fillFromStart } from "./seal.js";
-
-/** The data for a partial's header. */
-export interface PartialHead {
-  readonly planDigest: Digest;
-  readonly contents: PartialContents;
-}
 
 export interface Sealed {
   /** CRC-32 of all bytes. */

@@ -3,9 +3,9 @@
 import type { GroupBucket } from "../partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "../partial/group-rows.js";
 import { PackedWriter } from "../partial/packed-writer.js";
+import type { PartialHead } from "../partial/partial-format.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { TableInput } from "../partial/row-window.js";
-import type { PartialHead } from "../partial/seal-partial.js";
 import type { PlanGroups } from "./plan-groups.js";
 
 /** Returns the groups to keep. Those that it keeps of a union must be among those that it keeps of the parts. */

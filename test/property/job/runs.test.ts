@@ -124,7 +124,7 @@ test.each([
   ["beside a node of the previous release", LOGS, 8, { allowsRuns: false }],
   ["over a time range", LOGS, 8, { extent: { sinceMs: 0 } }],
   ["with less than a run and a half per thread", LOGS, 16, {}],
-  ["that is small", [200 * LEAF_BYTES], 1, {}],
+  ["that is small", [150 * LEAF_BYTES], 1, {}],
 ])("A job %s has no runs", (_name, sizes, threads, request) => {
   expect(planned(sizes, threads, request).spans.filter(isRun)).toEqual([]);
 });
