@@ -4,10 +4,10 @@
  */
 
 import { isRun } from "../../../job/tree.js";
+import { helpersOf } from "../computing/run-helpers.js";
 import type { VertexTask } from "../computing/vertex-task.js";
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
-import { helpersOf } from "./run-helpers.js";
 
 export function stopLongRuns(state: ReductionState): void {
   for (const task of state.tasks.values()) {
