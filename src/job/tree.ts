@@ -18,7 +18,7 @@ import { assert } from "../base/assert.js";
 export const LEAF_BYTES = 1024 * 1024;
 export const FAN_IN = 16;
 /** The same for every job and cluster, so that a run stays cached when either grows. */
-export const RUN_SPANS = 8;
+const RUN_SPANS = 8;
 
 interface Restriction {
   /** Restricts a vertex above the spans to the spans of one zone. An index into `Manifest.zones`. */
