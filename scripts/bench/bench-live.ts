@@ -12,10 +12,11 @@ import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-
 import { Figures } from "./live/figures.js";
 import { LiveCluster, type Usage } from "./live/live-cluster.js";
 import { ACTIONS, LiveLogs, type LiveRecord } from "./live/live-logs.js";
+import { overload } from "./live/overload.js";
 
 const HELP = `Usage: npm run tool -- bench-live [options]
 
-  --only LIST      the phases after "idle" and "keeping" (default rules,search,jobs)
+  --only LIST      the phases after "idle" and "keeping" (default rules,search,jobs); "overload" adds 200 concurrent searches to the rules
   --nodes N        the size of the cluster (default 3)
   --rate N         lines per second and node, in 50 logs (default 200)
   --idle-files N   further logs that do not grow (default 0)
@@ -38,8 +39,8 @@ function check(what: string, actual: number, expected: number): void {
 const countOf = ({ machines }: LiveCluster, matches: (record: LiveRecord) => boolean): number =>
   machines.reduce((sum, { records }) => sum + records.filter(matches).length, 0);
 
-/** Sixteen searches and four SQL rules, over two ticks. */
-async function rulesPhase(cluster: LiveCluster): Promise<void> {
+/** Applies sixteen searches and four SQL rules. `measure` starts between two ticks, and must take two more. */
+async function withRules(cluster: LiveCluster, measure: () => Promise<void>): Promise<void> {
   const searches = ["pods", "system"].flatMap((source) => ACTIONS.map((action) => ({ source, action })));
   const rules = [
     ...searches.map(({ source, action }) => ({ sources: [source], search: `${action} level:error` })),
@@ -52,27 +53,59 @@ async function rulesPhase(cluster: LiveCluster): Promise<void> {
   writeFileSync(path, JSON.stringify({ rules }));
   await cluster.logmr(["alerts", "apply", path]);
   await sleep(1.5 * TICK_MS - (Date.now() % TICK_MS));
-  figures.add("20 rules", await cluster.measure(() => sleep(2 * TICK_MS)));
-  const tickMs = Date.now() - (Date.now() % TICK_MS);
+  const lastTickMs = Date.now() + 2 * TICK_MS - (Date.now() % TICK_MS);
+  const measuring = measure();
+  // The rules are listed before the next tick, so one that is late has no value.
+  await sleep(2 * TICK_MS);
   const listed: { name: string; state: string; recent: { time: string; value: number }[] }[] = JSON.parse(
     await cluster.logmr(["alerts", "list", "--output", "json"]),
   );
+  await measuring;
   check("healthy rules", listed.filter(({ state }) => state === "ok").length, rules.length);
   for (const [index, { source, action }] of searches.entries()) {
     const { recent = [] } = listed.find(({ name }) => name === `rule${index}`) ?? {};
-    const isCounted = (record: LiveRecord): boolean =>
-      record.timeMs >= tickMs - WINDOW_MS &&
-      record.timeMs < tickMs &&
-      record.source === source &&
-      record.action === action &&
-      record.level === "error";
-    check(
-      `rule${index}`,
-      recent.find(({ time }) => Date.parse(time) === tickMs)?.value ?? -1,
-      countOf(cluster, isCounted),
-    );
+    for (const tickMs of [lastTickMs - TICK_MS, lastTickMs]) {
+      const isCounted = (record: LiveRecord): boolean =>
+        record.timeMs >= tickMs - WINDOW_MS &&
+        record.timeMs < tickMs &&
+        record.source === source &&
+        record.action === action &&
+        record.level === "error";
+      check(
+        `rule${index}`,
+        recent.find(({ time }) => Date.parse(time) === tickMs)?.value ?? -1,
+        countOf(cluster, isCounted),
+      );
+    }
   }
   for (const { name } of rules) await cluster.logmr(["alerts", "delete", name]);
+}
+
+const rulesPhase = (cluster: LiveCluster): Promise<void> =>
+  withRules(cluster, async () => figures.add("20 rules", await cluster.measure(() => sleep(2 * TICK_MS))));
+
+/** Afterward, every line must be there, also those of the pods that were deleted during the load. */
+async function overloadPhase(cluster: LiveCluster): Promise<void> {
+  await withRules(cluster, async () => figures.add("overload", ...(await overload(cluster, MINUTE_MS))));
+  const untilMs = Date.now();
+  const sql = "SELECT count(*) AS n FROM logs";
+  const [{ n }] = JSON.parse(
+    await cluster.logmr([
+      "query",
+      sql,
+      "pods:",
+      "system:",
+      "--until",
+      new Date(untilMs).toISOString(),
+      "--output",
+      "json",
+    ]),
+  );
+  check(
+    "lines",
+    n,
+    countOf(cluster, ({ timeMs }) => timeMs < untilMs),
+  );
 }
 
 async function findOnce(cluster: LiveCluster, id: string, flags: readonly string[], turn = 0): Promise<number> {
@@ -159,6 +192,7 @@ async function measureOnce(cluster: LiveCluster, { phases, nodes, oldPods, memor
   figures.add("keeping", keeping);
   if (phases.includes("rules")) await rulesPhase(cluster);
   if (phases.includes("search")) await searchPhase(cluster, keeping, oldPods);
+  if (phases.includes("overload")) await overloadPhase(cluster);
   if (phases.includes("jobs")) await jobsPhase(cluster, sinceMs);
 }
 

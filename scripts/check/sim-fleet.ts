@@ -1,8 +1,9 @@
-/** Simulates jobs over the private files of a large cluster. Exits with code 1 if a result is wrong or a target is missed. */
+/** Simulates searches and jobs over the private files of a large cluster. Exits with code 1 if a result is wrong or a target is missed. */
 
 import { messageOf } from "../../src/base/message-of.js";
 
 import { runFleetHistory } from "../../test/sim/fleet-history.js";
+import { FleetSearch } from "../../test/sim/fleet-search.js";
 import { SELECTING_JOBS, SimulatedFleet } from "../../test/sim/simulated-fleet.js";
 import { readFlags, wholeNumber } from "../command-line.js";
 
@@ -22,6 +23,9 @@ const members = wholeNumber("--members", values.members, 0);
 const filesEach = wholeNumber("--files", values.files, 1);
 const seeds = wholeNumber("--seeds", values.seeds, 0);
 const SCAN_MS = 60_000;
+/** Each file has 1 MiB, so a search of this many is small. */
+const SEARCHED_FILES = 100;
+const SEARCH_MS = 100;
 
 function check(what: string, value: number, limit: number): void {
   if (value > limit) process.exitCode = 1;
@@ -37,7 +41,34 @@ function longJobMs(fleet: SimulatedFleet): number {
   return outcome.elapsedMs;
 }
 
+/** Compares a search with the two jobs that it takes beside a node of the previous release. */
+function checkSearch(): void {
+  const files = Math.min(filesEach, SEARCHED_FILES);
+  const fleet = new SimulatedFleet({ members, filesEach: files });
+  for (const { id } of fleet.nodes) fleet.scanMs.set(id, SEARCH_MS / files);
+  const busiest = (): readonly [number, number] => [
+    fleet.traffic.busiest("requests"),
+    fleet.traffic.busiest("bytes") / 1024,
+  ];
+  const first = fleet.run("fields", { sql: "SELECT 1 FROM 'web:**' LIMIT 1", dropsHolders: true }, 60_000, 1).job
+    ?.status.id;
+  const [fieldRequests, fieldKib] = busiest();
+  fleet.checkResult(
+    fleet.run("matches", { dropsHolders: true, ...(first && { continues: first, series: first }) }, 60_000, 1),
+    [],
+  );
+  const [requests, kib] = busiest();
+  for (const name of ["a node's first search", "a later search"]) {
+    const outcome = new FleetSearch(fleet, name).next(60_000);
+    fleet.checkResult(outcome, []);
+    check(`jobs for ${name}`, Number(outcome.way === "job"), 0);
+    check(`requests on the busiest node for ${name}`, busiest()[0], Math.max(fieldRequests, requests));
+    check(`KiB on the busiest node for ${name}`, busiest()[1], Math.floor(Math.max(fieldKib, kib)));
+  }
+}
+
 if (members > 0) {
+  checkSearch();
   const fleet = new SimulatedFleet({ members, filesEach });
   fleet.checkResult(fleet.run("healthy", {}, 60_000), []);
   check("MiB per job", fleet.traffic.bytes / 2 ** 20, 5);

@@ -9,6 +9,8 @@ export interface CacheOptions<Key, Value> {
   readonly maxBytes: number;
   /** Estimates the memory of an entry's key and value, in bytes. It is called once, by `set`. */
   readonly bytesOf: (value: Value, key: Key) => number;
+  /** Called for each entry that is dropped to make room. */
+  readonly onEvicted?: (key: Key, value: Value) => void;
 }
 
 /** Estimated bytes by the name of the cache. */
@@ -64,8 +66,9 @@ export class Cache<Key, Value> {
     const bytes = ENTRY_BYTES + this.#options.bytesOf(value, key);
     this.#bytes += bytes;
     if (this.#bytes > this.#options.maxBytes) {
-      for (const oldest of this.#entries.keys()) {
+      for (const [oldest, evicted] of this.#entries) {
         this.delete(oldest);
+        this.#options.onEvicted?.(oldest, evicted.value);
         if (this.#bytes <= this.#options.maxBytes) break;
       }
     }

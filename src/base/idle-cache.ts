@@ -7,6 +7,12 @@ interface Timers {
   setTimer(delayMs: number, fire: () => void): unknown;
 }
 
+interface IdleOptions<Value> extends Omit<CacheOptions<string, Value>, "onEvicted"> {
+  readonly idleMs: number;
+  /** Also receives the time since the value's last use. */
+  readonly onEvicted?: (key: string, value: Value, idleMs: number) => void;
+}
+
 export class IdleCache<Value> {
   readonly #clock: Timers;
   readonly #idleMs: number;
@@ -14,13 +20,14 @@ export class IdleCache<Value> {
   #isSweepDue = false;
 
   /** A value is dropped between `idleMs` and one and a half times as long after its last use. */
-  constructor(
-    clock: Timers,
-    { idleMs, bytesOf, ...options }: CacheOptions<string, Value> & { readonly idleMs: number },
-  ) {
+  constructor(clock: Timers, { idleMs, bytesOf, onEvicted, ...options }: IdleOptions<Value>) {
     this.#clock = clock;
     this.#idleMs = idleMs;
-    this.#entries = new Cache({ ...options, bytesOf: ({ value }, key) => key.length + bytesOf(value, key) });
+    this.#entries = new Cache({
+      ...options,
+      bytesOf: ({ value }, key) => key.length + bytesOf(value, key),
+      onEvicted: (key, { value, usedMs }) => onEvicted?.(key, value, clock.nowMs() - usedMs),
+    });
   }
 
   get(key: string): Value | undefined {
@@ -32,6 +39,11 @@ export class IdleCache<Value> {
   set(key: string, value: Value): void {
     this.#entries.set(key, { value, usedMs: this.#clock.nowMs() });
     this.#scheduleSweep();
+  }
+
+  usedWithin(ageMs: number): readonly (readonly [key: string, value: Value])[] {
+    const sinceMs = this.#clock.nowMs() - ageMs;
+    return [...this.#entries].filter(([, { usedMs }]) => usedMs >= sinceMs).map(([key, { value }]) => [key, value]);
   }
 
   #scheduleSweep(): void {

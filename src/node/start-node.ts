@@ -189,7 +189,7 @@ async function assemble(
     },
   };
   const [journal, driver] = [new Journal(log), new NodeDriver(ports, settings)];
-  const small = addSmallQueries(driver, ports, journal, metrics);
+  const small = addSmallQueries(driver, { ...ports, secret: () => trust?.file.issuerKey ?? "" }, journal, metrics);
   driver.start();
   trust?.onRenewed(beginEpoch(trust, driver, log));
   const stopDiscovery = discovery.follow(self, (changed) => driver.join(changed));

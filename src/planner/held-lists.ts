@@ -6,7 +6,7 @@
 import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
 import { IdleCache } from "../base/idle-cache.js";
-import type { Digest, JobId, NodeId } from "../base/ids.js";
+import type { Digest, NodeId } from "../base/ids.js";
 import type { ManifestFile } from "../job/manifest.js";
 import { isFile, type ManifestListing } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
@@ -24,11 +24,13 @@ import { splitRequest } from "./selections.js";
 import { withDigests } from "./with-digests.js";
 
 /** Longer than the pause between two queries of a snapshot, which may wait in a queue or for a slow reader. */
-const IDLE_MS = 5 * 60_000;
-const MAX_BYTES = 8 * 2 ** 20;
-/** Estimates of what a file and a path take in memory. */
+const OF_SNAPSHOTS = { idleMs: 5 * 60_000, maxBytes: 8 * 2 ** 20 };
+/** A single query that loses its list continues as a job, which lists the files again. */
+const OF_SINGLE_QUERIES = { idleMs: 10_000, maxBytes: 4 * 2 ** 20 };
+/** A list that was used this recently is saved to disk if it must leave the memory. */
+const IN_USE_MS = 60_000;
+/** An estimate of what a file takes in memory. */
 const FILE_BYTES = 400;
-const PATH_BYTES = 150;
 
 export interface HeldList extends StoredListing {
   /** The request that found the files. */
@@ -49,59 +51,40 @@ export class HeldLists {
   readonly #stored: ListingStore;
   readonly #self: NodeId;
   readonly #clock: Pick<Clock, "wallMs">;
-  readonly #lists: IdleCache<HeldList>;
-  /** By snapshot and question. */
-  readonly #responses: IdleCache<Listing>;
+  readonly #ofSnapshots: IdleCache<HeldList>;
+  readonly #ofSingleQueries: IdleCache<HeldList>;
   #listCount = 0;
 
   constructor(catalog: ListingCatalog, stored: ListingStore, self: NodeId, clock: Clock) {
-    const limits = { idleMs: IDLE_MS, maxBytes: MAX_BYTES };
-    this.#lists = new IdleCache(clock, {
-      ...limits,
-      name: "held-lists",
-      bytesOf: ({ files }) => (1 + files.length) * FILE_BYTES,
-    });
-    this.#responses = new IdleCache(clock, {
-      ...limits,
-      name: "held-summaries",
-      maxBytes: MAX_BYTES / 2,
-      bytesOf: sizeOfResponse,
-    });
+    const common = { name: "held-lists", bytesOf: ({ files }: HeldList): number => (1 + files.length) * FILE_BYTES };
+    const onEvicted = (key: string, list: HeldList, idleMs: number): void => {
+      if (idleMs < IN_USE_MS) this.#save(key, list);
+    };
+    this.#ofSnapshots = new IdleCache(clock, { ...common, ...OF_SNAPSHOTS, onEvicted });
+    this.#ofSingleQueries = new IdleCache(clock, { ...common, ...OF_SINGLE_QUERIES });
     this.#catalog = catalog;
     this.#stored = stored;
     this.#self = self;
     this.#clock = clock;
   }
 
-  /**
-   * Lists the files, and returns a summary in their place. A snapshot gets the same response again, so it survives the node that
-   * planned it. If a summary cannot describe the files, the response is that for a job.
-   */
-  list(snapshot: JobId, question: Question, done: (listing: Listing) => void): void {
-    const key = snapshot + JSON.stringify(question);
-    const known = this.#responses.get(key);
-    if (known !== undefined) {
-      done(known);
-      return;
-    }
+  /** Lists the files, and returns a summary in their place. If a summary cannot describe them, the response is that for a job. */
+  list(question: Question, isOfSnapshot: boolean, done: (listing: Listing) => void): void {
+    const lists = isOfSnapshot ? this.#ofSnapshots : this.#ofSingleQueries;
     // The times that earlier scans have seen can skip old text.
     const needsLineage = (question.seekMs ?? question.extent?.sinceMs) !== undefined;
     this.#catalog.list(
       { ...question, detail: "sizes", needsLineage },
-      (listing, dividesTails) => this.#hold({ ...listing, question, dividesTails }),
-      (listing) => {
-        if (listing.files.some(isExplicit)) return this.#catalog.describe(question, done);
-        this.#responses.set(key, listing);
-        done(listing);
-      },
+      (listing, dividesTails) => this.#hold(lists, { ...listing, question, dividesTails }),
+      (listing) => (listing.files.some(isExplicit) ? this.#catalog.describe(question, done) : done(listing)),
     );
   }
 
-  #hold(list: HeldList): Digest {
+  #hold(lists: IdleCache<HeldList>, list: HeldList): Digest {
     this.#listCount += 1;
     // Cache keys may come to include it, so it must never be reused.
     const key = digestOf(`logmr held list ${this.#self} ${this.#clock.wallMs()} ${this.#listCount}`);
-    this.#lists.set(key, {
+    lists.set(key, {
       ...list,
       files: list.files.map(({ tailDigests: _, ...file }) => ({ ...file, isHeld: true })),
     });
@@ -113,7 +96,10 @@ export class HeldLists {
     { digest, source }: Pick<ManifestListing, "digest" | "source">,
     submitter: Submitter | undefined,
   ): HeldList | undefined {
-    const list = this.#lists.get(digest);
+    const list =
+      this.#ofSnapshots.get(digest) ??
+      this.#ofSingleQueries.get(digest) ??
+      (this.#stored.get(savedKeyOf(digest), source, submitter) as HeldList | undefined);
     return list?.limits === limitsKeyOf(submitter?.sources) && list.question.source === source ? list : undefined;
   }
 
@@ -139,6 +125,15 @@ export class HeldLists {
     );
   }
 
+  /** Saves the lists that are in use, so that their snapshots survive a restart. */
+  saveRecent(): void {
+    for (const [key, list] of this.#ofSnapshots.usedWithin(IN_USE_MS)) this.#save(key, list);
+  }
+
+  #save(key: string, list: HeldList): void {
+    this.#stored.put(list, savedKeyOf(key));
+  }
+
   /** Makes a list available to jobs, under the same key. Does nothing if it is lost. */
   store(entry: ManifestListing, submitter: Submitter | undefined, done: () => void): void {
     const list = this.get(entry, submitter);
@@ -159,9 +154,5 @@ export class HeldLists {
 
 const isExplicit = ({ summary, problem }: FileDescription): boolean => summary === undefined && problem === undefined;
 
-const sizeOfResponse = ({ files }: Listing): number =>
-  files.reduce(
-    (sum, { summary }) =>
-      sum + FILE_BYTES * (1 + (summary?.kinds.length ?? 0)) + PATH_BYTES * (summary?.onDisk.length ?? 0),
-    FILE_BYTES,
-  );
+/** The list's own key is reserved for its version with digests. */
+const savedKeyOf = (key: string): Digest => digestOf("logmr saved list\0", key);

@@ -64,11 +64,11 @@ export class SourcePlanner implements Planner {
   readonly #self: NodeId;
   readonly #finder: SourceFinder;
   readonly #clock: Pick<Clock, "wallMs">;
-  readonly #listings: ListingStore | undefined;
+  readonly #listings: Pick<ListingStore, "get"> | undefined;
   readonly #stages = new WeakMap<ScanHeader, Stage>();
 
   /** `listings` are those of the `ListingCatalog` of this node. */
-  constructor(self: NodeId, finder: SourceFinder, clock: Pick<Clock, "wallMs">, listings?: ListingStore) {
+  constructor(self: NodeId, finder: SourceFinder, clock: Pick<Clock, "wallMs">, listings?: Pick<ListingStore, "get">) {
     this.#listings = listings;
     this.#self = self;
     this.#finder = finder;

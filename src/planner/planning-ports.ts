@@ -34,5 +34,8 @@ export function planningPorts(
   const catalog = new ListingCatalog(sources, listings, self, clock);
   const finder = new SourceFinder(catalog, exchange, clock);
   const lists = new HeldLists(catalog, listings, self.id, clock);
-  return { catalog, finder, lists, planner: new SourcePlanner(self.id, finder, clock, listings) };
+  // A job may take over from a small query before a slow holder has stored its list.
+  const get: ListingStore["get"] = (digest, source, submitter) =>
+    listings.get(digest, source, submitter) ?? lists.get({ digest, source }, submitter);
+  return { catalog, finder, lists, planner: new SourcePlanner(self.id, finder, clock, { get }) };
 }

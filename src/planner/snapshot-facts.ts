@@ -25,8 +25,8 @@ export interface OpenedSnapshot {
   /** The value of `JobRequest.continues` for its queries. */
   readonly id: JobId;
   readonly facts: SnapshotFacts;
-  /** The value of `now()` in its queries. Absent if the facts are a guess, for which nothing was listed. */
-  readonly nowMs?: number | undefined;
+  /** Whether the facts are those of an earlier snapshot, because nothing was listed yet. */
+  readonly isGuess: boolean;
   /** Whether none of its queries can be small, as over a shared source. */
   readonly runsJobs: boolean;
 }

@@ -3,7 +3,7 @@
  * calls more than a few of them. See docs/internals/protocol.md#small-queries.
  */
 
-import type { JobId, NodeId } from "../base/ids.js";
+import type { NodeId } from "../base/ids.js";
 import type { ScanHeader } from "../job/manifest.js";
 import type { ManifestListing } from "../job/manifest-entry.js";
 import type { Submitter } from "../job/submitter.js";
@@ -29,7 +29,8 @@ export interface HolderTask {
 export interface HolderRequest {
   /** With `store`, the holders make their lists available to a job. */
   readonly action: "list" | "scan" | "store";
-  readonly snapshot: JobId;
+  /** Whether later queries may read the same lists. */
+  readonly isOfSnapshot: boolean;
   readonly submitter?: Submitter | undefined;
   readonly questions: readonly Question[];
   /** What to scan for. With the action `list`, its kinds are a guess. */
@@ -37,10 +38,15 @@ export interface HolderRequest {
   readonly tasks: readonly HolderTask[];
 }
 
-export interface Scanned {
-  readonly partials: readonly Uint8Array[];
+export interface OmittedBytes {
   /** The decoded size of the text that indexes ruled out. */
   readonly ruledOutBytes: number;
+  /** What was skipped after the offsets of seeking, because it is known to be old. */
+  readonly skippedBytes: number;
+}
+
+export interface Scanned extends OmittedBytes {
+  readonly partials: readonly Uint8Array[];
 }
 
 /**

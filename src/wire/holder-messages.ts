@@ -1,12 +1,12 @@
 /** Encodes the requests of small queries and their replies. Like job records, they are compressed JSON; partials follow as they are. */
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
-import type { HolderReply, HolderRequest, NotScanned } from "../ports/holder-requests.js";
+import type { HolderReply, HolderRequest, NotScanned, OmittedBytes } from "../ports/holder-requests.js";
 import type { Listing } from "../ports/source-catalog.js";
 
-/** The JSON of a reply. It follows its own length, as four little-endian bytes. */
+/** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
 interface ReplyHead extends Pick<HolderReply, "holders"> {
-  readonly scan: NotScanned | { readonly partialBytes: readonly number[]; readonly ruledOutBytes: number };
+  readonly scan: NotScanned | (OmittedBytes & { readonly partials: readonly number[] });
 }
 
 const LENGTH_BYTES = 4;
@@ -29,10 +29,7 @@ export function holderReplyToBytes({ holders, scan }: HolderReply): Uint8Array {
   const partials = typeof scan === "string" ? [] : scan.partials;
   const head = deflateJson({
     holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(forOthers) })),
-    scan:
-      typeof scan === "string"
-        ? scan
-        : { partialBytes: partials.map(({ length }) => length), ruledOutBytes: scan.ruledOutBytes },
+    scan: typeof scan === "string" ? scan : { ...scan, partials: partials.map(({ length }) => length) },
   } satisfies ReplyHead);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32LE(head.length);
@@ -47,9 +44,9 @@ export function holderReplyFromBytes(bytes: Uint8Array): HolderReply | undefined
   if (!Array.isArray(holders) || scan === undefined) return undefined;
   if (typeof scan === "string") return { holders, scan };
   // Each partial gets its own buffer, because a thread receives a copy of the whole buffer.
-  const partials = scan.partialBytes.map((length) => {
+  const partials = scan.partials.map((length) => {
     end += length;
     return new Uint8Array(bytes.subarray(end - length, end));
   });
-  return end === bytes.length ? { holders, scan: { partials, ruledOutBytes: scan.ruledOutBytes } } : undefined;
+  return end === bytes.length ? { holders, scan: { ...scan, partials } } : undefined;
 }

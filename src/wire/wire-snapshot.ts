@@ -4,9 +4,9 @@ import type { JobId } from "../base/ids.js";
 import { LogTraits, type OpenedSnapshot as WireSnapshot } from "../generated/logmr/v1/jobs.js";
 import type { OpenedSnapshot } from "../planner/snapshot-facts.js";
 
-export const openedToWire = ({ id, nowMs, runsJobs, facts }: OpenedSnapshot): WireSnapshot => ({
+export const openedToWire = ({ id, isGuess, runsJobs, facts }: OpenedSnapshot): WireSnapshot => ({
   id,
-  nowMs: nowMs === undefined ? undefined : BigInt(Math.floor(nowMs)),
+  isGuess,
   fields: [...facts.fields],
   traits: facts.traits,
   bytes: BigInt(facts.bytes),
@@ -16,8 +16,16 @@ export const openedToWire = ({ id, nowMs, runsJobs, facts }: OpenedSnapshot): Wi
   runsJobs,
 });
 
-export function openedFromWire({ id, nowMs, runsJobs, fields, files, sources, ...rest }: WireSnapshot): OpenedSnapshot {
+export function openedFromWire({
+  id,
+  isGuess,
+  runsJobs,
+  fields,
+  files,
+  sources,
+  ...rest
+}: WireSnapshot): OpenedSnapshot {
   const traits = rest.traits ?? LogTraits.decode(new Uint8Array());
   const facts = { fields, traits, bytes: Number(rest.bytes), files, holders: rest.holdersTotal, sources };
-  return { id: id as JobId, nowMs: nowMs === undefined ? undefined : Number(nowMs), runsJobs, facts };
+  return { id: id as JobId, isGuess, runsJobs, facts };
 }

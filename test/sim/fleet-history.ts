@@ -1,9 +1,10 @@
-/** A random series of jobs over private files, during which members freeze, crash, restart and lose their disks. */
+/** A random series of small queries and jobs over private files, during which members freeze, crash, restart and lose their disks. */
 
 import { ok } from "node:assert";
 import { definedOnly } from "../../src/base/defined-only.js";
 import type { JobRequest } from "../../src/job/request.js";
 import { RandomStream } from "../support/random-stream.js";
+import { FleetSearch } from "./fleet-search.js";
 import { SimulatedFleet } from "./simulated-fleet.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
@@ -23,14 +24,20 @@ export function runFleetHistory(seed: number): void {
   });
   const faults = new Map<string, Fault>();
   let series: Pick<JobRequest, "continues" | "series"> = {};
-  for (let number = 0; number < 3; number += 1) {
+  const ways = new RandomStream(seed, "ways");
+  const isSmall = ways.chance(0.5);
+  let search = new FleetSearch(fleet, "first");
+  for (let number = 0; number < (isSmall ? 5 : 3); number += 1) {
+    if (ways.chance(0.4)) search = new FleetSearch(fleet, `search ${number}`);
     const victim = random.pick(fleet.nodes.slice(1));
     if (random.chance(0.6) && !faults.has(victim.id)) {
       const [fault, downMs] = [random.pick(FAULTS), random.between(100, 9000)];
       faults.set(victim.id, fault);
       fleet.time.schedule(random.between(0, random.pick([10, 400, 9000])), () => inject(fleet, victim, fault, downMs));
     }
-    const outcome = fleet.run(`job ${seed} ${number}`, { dropsHolders: true, ...series }, 120_000);
+    const outcome = isSmall
+      ? search.next(120_000)
+      : fleet.run(`job ${seed} ${number}`, { dropsHolders: true, ...series }, 120_000);
     const { id, absentHolders = [], hasInputChanged, error } = outcome.job?.status ?? {};
     if (hasInputChanged) {
       const hasLostList = [...faults].some(
@@ -38,6 +45,7 @@ export function runFleetHistory(seed: number): void {
       );
       ok(hasLostList, error ?? "");
       series = {};
+      search = new FleetSearch(fleet, `again ${number}`);
       continue;
     }
     ok(

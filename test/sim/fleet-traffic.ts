@@ -1,80 +1,101 @@
-/** Counts what the jobs of a simulated fleet send. Sizes are payloads, without the headers of any transport. */
+/** Counts what the queries of a simulated fleet send. Sizes are payloads, without the headers of any transport. */
 
+import { getOrCreate } from "../../src/base/get-or-create.js";
+import type { NodeId } from "../../src/base/ids.js";
 import { FileDescription as WireDescription } from "../../src/generated/logmr/v1/exchange.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { Exchange } from "../../src/ports/exchange.js";
 import { allMessagesOf } from "../../src/wire/file-descriptions.js";
 import { holderReplyToBytes, holderRequestToBytes } from "../../src/wire/holder-messages.js";
 
-const [JOB_TAG] = encodeControl({ core: "job", message: { kind: "beacon", jobs: [] } });
+const QUERY_TAGS = [
+  encodeControl({ core: "job", message: { kind: "beacon", jobs: [] } })[0],
+  encodeControl({ core: "small", message: {} })[0],
+];
 /** The approximate size of a message that has only IDs and numbers. */
 const SMALL_MESSAGE_BYTES = 128;
 const PROGRESS_BYTES = 24;
 
+/** The two members between which something is sent. */
+type Ends = readonly NodeId[];
+
 export class FleetTraffic {
   /** Calls and pulls. */
   requests = 0;
-  /** Includes the gossip about jobs, but not that of membership. */
+  /** Includes the gossip about queries, but not that of membership. */
   bytes = 0;
   maxRecordBytes = 0;
+  /** What each member has sent and received. */
+  byNode = new Map<NodeId, { requests: number; bytes: number }>();
 
   reset(): void {
     Object.assign(this, new FleetTraffic());
   }
 
-  #request(bytes = 0): void {
-    this.requests += 1;
-    this.bytes += SMALL_MESSAGE_BYTES + bytes;
+  /** Returns the highest count of any member. */
+  busiest(unit: "requests" | "bytes"): number {
+    return Math.max(0, ...Array.from(this.byNode.values(), (counts) => counts[unit]));
   }
 
-  countControl(message: Uint8Array): void {
-    if (message[0] === JOB_TAG) this.bytes += message.length;
+  #count(ends: Ends, bytes: number, requests = 0): void {
+    for (const counts of [this, ...ends.map((id) => getOrCreate(this.byNode, id, () => ({ requests: 0, bytes: 0 })))]) {
+      counts.requests += requests;
+      counts.bytes += bytes;
+    }
   }
 
-  meter(exchange: Exchange): Exchange {
+  #request(ends: Ends, bytes = 0): void {
+    this.#count(ends, SMALL_MESSAGE_BYTES + bytes, 1);
+  }
+
+  countControl(message: Uint8Array, ends: Ends): void {
+    if (QUERY_TAGS.includes(message[0])) this.#count(ends, message.length);
+  }
+
+  meter(exchange: Exchange, self: NodeId): Exchange {
     return {
       start: (handlers) => exchange.start(handlers),
       pull: (from, request, events) => {
-        this.#request(request.excerpt?.length);
+        this.#request([self, from.id], request.excerpt?.length);
         return exchange.pull(from, request, {
           ...events,
           onProgress: (progress) => {
-            this.bytes += PROGRESS_BYTES;
+            this.#count([self, from.id], PROGRESS_BYTES);
             events.onProgress(progress);
           },
           onPartial: (partial, origin) => {
-            this.bytes += partial instanceof Uint8Array ? partial.length : 0;
+            this.#count([self, from.id], partial instanceof Uint8Array ? partial.length : 0);
             events.onPartial(partial, origin);
           },
         });
       },
       replicate: (to, record, done) => {
-        this.#request(record.length);
+        this.#request([self, to.id], record.length);
         this.maxRecordBytes = Math.max(this.maxRecordBytes, record.length);
         exchange.replicate(to, record, done);
       },
       fetchRecord: (from, id, done) => {
-        this.#request();
+        this.#request([self, from.id]);
         exchange.fetchRecord(from, id, (record) => {
-          this.bytes += record instanceof Uint8Array ? record.length : 0;
+          this.#count([self, from.id], record instanceof Uint8Array ? record.length : 0);
           done(record);
         });
       },
       ask: (holder, request, events) => {
-        this.#request(holderRequestToBytes(request).length);
+        this.#request([self, holder.id], holderRequestToBytes(request).length);
         return exchange.ask(holder, request, {
           ...events,
           reply: (reply) => {
-            if (reply !== "unreachable") this.bytes += holderReplyToBytes(reply).length;
+            if (reply !== "unreachable") this.#count([self, holder.id], holderReplyToBytes(reply).length);
             events.reply(reply);
           },
         });
       },
       describe: (from, request, done) => {
-        this.#request();
+        this.#request([self, from.id]);
         exchange.describe(from, request, (files) => {
-          if (files !== "unreachable")
-            for (const message of allMessagesOf(files)) this.bytes += WireDescription.encode(message).finish().length;
+          for (const message of files === "unreachable" ? [] : allMessagesOf(files))
+            this.#count([self, from.id], WireDescription.encode(message).finish().length);
           done(files);
         });
       },

@@ -13,8 +13,10 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "
 import { inMemory } from "../../src/job/result.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
+import type { NodeDriver } from "../../src/node/driver/node-driver.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { FinishedJob } from "../../src/node/node-service.js";
+import { SmallQueries } from "../../src/node/small/small-queries.js";
 import { planningPorts } from "../../src/planner/planning-ports.js";
 import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { PeerNetworkHandlers } from "../../src/ports/peer-network.js";
@@ -83,6 +85,9 @@ export class SimulatedFleet {
   readonly traffic = new FleetTraffic();
   readonly network: SimulatedNetwork;
   readonly #handlers = new Map<NodeId, PeerNetworkHandlers>();
+  readonly #attach = new Map<NodeId, (driver: NodeDriver) => void>();
+  /** Those of each member's latest generation. */
+  readonly smallQueries = new Map<NodeId, SmallQueries>();
   readonly files: readonly ToyFile[];
   readonly nodes: readonly SimulatedNode[];
   /** The name of the file of each finished scan. */
@@ -129,6 +134,7 @@ export class SimulatedFleet {
             revisions: hasOldMember && index === members - 1 ? OLD_REVISIONS : OWN_REVISIONS,
           },
           decorate: (ports) => this.#decorate(ports, { id, zone: `zone-${index % zones}`, threads: 2 }),
+          onDriver: (driver) => this.#attach.get(id)?.(driver),
         }),
     );
     for (const node of this.nodes) node.start();
@@ -150,23 +156,30 @@ export class SimulatedFleet {
     assert(peerNetwork !== null, "a simulated node has a network");
     const open = sources.open.bind(sources);
     sources.open = (...given) => (this.hungDisks.has(self.id) ? undefined : open(...given));
-    const exchange = this.traffic.meter(ports.exchange);
+    const exchange = this.traffic.meter(ports.exchange, self.id);
     const counted =
       (receive: PeerNetworkHandlers["onMessage"]): typeof receive =>
       (from, message) => {
-        this.traffic.countControl(message);
+        this.traffic.countControl(message, [from, self.id]);
         receive(from, message);
       };
     const start = (handlers: PeerNetworkHandlers): void => {
       this.#handlers.set(self.id, handlers);
       peerNetwork.start({ ...handlers, onMessage: counted(handlers.onMessage), onGossip: counted(handlers.onGossip) });
     };
-    return {
+    const all = {
       ...ports,
       exchange,
       peerNetwork: { ...peerNetwork, start },
       ...planningPorts(self, { ...ports, sources, exchange }),
     };
+    this.#attach.set(self.id, (node) => {
+      this.smallQueries.set(
+        self.id,
+        node.withSmallQueries((driver) => new SmallQueries({ ...all, driver, secret: () => "" })),
+      );
+    });
+    return all;
   }
 
   /** Submits a new count to a member, and waits up to `limitMs` of simulated time for its result. */
@@ -200,7 +213,7 @@ export class SimulatedFleet {
   }
 
   /** Throws unless the job names exactly the `absent` holders, and has the exact result for all others. */
-  checkResult({ job }: FleetOutcome, absent: readonly string[]): void {
+  checkResult({ job }: Pick<FleetOutcome, "job">, absent: readonly string[]): void {
     ok(job?.table !== undefined, job?.status.error ?? "the job did not finish");
     const { state, absentHolders, missing, coverage } = job.status;
     const present = this.files.filter(({ node }) => !absent.includes(node ?? ""));

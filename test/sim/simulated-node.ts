@@ -43,6 +43,8 @@ export interface NodeSetup {
   readonly incarnationOf: (generation: number) => number;
   /** Wraps the ports of a generation, for example to observe the calls. */
   readonly decorate?: (ports: DriverPorts, self: NodeId) => DriverPorts;
+  /** Called before the driver of a generation starts. */
+  readonly onDriver?: (driver: NodeDriver) => void;
 }
 
 /** The name in its credentials. */
@@ -159,6 +161,7 @@ export class SimulatedNode {
         this.leave();
       },
     });
+    this.#setup.onDriver?.(this.driver);
     this.driver.start();
   }
 

@@ -42,14 +42,14 @@ export class LiveCluster {
     this.machines.push(logs);
   }
 
+  /** Returns the gRPC address of the node whose turn it is. */
+  address(turn: number): string {
+    return this.#nodes[turn % this.#nodes.length]?.grpc ?? "";
+  }
+
   /** Returns the output of a command. Rejects unless it exits with 0. The nodes take turns. */
   async logmr(words: readonly string[], turn = 0): Promise<string> {
-    const command = [
-      join(this.#build, "dist/bin/logmr.js"),
-      ...words,
-      "--node",
-      this.#nodes[turn % this.#nodes.length]?.grpc ?? "",
-    ];
+    const command = [join(this.#build, "dist/bin/logmr.js"), ...words, "--node", this.address(turn)];
     return (await promisify(execFile)(process.execPath, command, { maxBuffer: 2 ** 28 })).stdout;
   }
 

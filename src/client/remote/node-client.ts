@@ -118,7 +118,7 @@ export interface SmallCall {
     | {
         readonly key: string;
         readonly request: JobRequest;
-        readonly nowMs: number | undefined;
+        readonly state: Buffer | undefined;
         readonly mayGuess: boolean;
       }
     | undefined;
@@ -127,6 +127,7 @@ export interface SmallCall {
 export interface SmallCallEvents {
   readonly signal?: AbortSignal | undefined;
   readonly onOpened?: (snapshot: OpenedSnapshot) => void;
+  readonly onState?: (state: Buffer) => void;
 }
 
 /** `opened` answers a call without a request. A node before 0.6 has `declined`. */
@@ -192,12 +193,18 @@ export class NodeClient {
   }
 
   /** Runs a small query. `onOpened` is called first if the call opens its snapshot, even if the query then fails. */
-  query({ clientKey, request, snapshot }: SmallCall, { signal, onOpened }: SmallCallEvents = {}): Promise<SmallAnswer> {
-    const nowMs = snapshot?.nowMs === undefined ? undefined : BigInt(snapshot.nowMs);
+  query(
+    { clientKey, request, snapshot }: SmallCall,
+    { signal, onOpened, onState }: SmallCallEvents = {},
+  ): Promise<SmallAnswer> {
     const call = this.#jobs.query({
       clientKey,
       request: request && requestToWire(request),
-      snapshot: snapshot && { ...snapshot, request: requestToWire(snapshot.request), nowMs },
+      snapshot: snapshot && {
+        ...snapshot,
+        request: requestToWire(snapshot.request),
+        state: snapshot.state ?? Buffer.alloc(0),
+      },
     });
     const cancel = (): void => call.cancel();
     signal?.addEventListener("abort", cancel);
@@ -208,6 +215,7 @@ export class NodeClient {
         call,
         ({ part }) => {
           if (part?.$case === "opened") onOpened?.(openedFromWire(part.value));
+          if (part?.$case === "state") onState?.(part.value);
           if (part?.$case === "result") collected.push(part.value);
           if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
         },

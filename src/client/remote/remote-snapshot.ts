@@ -61,13 +61,13 @@ export async function withRemoteSnapshot<Output>(
   const useSmall = (series: SmallSeries, facts: SnapshotFacts): Promise<Output> =>
     use(snapshotOf(options, facts, (query) => series.run({ ...query, title })));
   let opened = await small?.open(mayRepeatUse);
-  if (small !== undefined && opened !== undefined && opened.nowMs === undefined) {
+  if (small !== undefined && opened?.isGuess === true) {
     const attempt = useSmall(small, opened.facts);
     const hasFailedOnNode = await attempt.then(
       () => false,
       (error: unknown) => error instanceof NodeClientError,
     );
-    if (!small.isGuessWrong && (hasFailedOnNode || small.opened?.nowMs !== undefined)) return await attempt;
+    if (!small.isGuessWrong && (hasFailedOnNode || small.opened?.isGuess === false)) return await attempt;
     opened = await small.open(false);
   }
   if (small !== undefined && opened !== undefined) return await useSmall(small, opened.facts);

@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import type { JobRequest } from "../../job/request.js";
-import type { OpenedSnapshot } from "../../planner/snapshot-facts.js";
+import type { OpenedSnapshot, SnapshotFacts } from "../../planner/snapshot-facts.js";
 import type { ClientOptions } from "../query-client.js";
 import { type JobQuery, jobRequestOf, runJob, runRequest } from "./jobs.js";
 import { NodeClientError, type ResultOfJob, type SmallAnswer } from "./node-client.js";
@@ -66,13 +66,16 @@ class WrongGuess extends Error {}
 /** Only the choice between equivalent queries depends on the size of a snapshot, so a guess may be off by this factor. */
 const SIZE_TOLERANCE = 2;
 
-const isCloseEnough = ({ facts: guess }: OpenedSnapshot, { facts }: OpenedSnapshot): boolean =>
+const haveSameLogs = (guess: SnapshotFacts, facts: SnapshotFacts): boolean =>
   JSON.stringify({ ...guess, bytes: 0, files: 0 }) === JSON.stringify({ ...facts, bytes: 0, files: 0 }) &&
+  guess.bytes > 0 === facts.bytes > 0;
+
+const haveSimilarSizes = (guess: SnapshotFacts, facts: SnapshotFacts): boolean =>
   Math.max(guess.bytes, facts.bytes) <= SIZE_TOLERANCE * Math.min(guess.bytes, facts.bytes);
 
 /** Runs the queries of a snapshot as small ones. Once one needs a job, the rest continue that job. */
 export class SmallSeries {
-  /** Undefined until {@link open} has succeeded. It is a guess while it has no `nowMs`. */
+  /** Undefined until {@link open} has succeeded. */
   opened: OpenedSnapshot | undefined;
   /** While it is set, every query throws {@link WrongGuess}. */
   isGuessWrong = false;
@@ -81,6 +84,7 @@ export class SmallSeries {
   readonly #jobs: JobSeries;
   readonly #key = randomUUID();
   readonly #listing: JobRequest;
+  #state: Buffer | undefined;
 
   /** `listing` is the query for which the files are listed. */
   constructor(client: RoamingClient, options: ClientOptions, listing: JobRequest) {
@@ -90,9 +94,9 @@ export class SmallSeries {
     this.#listing = listing;
   }
 
-  /** Returns undefined if the node runs no small queries. */
+  /** Returns undefined if the node runs no small queries. After a wrong guess, it returns the snapshot that has shown that. */
   async open(mayGuess: boolean): Promise<OpenedSnapshot | undefined> {
-    const answer = await this.#call(randomUUID(), undefined, { mayGuess });
+    const answer = this.opened?.isGuess === false ? "opened" : await this.#call(randomUUID(), undefined, { mayGuess });
     this.isGuessWrong = false;
     return answer === "declined" ? undefined : this.opened;
   }
@@ -103,20 +107,31 @@ export class SmallSeries {
     const [clientKey, request] = [randomUUID(), await jobRequestOf(this.#client, this.#options, query)];
     query.signal?.throwIfAborted();
     const isForJob = this.opened?.runsJobs === true && mayRetry;
-    const answer = isForJob ? "job" : await this.#call(clientKey, request, query).finally(() => this.#checkGuess());
+    const answer = isForJob ? "job" : await this.#callAndCheck(clientKey, request, query);
     if (typeof answer !== "string") return answer;
-    if (this.opened?.nowMs === undefined) throw new WrongGuess();
+    if (this.opened?.isGuess !== false) throw new WrongGuess();
     const continued = answer === "job" ? { ...request, continues: this.opened.id } : request;
     return await this.#jobs.run(query, { request: continued, clientKey }).catch((error: unknown) => {
-      // The node that had the snapshot may have failed. Another one opens it again.
+      // The node that had the snapshot may have failed. Another one takes it over.
       if (mayRetry && error instanceof NodeClientError && error.reason === "INVALID_ARGUMENT")
         return this.run(query, false);
       throw error;
     });
   }
 
-  #checkGuess(): void {
+  /** Throws {@link WrongGuess} if the call has listed other logs than were guessed, whether or not its query failed. */
+  async #callAndCheck(clientKey: string, request: JobRequest, query: JobQuery): Promise<SmallAnswer> {
+    const guess = this.opened?.isGuess === true ? this.opened.facts : undefined;
+    const calling = this.#call(clientKey, request, query);
+    const answer = await calling.catch(() => "failed");
+    if (guess !== undefined && this.opened?.isGuess === false) {
+      const { facts } = this.opened;
+      // The size of kept logs depends on the time range. With a start time, it decides nothing once the first query is answered.
+      const isSizeNeeded = typeof answer === "string" || this.#listing.seek === undefined;
+      this.isGuessWrong = !haveSameLogs(guess, facts) || (isSizeNeeded && !haveSimilarSizes(guess, facts));
+    }
     if (this.isGuessWrong) throw new WrongGuess();
+    return await calling;
   }
 
   #call(
@@ -124,12 +139,13 @@ export class SmallSeries {
     request: JobRequest | undefined,
     { signal, mayGuess = false }: { readonly signal?: AbortSignal; readonly mayGuess?: boolean },
   ): Promise<SmallAnswer> {
-    const snapshot = { key: this.#key, request: this.#listing, nowMs: this.opened?.nowMs, mayGuess };
+    const snapshot = { key: this.#key, request: this.#listing, state: this.#state, mayGuess };
     const onOpened = (opened: OpenedSnapshot): void => {
-      const guess = this.opened?.nowMs === undefined ? this.opened : undefined;
-      if (guess !== undefined) this.isGuessWrong = !isCloseEnough(guess, opened);
       this.opened = opened;
     };
-    return this.#client.query({ clientKey, request, snapshot }, { signal, onOpened });
+    const onState = (state: Buffer): void => {
+      this.#state = state;
+    };
+    return this.#client.query({ clientKey, request, snapshot }, { signal, onOpened, onState });
   }
 }

@@ -186,6 +186,7 @@ export class NodeDriver implements NodeService {
     this.#inbox.job({ kind: "turn-away" });
     const end = (): void => {
       this.#state = "stopped";
+      this.#small?.saveLists();
       this.#timer?.cancel();
       this.#timer = undefined;
       done();
@@ -205,6 +206,7 @@ export class NodeDriver implements NodeService {
       (isOver || !(this.#jobs.isNeeded || this.#excerpts.hasOpenPulls || this.#small?.isServing))
     ) {
       leftAtMs = nowMs;
+      this.#small?.saveLists();
       this.#membership.leave();
       this.#inbox.job({ kind: "leave" });
     }

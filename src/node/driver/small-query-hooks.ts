@@ -35,8 +35,10 @@ export interface DriverServices {
 /** What the driver passes on to small queries, and asks them. */
 export interface SmallQueryHooks {
   serve(request: HolderRequest, events: HolderEvents): Cancel;
-  /** Whether another node waits for a reply. */
+  /** Whether a client or another node waits for a reply. */
   readonly isServing: boolean;
+  /** Called during a graceful shutdown, so that open snapshots survive it. */
+  saveLists(): void;
   /** The message comes from the network, and has not been validated. */
   receive(from: NodeId, message: unknown): void;
   /** Returns the manifest of a snapshot that a job may continue. */

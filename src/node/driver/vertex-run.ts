@@ -32,8 +32,8 @@ export interface CutEvents extends TaskEvents<Uint8Array> {
 
 /** A scan whose partial goes to the caller, and is not cached. One of the `on` callbacks is called, unless it is canceled. */
 export interface TransientScan {
-  /** Receives the ranges that are left after skipping. */
-  admits(ranges: readonly ScanRange[]): boolean;
+  /** Receives the ranges that are left after skipping. `oldBytes` is what `ZoneMaps.skipOld` has left out. */
+  admits(ranges: readonly ScanRange[], oldBytes: number): boolean;
   onDone(partial: Uint8Array): void;
   /** The ranges were not admitted, or some must be skipped, which only a job can report. */
   onTooLarge(): void;

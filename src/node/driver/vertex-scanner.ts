@@ -75,9 +75,11 @@ export class VertexScanner {
       const narrowed = neededRanges(manifest, map, opened);
       const isWhole = narrowed === undefined || bytesIn(narrowed.ranges) === bytesIn(opened);
       const pruned = isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined;
-      const needed = pruned ?? (narrowed && (this.#zoneMaps?.skipOld(manifest, map, narrowed) ?? narrowed)) ?? all;
+      const recent = pruned === undefined && narrowed && this.#zoneMaps?.skipOld(manifest, map, narrowed);
+      const oldBytes = recent && narrowed ? bytesIn(narrowed.ranges) - bytesIn(recent.ranges) : 0;
+      const needed = pruned ?? (recent || narrowed) ?? all;
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
-      if (run.transient?.admits(ranges) === false) {
+      if (run.transient?.admits(ranges, oldBytes) === false) {
         if (run.end()) run.transient.onTooLarge();
         return;
       }

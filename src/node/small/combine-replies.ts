@@ -2,7 +2,7 @@
 
 import { type HolderReply, NOT_SCANNED, type NotScanned, type Scanned } from "../../ports/holder-requests.js";
 
-export const NOTHING_SCANNED: Scanned = { partials: [], ruledOutBytes: 0 };
+export const NOTHING_SCANNED: Scanned = { partials: [], ruledOutBytes: 0, skippedBytes: 0 };
 
 export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned | NotScanned {
   const reason = NOT_SCANNED.findLast((one) => scans.includes(one));
@@ -11,6 +11,7 @@ export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned 
     reason ?? {
       partials: scanned.flatMap(({ partials }) => partials),
       ruledOutBytes: scanned.reduce((sum, { ruledOutBytes }) => sum + ruledOutBytes, 0),
+      skippedBytes: scanned.reduce((sum, { skippedBytes }) => sum + skippedBytes, 0),
     }
   );
 }

@@ -37,6 +37,8 @@ export function isSmallScan(ranges: readonly ScanRange[], map: MapPlan, files: n
 
 /** A job shows its progress, and replaces a holder that stalls. */
 export const MAX_SCAN_MS = 5_000;
+/** A holder that has not listed its files by then counts as missing, as when a call for a job times out. */
+export const MAX_TASK_MS = 60_000;
 /** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */
 export const MAX_PARTIAL_BYTES = 4 * MIB;
 /** The JSON of what each request repeats: the SQL, joined tables, formats and the results of subqueries. */

@@ -16,7 +16,7 @@ import type { Cancel } from "../../ports/clock.js";
 import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS } from "./limits.js";
+import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
@@ -37,27 +37,26 @@ export class OwnTask {
 
   /** Calls `done` once, unless the task is canceled. */
   run(done: (reply: HolderReply) => void): void {
-    const { action, submitter, snapshot, questions } = this.#request;
+    const { action, isOfSnapshot, questions } = this.#request;
     const { holder, lists } = this.#task;
     const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void => {
       if (this.#isCanceled) return;
       this.cancel();
       done({ holders: [{ holder, listings }], scan });
     };
-    const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
-    if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source)))
+    const giveUp = (): void => {
+      this.cancel();
       done({ holders: [], scan: "unscanned" });
+    };
+    this.#cancels.push(this.#ports.clock.setTimer(MAX_TASK_MS, giveUp));
+    const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
+    if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source))) giveUp();
     else if (action === "scan") this.#scan(lists, reply);
-    else if (action === "store")
-      gather<List, void>(
-        lists,
-        ({ entry }, stored) => this.#ports.lists.store(entry, submitter, stored),
-        () => reply(NOTHING_SCANNED),
-      );
+    else if (action === "store") this.#store(() => reply(NOTHING_SCANNED));
     else
       gather(
         asked,
-        (question, listed: (listing: Listing) => void) => this.#ports.lists.list(snapshot, question, listed),
+        (question, listed: (listing: Listing) => void) => this.#ports.lists.list(question, isOfSnapshot, listed),
         (listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings)),
       );
   }
@@ -65,6 +64,17 @@ export class OwnTask {
   cancel(): void {
     this.#isCanceled = true;
     for (const cancel of this.#cancels.splice(0)) cancel();
+  }
+
+  /** A job can also read a list that is not stored yet, although it then caches nothing. */
+  #store(done: () => void): void {
+    const { clock, lists } = this.#ports;
+    this.#cancels.push(clock.setTimer(MAX_SCAN_MS, done));
+    gather<List, void>(
+      this.#task.lists,
+      ({ entry }, stored) => lists.store(entry, this.#request.submitter, stored),
+      done,
+    );
   }
 
   /** Returns undefined unless each listing has at most one list, and room for its files. */
@@ -128,14 +138,18 @@ export class OwnTask {
     const { files, ruledOutBytes } = held;
     const manifest = this.#isCanceled ? undefined : this.#ports.planner.expandHeld(header, entry, held, slots.first);
     if (manifest === undefined || files.length === 0) {
-      done(manifest === undefined ? "unscanned" : { partials: [], ruledOutBytes });
+      done(manifest === undefined ? "unscanned" : { ...NOTHING_SCANNED, ruledOutBytes });
       return;
     }
-    const cancel = this.#ports.driver.scan(manifest, {
-      admits: (ranges) =>
-        isSmallScan(ranges, this.#ports.planner.planOfHeader(header).map, files.length, isRepeated(header.request)),
+    const { driver, planner } = this.#ports;
+    let skippedBytes = 0;
+    const cancel = driver.scan(manifest, {
+      admits: (ranges, oldBytes) => {
+        skippedBytes = oldBytes;
+        return isSmallScan(ranges, planner.planOfHeader(header).map, files.length, isRepeated(header.request));
+      },
       onDone: (partial) =>
-        done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes }),
+        done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes, skippedBytes }),
       onTooLarge: () => done("too-large"),
       onFailed: () => done("unscanned"),
     });

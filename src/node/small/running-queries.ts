@@ -11,7 +11,7 @@ import type { RunningQuery } from "./small-status.js";
 
 type Message =
   | { readonly kind: "running"; readonly queries: readonly RunningQuery[] }
-  | { readonly kind: "cancel"; readonly id: JobId };
+  | { readonly kind: "cancel" | "ended"; readonly id: JobId };
 
 const ANNOUNCE_AFTER_MS = 250;
 /** Announced queries are dropped after this many missed announcements. */
@@ -23,6 +23,7 @@ const MAX_SQL_CHARACTERS = 2_000;
 interface OwnQuery extends RunningQuery {
   readonly startedMs: number;
   readonly cancel: () => void;
+  isAnnounced: boolean;
 }
 
 export class RunningQueries {
@@ -38,10 +39,22 @@ export class RunningQueries {
 
   /** Returns a function that removes the query. */
   add(query: RunningQuery, cancel: () => void): () => void {
-    const own = { ...query, cancel, startedMs: this.#ports.clock.nowMs() };
+    const own = { ...query, cancel, startedMs: this.#ports.clock.nowMs(), isAnnounced: false };
     this.#own.add(own);
-    if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS, false);
-    return () => this.#own.delete(own);
+    if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS);
+    return () => {
+      // Its user's next query may go to another node at once.
+      if (this.#own.delete(own) && own.isAnnounced)
+        this.#ports.driver.announce({ kind: "ended", id: own.id } satisfies Message);
+    };
+  }
+
+  get hasOwn(): boolean {
+    return this.#own.size > 0;
+  }
+
+  ofUser(name: string): readonly RunningQuery[] {
+    return this.all().filter(({ request }) => request.submitter?.name === name);
   }
 
   all(): readonly RunningQuery[] {
@@ -63,22 +76,25 @@ export class RunningQueries {
   receive(from: NodeId, message: unknown): void {
     const { kind, id, queries }: Partial<Record<"kind" | "id" | "queries", unknown>> = Object(message);
     if (kind === "cancel") for (const own of this.#own) if (own.id === id) own.cancel();
+    const known = kind === "ended" ? this.#announced.get(from) : undefined;
+    if (known !== undefined)
+      this.#announced.set(from, { ...known, queries: known.queries.filter((query) => query.id !== id) });
     if (kind === "running" && Array.isArray(queries))
       this.#announced.set(from, { queries: queries.filter(isRunningQuery), atMs: this.#ports.clock.nowMs() });
   }
 
-  /** With `hasAnnounced`, the others are also told that nothing is left. */
-  #announceAfter(delayMs: number, hasAnnounced: boolean): void {
+  #announceAfter(delayMs: number): void {
     if (this.#isAnnouncementDue) return;
     this.#isAnnouncementDue = true;
     const { clock, driver } = this.#ports;
     clock.setTimer(delayMs, () => {
       this.#isAnnouncementDue = false;
       const visible = [...this.#own].filter(({ request }) => !isEvaluation(request));
-      const queries = withinMessage(visible.filter(({ startedMs }) => clock.nowMs() - startedMs >= ANNOUNCE_AFTER_MS));
-      if (hasAnnounced || queries.length > 0) driver.announce({ kind: "running", queries } satisfies Message);
-      if (queries.length > 0) this.#announceAfter(driver.protocol.beaconMs, true);
-      else if (visible.length > 0) this.#announceAfter(ANNOUNCE_AFTER_MS, false);
+      const slow = visible.filter(({ startedMs }) => clock.nowMs() - startedMs >= ANNOUNCE_AFTER_MS);
+      const queries = withinMessage(slow);
+      for (const own of slow.slice(0, queries.length)) own.isAnnounced = true;
+      if (queries.length > 0) driver.announce({ kind: "running", queries } satisfies Message);
+      if (visible.length > 0) this.#announceAfter(queries.length > 0 ? driver.protocol.beaconMs : ANNOUNCE_AFTER_MS);
     });
   }
 }

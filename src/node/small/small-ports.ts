@@ -15,6 +15,8 @@ export interface SmallPorts {
   readonly executor: Executor;
   readonly planner: SourcePlanner;
   readonly lists: HeldLists;
+  /** Returns what only nodes know. It is empty in a cluster without credentials, where any caller may act as a node. */
+  readonly secret: () => string;
   /** Called when a query has a result or was canceled. */
   readonly onEnded?: (status: JobStatus) => void;
 }

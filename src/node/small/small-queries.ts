@@ -25,23 +25,29 @@ import { HolderTree } from "./holder-tree.js";
 import { QUERY_LIMITS } from "./limits.js";
 import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
-import { type HeldSnapshot, type QueryContext, SmallQuery } from "./small-query.js";
+import { type QueryContext, SmallQuery } from "./small-query.js";
 import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
 import { type RunningQuery, runningStatus } from "./small-status.js";
 
-/** A snapshot that is dropped is opened again, from the same lists. */
-const SNAPSHOT_LIMITS = { name: "snapshots", idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfSnapshot };
+/** If a job comes too late for its snapshot, its client hands the snapshot over again. */
+const HANDOVERS = { name: "handovers", idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfManifest };
 
 const OVERLOADED = { code: "full", message: "this node has too many queries; try again in a few seconds" } as const;
 
 export class SmallQueries implements SmallService, SmallQueryHooks {
   readonly #context: QueryContext;
+  readonly #handovers: IdleCache<Manifest>;
   readonly #admission: Admission;
   readonly #running: RunningQueries;
 
   constructor(ports: SmallPorts) {
-    const snapshots = new IdleCache(ports.clock, SNAPSHOT_LIMITS);
-    this.#context = { ...ports, tree: new HolderTree(ports), forecasts: new Forecasts(ports.clock), snapshots };
+    this.#handovers = new IdleCache(ports.clock, HANDOVERS);
+    this.#context = {
+      ...ports,
+      tree: new HolderTree(ports),
+      forecasts: new Forecasts(ports.clock),
+      handovers: this.#handovers,
+    };
     this.#admission = new Admission(ports.clock, QUERY_LIMITS);
     this.#running = new RunningQueries(ports);
   }
@@ -113,9 +119,21 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     if (!this.#isAvailable() || maxResultBytes > driver.protocol.maxResultBytes) return { kind: "declined" };
     const facts = mayGuess && request === undefined ? forecasts.get(shown)?.facts : undefined;
     if (snapshot !== undefined && facts !== undefined)
-      return { kind: "opened", opened: { id: jobIdOf(snapshot.key, submitter?.name), facts, runsJobs: false } };
+      return {
+        kind: "opened",
+        opened: { id: jobIdOf(snapshot.key, submitter?.name), facts, isGuess: true, runsJobs: false },
+      };
     if (submitter === undefined) return undefined;
-    const smallQueries = this.queriesOf(submitter.name).filter((id) => id !== jobIdOf(clientKey, submitter.name));
+    // A client that has moved from another node may still have a query of this snapshot there.
+    const [id, continues] = [clientKey, snapshot?.key].map((key) => key && jobIdOf(key, submitter.name));
+    const smallQueries = this.#running
+      .ofUser(submitter.name)
+      .filter(
+        (query) =>
+          query.id !== id &&
+          (query.node === driver.self.id || continues === undefined || query.request.continues !== continues),
+      )
+      .map((query) => query.id);
     const excess = tooManyJobs(
       { request: shown, smallQueries, ...(maxJobs !== undefined && { maxJobs }) },
       driver.runningJobs(),
@@ -139,7 +157,11 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
   }
 
   get isServing(): boolean {
-    return this.#context.tree.serving > 0;
+    return this.#context.tree.serving > 0 || this.#running.hasOwn;
+  }
+
+  saveLists(): void {
+    this.#context.lists.saveRecent();
   }
 
   receive(from: NodeId, message: unknown): void {
@@ -147,12 +169,11 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
   }
 
   manifestOf(snapshot: JobId): Manifest | undefined {
-    const held = this.#context.snapshots.get(snapshot);
-    return held?.isSmall === false ? held.manifest : undefined;
+    return this.#handovers.get(snapshot);
   }
 
   queriesOf(user: string): readonly JobId[] {
-    return this.#running.all().flatMap(({ id, request }) => (request.submitter?.name === user ? id : []));
+    return this.#running.ofUser(user).map(({ id }) => id);
   }
 
   statuses(id?: JobId): readonly JobStatus[] {
@@ -176,7 +197,7 @@ const sourcesOf = (request: JobRequest): readonly string[] =>
   ].sort();
 
 /** An estimate. */
-function sizeOfSnapshot({ manifest }: HeldSnapshot): number {
+function sizeOfManifest(manifest: Manifest): number {
   const kinds = (manifest.kinds ?? []).reduce(
     (sum, { format, paths }) => sum + 2 * format.length + 150 * paths.length,
     0,

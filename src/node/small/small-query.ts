@@ -14,12 +14,18 @@ import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
 import type { JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { haveSameLimits } from "../../job/source-rights.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
 import { mayBeSmall } from "../../planner/planner.js";
-import { factsOf, type OpenedSnapshot, type SnapshotFacts } from "../../planner/snapshot-facts.js";
+import { factsOf, type OpenedSnapshot } from "../../planner/snapshot-facts.js";
 import type { Cancel } from "../../ports/clock.js";
-import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
+import type {
+  HolderReply,
+  HolderRequest,
+  HolderTask,
+  NotScanned,
+  OmittedBytes,
+  Scanned,
+} from "../../ports/holder-requests.js";
 import type { Forecasts } from "./forecasts.js";
 import type { HolderTree } from "./holder-tree.js";
 import { MAX_HEADER_CHARACTERS } from "./limits.js";
@@ -27,18 +33,13 @@ import { type Guess, ListingRound } from "./listing-round.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { SmallOutcome, SnapshotTerms } from "./small-service.js";
 import { endedStatus } from "./small-status.js";
-
-/** The latest manifest of a snapshot, which its next query continues. */
-export interface HeldSnapshot {
-  readonly manifest: Manifest;
-  /** Whether the holders have its lists only in memory. Otherwise, its queries are jobs. */
-  readonly isSmall: boolean;
-}
+import { decodeSnapshotState, encodeSnapshotState } from "./snapshot-state.js";
 
 export interface QueryContext extends SmallPorts {
   readonly tree: HolderTree;
   readonly forecasts: Forecasts;
-  readonly snapshots: { get(id: JobId): HeldSnapshot | undefined; set(id: JobId, snapshot: HeldSnapshot): void };
+  /** The manifests that jobs are about to continue, by the ID of their snapshot. */
+  readonly handovers: { set(id: JobId, manifest: Manifest): void };
 }
 
 export interface QueryTerms {
@@ -63,24 +64,27 @@ export class SmallQuery {
   readonly #onEnd: (outcome: SmallOutcome) => void;
   readonly #nowMs: number;
   readonly #cancels: Cancel[] = [];
+  /** The manifest that the query continues, if it has a snapshot. */
+  #earlier: Manifest | undefined;
+  /** The snapshot's manifest, if this call has changed it. */
+  #changed: Manifest | undefined;
   #opened: OpenedSnapshot | undefined;
   #isOver = false;
 
   constructor(context: QueryContext, terms: QueryTerms, onEnd: (outcome: SmallOutcome) => void) {
+    const state = terms.snapshot?.state;
     this.#context = context;
     this.#terms = terms;
     this.#onEnd = onEnd;
-    this.#nowMs = terms.snapshot?.nowMs ?? context.clock.wallMs();
+    this.#earlier = state && decodeSnapshotState(state, context.secret());
+    this.#nowMs = this.#earlier?.nowMs ?? context.clock.wallMs();
   }
 
   start(): void {
     const { request, snapshot } = this.#terms;
-    const { driver, forecasts, snapshots } = this.#context;
-    const known = snapshot && snapshots.get(snapshot.id);
-    const rights = [known?.manifest.request, snapshot?.request].map((one) => one?.submitter?.sources);
-    const held = haveSameLimits(rights[0], rights[1]) ? known : undefined;
-    if (snapshot !== undefined && held === undefined) this.#open(snapshot);
-    else if (held !== undefined) this.#continue(held);
+    const { driver, forecasts } = this.#context;
+    if (request !== undefined && this.#earlier !== undefined) this.#continue(request, this.#earlier);
+    else if (snapshot !== undefined) this.#open(snapshot);
     else if (
       request === undefined ||
       !mayBeSmall({ request, view: driver.view() }) ||
@@ -88,9 +92,7 @@ export class SmallQuery {
     )
       this.#end({ kind: "job" });
     else
-      this.#plan(request, undefined, this.#guessFor(request), (manifest, round) =>
-        this.#scan(manifest, round.scanOf(manifest)),
-      );
+      this.#plan(request, this.#guessFor(request), (manifest, round) => this.#scan(manifest, round.scanOf(manifest)));
   }
 
   /** Withdraws the requests to the holders. */
@@ -102,7 +104,8 @@ export class SmallQuery {
   #end(outcome: SmallOutcome): void {
     if (this.#isOver) return;
     this.stop();
-    this.#onEnd({ ...outcome, ...(this.#opened && { opened: this.#opened }) });
+    const state = this.#changed && encodeSnapshotState(this.#changed, this.#context.secret());
+    this.#onEnd({ ...outcome, opened: this.#opened, state });
   }
 
   /** Lists the files of a snapshot. If the query will read those lists, the holders scan in the same request. */
@@ -111,34 +114,37 @@ export class SmallQuery {
     const isSameSeek =
       request?.seek === undefined || canonicalJson(request.seek) === canonicalJson(snapshot.request.seek ?? null);
     const guess = request && isSameSeek ? this.#guessFor(snapshot.request, request) : undefined;
-    const isSmall = mayBeSmall({ request: snapshot.request, view: this.#context.driver.view() });
+    const { driver, forecasts, handovers } = this.#context;
+    const isSmall = mayBeSmall({ request: snapshot.request, view: driver.view() });
     const onPlanned: Planned = (manifest, round) => {
-      const held = { manifest, isSmall };
-      this.#context.snapshots.set(snapshot.id, held);
-      this.#continue(held, round);
+      const runsJobs = !isSmall || !allFilesOf(manifest).every(isListing);
+      const facts = (round.hasListed ? forecasts.get(snapshot.request)?.facts : undefined) ?? factsOf(manifest);
+      this.#opened = { id: snapshot.id, facts, isGuess: false, runsJobs };
+      this.#earlier = manifest;
+      if (runsJobs) handovers.set(snapshot.id, manifest);
+      else this.#changed = manifest;
+      if (request === undefined) this.#end({ kind: "opened" });
+      else if (runsJobs) this.#end({ kind: "job" });
+      else this.#continue(request, manifest, round);
     };
-    this.#plan(snapshot.request, undefined, guess, onPlanned, isSmall);
+    this.#earlier = undefined;
+    this.#plan(snapshot.request, guess, onPlanned, isSmall);
   }
 
-  #continue({ manifest: earlier, isSmall }: HeldSnapshot, opening?: ListingRound): void {
-    const { request, snapshot } = this.#terms;
-    if (snapshot !== undefined && (request === undefined || opening !== undefined))
-      this.#opened = {
-        id: snapshot.id,
-        nowMs: earlier.nowMs,
-        facts: this.#factsOf(snapshot.request, earlier, opening),
-        runsJobs: !isSmall,
-      };
-    if (request === undefined) this.#end({ kind: "opened" });
-    else if (!isSmall || !mayBeSmall({ request, view: this.#context.driver.view() })) this.#continueAsJob(earlier);
-    else
-      this.#plan(request, earlier, this.#guessFor(request), (manifest, round) =>
-        this.#scan(manifest, (round.hasListed ? round : (opening ?? round)).scanOf(manifest)),
-      );
+  /** The planner lists the files again if the query needs others, or seeks to another place. */
+  #continue(request: JobRequest, earlier: Manifest, opening?: ListingRound): void {
+    const onPlanned: Planned = (manifest, round) => {
+      if (round.hasListed) this.#keep(manifest);
+      this.#scan(manifest, (round.hasListed ? round : (opening ?? round)).scanOf(manifest));
+    };
+    if (mayBeSmall({ request, view: this.#context.driver.view() }))
+      this.#plan(request, this.#guessFor(request), onPlanned);
+    else this.#continueAsJob(earlier);
   }
 
-  #factsOf(request: JobRequest, manifest: Manifest, opening: ListingRound | undefined): SnapshotFacts {
-    return (opening?.hasListed ? this.#context.forecasts.get(request)?.facts : undefined) ?? factsOf(manifest);
+  /** Makes the later queries of the snapshot continue this manifest. */
+  #keep(manifest: Manifest): void {
+    if (this.#terms.snapshot !== undefined && allFilesOf(manifest).every(isListing)) this.#changed = manifest;
   }
 
   /** Returns the header of `query` over the files that `listing` found the last time. */
@@ -152,17 +158,11 @@ export class SmallQuery {
     return JSON.stringify(header).length <= MAX_HEADER_CHARACTERS ? { header, forecast } : undefined;
   }
 
-  #plan(
-    request: JobRequest,
-    earlier: Manifest | undefined,
-    guess: Guess | undefined,
-    done: Planned,
-    isSmall = true,
-  ): void {
+  #plan(request: JobRequest, guess: Guess | undefined, done: Planned, isSmall = true): void {
     const { driver, planner, forecasts } = this.#context;
     const { id: jobId, clientKey } = this.#terms;
     const round = new ListingRound((asked, replied) => this.#ask(asked, replied), guess);
-    const view = driver.view();
+    const [view, earlier] = [driver.view(), this.#earlier];
     const job = { jobId, clientKey, request, view, nowMs: this.#nowMs, relayFor: driver.relayFor };
     planner.plan({ ...job, ...(earlier && { earlier }), ...(isSmall && { small: round }) }, (planned) => {
       if (this.#isOver) return;
@@ -175,20 +175,19 @@ export class SmallQuery {
 
   /** A job waits for holders that are about to return. */
   #refuse(refusal: PlanRefusal, request: JobRequest): void {
-    const held = this.#terms.snapshot && this.#context.snapshots.get(this.#terms.snapshot.id);
     if (refusal.absent === undefined || request.allowIncomplete) this.#end({ kind: "refused", refusal });
-    else if (held === undefined) this.#end({ kind: this.#terms.snapshot ? "declined" : "job" });
-    else this.#continueAsJob(held.manifest);
+    else if (this.#earlier === undefined) this.#end({ kind: this.#terms.snapshot ? "declined" : "job" });
+    else this.#continueAsJob(this.#earlier);
   }
 
   #ask(
     asked: Pick<HolderRequest, "action" | "questions" | "header" | "tasks">,
     done: (reply: HolderReply) => void,
   ): void {
-    const { id, request, snapshot } = this.#terms;
+    const { request, snapshot } = this.#terms;
     if (this.#isOver) return;
     this.#context.tree.ask(
-      { ...asked, snapshot: snapshot?.id ?? id, submitter: (request ?? snapshot?.request)?.submitter },
+      { ...asked, isOfSnapshot: snapshot !== undefined, submitter: (request ?? snapshot?.request)?.submitter },
       (reply) => {
         if (reply.scan === "busy" && asked.action !== "store") this.#end({ kind: "refused", refusal: BUSY });
         else if (!this.#isOver) done(reply);
@@ -213,13 +212,13 @@ export class SmallQuery {
     else this.#ask({ action: "scan", questions: [], header, tasks: tasksOf(manifest) }, ({ scan }) => take(scan));
   }
 
-  #finish(manifest: Manifest, { partials, ruledOutBytes }: Scanned): void {
+  #finish(manifest: Manifest, { partials, ...omitted }: Scanned): void {
     const { planner, executor } = this.#context;
     const onDone = (table: LazyResultTable): void => {
       const { findings = [] } = table.counters;
       const next =
         (findings.length === 0 ? undefined : planner.widen(manifest, findings)) ?? planner.proceed(manifest, table);
-      if (next === undefined) this.#answer(manifest, table, ruledOutBytes);
+      if (next === undefined) this.#answer(manifest, table, omitted);
       else if ("files" in next) this.#scan(next, "unscanned");
       else if (next.code === "invalid-query") this.#end({ kind: "refused", refusal: next });
       else this.#continueAsJob(manifest);
@@ -230,36 +229,31 @@ export class SmallQuery {
     );
   }
 
-  #answer(planned: Manifest, rows: LazyResultTable, ruledOutBytes: number): void {
+  #answer(planned: Manifest, rows: LazyResultTable, omitted: OmittedBytes): void {
     const { driver, clock, forecasts } = this.#context;
     const view = driver.view();
-    this.#hold(planned);
+    if (planned.widenings !== undefined) this.#keep(planned);
     if (this.#terms.snapshot === undefined) forecasts.learnSize(planned.request, this.#nowMs, false);
     const manifest = { ...planned, ...storeNotes([...loadNotes(planned), ...driver.clusterNotes(view)]) };
     const table = manifest.parts === undefined ? rows : { ...rows, counters: totalCountersOf(manifest, rows.counters) };
     this.#end({
       kind: "result",
       table,
-      status: endedStatus(manifest, { table, ruledOutBytes, endedMs: clock.wallMs() }, view),
+      status: endedStatus(manifest, { table, ...omitted, endedMs: clock.wallMs() }, view),
     });
-  }
-
-  #hold(manifest: Manifest, isSmall = true): void {
-    const { snapshot } = this.#terms;
-    if (snapshot !== undefined) this.#context.snapshots.set(snapshot.id, { manifest, isSmall });
   }
 
   /** The job of a snapshot reads the same lists, so the holders store them first. That of a single query lists the files again. */
   #continueAsJob(manifest: Manifest, isLarge = false): void {
     const { snapshot } = this.#terms;
-    const { forecasts, snapshots } = this.#context;
+    const { forecasts, handovers } = this.#context;
     if (snapshot === undefined && isLarge) forecasts.learnSize(manifest.request, this.#nowMs, true);
-    if (snapshot === undefined || snapshots.get(snapshot.id)?.isSmall === false) {
+    if (snapshot === undefined) {
       this.#end({ kind: "job" });
       return;
     }
     this.#ask({ action: "store", questions: [], tasks: tasksOf({ ...manifest, files: allFilesOf(manifest) }) }, () => {
-      this.#hold(manifest, false);
+      handovers.set(snapshot.id, manifest);
       this.#end({ kind: "job" });
     });
   }

@@ -13,8 +13,8 @@ export interface SnapshotTerms {
   readonly key: string;
   /** The query for which the files are listed. It is planned, but not run. */
   readonly request: JobRequest;
-  /** `OpenedSnapshot.nowMs`, once the client knows it. */
-  readonly nowMs?: number | undefined;
+  /** The latest `SmallOutcome.state`. Without it, the files are listed. */
+  readonly state?: Uint8Array | undefined;
 }
 
 export interface SmallRequest {
@@ -40,7 +40,9 @@ export type SmallOutcome = (
   | { readonly kind: "refused"; readonly refusal: SubmitRefusal }
 ) & {
   /** Set if the call has opened the snapshot. */
-  readonly opened?: OpenedSnapshot;
+  readonly opened?: OpenedSnapshot | undefined;
+  /** Set if the call has listed the snapshot's files or widened their types. See `snapshot-state.ts`. */
+  readonly state?: Uint8Array | undefined;
 };
 
 export interface SmallService {

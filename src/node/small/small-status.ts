@@ -10,6 +10,7 @@ import { type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/mani
 import type { JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
+import type { OmittedBytes } from "../../ports/holder-requests.js";
 import { TableResult } from "../driver/reduction-effects.js";
 
 /** What any node knows about a query while it runs. */
@@ -42,17 +43,27 @@ export function runningStatus({ id, node, request, sources, submittedMs }: Runni
     phase: "scanning",
     sources,
     ...reachOfJob(manifest, sources),
+    ...(sources.length === 0 && { isForAdmins: true }),
   };
 }
 
-interface Ending {
+interface Ending extends OmittedBytes {
   readonly table: LazyResultTable;
-  readonly ruledOutBytes: number;
   /** In Unix milliseconds. */
   readonly endedMs: number;
 }
 
-export function endedStatus(manifest: Manifest, { table, ruledOutBytes, endedMs }: Ending, view: View): JobStatus {
+export function endedStatus(
+  manifest: Manifest,
+  { table, ruledOutBytes, skippedBytes, endedMs }: Ending,
+  view: View,
+): JobStatus {
   const record = { ...completedRecord(recordOf(manifest), new TableResult(table), table.counters), endedMs };
-  return { ...statusOfRecord(record, view, view.self), ...(ruledOutBytes > 0 && { bytesRuledOut: ruledOutBytes }) };
+  const status = statusOfRecord(record, view, view.self);
+  const bytesSkipped = (status.bytesSkipped ?? 0) + skippedBytes;
+  return {
+    ...status,
+    ...(bytesSkipped > 0 && { bytesSkipped }),
+    ...(ruledOutBytes > 0 && { bytesRuledOut: ruledOutBytes }),
+  };
 }

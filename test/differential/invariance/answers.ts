@@ -7,6 +7,7 @@ import { listAlerts } from "../../../src/client/remote/alerts.js";
 import { withNode } from "../../../src/client/remote/connect.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
 import { type LogRecord, parseSearch } from "../../../src/engine/front/search.js";
+import { extentOf } from "../../../src/job/extent.js";
 import { eventually } from "../../support/polling.js";
 import type { Cell } from "../generated-log.js";
 import type { Check, Range } from "./checks.js";
@@ -22,6 +23,8 @@ export interface Target {
   readonly seeks: boolean;
   /** If set, it runs the queries. */
   readonly snapshot?: Snapshot | undefined;
+  /** Whether a query runs in a snapshot that has started small, and has continued as a job. */
+  readonly switchesToJob?: boolean;
 }
 
 export interface Answer {
@@ -33,6 +36,12 @@ export interface Answer {
 }
 
 const RULE_POLL_MS = 500;
+
+/** Its text is too long for the request of a small query. */
+const TOO_LONG = {
+  sql: "SELECT count(*) FROM logs",
+  also: Array<string>(5).fill(`SELECT count(*) FROM logs -- ${"-".repeat(60_000)}`),
+};
 
 /** Returns the entries of a rules file. The threshold of a search is never reached, because only the value matters. */
 export const rulesOf = (name: string, checks: readonly Check[]): readonly object[] =>
@@ -81,5 +90,12 @@ export async function answerOf(check: Check, target: Target): Promise<Answer> {
   });
   if (target.snapshot !== undefined) return answer(await target.snapshot.query({ sql: ours, ...range }));
   const client = await openClient(target.client);
+  if (target.switchesToJob === true) {
+    const use = async ({ query }: Snapshot): Promise<Answer> => {
+      await query(TOO_LONG);
+      return answer(await query({ sql: ours, ...range }));
+    };
+    return await client.snapshot(target.name, use, extentOf(range));
+  }
   return await client.query({ sql: ours, ...range }, async (result) => answer(result));
 }

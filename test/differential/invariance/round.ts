@@ -11,6 +11,7 @@ import { withNode } from "../../../src/client/remote/connect.js";
 import { requestInZone } from "../../../src/engine/front/formats.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { Processes } from "../../support/node-process.js";
+import { RandomStream } from "../../support/random-stream.js";
 import { outcome } from "../differential.js";
 import { answerOf, rulesOf, type Target } from "./answers.js";
 import { type Check, runsOnNodes } from "./checks.js";
@@ -156,14 +157,23 @@ async function enter(stage: Stage, served: readonly Served[], nodes: NodePair): 
   else if (stage === "retired") await nodes.retireOwner();
 }
 
-function clientOf(stage: Stage, { name, subject }: Served, { number }: Check, nodes: NodePair): ClientOptions {
+const WAYS = ["job", "small", "small", "switch"] as const;
+
+function targetOf(
+  stage: Stage,
+  { name, subject }: Served,
+  { number }: Check,
+  nodes: NodePair,
+): Pick<Target, "client" | "switchesToJob"> {
   const usesPeer = stage === "down" || stage === "retired" || (number + subject.number) % 2 === 0;
-  return {
+  const way = new RandomStream(subject.number, `way ${stage} ${number}`).pick(WAYS);
+  const client: ClientOptions = {
     inputs: [`${name}:`],
     node: nodes[usesPeer ? "peer" : "owner"].grpc,
-    durability: 1,
+    ...(way === "job" ? { durability: 1 } : { dropsHolders: true }),
     allowIncomplete: stage === "down",
   };
+  return { client, switchesToJob: way === "switch" };
 }
 
 async function runStage(
@@ -179,8 +189,8 @@ async function runStage(
       const { subject, name, checks } = next;
       for (const check of checks.filter((known) => applies(stage, known, subject))) {
         if (check.command === "forget") await nodes.untilKept(name, subject.records);
-        const client = clientOf(stage, next, check, nodes);
-        comparisons.push(await compare(oracle, { subject, check, stage }, { client, name, changedMs }));
+        const target = { ...targetOf(stage, next, check, nodes), name, changedMs };
+        comparisons.push(await compare(oracle, { subject, check, stage }, target));
       }
     }
   };

@@ -290,10 +290,8 @@ export interface SnapshotRequest {
   request:
     | JobRequest
     | undefined;
-  /** The value of OpenedSnapshot.now_ms, once it is known. */
-  nowMs?:
-    | bigint
-    | undefined;
+  /** The latest QueryResponse.state of the snapshot. Without it, the files are listed. */
+  state: Buffer;
   /** Without a query, the node may describe an earlier snapshot of the same inputs instead of listing the files. */
   mayGuess: boolean;
 }
@@ -305,16 +303,17 @@ export interface QueryResponse {
     { $case: "opened"; value: OpenedSnapshot }
     | { $case: "result"; value: GetResultResponse }
     | { $case: "needsJob"; value: NeedsJob }
+    | //
+    /** Opaque. It precedes the result, and lets any node continue the snapshot. */
+    { $case: "state"; value: Buffer }
     | undefined;
 }
 
 export interface OpenedSnapshot {
   /** For JobRequest.continues, after the node has asked for a job. */
   id: string;
-  /** The value of now() in its queries. Absent in a guess. */
-  nowMs?:
-    | bigint
-    | undefined;
+  /** It describes an earlier snapshot. The first query lists the files, and its response has the real description. */
+  isGuess: boolean;
   /** The columns that the samples of the logs have. */
   fields: string[];
   traits:
@@ -1344,7 +1343,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
 };
 
 function createBaseSnapshotRequest(): SnapshotRequest {
-  return { key: "", request: undefined, nowMs: undefined, mayGuess: false };
+  return { key: "", request: undefined, state: Buffer.alloc(0), mayGuess: false };
 }
 
 export const SnapshotRequest: MessageFns<SnapshotRequest> = {
@@ -1355,11 +1354,8 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
     if (message.request !== undefined) {
       JobRequest.encode(message.request, writer.uint32(18).fork()).join();
     }
-    if (message.nowMs !== undefined) {
-      if (BigInt.asIntN(64, message.nowMs) !== message.nowMs) {
-        throw new globalThis.Error("value provided for field message.nowMs of type int64 too large");
-      }
-      writer.uint32(24).int64(message.nowMs);
+    if (message.state.length !== 0) {
+      writer.uint32(26).bytes(message.state);
     }
     if (message.mayGuess !== false) {
       writer.uint32(32).bool(message.mayGuess);
@@ -1397,11 +1393,11 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
             continue;
           }
           case 3: {
-            if (tag !== 24) {
+            if (tag !== 26) {
               break;
             }
 
-            message.nowMs = reader.int64() as bigint;
+            message.state = Buffer.from(reader.bytes());
             continue;
           }
           case 4: {
@@ -1440,6 +1436,9 @@ export const QueryResponse: MessageFns<QueryResponse> = {
         break;
       case "needsJob":
         NeedsJob.encode(message.part.value, writer.uint32(26).fork()).join();
+        break;
+      case "state":
+        writer.uint32(34).bytes(message.part.value);
         break;
     }
     return writer;
@@ -1482,6 +1481,14 @@ export const QueryResponse: MessageFns<QueryResponse> = {
             message.part = { $case: "needsJob", value: NeedsJob.decode(reader, reader.uint32()) };
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.part = { $case: "state", value: Buffer.from(reader.bytes()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1498,7 +1505,7 @@ export const QueryResponse: MessageFns<QueryResponse> = {
 function createBaseOpenedSnapshot(): OpenedSnapshot {
   return {
     id: "",
-    nowMs: undefined,
+    isGuess: false,
     fields: [],
     traits: undefined,
     bytes: 0n,
@@ -1514,11 +1521,8 @@ export const OpenedSnapshot: MessageFns<OpenedSnapshot> = {
     if (message.id !== "") {
       writer.uint32(10).string(message.id);
     }
-    if (message.nowMs !== undefined) {
-      if (BigInt.asIntN(64, message.nowMs) !== message.nowMs) {
-        throw new globalThis.Error("value provided for field message.nowMs of type int64 too large");
-      }
-      writer.uint32(16).int64(message.nowMs);
+    if (message.isGuess !== false) {
+      writer.uint32(16).bool(message.isGuess);
     }
     for (const v of message.fields) {
       writer.uint32(26).string(v!);
@@ -1573,7 +1577,7 @@ export const OpenedSnapshot: MessageFns<OpenedSnapshot> = {
               break;
             }
 
-            message.nowMs = reader.int64() as bigint;
+            message.isGuess = reader.bool();
             continue;
           }
           case 3: {

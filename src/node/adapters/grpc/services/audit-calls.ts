@@ -73,7 +73,8 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
     let isLogged = false;
     let isUndelivered = false;
     const changed: string[] = [];
-    let lastPart: string | undefined;
+    /** The kinds of parts that a small query has sent. */
+    const parts = new Set<string>();
     const capture = ({
       jobId,
       snapshot,
@@ -83,7 +84,10 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
       ...small
     }: AuditedFields): void => {
       if (path === SMALL_QUERY && small.clientKey) job ??= jobIdOf(small.clientKey, user?.name);
-      lastPart = small.part?.$case;
+      const part = path === SMALL_QUERY ? small.part?.$case : undefined;
+      // No row is sent before its query is in the log.
+      if (part === "result" && !parts.has(part)) record("OK", SUBMIT);
+      if (part !== undefined) parts.add(part);
       if (NAMES_CHANGES.test(path) && AUDITED.has(path)) {
         if (name !== undefined) changed.push(name.slice(0, MAX_NAME_CHARACTERS));
         changed.push(...changes.flatMap((change) => (change.action === "unchanged" ? [] : change.name)));
@@ -115,10 +119,8 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
       if (isLogged || !(isRefused || AUDITED.has(path))) return;
       isLogged = true;
       if (path !== SMALL_QUERY) record(isUndelivered ? "NOT_DELIVERED" : status[outcome]);
-      else if (lastPart === "result") {
-        record("OK", SUBMIT);
-        record(status[outcome], GET_RESULT);
-      } else if (lastPart !== "needsJob") record(status[outcome], SUBMIT);
+      else if (parts.has("result")) record(status[outcome], GET_RESULT);
+      else if (parts.has("opened") || !parts.has("needsJob")) record(status[outcome], SUBMIT);
     };
     return new ServerInterceptingCall(call, {
       start: (next) =>

@@ -37,8 +37,9 @@ export const queryHandler =
   };
 
 function* messagesOf(outcome: SmallOutcome): Generator<QueryResponse, void> {
-  const { kind, opened } = outcome;
+  const { kind, opened, state } = outcome;
   if (opened !== undefined) yield { part: { $case: "opened", value: openedToWire(opened) } };
+  if (state !== undefined) yield { part: { $case: "state", value: Buffer.from(state) } };
   if (kind === "job" || kind === "declined")
     yield { part: { $case: "needsJob", value: { isDeclined: kind === "declined" } } };
   if (kind !== "result") return;
@@ -62,14 +63,12 @@ function checkQuery(
   if (snapshot === undefined) return { clientKey, request, maxJobs };
   const listed = check(snapshot.request, snapshot.key);
   if ("details" in listed) return listed;
-  const nowMs = snapshot.nowMs === undefined ? undefined : Number(snapshot.nowMs);
-  if (nowMs !== undefined && Number.isNaN(new Date(nowMs).getTime()))
-    return invalid(`snapshot.now_ms is ${nowMs}, which is not a time`);
+  const state = snapshot.state.length === 0 ? undefined : snapshot.state;
   return {
     clientKey,
     request,
     maxJobs,
     mayGuess: snapshot.mayGuess,
-    snapshot: { key: snapshot.key, request: listed, nowMs },
+    snapshot: { key: snapshot.key, request: listed, state },
   };
 }

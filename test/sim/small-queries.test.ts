@@ -1,0 +1,182 @@
+/** Small queries, and holders that fail during them. All times are simulated. */
+
+import { expect, test, vi } from "vitest";
+import { jobIdOf } from "../../src/job/request.js";
+import { RULES_SUBMITTER } from "../../src/job/submitter.js";
+import { VertexKeys } from "../../src/job/vertex-key.js";
+import { QUERY_LIMITS } from "../../src/node/small/limits.js";
+import { FleetSearch, searchRequest } from "./fleet-search.js";
+import { SimulatedFleet } from "./simulated-fleet.js";
+
+const COUNT = "SELECT _raw, count(*) FROM 'web:**' GROUP BY 1";
+
+/** Returns a fleet whose first member has seen the formats of the files. */
+function warmFleet(members: number, filesEach = 3): SimulatedFleet {
+  const fleet = new SimulatedFleet({ members, filesEach });
+  new FleetSearch(fleet, "warm-up").next(1000);
+  fleet.scanned.length = 0;
+  return fleet;
+}
+
+const smallOf = (fleet: SimulatedFleet, index = 0) => fleet.smallQueries.get(fleet.nodes[index].id);
+const pass = ({ time }: SimulatedFleet, ms: number) => time.runUntil(time.nowMs + ms);
+
+test.each([3, 17, 60])("With %i members, a search is one request per holder, and computes no key", (members) => {
+  const fleet = warmFleet(members);
+  const keyOf = vi.spyOn(VertexKeys.prototype, "keyOf");
+  const outcome = new FleetSearch(fleet, "search").next(1000);
+  const keys = keyOf.mock.calls.length;
+  keyOf.mockRestore();
+  fleet.checkResult(outcome, []);
+  expect([outcome.way, keys, fleet.traffic.requests, fleet.scanned.length]).toEqual([
+    "small",
+    0,
+    members - 1,
+    3 * members,
+  ]);
+  expect(fleet.traffic.busiest("requests")).toBeLessThanOrEqual(16);
+  expect(fleet.nodes.flatMap(({ driver }) => driver.jobs())).toEqual([]);
+});
+
+test("The first search of a node takes a second request, because it has no formats to guess", () => {
+  const fleet = new SimulatedFleet({ members: 4, filesEach: 3 });
+  fleet.checkResult(new FleetSearch(fleet, "search").next(1000), []);
+  expect([fleet.traffic.requests, fleet.scanned.length]).toEqual([6, 12]);
+});
+
+test.each([
+  ["crashes", (node) => node.crash()],
+  ["freezes", (node) => node.process.freeze()],
+])("A holder that %s during its scan is named, even if it was to pass the request on", (_, fail) => {
+  for (const victim of [1, 2, 39]) {
+    const fleet = warmFleet(40);
+    fleet.time.schedule(10, () => fail(fleet.nodes[victim]));
+    fleet.checkResult(new FleetSearch(fleet, "search").next(30_000), [fleet.nodes[victim].id]);
+  }
+});
+
+test("A holder that freezes between two queries of a snapshot is dropped by a job", () => {
+  const fleet = warmFleet(5);
+  const search = new FleetSearch(fleet, "search");
+  fleet.checkResult(search.next(1000), []);
+  fleet.nodes[2].process.freeze();
+  const outcome = search.next(20_000);
+  fleet.checkResult(outcome, [fleet.nodes[2].id]);
+  expect(outcome.way).toBe("job");
+});
+
+test("A holder that announces a restart between two queries is awaited", () => {
+  const fleet = warmFleet(5);
+  const search = new FleetSearch(fleet, "search");
+  search.next(1000);
+  fleet.nodes[3].leave();
+  pass(fleet, 2000);
+  fleet.time.schedule(30_000, () => fleet.nodes[3].start());
+  fleet.checkResult(search.next(60_000), []);
+});
+
+test("If the node that planned a snapshot restarts, another one continues it, and waits for that node's logs", () => {
+  const fleet = warmFleet(5);
+  const search = new FleetSearch(fleet, "search");
+  search.next(1000);
+  fleet.nodes[0].leave();
+  pass(fleet, 2000);
+  fleet.time.schedule(30_000, () => fleet.nodes[0].start());
+  fleet.checkResult(search.next(60_000, 1), []);
+});
+
+test("A snapshot survives more listings than its holders keep in memory", () => {
+  const fleet = warmFleet(2, 100);
+  const search = new FleetSearch(fleet, "search");
+  search.next(5000);
+  const snapshot = { key: "other", request: searchRequest(COUNT) };
+  for (let n = 0; n < 250; n += 1) smallOf(fleet).run({ clientKey: `open ${n}`, snapshot }, () => undefined);
+  pass(fleet, 5000);
+  const outcome = search.next(5000);
+  fleet.checkResult(outcome, []);
+  expect(outcome.way).toBe("small");
+});
+
+test("A query that has ended no longer counts for its user on another member", () => {
+  const fleet = warmFleet(3);
+  fleet.scanMs.set(fleet.nodes[1].id, 100);
+  const request = { ...searchRequest(COUNT), submitter: { name: "ada", sources: "all" } };
+  const kinds = [];
+  const run = (via, then = () => undefined) =>
+    smallOf(fleet, via).run({ clientKey: `via ${via}`, request, maxJobs: 1 }, ({ kind }) => kinds.push(kind) && then());
+  run(0, () => fleet.time.schedule(10, () => run(2)));
+  pass(fleet, 2000);
+  expect(kinds).toEqual(["result", "result"]);
+});
+
+test("A slow scan continues as a job", () => {
+  const fleet = warmFleet(4);
+  fleet.scanMs.set(fleet.nodes[1].id, 4000);
+  const outcome = new FleetSearch(fleet, "search").next(60_000);
+  fleet.checkResult(outcome, []);
+  expect(outcome.way).toBe("job");
+});
+
+test("A list with too much to read is not scanned before its job", () => {
+  const fleet = new SimulatedFleet({ members: 3, filesEach: 1, leavesEach: 600 });
+  const outcomes = [];
+  new FleetSearch(fleet, "search").start((outcome) => outcomes.push(outcome.kind));
+  pass(fleet, 1000);
+  expect([outcomes, fleet.scanned]).toEqual([["job"], []]);
+});
+
+test("Beside a member of the previous release, every query is a job", () => {
+  const fleet = new SimulatedFleet({ members: 4, filesEach: 3, hasOldMember: true });
+  const outcome = new FleetSearch(fleet, "search").next(5000);
+  fleet.checkResult(outcome, []);
+  expect(outcome.way).toBe("job");
+});
+
+test("A query whose client has gone stops on all holders", () => {
+  const fleet = warmFleet(30);
+  for (const { id } of fleet.nodes) fleet.scanMs.set(id, 500);
+  const withdraw = new FleetSearch(fleet, "search").start(() => expect.unreachable());
+  pass(fleet, 100);
+  expect(smallOf(fleet, 29).isServing).toBe(true);
+  withdraw();
+  pass(fleet, 5000);
+  expect([fleet.scanned, [...fleet.smallQueries.values()].some(({ isServing }) => isServing)]).toEqual([[], false]);
+});
+
+test("Any member lists a slow query, counts it for its user, and cancels it", () => {
+  const fleet = warmFleet(4);
+  fleet.scanMs.set(fleet.nodes[1].id, 1000);
+  const request = { ...searchRequest(COUNT), submitter: { name: "ada", sources: "all" } };
+  const outcomes = [];
+  smallOf(fleet).run({ clientKey: "slow", request }, (outcome) => outcomes.push(outcome));
+  pass(fleet, 500);
+  const { driver } = fleet.nodes[2];
+  expect(driver.jobs()).toMatchObject([
+    { id: jobIdOf("slow", "ada"), state: "RUNNING", sources: ["web"], submitter: "ada" },
+  ]);
+  smallOf(fleet, 2).run({ clientKey: "second", request, maxJobs: 1 }, (outcome) =>
+    outcomes.push(outcome.refusal?.code),
+  );
+  driver.submit("third", request, (outcome) => outcomes.push(outcome.code), { maxJobs: 1 });
+  driver.cancel(jobIdOf("slow", "ada"), ({ state }) => outcomes.push(state));
+  pass(fleet, 1500);
+  expect(outcomes).toMatchObject(["too-many-jobs", "too-many-jobs", "CANCELLED", { kind: "canceled" }]);
+  expect(driver.jobs()).toEqual([]);
+});
+
+test("Under overload, a rule goes first, the queue is bounded, and every answer is exact", () => {
+  const fleet = warmFleet(3);
+  const { slots, maxWaiting } = QUERY_LIMITS;
+  const outcomes = [];
+  for (let n = 0; n < slots + maxWaiting + 10; n += 1)
+    new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));
+  expect(outcomes.map(({ refusal }) => refusal.code)).toEqual(Array(10).fill("full"));
+  const request = { ...searchRequest(COUNT), submitter: { name: RULES_SUBMITTER, sources: "all" } };
+  smallOf(fleet).run({ clientKey: "rule", request }, (outcome) => outcomes.push({ ...outcome, isRule: true }));
+  pass(fleet, 25_000);
+  const results = outcomes.filter(({ kind }) => kind === "result");
+  expect(outcomes).toHaveLength(slots + maxWaiting + 11);
+  expect(results.findIndex(({ isRule }) => isRule)).toBeLessThan(2 * slots);
+  expect(results.length).toBeGreaterThan(maxWaiting / 2);
+  for (const job of results) fleet.checkResult({ job }, []);
+});
