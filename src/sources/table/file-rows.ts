@@ -17,6 +17,7 @@ import { isBeingWritten } from "../model/quiet-time.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
+import type { KnownSeeks } from "./known-seeks.js";
 import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
 import { type TextState, textStateOf } from "./text-state.js";
 
@@ -38,6 +39,8 @@ export interface DescribedRow {
   readonly end: { readonly size: number; readonly mtimeMs: number; readonly endCrc32: number };
   /** See `DescribedFile.prefix`. */
   readonly prefix?: string | undefined;
+  /** Absent unless the table reads the file itself. */
+  readonly seeks?: KnownSeeks;
 }
 
 interface Row {
@@ -135,13 +138,14 @@ export class FileRows {
 
   async #describeText(text: TextState, { mtimeMs }: Version, request: FileRequest): Promise<DescribedRow> {
     const { descriptor, path, location, keySampleBytes, detail } = request;
-    const { size, scanSize, sealedSize, sampled, endCrc32, prefix } = text;
+    const { size, scanSize, sealedSize, sampled, endCrc32, prefix, seeks } = text;
     const locator = fileLocator(pathOfOpen(descriptor, location));
     const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
-    const { format, isFullySampled } = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
+    const { format, isFullySampled } =
+      keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
     const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
     const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
-    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix };
+    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix, seeks };
   }
 
   async #digestsOf(descriptor: number, fileBytes: number): Promise<readonly Digest[]> {

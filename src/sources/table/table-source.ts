@@ -39,8 +39,9 @@ interface DirectoryFile extends DescribedFile {
 }
 
 type Described = readonly (DirectoryFile | InputError)[];
-/** Adds to the description of a file while it is open. Undefined if there is nothing to add. */
-type Examiner = (file: FileDescription) => ((locator: Locator) => Partial<FileDescription>) | undefined;
+type Additions = Partial<FileDescription>;
+/** Returns what to add to the description of a file, or a function that finds it while the file is open. */
+type Examiner = (file: FileDescription, row: DescribedRow) => Additions | ((locator: Locator) => Additions);
 
 export class TableSource implements Source<DirectoryFile> {
   /** Descriptors of the most recently modified files that the caller does not hold yet, by identity. Those get rotated. */
@@ -85,10 +86,13 @@ export class TableSource implements Source<DirectoryFile> {
   #withoutReading(request: RowRequest, stat: FileStat | undefined, examiner: Examiner): Described | undefined {
     if (!this.#isDirect || stat === undefined || stat.isSymlink || !isLocalDevice(stat.dev)) return undefined;
     const row = this.#needsPin(request.path, identityOf(stat)) ? undefined : this.#rows.known(stat, request);
-    if (row === undefined || row.files.some((file) => file instanceof InputError || examiner(file))) return undefined;
+    const [file] = row?.files ?? [];
+    if (row === undefined || file === undefined || file instanceof InputError) return undefined;
+    const additions = examiner(file, row);
+    if (typeof additions === "function") return undefined;
     const generation = this.#needsGeneration ? this.#generations.unchanged(request.location, stat) : undefined;
     if (this.#needsGeneration && generation === undefined) return undefined;
-    return this.#filesOf(request.path, stat, row, generation, () => ({}));
+    return this.#filesOf(request.path, stat, row, generation, () => additions);
   }
 
   async #read(request: RowRequest, examiner: Examiner): Promise<Described> {
@@ -106,7 +110,11 @@ export class TableSource implements Source<DirectoryFile> {
       const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request);
       return this.#filesOf(path, stats, row, generation, (found) => {
         const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
-        return { ...definedOnly({ linkedSource }), ...(found.path === path && examiner(found)?.(locator)) };
+        const additions = found.path === path ? examiner(found, row) : {};
+        return {
+          ...definedOnly({ linkedSource }),
+          ...(typeof additions === "function" ? additions(locator) : additions),
+        };
       });
     } catch (error) {
       // No single file may end this thread.
@@ -177,13 +185,18 @@ export class TableSource implements Source<DirectoryFile> {
     return file instanceof InputError ? undefined : file?.descriptor;
   }
 
-  readonly #timesOf: Examiner = (file) => {
+  readonly #timesOf: Examiner = (file, { seeks }) => {
     const { seekMs, detail } = this.#request;
     if (detail === "names") return (locator) => timeSpanOf({ ...file, locator, size: file.scanSize });
-    if (seekMs === undefined || file.encoding !== undefined) return undefined;
+    if (seekMs === undefined || file.encoding !== undefined) return {};
     // A small file is read whole. Its start matters only for the archives of its log.
     const isNeeded = file.scanSize > MARGIN_BYTES || this.#rotatedLogs.has(rotationOf(file.path).log);
-    return isNeeded ? (locator) => seekTime({ ...file, locator, size: file.scanSize }, seekMs) : undefined;
+    if (!isNeeded) return {};
+    const seek = (locator: Locator): Additions => {
+      const result = seekTime({ ...file, locator, size: file.scanSize }, seekMs);
+      return seeks?.add(seekMs, file.scanSize, result) ?? result;
+    };
+    return seeks?.get(seekMs, file.scanSize) ?? seek;
   };
 }
 

@@ -5,13 +5,14 @@ import { crc32 } from "node:zlib";
 import { directiveOf, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
 import { MARK_BYTES } from "../files/file-mark.js";
 import { HEAD_BYTES } from "../files/file-version.js";
-import { endOfLastLine, type ReadAt, readerAt, readRange } from "../files/read-at.js";
+import { endOfLastLine, type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
 import type { SampledFormat } from "../model/source.js";
 import { isPlainText } from "../reading/encodings.js";
 import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
 import type { SearchedBlocks } from "../sampling/sample-keys.js";
+import { KnownSeeks } from "./known-seeks.js";
 
 /** The search for the last newline goes back this far. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -32,6 +33,7 @@ export interface TextState {
   /** See `FileMark.endCrc32`. */
   readonly endCrc32: number;
   readonly known: KnownFile;
+  readonly seeks: KnownSeeks;
   readonly searched: SearchedBlocks;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
@@ -46,11 +48,15 @@ export interface TextRequest {
   readonly excludesPartialLine: boolean;
 }
 
-/** Reads ranges of a file. Those near its end come from one buffer. Throws if the file has shrunk. */
+/** Allocating a buffer costs more than filling it. */
+const scratch = Buffer.allocUnsafeSlow(3 * MAX_TAIL_BYTES);
+
+/** Reads ranges of a file, which are valid until the next instance is created. Throws if the file has shrunk. */
 class Text {
   readonly #read: ReadAt;
   readonly #tailStart: number;
   readonly #tail: Buffer;
+  #usedBytes = 0;
 
   constructor(descriptor: number, tailStart: number, size: number) {
     this.#read = readerAt(descriptor);
@@ -74,7 +80,10 @@ class Text {
   }
 
   #fromFile(start: number, end: number): Buffer {
-    const bytes = readRange(this.#read, start, end - start);
+    const free = scratch.subarray(this.#usedBytes, this.#usedBytes + end - start);
+    const fits = free.length === end - start;
+    if (fits) this.#usedBytes += free.length;
+    const bytes = fits ? readInto(this.#read, start, free) : readRange(this.#read, start, end - start);
     if (bytes.length < end - start) throw new RangeError(`the file ends at ${start + bytes.length}`);
     return bytes;
   }
@@ -103,7 +112,8 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs };
     if (hasSameFormat(before, census, text, edges, scanSize)) return { ...before, ...sizes, census };
   }
-  const head = text.range(0, Math.min(size, SAMPLE_BYTES));
+  // Detection may keep parts of its sample.
+  const head = Buffer.from(text.range(0, Math.min(size, SAMPLE_BYTES)));
   if (head[0] === 0 || !isPlainText(path, head, head.length === size, format)) return undefined;
   const sample = { ...sampleOf(text.read, scanSize, mtimeMs, head), createdMs };
   // Each line of a very short file can change its format.
@@ -116,6 +126,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     ...sizes,
     sampled,
     known,
+    seeks: new KnownSeeks(),
     searched: (census && before?.searched) ?? new Map(),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     headCrc32: crc32(head.subarray(0, HEAD_BYTES)),

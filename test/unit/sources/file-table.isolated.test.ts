@@ -11,7 +11,7 @@ import { KEY_SAMPLE_BYTES } from "../../../src/sources/sampling/sample-keys.js";
 import { FileTable } from "../../../src/sources/table/file-table.js";
 import { directReads, type SlowReads } from "../../../src/sources/table/slow-reads.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
-import { logWriter, pick } from "./growing-logs.js";
+import { LINES, logWriter, pick } from "./growing-logs.js";
 
 const counts = vi.hoisted(() => ({ stats: 0, opens: 0, readBytes: 0 }));
 vi.mock("node:fs", async (original) => {
@@ -200,4 +200,30 @@ test("Only files that must be decoded or searched go to the inspector, once whil
   const describeFile = vi.spyOn(slow, "describeFile");
   for (const _ of [1, 2]) expect(await list("versions", Date.now())).toHaveLength(5);
   expect(describeFile.mock.calls.map(([{ path }]) => path)).toEqual(Object.keys(files).slice(1));
+});
+
+test("A seek is reused for a slightly later time, but not for an earlier one or after a rewrite", async () => {
+  const [path, startMs] = [join(logs, "app.log"), Date.UTC(2026, 2, 2, 10)];
+  const textFrom = (first: number): string =>
+    Array.from({ length: 100_000 }, (_, n) => `${LINES.text(first + n)}\n`).join("");
+  const seek = async (seconds: number): Promise<number | undefined> => {
+    settle();
+    const scope = { directory: logs, linkTargets: [], pinned: new Set<string>(), wallMs: Date.now() };
+    const { files, loan } = await table.describe({
+      ...scope,
+      glob: "*",
+      detail: "sizes",
+      seekMs: startMs + seconds * 1000,
+    });
+    table.release(loan?.id ?? "");
+    return files[0]?.seekOffset;
+  };
+  fs.writeFileSync(path, textFrom(0));
+  const first = await seek(9000);
+  expect(first).toBeGreaterThan(0);
+  counts.readBytes = 0;
+  expect([await seek(9030), counts.readBytes]).toEqual([first, 0]);
+  expect(await seek(7000)).toBeLessThan(first ?? 0);
+  fs.writeFileSync(path, `${textFrom(90_000)}${LINES.text(190_000).repeat(2000)}\n`);
+  expect(await seek(9000)).toBe(0);
 });
