@@ -33,13 +33,19 @@ export const NODE_GLIBC_MINOR = 28;
 
 const CACHE = inProject(".cache/package");
 
-/** With `zig`, the addon is compiled for glibc 2.28. Otherwise it is the binary from npm, which needs a newer glibc. */
-export async function nativeFiles(arch: Architecture, zig: string | undefined): Promise<NativeFiles> {
+/** Returns the Node.js that the packages include, which it downloads once. */
+export async function shippedNode(arch: Architecture): Promise<{ version: string; nodeDirectory: string }> {
   const pinned: { version: string; integrity: Record<Architecture, string> } = JSON.parse(
     readFileSync(inProject("scripts/release/package/node-runtime.json"), "utf8"),
   );
   const { version, integrity } = pinned;
   const nodeDirectory = await download(`node-linux-${arch}`, { version, integrity: integrity[arch] });
+  return { version, nodeDirectory };
+}
+
+/** With `zig`, the addon is compiled for glibc 2.28. Otherwise it is the binary from npm, which needs a newer glibc. */
+export async function nativeFiles(arch: Architecture, zig: string | undefined): Promise<NativeFiles> {
+  const { version, nodeDirectory } = await shippedNode(arch);
   const addonPackage = `@lmdb/lmdb-linux-${arch}`;
   const lock: { packages: Record<string, LockedPackage> } = JSON.parse(
     readFileSync(inProject("package-lock.json"), "utf8"),

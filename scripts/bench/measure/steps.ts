@@ -1,0 +1,63 @@
+/** The commands behind the figures of docs/performance.md and docs/accuracy.md. A test compares this list with those pages. */
+
+/** The flag of `measure` that names a program or data set which is not in the repository. */
+export type OutsideInput = "victoria-logs" | "nab" | "loghub";
+
+export interface Step {
+  /** Also names the files of its result. */
+  readonly name: string;
+  /** The words after `npm run tool --`. */
+  readonly command: readonly string[];
+  /** An outside input is appended to the command. */
+  readonly needs: OutsideInput | "root" | undefined;
+}
+
+const step = (name: string, command: string, needs?: Step["needs"]): Step => ({
+  name,
+  command: command.split(" "),
+  needs,
+});
+
+const LIVE = "bench-live --nodes 1 --only rules,search --runs 3";
+const SCALE = "bench-scale --nodes 1,8 --trials 3";
+
+/** In the order of the pages, except that the longest step is last. */
+export const STEPS: readonly Step[] = [
+  step("everyday", "bench --table everyday"),
+  step("access-logs", "bench --table 1 --runs 3"),
+  step("application-logs", "bench --table 3 --runs 3"),
+  step("arrays", "bench-nested"),
+  step("clients", "bench-clients --runs 2"),
+  step("search", "bench-search --runs 3"),
+  step("seek", "bench-seek --size 1GiB"),
+  step("kept-search", "bench-keep --size 2GiB --only search --victoria-logs", "victoria-logs"),
+  step("kept-files", "bench-keep --only files --seconds 40"),
+  step("s3", "bench-s3 --size 256MiB --objects 2000 --only large,small --latency 30 --runs 3"),
+  step("report", "bench-report --size 256MiB --runs 3"),
+  step("console", "bench-explore --only open"),
+  step("memory", "bench-memory --runs 3"),
+  step("user-code", "bench-jobs --size 256MiB --job folders --runs 3"),
+  step("encryption", "bench-encryption --size 128MiB --runs 3"),
+  step("live", LIVE),
+  step("live-lines", `${LIVE} --rate 2000`),
+  step("live-files", `${LIVE} --idle-files 450`),
+  step("live-old-pods", `${LIVE} --old-pods 100000`),
+  step("large-queries", "bench-cluster --only cpu --runs 3"),
+  step("small-jobs", "bench-cluster --only small --runs 3"),
+  step("idle", "bench-idle --settle 125 --seconds 60 --freezes 3"),
+  step("neighbor", "bench-neighbor", "root"),
+  ...["groups", "shuffle", "private", "shared", "surge"].map((only) =>
+    step(`scale-${only}`, `${SCALE} --only ${only}`),
+  ),
+  step("alerts", "bench-alerts --size 1GiB --every 10"),
+  step("members", "sim-scale --members 10,100 --nodes 0"),
+  step("fleet", "sim-fleet"),
+  step("load", "load --minutes 2"),
+  step("simulated-faults", "sim --seed 1 --seeds 2000"),
+  step("chaos", "chaos --seed 1 --schedules 10"),
+  step("why", "check-why --seeds 5"),
+  step("calm-days", "check-calm-days --first-seed 101"),
+  step("anomalies", "check-nab --data", "nab"),
+  step("patterns", "check-patterns --loghub", "loghub"),
+  step("soak", "soak --minutes 90 --seed 1"),
+];
