@@ -65,7 +65,13 @@ function checkPackages(): void {
   for (const method of ["Tarball", "npm"]) {
     const home = temporaryDirectory("install");
     // An installation that was already on the PATH must not pass for this one.
-    const isOwn = { line: 0, command: '[[ $(command -v logmr) = "$HOME"/* ]]', output: undefined, notRun: undefined };
+    const isOwn = {
+      page: INSTALL,
+      line: 0,
+      command: '[[ $(command -v logmr) = "$HOME"/* ]]',
+      output: undefined,
+      notRun: undefined,
+    };
     try {
       follow(method, [...stepsUnder(method).map(forThisMachine), isOwn], {
         HOME: home,

@@ -1,4 +1,4 @@
-/** The steps in the console that docs/getting-started.md describes. */
+/** The steps in the console that docs/guide/getting-started.md describes. */
 
 import { afterAll, expect, test } from "vitest";
 import { startDemo } from "../support/console-process.js";

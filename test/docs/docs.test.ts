@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 import { problemsWith } from "./known-commands.js";
-import { type Step, stepsOf } from "./page-steps.js";
+import { type Step, sessionsOf, stepsOf } from "./page-steps.js";
 import { LONGEST_MS, type Outcome, runCommands } from "./shell-session.js";
 import { matches } from "./shown-output.js";
 
@@ -25,9 +25,9 @@ const isUpdate = process.env.LOGMR_DOCS_UPDATE === "1";
 const indented = (text: string): string => text.trimEnd().replace(/^/gm, "    ");
 
 /** Undefined if the command behaved as documented. */
-function problemWith(page: string, step: Step, { code, output }: Outcome): string | undefined {
+function problemWith(step: Step, { code, output }: Outcome): string | undefined {
   const [first, ...more] = step.command.split("\n");
-  const location = `${page}:${step.line}: $ ${first}${more.length > 0 ? " …" : ""}`;
+  const location = `${step.page}:${step.line}: $ ${first}${more.length > 0 ? " …" : ""}`;
   if (code === undefined) return `${location}\n  did not end. It printed:\n${indented(output)}`;
   if (step.output === undefined) {
     return code === 0 ? undefined : `${location}\n  ended with exit code ${code}. It printed:\n${indented(output)}`;
@@ -41,7 +41,7 @@ function problemWith(page: string, step: Step, { code, output }: Outcome): strin
 function update(page: string, results: readonly (readonly [Step, Outcome])[]): void {
   const lines = read(page).split("\n");
   for (const [step, outcome] of [...results].reverse()) {
-    if (step.output === undefined || problemWith(page, step, outcome) === undefined) continue;
+    if (step.page !== page || step.output === undefined || problemWith(step, outcome) === undefined) continue;
     lines.splice(step.output.line - 1, step.output.lines.length, ...outcome.output.trimEnd().split("\n"));
   }
   writeFileSync(join(root, page), lines.join("\n"));
@@ -52,16 +52,22 @@ const isRun = ({ notRun }: Step): boolean => notRun === undefined;
 const hasGrpcurl = spawnSync("grpcurl", ["-version"]).status === 0;
 const isInstalled = ({ command }: Step): boolean => hasGrpcurl || !command.startsWith("grpcurl ");
 
-test.skipIf(process.platform !== "linux").for(PAGES.filter((page) => EXAMPLE.test(read(page))))(
+/** The pages that run in one Bash session, in order. */
+const SESSIONS = sessionsOf(
+  PAGES.filter((page) => EXAMPLE.test(read(page))),
+  read,
+);
+
+test.skipIf(process.platform !== "linux").for(SESSIONS.map((pages) => [pages.join(", "), pages] as const))(
   "%s: each command prints the documented output (on Linux, where every machine in the manual gets an address)",
   { timeout: LONGEST_MS + 20_000 },
-  async (page, { skip }) => {
-    const steps = stepsOf(page, read(page)).filter(isRun);
+  async ([, pages], { skip }) => {
+    const steps = pages.flatMap((page) => stepsOf(page, read(page))).filter(isRun);
     const run = steps.filter(isInstalled);
     const outcomes = await runCommands(run.map(({ command }) => command));
     const results = run.map((step, index) => [step, outcomes[index] ?? { output: "", code: undefined }] as const);
-    if (isUpdate) update(page, results);
-    const problems = results.flatMap(([step, outcome]) => problemWith(page, step, outcome) ?? []);
+    if (isUpdate) for (const page of pages) update(page, results);
+    const problems = results.flatMap(([step, outcome]) => problemWith(step, outcome) ?? []);
     if (problems.length > 0 && !isUpdate) expect.fail(`${problems.length} examples differ\n\n${problems.join("\n\n")}`);
     expect(outcomes).toHaveLength(run.length);
     if (run.length < steps.length) skip("needs grpcurl; the page's other commands passed");

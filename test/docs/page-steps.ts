@@ -1,7 +1,13 @@
 /** Extracts the examples from a manual page: the commands in order, and the output shown below each. */
 
+import { posix } from "node:path";
+
 /** A command on a page. See "Examples in the manual" in CONTRIBUTING.md. */
-export interface Step {
+export interface Step extends Command {
+  readonly page: string;
+}
+
+interface Command {
   /** Its first line number, starting at 1. */
   readonly line: number;
   /** What Bash runs. */
@@ -35,15 +41,32 @@ const PROMPT = "$ ";
 /** Throws an error with the location if an example is not testable. */
 export function stepsOf(page: string, text: string): readonly Step[] {
   try {
-    return stepsOfText(text);
+    return stepsOfText(text).map((command) => ({ ...command, page }));
   } catch (error) {
     throw new Error(`${page}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
-function stepsOfText(page: string): readonly Step[] {
+/** Groups the pages into sessions. A page with `<!-- continues: PAGE -->` runs after that page of its directory, in the same session. */
+export function sessionsOf(pages: readonly string[], read: (page: string) => string): readonly (readonly string[])[] {
+  const previous = new Map<string, string>();
+  for (const page of pages) {
+    const name = /^<!-- continues: (.+) -->$/m.exec(read(page))?.[1];
+    if (name !== undefined) previous.set(page, posix.join(posix.dirname(page), name));
+  }
+  const from = (first: string): string[] => [
+    first,
+    ...pages.filter((page) => previous.get(page) === first).flatMap(from),
+  ];
+  const sessions = pages.filter((page) => !previous.has(page)).map(from);
+  const orphan = pages.find((page) => !sessions.flat().includes(page));
+  if (orphan !== undefined) throw new Error(`${orphan} continues ${previous.get(orphan)}, which starts no session`);
+  return sessions;
+}
+
+function stepsOfText(page: string): readonly Command[] {
   const lines = page.split("\n");
-  const steps: Step[] = [];
+  const steps: Command[] = [];
   let notRun: string | undefined;
   let file = "access.log";
   for (let at = 0; at < lines.length; at += 1) {
@@ -63,7 +86,7 @@ function stepsOfText(page: string): readonly Step[] {
   return steps;
 }
 
-function stepsOfBlock(block: Block, below: Shown | undefined): readonly Step[] {
+function stepsOfBlock(block: Block, below: Shown | undefined): readonly Command[] {
   const { language, line, lines, notRun, file } = block;
   const code = lines.join("\n");
   if (language === "console") return consoleSteps(block);
@@ -93,8 +116,8 @@ function outputBelow(lines: readonly string[], end: number): Shown | undefined {
   return { line: start + 2, lines: lines.slice(start + 1, after) };
 }
 
-function consoleSteps({ line, lines, notRun }: Block): readonly Step[] {
-  const steps: Step[] = [];
+function consoleSteps({ line, lines, notRun }: Block): readonly Command[] {
+  const steps: Command[] = [];
   for (let at = 0; at < lines.length; ) {
     const start = at;
     if (lines[at]?.startsWith(PROMPT) !== true) throw new Error(`line ${line + at}: a command begins with "${PROMPT}"`);
