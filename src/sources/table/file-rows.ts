@@ -21,8 +21,8 @@ import type { KnownSeeks } from "./known-seeks.js";
 import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
 import { type TextState, textStateOf } from "./text-state.js";
 
-/** That covers 1 TiB of logs, or 40,000 short files. */
-const MAX_BYTES = 64 * 1024 * 1024;
+/** That covers the 100,000 files that a glob may match. A listing that does not fit would evict each row before its next use. */
+const MAX_BYTES = 192 * 1024 * 1024;
 /** Estimates of memory. */
 const BYTES = { row: 900, census: 8_000, description: 300, digest: 60 };
 /** The sample of keys depends on the number of files, so a file can have any number of descriptions. */
@@ -39,8 +39,8 @@ export interface DescribedRow {
   readonly end: { readonly size: number; readonly mtimeMs: number; readonly endCrc32: number };
   /** See `DescribedFile.prefix`. */
   readonly prefix?: string | undefined;
-  /** Absent unless the table reads the file itself. */
-  readonly seeks?: KnownSeeks;
+  /** Absent unless the file is long, and the table reads it itself. */
+  readonly seeks?: KnownSeeks | undefined;
 }
 
 interface Row {

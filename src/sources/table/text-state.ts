@@ -33,8 +33,9 @@ export interface TextState {
   /** See `FileMark.endCrc32`. */
   readonly endCrc32: number;
   readonly known: KnownFile;
-  readonly seeks: KnownSeeks;
-  readonly searched: SearchedBlocks;
+  /** Absent for a short file, like `searched`. */
+  readonly seeks?: KnownSeeks;
+  readonly searched?: SearchedBlocks;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
 }
@@ -126,8 +127,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     ...sizes,
     sampled,
     known,
-    seeks: new KnownSeeks(),
-    searched: (census && before?.searched) ?? new Map(),
+    ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new Map() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     headCrc32: crc32(head.subarray(0, HEAD_BYTES)),
     ...(census && sampled.format === before?.sampled.format && { census }),
