@@ -3,6 +3,7 @@
  * inferred from the sample are only a subset.
  */
 
+import { Cache } from "../../../base/cache.js";
 import type { RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
@@ -51,8 +52,23 @@ export function columnsInLines(
   return inferColumns(kind, inner.map(latin1Of), maxColumns);
 }
 
+/** Every search plans and scans with the same few of these. */
+const keyedFormats = new Cache<string, Format>({
+  name: "formats",
+  maxBytes: 2 * 1024 * 1024,
+  bytesOf: (_, key) => 8_000 + 16 * key.length,
+});
+
 /** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every record. */
 export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): Format {
+  if (keys.length === 0) return withCanonicalFields(formatByName(text));
+  const key = `${text}\0${JSON.stringify(keys)}`;
+  const format = keyedFormats.get(key) ?? buildWithKeys(text, keys);
+  if (!keyedFormats.has(key)) keyedFormats.set(key, format);
+  return format;
+}
+
+function buildWithKeys(text: string, keys: readonly RecordKey[]): Format {
   const base = formatByName(text);
   const inText = keys.filter(({ name, embedded }) =>
     embedded === "anywhere" ? hasFreeText(base) : embedded === "text" && mayEmbed(base, name),
