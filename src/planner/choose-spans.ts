@@ -37,7 +37,7 @@ export function chooseSpans(found: readonly DescribedFile[], request: SpanReques
   const { threads, extent, repeats, nowMs } = request;
   const files = found.map(({ description }) => description);
   const bytesIn = (some: typeof files): number => some.reduce((sum, { scanSize }) => sum + scanSize, 0);
-  const growing = files.filter((file) => isGrowing(file, nowMs) && !file.isKept && file.summary === undefined);
+  const growing = files.filter((file) => isGrowing(file, nowMs) && !file.isKept);
   const large = growing.filter(({ scanSize }) => scanSize > MIN_DIVIDED_BYTES);
   const isShortRule = isEvaluation(request) && nowMs - (extent?.sinceMs ?? 0) <= SHORT_WINDOW_MS;
   const dividesTails = repeats && (!isShortRule || bytesIn(large) > growing.length * MIN_DIVIDED_BYTES);

@@ -15,6 +15,7 @@ import { listedExtentOf } from "../job/request.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
+import type { TextOfFormat } from "../sources/model/format-fields.js";
 import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { chooseSpans, isRepeated } from "./choose-spans.js";
 import { kindsOf, MAX_PATHS, notedFilesOf } from "./file-kinds.js";
@@ -24,9 +25,16 @@ import { jobZonesOf } from "./job-zones.js";
 import { joinedTables } from "./joined-tables.js";
 import { compareDescribed, describedKeyOf, manifestFiles } from "./manifest-files.js";
 import { type ManifestDraft, stateOf, withFormats } from "./manifest-state.js";
-import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf, versionNotes } from "./missing-files.js";
+import {
+  type FoundInput,
+  hasReadableFiles,
+  isReadable,
+  missingFilesRefusal,
+  missingInputOf,
+  versionNotes,
+} from "./missing-files.js";
 import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
-import type { FoundFiles, SourceFile } from "./source-files.js";
+import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 
 type Header = Omit<ManifestDraft, "files" | "spanLevel">;
@@ -38,19 +46,14 @@ export function draftManifest(
 ): ManifestDraft | PlanRefusal {
   const { request } = job;
   // Where an incomplete result is allowed, one input with files is enough for `FROM logs`.
-  const hasFiles = inputs.some(({ found }) => found.files.some(isReadable));
+  const hasFiles = inputs.some(({ found }) => hasReadableFiles(found));
   const isEnough = hasFiles && request.inputs !== undefined && request.allowIncomplete && job.waitsForMissing !== true;
   const [refusal] = inputs.flatMap(
     (input) =>
       formatRefusal(input) ?? (isEnough ? undefined : (missingFilesRefusal(input, job) ?? emptyRefusal(input))) ?? [],
   );
   if (refusal !== undefined) return refusal;
-  const matched = inputs.flatMap(({ from, found: { files } }) =>
-    files.filter(isReadable).map((file) => {
-      const { path, format, scanSize, hasEmptyText = false } = file.description;
-      return { ...file, from, path: `${file.source}:${path}`, format, isEmpty: scanSize === 0 || hasEmptyText };
-    }),
-  );
+  const matched = inputs.flatMap(matchesOf);
   const { logs, skipped } = request.accessLogsOnly
     ? selectAccessLogs(matched, !hasFeature(jobScope(header), "checkedSamples"))
     : { logs: matched, skipped: [] };
@@ -61,7 +64,7 @@ export function draftManifest(
     describedKeyOf,
     compareDescribed,
   );
-  const explicit = found.filter(({ description }) => description.summary === undefined);
+  const explicit = found.filter((entry) => entry.list === undefined);
   const { spanLevel, dividesTails } = chooseSpans(explicit, {
     ...request,
     threads: threadsOf(explicit),
@@ -75,10 +78,10 @@ export function draftManifest(
   const described = found.map(({ format }) => format);
   const scanned = formatsToScan(described, request.format);
   const isListed = explicit.length < found.length;
-  const withText = withTextForBlanks(scanned, (file) => found[file]?.description.doubts);
+  const withText = withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
   const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });
   const tables = joinedTables(request.sql, filesByFrom, (file) => {
-    const listed = found[file]?.description.summary?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
+    const listed = found[file]?.list?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
     return listed ?? (found[file]?.isEmpty ? undefined : formats[file]);
   });
   const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs };
@@ -111,6 +114,21 @@ export function draftManifest(
   return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
 }
 
+/** A readable file or a list, with the FROM clause that selects it. */
+type Match = ((SourceFile & { readonly list?: undefined }) | (SourceList & { readonly description?: undefined })) &
+  TextOfFormat & { readonly from: string };
+
+const matchesOf = ({ from, source, found }: FoundInput): readonly Match[] => [
+  ...found.files.filter(isReadable).map((file) => {
+    const { path, format, scanSize, hasEmptyText = false } = file.description;
+    return { ...file, from, path: `${source}:${path}`, format, isEmpty: scanSize === 0 || hasEmptyText };
+  }),
+  ...found.lists.map((listed) => {
+    const { glob, sampleFormat: format, scanSize } = listed.list;
+    return { ...listed, from, path: `${source}:${glob}`, format, isEmpty: scanSize === 0 };
+  }),
+];
+
 /** A plan cannot name the files of a listing, so each entry names the FROM clauses that select it. */
 function withClauses(
   entries: readonly ManifestEntry[],
@@ -123,13 +141,15 @@ function withClauses(
 }
 
 /** Replaces the listings with their first files. */
-function skippedFiles(skipped: readonly SourceFile[]): Parameters<typeof noteOnSkipped>[0] {
-  const files = skipped.flatMap(({ source, description: { summary, path, format } }) =>
-    (summary?.kinds ?? [{ format, paths: [path] }]).flatMap((kind) =>
-      kind.paths.map((path) => ({ path: `${source}:${path}`, format: kind.format })),
-    ),
+function skippedFiles(skipped: readonly Match[]): Parameters<typeof noteOnSkipped>[0] {
+  const files = skipped.flatMap(
+    ({ source, list, path, format }) =>
+      list?.kinds.flatMap((kind) => kind.paths.map((own) => ({ path: `${source}:${own}`, format: kind.format }))) ?? {
+        path,
+        format,
+      },
   );
-  if (skipped.every(({ description }) => description.summary === undefined)) return files;
+  if (skipped.every(({ list }) => list === undefined)) return files;
   return [...new Map(files.map((file) => [file.path, file])).values()].slice(0, MAX_PATHS);
 }
 
@@ -161,7 +181,7 @@ function formatRefusal({ found }: FoundInput): PlanRefusal | undefined {
 }
 
 function emptyRefusal(input: FoundInput): PlanRefusal | undefined {
-  if (input.found.files.some(isReadable)) return undefined;
+  if (hasReadableFiles(input.found)) return undefined;
   const refusal = noFilesIn(input);
   return { ...refusal, message: [refusal.message, ...noteTexts(holderNotes(input.found))].join("; ") };
 }
@@ -173,13 +193,19 @@ function emptyRefusal(input: FoundInput): PlanRefusal | undefined {
 const isUnmatchedGlob = (input: FoundInput, { request }: PlanJob): boolean =>
   input.glob !== "**" &&
   input.omitsHolders !== true &&
-  !input.found.files.some(isReadable) &&
+  !hasReadableFiles(input.found) &&
   missingInputOf([input], request) === undefined;
 
 const gapsOf = (inputs: readonly FoundInput[]): ManifestDraft["gaps"] =>
   inputs.some(({ found }) => found.gaps) ? [...new Set(inputs.flatMap(({ found }) => found.gaps ?? []))] : undefined;
 
-const holderNotes = ({ files, notes }: FoundFiles): readonly Note[] => [...notes, ...fileNotes(files)];
+const holderNotes = ({ files, lists, notes }: FoundFiles): readonly Note[] => [
+  ...notes,
+  ...fileNotes([
+    ...files,
+    ...lists.flatMap((listed) => listed.list.notes.map((note) => ({ ...listed, description: { note } }))),
+  ]),
+];
 
 /** Returns the number of scan threads on the live holders of the files; at least one. */
 function threadsOf(files: readonly SourceFile[]): number {

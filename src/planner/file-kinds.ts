@@ -13,7 +13,7 @@ import {
   VERSIONED_STEPS,
 } from "../job/manifest.js";
 import { isFile, type ManifestEntry } from "../job/manifest-entry.js";
-import type { DescribedFile } from "./manifest-files.js";
+import type { Described } from "./manifest-files.js";
 
 /** Notes name and count only the paths that the kinds have. These limits apply to all kinds together, and to each. */
 export const MAX_PATHS = 256;
@@ -32,14 +32,14 @@ export const isEmptyFile = ({
   isEmpty === true || scanSize === 0 || hasEmptyText === true;
 
 /** Returns the kinds in the order of their first files. `files` are the manifest entries of `found`. */
-export function kindsOf(found: readonly DescribedFile[], files: readonly ManifestEntry[]): readonly FileKind[] {
+export function kindsOf(found: readonly Described[], files: readonly ManifestEntry[]): readonly FileKind[] {
   const groups = new Map<
     string,
     { readonly traits: Omit<FileKind, "paths" | "listedAs">; readonly paths: Set<string> }
   >();
   for (const [index, file] of files.entries()) {
-    const { summary, hasInvalidUtf8 } = found[index]?.description ?? {};
-    for (const { paths, ...own } of isFile(file) ? [kindOf(file, hasInvalidUtf8)] : (summary?.kinds ?? [])) {
+    const { list, description } = found[index] ?? {};
+    for (const { paths, ...own } of isFile(file) ? [kindOf(file, description?.hasInvalidUtf8)] : (list?.kinds ?? [])) {
       const traits = { ...own, ...definedOnly({ clauses: file.clauses }) };
       const key = canonicalJson({ ...traits, listedAs: undefined });
       const group = groups.get(key) ?? { traits, paths: new Set() };

@@ -8,16 +8,18 @@ import type { FileDescription } from "../ports/source-catalog.js";
 interface Remark {
   readonly source: string;
   readonly holders: readonly Member[];
-  readonly description: Pick<FileDescription, "note" | "summary">;
+  readonly description: Pick<FileDescription, "note">;
 }
 
 /** Holders that report the same thing share one note: `web on web-1, web-2: "a.log.1.gz" was skipped: …`. */
 export function fileNotes(files: readonly Remark[]): readonly Note[] {
   const holdersByNote = new Map<string, Set<string>>();
-  const noted = files.flatMap(({ description: { note, summary }, ...file }) =>
-    (summary?.notes ?? (note === undefined ? [] : [note])).map((text) => ({ ...file, text })),
-  );
-  for (const { source, holders, text } of noted) {
+  for (const {
+    source,
+    holders,
+    description: { note: text },
+  } of files) {
+    if (text === undefined) continue;
     const key = `${source}\0${text}`;
     const names = holdersByNote.get(key) ?? new Set<string>();
     for (const { name } of holders) names.add(name);

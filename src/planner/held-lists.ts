@@ -152,7 +152,7 @@ export class HeldLists {
   }
 }
 
-const isExplicit = ({ summary, problem }: FileDescription): boolean => summary === undefined && problem === undefined;
+const isExplicit = ({ problem }: FileDescription): boolean => problem === undefined;
 
 /** The list's own key is reserved for its version with digests. */
 const savedKeyOf = (key: string): Digest => digestOf("logmr saved list\0", key);

@@ -6,7 +6,7 @@ import type { Member } from "../cluster/member.js";
 import { covers, type Extent } from "../job/extent.js";
 import { limitsKeyOf } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
-import type { FileDescription } from "../ports/source-catalog.js";
+import type { Listing as HolderResponse } from "../ports/source-catalog.js";
 
 export interface CachedFile {
   readonly path: string;
@@ -42,12 +42,14 @@ export class LastListings {
   }
 
   /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
-  record(part: ListedPart, glob: string, listed: readonly FileDescription[], extent?: Extent): void {
+  record(part: ListedPart, glob: string, listed: Pick<HolderResponse, "files" | "lists">, extent?: Extent): void {
+    const { lists = [] } = listed;
     // Which kept logs are listed depends on the time range.
-    const descriptions = listed.flatMap(
-      ({ path, size, isKept, summary }) => summary?.onDisk ?? (isKept ? [] : [[path, size] as const]),
-    );
-    const fileCount = listed.reduce((sum, { summary }) => sum + (summary?.fileCount ?? 1), 0);
+    const descriptions = [
+      ...lists.flatMap(({ onDisk }) => onDisk),
+      ...listed.files.flatMap(({ path, size, isKept }) => (isKept ? [] : [[path, size] as const])),
+    ];
+    const fileCount = lists.reduce((sum, list) => sum + list.fileCount, listed.files.length);
     const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
     const { matches } = compileGlob(glob);
     if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);

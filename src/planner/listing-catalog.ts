@@ -12,6 +12,7 @@ import type { Clock } from "../ports/clock.js";
 import type {
   DescribeRequest,
   FileDescription,
+  ListDescription,
   Listing,
   PruneRequest,
   SourceCatalog,
@@ -66,7 +67,7 @@ export class ListingCatalog implements SourceCatalog {
         pending -= 1;
         if (pending > 0) return;
         const listing = request.selections ? mergeResponses(responses) : response;
-        done(summary ? { ...listing, files: this.#withSummaries(listing.files, request, summary, keep) } : listing);
+        done(summary ? { ...listing, ...this.#withSummaries(listing.files, request, summary, keep) } : listing);
       });
     }
   }
@@ -85,16 +86,28 @@ export class ListingCatalog implements SourceCatalog {
   }
 
   /** Replaces the readable files with summaries, unless the planner needs them. */
-  #withSummaries(all: Files, request: DescribeRequest, wanted: SummaryRequest, keep: KeepList): Files {
+  #withSummaries(
+    all: Files,
+    request: DescribeRequest,
+    wanted: SummaryRequest,
+    keep: KeepList,
+  ): Pick<Listing, "files" | "lists"> {
     const readable = all.filter(({ problem }) => problem === undefined);
     // A file that is named like the glob excludes the other matches on all holders.
     const isLiteral = splitRequest(request).some(
       ({ glob }) => /[*?[{]/.test(glob) && all.some(({ path }) => path === glob),
     );
     // The files of a small query mean nothing to other nodes.
-    if (readable.length <= (request.detail === "sizes" ? 0 : wanted.maxFiles) || isLiteral) return all;
-    const lists = listsOf(readable, wanted).flatMap((files) => this.#summarize(files, request, wanted, keep) ?? files);
-    return [...lists, ...all.filter(({ problem }) => problem !== undefined)];
+    if (readable.length <= (request.detail === "sizes" ? 0 : wanted.maxFiles) || isLiteral) return { files: all };
+    const groups = listsOf(readable, wanted).map((files) => ({
+      files,
+      list: this.#summarize(files, request, wanted, keep),
+    }));
+    const unlisted = groups.flatMap(({ files, list }) => (list === undefined ? files : []));
+    return {
+      lists: groups.flatMap(({ list }) => list ?? []),
+      files: [...unlisted, ...all.filter(({ problem }) => problem !== undefined)],
+    };
   }
 
   /** Stores one list. Returns undefined if a summary cannot describe the files. */
@@ -103,7 +116,7 @@ export class ListingCatalog implements SourceCatalog {
     request: DescribeRequest,
     wanted: SummaryRequest,
     keep: KeepList,
-  ): FileDescription | undefined {
+  ): ListDescription | undefined {
     const [{ source, selections, seekMs: sinceMs }, { newestBytes, repeats }] = [request, wanted];
     const [linkedSource, ...otherLinks] = new Set(readable.flatMap((file) => file.linkedSource ?? []));
     if (otherLinks.length > 0) return undefined;
@@ -138,13 +151,12 @@ export class ListingCatalog implements SourceCatalog {
         .slice(0, MAX_ON_DISK)
         .map(({ path, size }) => [path, size]),
     };
-    const generation = keep({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files }, dividesTails);
+    const digest = keep({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files }, dividesTails);
     const selectedBy = selections && [...new Set(readable.flatMap((file) => file.selectedBy ?? []))];
-    const path = unionOf(selections?.filter((_, index) => selectedBy?.includes(index)) ?? [request]);
-    // The planner keeps or skips a list of access logs by the format of any of them.
+    const glob = unionOf(selections?.filter((_, index) => selectedBy?.includes(index)) ?? [request]);
     const sample = wanted.separatesAccessLogs ? readable.find((file) => !isEmptyFile(file)) : undefined;
-    const entry = { path, format: sample?.format ?? "plain", size: 0, sealedSize: 0, mtimeMs: 0, leafDigests: [] };
-    return { ...entry, generation, ...sizesOf(files), ...definedOnly({ linkedSource, selectedBy }), summary };
+    const sampleFormat = sample?.format ?? "plain";
+    return { ...summary, glob, digest, sampleFormat, ...sizesOf(files), ...definedOnly({ linkedSource, selectedBy }) };
   }
 
   /** Stores the rest as a second list, so that the value of a span never depends on the state of an index. */

@@ -10,11 +10,17 @@ import type { Seek } from "../job/request.js";
 import { LEAF_BYTES, MIN_REFINED_FILE_BYTES, type SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
-import type { SourceFile } from "./source-files.js";
+import type { SourceFile, SourceList } from "./source-files.js";
 
-export interface DescribedFile extends Pick<SourceFile, "source" | "node" | "description"> {
+interface Held extends Pick<SourceFile, "source" | "node"> {
   readonly holders: readonly Pick<Member, "id" | "zone">[];
 }
+
+export type DescribedFile = Held & Pick<SourceFile, "description"> & { readonly list?: undefined };
+type DescribedList = Held & Pick<SourceList, "list"> & { readonly description?: undefined };
+
+/** What becomes one entry of a manifest. */
+export type Described = DescribedFile | DescribedList;
 
 export interface SpanChoice {
   readonly spanLevel: SpanLevel;
@@ -42,13 +48,13 @@ const isLongTail = ({ encoding, scanSize }: ManifestFile, leaves: number): boole
   encoding === undefined && scanSize >= MIN_REFINED_FILE_BYTES && leaves * LEAF_BYTES > MAX_TAIL_SHARE * scanSize;
 
 export function manifestFiles(
-  found: readonly DescribedFile[],
+  found: readonly Described[],
   { spanLevel, formats, seek, tables, dividesTails, nowMs }: Reading,
 ): readonly ManifestEntry[] {
   const offsets = seek === undefined ? [] : seekOffsets(found.map(seekableFile), seek);
   return found.map((source, index) => {
-    const { summary, leafDigests } = source.description;
-    if (summary !== undefined) return manifestListing(source, summary.fileCount, tables?.has(index) === true);
+    if (source.list !== undefined) return manifestListing(source, tables?.has(index) === true);
+    const { leafDigests } = source.description;
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
     const isRepeated = dividesTails && isGrowing(file, nowMs);
     const tail = isRepeated || spanLevel.hasRuns ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
@@ -58,52 +64,45 @@ export function manifestFiles(
 }
 
 /** A stand-in has files with the same path from several nodes, and lists them apart from its own. */
-export const describedKeyOf = (file: DescribedFile): string =>
-  JSON.stringify([
-    identityOf(file),
-    file.description.keptNode,
-    file.description.summary && file.description.generation,
-  ]);
+export const describedKeyOf = (entry: Described): string =>
+  JSON.stringify([identityOf(entry), entry.description?.keptNode, entry.list?.digest]);
 
-export const compareDescribed = (left: DescribedFile, right: DescribedFile): number =>
+export const compareDescribed = (left: Described, right: Described): number =>
   compareFiles(identityOf(left), identityOf(right)) ||
-  compare(left.description.keptNode ?? "", right.description.keptNode ?? "");
+  compare(left.description?.keptNode ?? "", right.description?.keptNode ?? "");
 
-const identityOf = ({ source, node, description: { path } }: DescribedFile): Parameters<typeof compareFiles>[0] => ({
+const identityOf = ({ source, node, description, list }: Described): Parameters<typeof compareFiles>[0] => ({
   source,
   node,
-  path,
+  path: list === undefined ? description.path : list.glob,
 });
 
-export const seekableFile = ({ source, node, description }: DescribedFile): SeekableFile => ({
-  ...description,
-  path: [source, description.keptNode ?? node, description.path].join("\0"),
-  size: description.scanSize,
-  isEncoded: description.encoding !== undefined,
-});
+/** The holder of a list has sought in its files. To other files, it is plain text. */
+export const seekableFile = ({ source, node, description, list }: Described): SeekableFile =>
+  list === undefined
+    ? {
+        ...description,
+        path: [source, description.keptNode ?? node, description.path].join("\0"),
+        size: description.scanSize,
+        isEncoded: description.encoding !== undefined,
+      }
+    : { path: list.digest, size: list.scanSize, isEncoded: false, mtimeMs: 0 };
 
 function holderFields({
   source,
   node,
   holders,
-  description: { linkedSource },
-}: DescribedFile): Pick<ManifestEntry, "source" | "node" | "zone" | "linkedSource"> {
+  description,
+  list,
+}: Described): Pick<ManifestEntry, "source" | "node" | "zone" | "linkedSource"> {
   const zone = holders.find(({ id }) => id === node)?.zone || undefined;
-  return { source, node, ...definedOnly({ zone, linkedSource }) };
+  return { source, node, ...definedOnly({ zone, linkedSource: (list ?? description).linkedSource }) };
 }
 
-export function manifestListing(listing: DescribedFile, fileCount: number, isTable: boolean): ManifestListing {
-  const { path: glob, generation: digest = "", scanSize, seekOffset, summary } = listing.description;
-  const paths = summary?.paths && { paths: summary.paths };
-  return {
-    ...holderFields(listing),
-    glob,
-    digest,
-    fileCount,
-    ...paths,
-    scanSize,
-    ...(seekOffset && !isTable && { seekOffset }),
-  };
+export function manifestListing(listing: DescribedList, isTable: boolean): ManifestListing {
+  const { glob, digest, fileCount, paths, scanSize, seekOffset } = listing.list;
+  const seeking = seekOffset > 0 && !isTable && { seekOffset };
+  return { ...holderFields(listing), glob, digest, fileCount, ...definedOnly({ paths }), scanSize, ...seeking };
 }
 
 function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string): ManifestFile {

@@ -24,6 +24,8 @@ export interface FoundInput extends SourceGlob {
 
 export const isReadable = (file: SourceFile): boolean => file.description.problem === undefined;
 
+export const hasReadableFiles = ({ files, lists }: FoundFiles): boolean => lists.length > 0 || files.some(isReadable);
+
 /** An unreadable file with a note, such as a symlink out of the source, is excluded on purpose and is not missing. */
 const isMissing = ({ description: { problem, note } }: SourceFile): boolean =>
   problem !== undefined && note === undefined;
@@ -76,7 +78,7 @@ export function missingFilesRefusal(input: FoundInput, job: PlanJob): PlanRefusa
   const { request, waitsForMissing, relayFor } = job;
   const missing = missingInputOf([input], request);
   const allowIncomplete = request.allowIncomplete && waitsForMissing !== true;
-  if (missing === undefined || (allowIncomplete && found.files.some(isReadable))) return undefined;
+  if (missing === undefined || (allowIncomplete && hasReadableFiles(found))) return undefined;
   const relay = missing.parts.length === found.unreachable.length ? commonRelay(found, relayFor) : undefined;
   if (relay !== undefined) {
     const holders = found.unreachable.flatMap(({ members }) => members.map(({ name, grpc }) => `${name} (${grpc})`));

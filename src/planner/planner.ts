@@ -317,7 +317,9 @@ function planInputs(
     return "code" in draft ? draft : planNextScan(draft);
   };
   const formats = inputs.flatMap(({ found }) =>
-    found.files.flatMap(({ description }) => (description.summary?.kinds ?? [description]).flatMap(formatsOf)),
+    [...found.files.map(({ description }) => description), ...found.lists.flatMap(({ list }) => list.kinds)].flatMap(
+      formatsOf,
+    ),
   );
   const first = planWith(requestRevisions(job.request, formats, job.view.members));
   // Compiling may reveal more functions, such as operators, on which a holder disagrees.

@@ -40,9 +40,10 @@ export function mergeResponses(listings: readonly Listing[]): Listing {
 export function foundFor(found: FoundFiles, index: number, glob: string): FoundFiles {
   const { matches } = compileGlob(glob);
   const files = found.files.filter(({ description }) => description.selectedBy?.includes(index) !== false);
+  const lists = found.lists.filter(({ list }) => list.selectedBy?.includes(index) !== false);
   const unreachable = found.unreachable.map((holder) => ({
     ...holder,
     remembered: holder.remembered?.filter(({ path }) => matches(path)),
   }));
-  return { ...found, files: exactMatches(glob, files), unreachable };
+  return { ...found, ...exactMatches(glob, { files, lists }), unreachable };
 }

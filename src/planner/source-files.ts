@@ -19,6 +19,7 @@ import type { Describe } from "../ports/planner.js";
 import type {
   DescribeRequest,
   FileDescription,
+  ListDescription,
   Listing,
   PruneRequest,
   SourceCatalog,
@@ -42,8 +43,15 @@ export interface SourceFile {
   readonly description: FileDescription;
 }
 
+/** Private files whose list stays on their holder. */
+export interface SourceList extends Omit<SourceFile, "description"> {
+  readonly list: ListDescription;
+}
+
 export interface FoundFiles {
   readonly files: readonly SourceFile[];
+  /** Empty unless the request asks for a summary. */
+  readonly lists: readonly SourceList[];
   /** Holders that are dead, unresponsive, or on another semantics version. */
   readonly unreachable: readonly UnreachableHolder[];
   /** Number of required listings: one per node with a private source, and one for a shared source. */
@@ -122,11 +130,18 @@ const remarksOf = (source: string, listings: readonly HolderListing[]): readonly
     ),
   );
 
-/** The path of a summary is its glob. A holder that has a file with a wildcard in that name returns no summary. */
-export function exactMatches(glob: string, files: readonly SourceFile[]): readonly SourceFile[] {
-  const explicit = files.filter(({ description }) => description.summary === undefined);
-  if (!/[*?[{]/.test(glob) || !explicit.some(({ description }) => description.path === glob)) return files;
-  return preferExactMatch(glob, explicit, ({ description }) => description.path);
+const listsOf = (source: string, listings: readonly HolderListing[]): readonly SourceList[] =>
+  listings.flatMap(({ holder, listing: { lists = [] } }) =>
+    lists.map((list) => ({ source, node: holder.id, holders: [holder], list })),
+  );
+
+/** A file that is named like the glob excludes all other matches. A holder that has such a file makes no list. */
+export function exactMatches(
+  glob: string,
+  { files, lists }: Pick<FoundFiles, "files" | "lists">,
+): Pick<FoundFiles, "files" | "lists"> {
+  if (!/[*?[{]/.test(glob) || !files.some(({ description }) => description.path === glob)) return { files, lists };
+  return { files: preferExactMatch(glob, files, ({ description }) => description.path), lists: [] };
 }
 
 /** According to the local view. The holder must not have left. */
@@ -205,8 +220,8 @@ export class SourceFinder {
             why,
           });
         } else {
-          const listed = described.files;
-          if (listed.length === 0) notes.push(...this.#noteEmpty(part, glob, holders));
+          const listed = { files: described.files, lists: described.own?.listing.lists ?? [] };
+          if (listed.files.length + listed.lists.length === 0) notes.push(...this.#noteEmpty(part, glob, holders));
           notes.push(...described.notes);
           if (described.own !== undefined) present.push(described.own);
           this.#listings.record(part, glob, listed, request.extent);
@@ -227,7 +242,7 @@ export class SourceFinder {
     { view, describe }: Reach,
     request: DescribeRequest,
     present: readonly HolderListing[],
-    found: FoundFiles,
+    found: Omit<FoundFiles, "lists">,
     done: (found: FoundFiles) => void,
   ): void {
     const { source, glob, selections } = request;
@@ -276,7 +291,7 @@ export class SourceFinder {
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < sinceMs);
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         done({
-          files: exactMatches(storedGlobOf(glob) ?? glob, files),
+          ...exactMatches(storedGlobOf(glob) ?? glob, { files, lists: listsOf(source, listings) }),
           unreachable,
           holders: found.holders,
           ...(gaps.summaries.length > 0 && { gaps }),

@@ -63,8 +63,6 @@ export interface FileDescription {
    * complete.
    */
   readonly note?: string;
-  /** Marks an entry that represents the files of a list on the holder. See `ManifestListing`. */
-  readonly summary?: ListingSummary;
   /** The indexes of the request's `selections` that match the file, or any file of the list. */
   readonly selectedBy?: readonly number[];
   /** Whether the text is read from segments. */
@@ -75,12 +73,25 @@ export interface FileDescription {
   readonly keptNode?: string;
 }
 
+/** Readable files whose list stays on their holder. See `ManifestListing`. */
+export interface ListDescription
+  extends ListingSummary,
+    ListedSizes,
+    Pick<FileDescription, "linkedSource" | "selectedBy"> {
+  readonly glob: string;
+  readonly digest: string;
+  /** With `separatesAccessLogs`, the format of any of the files. The planner keeps or skips the whole list by it. */
+  readonly sampleFormat: string;
+}
+
 /** In the response of a stand-in, `keptNode` is the name of the node that an item is about. */
 type OfNode<Item> = Item & Pick<FileDescription, "keptNode">;
 
 /** A holder's response. An absent list is empty. */
 export interface Listing {
   readonly files: readonly FileDescription[];
+  /** The response to `DescribeRequest.summary`, in place of their files. */
+  readonly lists?: readonly ListDescription[];
   /** The parts of the kept logs that cannot be read, such as `segment 7`. They make a result incomplete. */
   readonly unreadable?: readonly OfNode<{ readonly part: string; readonly problem: string }>[];
   readonly gaps?: readonly GapSummary[];

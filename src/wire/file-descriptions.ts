@@ -3,6 +3,7 @@
  * files, so the other parts of a listing travel as empty ones, in the form that older releases expect.
  */
 
+import { definedOnly } from "../base/defined-only.js";
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import type { Digest } from "../base/ids.js";
 import type { FileDescription as WireDescription } from "../generated/logmr/v1/exchange.js";
@@ -28,10 +29,14 @@ const GAP_NOTE = "The logs have gaps, so lines may be missing.";
 /** Enough for one gap in each workload of a full Kubernetes node. */
 const MAX_GAP_ITEMS = 400;
 
-type Entry = FileDescription & { readonly watermarkMs?: number; readonly gaps?: GapSummary };
+type Entry = FileDescription & {
+  readonly watermarkMs?: number;
+  readonly gaps?: GapSummary;
+  readonly summary?: ListingSummary;
+};
 
 export function* allMessagesOf(listing: Listing): Generator<WireDescription, void> {
-  const { files, notes = [], unreadable = [], gaps = [], watermarks = [], narrowed = [] } = listing;
+  const { files, lists = [], notes = [], unreadable = [], gaps = [], watermarks = [], narrowed = [] } = listing;
   // Older releases keep the last entry of a path, so a failure must follow the notes.
   const others: readonly Partial<Entry>[] = [
     ...notes.map(({ text, ...node }) => ({ ...node, path: NOTE_PATH, problem: text, note: text })),
@@ -51,6 +56,11 @@ export function* allMessagesOf(listing: Listing): Generator<WireDescription, voi
       ruledOutBytes,
     })),
   ];
+  for (const { glob: path, digest: generation, sampleFormat: format, ...list } of lists) {
+    const { scanSize, seekOffset, linkedSource, selectedBy, ...summary } = list;
+    const sizes = { scanSize, seekOffset, ...definedOnly({ linkedSource, selectedBy }) };
+    yield* messagesOf({ ...NO_FILE, path, generation, format, ...sizes, summary });
+  }
   for (const file of files) yield* messagesOf(file);
   for (const entry of others) yield* messagesOf({ ...NO_FILE, ...entry });
 }
@@ -112,6 +122,7 @@ export class DescriptionJoiner {
     watermarks: [],
     notes: [],
     narrowed: [],
+    lists: [],
   };
   readonly #isNarrowing: boolean;
   #otherCount = 0;
@@ -158,12 +169,35 @@ export class DescriptionJoiner {
     return true;
   }
 
+  /** Returns false unless the message has an intact summary. */
+  #takeList({
+    summary: bytes,
+    path,
+    generation,
+    format,
+    linkedSource,
+    selectedBy,
+    ...sizes
+  }: WireDescription): boolean {
+    const summary = bytes.length === 0 ? undefined : (inflateJson(bytes) as ListingSummary | undefined);
+    if (summary === undefined) return false;
+    this.#otherCount += 1;
+    this.#others.lists.push({
+      ...summary,
+      ...{ glob: path, digest: generation, sampleFormat: format },
+      ...{ scanSize: Number(sizes.scanSize), seekOffset: Number(sizes.seekOffset) },
+      ...(linkedSource !== "" && { linkedSource }),
+      ...(selectedBy.length > 0 && { selectedBy }),
+    });
+    return true;
+  }
+
   /** Returns false if the peer has sent too many files. */
   push(message: WireDescription | undefined): boolean {
     if (message === undefined) return true;
     if (this.#files.size + this.#otherCount >= MAX_FILES) return false;
-    if (this.#takeOther(message)) return true;
-    const key = `${message.keptNode}\0${message.path}\0${message.summary.length && message.generation}\0${message.selectedBy}`;
+    if (this.#takeOther(message) || this.#takeList(message)) return true;
+    const key = `${message.keptNode}\0${message.path}\0${message.selectedBy}`;
     const earlier = this.#files.get(key)?.leafDigests ?? [];
     this.#files.set(key, {
       path: message.path,
@@ -176,7 +210,7 @@ export class DescriptionJoiner {
       leafDigests: [...earlier, ...digestsOf(message.leafDigests)],
       ...(message.problem === "" ? {} : { problem: message.problem }),
       ...encodingOf(message),
-      ...summaryOf(message),
+      ...(message.summary.length > 0 && { problem: "has a damaged list of files" }),
       ...(message.selectedBy.length > 0 && { selectedBy: message.selectedBy }),
       ...(message.note === "" ? {} : { note: message.note }),
       ...(message.generation === "" ? {} : { generation: message.generation }),
@@ -199,12 +233,6 @@ export class DescriptionJoiner {
     });
     return true;
   }
-}
-
-function summaryOf({ summary: bytes }: WireDescription): Pick<FileDescription, "summary" | "problem"> {
-  if (bytes.length === 0) return {};
-  const summary = inflateJson(bytes) as ListingSummary | undefined;
-  return summary === undefined ? { problem: "has a damaged list of files" } : { summary };
 }
 
 /** Marks a file as unreadable if this version does not support its encoding. */

@@ -47,7 +47,7 @@ export class ListingRound {
   readonly #guess: Guess | undefined;
   #pending: Pending[] = [];
   /** What the holders scanned for the guess, with the keys of those lists. */
-  #scanned: { readonly scan: Scanned | NotScanned; readonly lists: ReadonlySet<string | undefined> } | undefined;
+  #scanned: { readonly scan: Scanned | NotScanned; readonly lists: ReadonlySet<string> } | undefined;
 
   constructor(ask: Ask, guess: Guess | undefined) {
     this.#ask = ask;
@@ -77,11 +77,11 @@ export class ListingRound {
     }));
     this.#ask({ action: "list", questions, header: guess?.header, tasks }, ({ holders, scan }) => {
       const listed = new Map(holders.map(({ holder, listings }) => [holder, listings]));
-      const files = holders.flatMap(({ listings }) => listings.flatMap(({ files }) => files));
+      const lists = holders.flatMap(({ listings }) => listings.flatMap((listing) => listing.lists ?? []));
       if (guess)
         this.#scanned = {
           scan,
-          lists: new Set(files.flatMap(({ summary, generation }) => (summary ? [generation] : []))),
+          lists: new Set(lists.map(({ digest }) => digest)),
         };
       for (const [holder, own] of byHolder)
         for (const [index, { done }] of own.entries()) done(listed.get(holder)?.[index] ?? "unreachable");

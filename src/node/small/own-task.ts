@@ -82,16 +82,12 @@ export class OwnTask {
     const { holder, questions } = this.#task;
     const lists: List[] = [];
     for (const [position, { index, slots }] of questions.entries()) {
-      const [description, ...others] = listings[position]?.files.filter(({ problem }) => problem === undefined) ?? [];
-      if (description === undefined) continue;
-      const { summary } = description;
-      if (others.length > 0 || summary === undefined || slots === undefined || summary.fileCount > slots.count)
-        return undefined;
+      const { files = [], lists: [list, ...others] = [] } = listings[position] ?? {};
+      if (others.length > 0 || files.some(({ problem }) => problem === undefined)) return undefined;
+      if (list === undefined) continue;
+      if (slots === undefined || list.fileCount > slots.count) return undefined;
       const source = this.#request.questions[index]?.source ?? "";
-      lists.push({
-        entry: manifestListing({ source, node: holder, holders: [], description }, summary.fileCount, false),
-        slots,
-      });
+      lists.push({ entry: manifestListing({ source, node: holder, holders: [], list }, false), slots });
     }
     return lists;
   }

@@ -22,5 +22,6 @@ export function listingFor(
 ): Listing {
   const lacking = clusterScope(members).lacking?.checkedSamples;
   if (lacking === undefined || previousFormatString(requested) !== requested) return listing;
-  return { ...listing, files: listing.files.map((file) => withPreviousFormat(file, lacking)) };
+  const lists = listing.lists?.map((list) => ({ ...list, sampleFormat: previousFormatString(list.sampleFormat) }));
+  return { ...listing, ...(lists && { lists }), files: listing.files.map((file) => withPreviousFormat(file, lacking)) };
 }

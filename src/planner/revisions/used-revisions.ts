@@ -1,5 +1,6 @@
 /** Finds the functions and formats that a job uses, and the holders that disagree with this node on any of them. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Member } from "../../cluster/member.js";
 import { previousFormatString, shortName } from "../../engine/front/formats.js";
 import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
@@ -22,7 +23,8 @@ import {
   USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
-import type { FoundFiles, SourceFile, UnreachableHolder } from "../source-files.js";
+import type { CachedFile } from "../last-listings.js";
+import type { FoundFiles, SourceFile, SourceList, UnreachableHolder } from "../source-files.js";
 import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
 
 const ownRevisionsOf = (names: Iterable<string>): Revisions =>
@@ -88,29 +90,34 @@ export function planRevisions(plan: QueryPlan): Revisions {
 
 /** Removes the holders that cannot work on the job. A file without another running holder becomes unavailable. */
 export function withAgreeingHolders(found: FoundFiles, job: Semantics): FoundFiles {
-  const allHolders = new Set(found.files.flatMap(({ holders }) => holders));
+  const allHolders = new Set([...found.files, ...found.lists].flatMap(({ holders }) => holders));
   const agreeing = new Set([...allHolders].filter(computes(job)));
   if (agreeing.size === allHolders.size) return found;
-  const files: SourceFile[] = [];
-  const lost = new Map<SourceFile["node"], { readonly members: readonly Member[]; readonly files: SourceFile[] }>();
-  for (const file of found.files) {
-    const holders = file.holders.filter((holder) => agreeing.has(holder));
-    if (holders.some(({ state }) => state !== "dead")) {
-      files.push({ ...file, holders });
-      continue;
-    }
-    const group = lost.get(file.node) ?? { members: file.holders.filter((holder) => !agreeing.has(holder)), files: [] };
-    group.files.push(file);
-    lost.set(file.node, group);
-  }
+  const lost = new Map<
+    SourceFile["node"],
+    { readonly members: readonly Member[]; readonly remembered: CachedFile[] }
+  >();
+  const withHolders = <Entry extends SourceFile | SourceList>(entry: Entry, cached: CachedFile): readonly Entry[] => {
+    const holders = entry.holders.filter((holder) => agreeing.has(holder));
+    if (holders.some(({ state }) => state !== "dead")) return [{ ...entry, holders }];
+    const members = entry.holders.filter((holder) => !agreeing.has(holder));
+    getOrCreate(lost, entry.node, () => ({ members, remembered: [] })).remembered.push(cached);
+    return [];
+  };
+  const lists = found.lists.flatMap((listed) =>
+    withHolders(listed, { path: listed.list.glob, bytes: listed.list.scanSize }),
+  );
+  const files = found.files.flatMap((file) => {
+    const { path, size, scanSize } = file.description;
+    return withHolders(file, { path, bytes: size || scanSize });
+  });
   const unreachable = [...lost].map(
     ([node, group]): UnreachableHolder => ({
-      members: group.members,
+      ...group,
       node,
-      remembered: group.files.map(({ description: { path, size, scanSize } }) => ({ path, bytes: size || scanSize })),
       why: "version",
       disagreements: [...new Set(group.members.flatMap((member) => disagreements(job, member)))],
     }),
   );
-  return { ...found, files, unreachable: [...found.unreachable, ...unreachable] };
+  return { ...found, files, lists, unreachable: [...found.unreachable, ...unreachable] };
 }

@@ -17,7 +17,7 @@ export function callCatalog(
   else catalog.describe(request, done);
 }
 
-export const joinListings = (parts: readonly Partial<Listing>[]): Required<Omit<Listing, "duplicates">> => ({
+export const joinListings = (parts: readonly Partial<Listing>[]): Required<Omit<Listing, "duplicates" | "lists">> => ({
   files: parts.flatMap(({ files = [] }) => files),
   unreadable: parts.flatMap(({ unreadable = [] }) => unreadable),
   gaps: parts.flatMap(({ gaps = [] }) => gaps),

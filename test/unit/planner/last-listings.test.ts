@@ -7,7 +7,8 @@ test("Only the listings of shared sources and of members that may return are ret
   const listings = new LastListings();
   const nodes = [null, "alive", "dead", "left", "forgotten"] as (NodeId | null)[];
   const parts = nodes.map((node) => ({ source: "web", node, permitted: undefined }));
-  for (const part of parts) listings.record(part, "**", [{ path: "a.log", size: 7 } as FileDescription]);
+  for (const part of parts)
+    listings.record(part, "**", { files: [{ path: "a.log", size: 7 } as FileDescription], lists: [] });
   listings.retain((["alive", "dead", "left"] as const).map((state) => ({ id: state as NodeId, state })));
   expect(parts.map((part) => listings.totalOf(part)?.bytes)).toEqual([7, 7, 7, undefined, undefined]);
 });
