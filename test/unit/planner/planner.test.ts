@@ -110,7 +110,7 @@ describe("a plan over a shared source", () => {
     const large = { web: [file("a.log", 400)] };
     const { plan } = clusterOf([{ name: "one", shared: ["web"], files: large }, { name: "two" }, { name: "three" }]);
     const manifest = expectManifest(await plan(COUNT));
-    expect(manifest.spanLevel).toEqual({ kind: "range", level: 1 });
+    expect(manifest.spanLevel).toEqual({ kind: "range", level: 1, hasRuns: true });
     expect(manifest.files[0]?.spanDigests).toEqual(foldDigests(file("a.log", 400).leafDigests, 1));
   });
 

@@ -47,7 +47,7 @@ export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor 
       if (bits > 0) metrics.bucketMerges.inc({ buckets: 2 ** bits });
       return pool.merge(map, partials, timed("merge", events), options);
     },
-    finish: (plan, root, events, maxBytes) => pool.finish(plan, root, timed("finish", events), maxBytes),
+    finish: (plan, root, events, ...limits) => pool.finish(plan, root, timed("finish", events), ...limits),
   };
 }
 
