@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { Digest, JobId, NodeId } from "../../src/base/ids.js";
 import type { FinishedVertex } from "../../src/job/hash-bucket.js";
 import type { ExchangeHandlers, PullProgress, PullResponder } from "../../src/ports/exchange.js";
+import type { HolderReply, HolderRequest } from "../../src/ports/holder-requests.js";
 import type { FileDescription, Listing } from "../../src/ports/source-catalog.js";
 import {
   type ExchangePair,
@@ -31,6 +32,13 @@ const PLACED: readonly FinishedVertex[] = FINISHED.map((each, index) => {
   const rows = index === 0 ? {} : { rows: { count: 1, partial: Uint8Array.of(7, 0, 9) } };
   return { ...each, candidates: { by: 2, groups: [2 ** 48 - 1, 0], values: [1e300, -1], ...rows } };
 });
+
+const ASKED: HolderRequest = {
+  action: "list",
+  isOfSnapshot: true,
+  questions: [],
+  tasks: [{ holder: "server" as NodeId, questions: [], lists: [] }],
+};
 
 export function exchangeContract(name: string, open: () => Promise<ExchangePair>, wanted = REQUEST): void {
   describe(`the exchange over ${name}`, () => {
@@ -356,6 +364,62 @@ export function exchangeContract(name: string, open: () => Promise<ExchangePair>
         });
       });
       expect(outcomes).toEqual(["r2.0.0", "r3.0.0"]);
+    });
+
+    const ask = (nodes: ExchangePair, heartbeat = (): void => undefined) =>
+      new Promise<HolderReply | "unreachable">((reply) => nodes.caller.ask(nodes.member, ASKED, { heartbeat, reply }));
+
+    test("delivers the heartbeats and partials of a small query", async () => {
+      const partials = [pattern(3_000_000), pattern(0), pattern(9)];
+      const requested: HolderRequest[] = [];
+      let finish = (): void => undefined;
+      const nodes = await start({
+        onAsk: (request, events) => {
+          requested.push(request);
+          finish = () => events.reply({ holders: [], scan: { partials, ruledOutBytes: 5e9, skippedBytes: 7 } });
+          events.heartbeat();
+          return () => undefined;
+        },
+      });
+      const { scan } = (await ask(nodes, () => finish())) as HolderReply;
+      expect(requested).toEqual([ASKED]);
+      expect(scan).toMatchObject({ ruledOutBytes: 5e9, skippedBytes: 7 });
+      const received = typeof scan === "string" ? [] : scan.partials;
+      expect(received.map((partial, index) => sameBytes(partial, partials[index]))).toEqual([true, true, true]);
+    });
+
+    test.each(["unscanned", "too-large", "busy"] as const)("reports that a holder's scan is %s", async (scan) => {
+      const nodes = await start({
+        onAsk: (_request, events) => {
+          events.reply({ holders: [], scan });
+          return () => undefined;
+        },
+      });
+      expect(await ask(nodes)).toEqual({ holders: [], scan });
+    });
+
+    test("stops the holder's work when a small query is withdrawn", async () => {
+      let onStopped = (): void => undefined;
+      const stopped = new Promise<string>((done) => {
+        onStopped = () => done("stopped");
+      });
+      const nodes = await start({
+        onAsk: (_request, events) => {
+          events.heartbeat();
+          return onStopped;
+        },
+      });
+      const withdraw = nodes.caller.ask(nodes.member, ASKED, {
+        heartbeat: () => queueMicrotask(() => withdraw()),
+        reply: () => undefined,
+      });
+      expect(await stopped).toBe("stopped");
+    });
+
+    test("reports a holder that has stopped as unreachable", async () => {
+      const nodes = await start({});
+      await nodes.kill();
+      expect(await ask(nodes)).toBe("unreachable");
     });
   });
 }
