@@ -70,6 +70,8 @@ export interface PartialOrigin {
   readonly isFound: boolean;
   /** The sender has no further use for the bytes, so they may be freed once they are sent. */
   readonly isDisposable?: boolean;
+  /** The CRC-32 of a partial in memory, if the sender knows it. */
+  readonly checksum?: number | undefined;
   /** For a preview, the number of bytes that it covers. */
   readonly coveredBytes?: number;
   /** Ranges omitted because reading them crashes the reader. */
@@ -81,7 +83,10 @@ export interface PullEvents {
   onProgress(progress: PullProgress): void;
   /** Returns a file to which a large partial may be written as it arrives. Without one, it is collected in memory. */
   readonly newDraft?: (() => ReceivingDraft | undefined) | undefined;
-  /** Receives the complete sealed partial, with its checksum verified. The receiver must commit or discard a draft. */
+  /**
+   * Receives the complete sealed partial, with its checksum verified. A slice in a draft may instead have the sender's checksum
+   * in its file, which the merge verifies. The receiver must commit or discard a draft.
+   */
   onPartial(partial: PartialSource, origin: PartialOrigin): void;
   /** Receives the locations of the pieces of a partial that exceeds the inline limit. */
   onLocations?(finished: readonly FinishedVertex[], isFound: boolean): void;

@@ -165,6 +165,8 @@ export interface PartialSlices {
   hasSideTables(map: MapPlan): boolean;
   /** Returns the ordering of a top-k query, or undefined for other queries. */
   topKOrder(plan: QueryPlan): TopKOrder | undefined;
+  /** Returns the CRC-32 of a partial that the executor has just returned, without reading its rows. */
+  checksumOf?(partial: Uint8Array): number;
   /** Throws an Error with a `code` if the bytes are not a valid partial. */
   sizeOf(partial: PartialSource): PartialSize;
   /**

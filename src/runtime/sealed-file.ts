@@ -103,6 +103,11 @@ export class SealedFileReader {
     this.#readAt = contentReader(file, key);
   }
 
+  /** The CRC-32 of the bytes that have been read, unless the file is encrypted. */
+  get checksum(): number | undefined {
+    return this.#isEncrypted ? undefined : this.#sum;
+  }
+
   get isAtEnd(): boolean {
     return this.#offset === this.length;
   }

@@ -5,7 +5,13 @@ export { coversResult, sealShortlisted, topKCandidatesIn, topKCandidatesOf, topK
 export { SMALL_FILE_BYTES } from "../operators/small-files.js";
 export { ALL_GROUPS, type GroupBucket, groupBucketOf } from "../partial/group-bucket.js";
 export { minResultBytes } from "../partial/min-result-size.js";
-export { isPackedPartial, type PartialBytes, partialHeaderBytes, scannedLinesOf } from "../partial/partial-format.js";
+export {
+  isPackedPartial,
+  type PartialBytes,
+  partialHeaderBytes,
+  scannedLinesOf,
+  wholeChecksumOf,
+} from "../partial/partial-format.js";
 export { hasSideTables } from "../partial/partial-schema.js";
 export { hasOnlyPrefixes, isSliceable, partialSize } from "../partial/partial-size.js";
 export type { SpilledRuns } from "../partial/partial-spill.js";

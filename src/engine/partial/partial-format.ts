@@ -203,6 +203,12 @@ export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: re
   return { ...contents, tables: tables.map(rowsOf) };
 }
 
+/** Returns the CRC-32 of all bytes of a partial that this process has sealed, from its trailer alone. */
+export function wholeChecksumOf(partial: Uint8Array): number {
+  const trailer = partial.subarray(-TRAILER_BYTES);
+  return crc32(trailer, viewOf(trailer).getUint32(0, true));
+}
+
 /** Verifies the checksum of a partial that {@link openEnds} has accepted. Throws a {@link PartialError}. */
 export function verifyChecksum(partial: RowSource): void {
   const end = partial.length - TRAILER_BYTES;

@@ -219,7 +219,8 @@ export class ReductionEffects {
     this.#worker.cutSlices(manifest, keys, part, {
       onDone: (bytes) => {
         cancel();
-        this.responders.get(puller)?.partial(bytes, { isFound, isDisposable: true });
+        const checksum = this.#ports.executor.slices.checksumOf?.(bytes);
+        this.responders.get(puller)?.partial(bytes, { isFound, isDisposable: true, checksum });
         this.responders.delete(puller);
       },
       onFailed: (error) => ended(() => this.#failPull(puller, error.message))(),

@@ -11,7 +11,7 @@ import { firstRows } from "../../../src/engine/finish/finish-query.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { ALL_GROUPS, groupBucketOf } from "../../../src/engine/partial/group-bucket.js";
-import { finishPartial, isPackedPartial } from "../../../src/engine/partial/partial-format.js";
+import { finishPartial, isPackedPartial, wholeChecksumOf } from "../../../src/engine/partial/partial-format.js";
 import { sourceOf } from "../../../src/engine/partial/row-source.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
@@ -67,6 +67,7 @@ describe.each([...STREAMED, WITH_SIDES])("A packed partial of %s", (sql) => {
     fc.assert(
       fc.property(logText(), shares, (text, share) => {
         const [plain, packed] = [scanned(text).seal(), scanned(text).beginSeal().toPackedBytes()];
+        expect([plain, packed].map(wholeChecksumOf)).toEqual([crc32(plain), crc32(packed)]);
         same(hashed([packed], share).seal(), hashed([plain], share).seal());
       }),
       { numRuns: 30, seed: 1 },

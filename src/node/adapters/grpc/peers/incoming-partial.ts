@@ -7,6 +7,7 @@
 
 import { crc32 } from "node:zlib";
 import type { PartialSource, ReceivingDraft } from "../../../../ports/stored-partial.js";
+import { dataKey } from "../../../../runtime/encryption.js";
 import { releasePayload } from "../../../../runtime/release-buffer.js";
 import { MIN_FILE_BYTES, SealedFileWriter } from "../../../../runtime/sealed-file.js";
 import { MAX_RECORD_BYTES } from "../../../../wire/frames.js";
@@ -19,22 +20,24 @@ export type ReceiveProblem = "too-large" | "no-space";
 
 export class IncomingPartial {
   lengthBytes = 0;
-  /** CRC-32 of the bytes so far. */
-  checksum = 0;
+  /** CRC-32 of the bytes so far. Undefined if a file is verified by the thread that merges it. */
+  #checksum: number | undefined;
   /** Unset once it has been called. */
   #newDraft: (() => ReceivingDraft | undefined) | undefined;
   /** The chunks that are not in the file. */
   readonly #chunks: Uint8Array[] = [];
   #file: { readonly draft: ReceivingDraft; readonly writer: SealedFileWriter } | undefined;
 
-  constructor(newDraft: (() => ReceivingDraft | undefined) | undefined) {
+  /** A slice is only ever merged, which verifies its file. An encrypted file has no checksum to verify. */
+  constructor(newDraft: (() => ReceivingDraft | undefined) | undefined, isSlice: boolean) {
+    this.#checksum = isSlice && dataKey() === undefined ? undefined : 0;
     this.#newDraft = newDraft;
   }
 
   /** Takes ownership of the chunk. */
   push(chunk: Uint8Array): ReceiveProblem | undefined {
     this.lengthBytes += chunk.length;
-    this.checksum = crc32(chunk, this.checksum);
+    if (this.#checksum !== undefined) this.#checksum = crc32(chunk, this.#checksum);
     this.#chunks.push(chunk);
     if (this.#file?.draft.reserve(chunk.length) === false) return "no-space";
     if (this.lengthBytes >= MIN_FILE_BYTES) this.#beginFile();
@@ -57,15 +60,22 @@ export class IncomingPartial {
     this.#file = { draft, writer: new SealedFileWriter(draft.key, draft.path) };
   }
 
-  /** Returns the partial. Its file, if it has one, then belongs to the caller. */
-  finish(): PartialSource | "no-space" {
+  /** Tests whether the bytes match the sender's checksum, unless that is left to the merge. */
+  matches(checksum: number): boolean {
+    if (this.#checksum !== undefined) return this.#checksum === checksum;
+    const sumOf = (sum: number, chunk: Uint8Array): number => (chunk.length === 0 ? sum : crc32(chunk, sum));
+    return this.#file !== undefined || this.#chunks.reduce(sumOf, 0) === checksum;
+  }
+
+  /** Returns the partial, given the sender's checksum. Its file, if it has one, then belongs to the caller. */
+  finish(checksum: number): PartialSource | "no-space" {
     if (this.#file === undefined) {
       const [only] = this.#chunks;
       return only !== undefined && this.#chunks.length === 1 ? only : Buffer.concat(this.#chunks);
     }
     const { draft, writer } = this.#file;
     try {
-      writer.finish(this.checksum);
+      writer.finish(checksum);
     } catch {
       return "no-space";
     }

@@ -38,7 +38,7 @@ export interface TransferEvents extends PullEvents {
 }
 
 export function startPull(channel: ExchangeClient, request: PullRequest, events: TransferEvents): Cancel {
-  const pull = new Pull(events);
+  const pull = new Pull(request, events);
   const { path, requestSerialize } = ExchangeService.pull;
   const call = channel.makeServerStreamRequest(path, requestSerialize, pullResponseFromBytes, pullToWire(request));
   readStream(
@@ -62,9 +62,9 @@ export class Pull {
   #unreportedBytes = 0;
   #progress: PullProgress = { doneBytes: 0, queuedBytes: 0, isWaiting: false, activity: 0 };
 
-  constructor(events: TransferEvents) {
+  constructor({ want }: PullRequest, events: TransferEvents) {
     this.#events = events;
-    this.#partial = new IncomingPartial(events.newDraft);
+    this.#partial = new IncomingPartial(events.newDraft, want?.kind === "slice" || want?.kind === "slices");
   }
 
   /** Whether the pull has completed, failed or been withdrawn. */
@@ -142,11 +142,11 @@ export class Pull {
   }
 
   #deliver(end: PartialEnd): void {
-    if (Number(end.length) !== this.#partial.lengthBytes || end.crc32 !== this.#partial.checksum) {
+    if (Number(end.length) !== this.#partial.lengthBytes || !this.#partial.matches(end.crc32)) {
       this.#fail("failed", "the partial was corrupted in transit");
       return;
     }
-    const partial = this.#partial.finish();
+    const partial = this.#partial.finish(end.crc32);
     if (partial === "no-space") {
       this.#abort(partial);
       return;

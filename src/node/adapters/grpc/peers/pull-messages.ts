@@ -10,7 +10,8 @@ import {
   type PullManyResponse,
   type PullResponse,
 } from "../../../../generated/logmr/v1/exchange.js";
-import { releasePayload } from "../../../../runtime/release-buffer.js";
+import { releaseBuffer } from "../../../../runtime/release-buffer.js";
+import { FRAME_BYTES } from "../../../../wire/frames.js";
 
 /** Tags of PullResponse.chunk and PartialChunk.data. */
 const CHUNK_TAG = (2 << 3) | 2;
@@ -24,18 +25,42 @@ const END_TAG = (3 << 3) | 2;
 /** Smaller messages use the generated code. Any larger message is long enough to contain all tags and lengths. */
 const MIN_BYTES = 1024;
 
-const encodings = new WeakMap<PullResponse, Buffer>();
+/** A frame with its headers and the end of a partial. Smaller messages than a quarter of this get a buffer of their own. */
+const REUSED_BYTES = FRAME_BYTES + 1024;
+const MAX_SPARES = 8;
 
-function encode(response: PullResponse, pieces: readonly Uint8Array[]): Buffer {
-  const bytes = Buffer.concat(pieces);
-  encodings.set(response, bytes);
-  return bytes;
+const encodings = new WeakMap<PullResponse, Buffer>();
+/** Mapping and faulting in a new buffer costs several times as much as filling it. The garbage collector frees unused ones. */
+const spares: WeakRef<Buffer>[] = [];
+
+function takeSpare(): Buffer {
+  while (spares.length > 0) {
+    const spare = spares.pop()?.deref();
+    if (spare !== undefined) return spare;
+  }
+  return Buffer.allocUnsafeSlow(REUSED_BYTES);
 }
 
-/** Frees the encoding of a response that has been written. */
+function encode(response: PullResponse, pieces: readonly Uint8Array[]): Buffer {
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  if (length < REUSED_BYTES / 4 || length > REUSED_BYTES) return Buffer.concat(pieces, length);
+  const buffer = takeSpare();
+  let at = 0;
+  for (const piece of pieces) {
+    buffer.set(piece, at);
+    at += piece.length;
+  }
+  encodings.set(response, buffer);
+  return buffer.subarray(0, length);
+}
+
+/** Recycles the encoding of a response that has been written. */
 export function releaseEncoding(response: PullResponse): void {
-  const bytes = encodings.get(response);
-  if (bytes !== undefined) releasePayload(bytes);
+  const buffer = encodings.get(response);
+  if (buffer === undefined) return;
+  encodings.delete(response);
+  if (spares.length < MAX_SPARES) spares.push(new WeakRef(buffer));
+  else releaseBuffer(buffer);
 }
 
 export function pullResponseToBytes(response: PullResponse): Buffer {

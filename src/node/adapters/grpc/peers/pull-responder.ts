@@ -37,13 +37,17 @@ export interface ResponseSink extends MessageSink<Answer> {
 
 const windows = new SendWindows();
 
-/** Returns a function that turns the consecutive chunks of a partial into answers. */
-function chunkAnswers(lengthBytes: number, origin: PartialOrigin): (data: Buffer) => Answer {
+/** Returns a function that turns the consecutive chunks of a partial into answers. `knownSum` saves computing their CRC-32. */
+function chunkAnswers(
+  lengthBytes: number,
+  origin: PartialOrigin,
+  knownSum: () => number | undefined,
+): (data: Buffer) => Answer {
   const { isFound, coveredBytes = 0, skipped = NOTHING_SKIPPED } = origin;
   let checksum = 0;
   let writtenBytes = 0;
   return (data) => {
-    checksum = crc32(data, checksum);
+    checksum = knownSum() ?? crc32(data, checksum);
     writtenBytes += data.length;
     const response: PullResponse = { event: { $case: "chunk", value: { data } } };
     if (writtenBytes < lengthBytes) return { response };
@@ -87,7 +91,7 @@ export class StreamResponder implements PullResponder {
     if (!this.#claimOutcome()) return;
     const sink = this.#sink;
     if (partial instanceof Uint8Array) {
-      const answerOf = chunkAnswers(partial.length, origin);
+      const answerOf = chunkAnswers(partial.length, origin, () => origin.checksum);
       const write = (answer: Answer): boolean =>
         sink.write(answer, () => {
           releaseEncoding(answer.response);
@@ -101,9 +105,14 @@ export class StreamResponder implements PullResponder {
       onLost?.();
       this.#writeFailure("failed", "the partial's file is missing or damaged");
     };
-    this.#file = SealedFileReader.open(partial.key, partial.path);
-    if (this.#file === undefined) lose();
-    else this.#sendChunks(chunkAnswers(this.#file.length, origin), lose);
+    const file = SealedFileReader.open(partial.key, partial.path);
+    this.#file = file;
+    if (file === undefined) lose();
+    else
+      this.#sendChunks(
+        chunkAnswers(file.length, origin, () => file.checksum),
+        lose,
+      );
   }
 
   /** Sends the rest of the file, one chunk at a time. */

@@ -41,7 +41,7 @@ export class SharedPulls {
     call.isUsed = true;
     const number = this.#nextNumber;
     this.#nextNumber += 1;
-    const pull = new Pull(events);
+    const pull = new Pull(request, events);
     call.pulls.set(number, pull);
     call.stream.write({ number, pull: pullToWire(request), takesEnd: true, takesHeartbeat: true });
     return () => {
