@@ -7,6 +7,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { treeShapeOf } from "../../job/manifest.js";
 import { isJobPhase, isTerminal } from "../../job/status.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
+import { isOverloaded } from "../placement/overload.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
@@ -67,8 +68,11 @@ export class JobGossip {
   }
 
   #isDegraded(root: NodeId): boolean {
-    const { self, members } = this.#table.view;
-    return root !== self && members.some(({ id, demoted }) => id === root && demoted === true);
+    const { view } = this.#table;
+    const isDemoted = (node: NodeId): boolean =>
+      view.members.some(({ id, demoted }) => id === node && demoted === true);
+    // This node would be no faster.
+    return isDemoted(root) && !isDemoted(view.self) && !isOverloaded(view);
   }
 
   /** Publishes the coverage of the local roots once per `beaconMs`. */

@@ -56,6 +56,7 @@ export class ReductionCore {
     this.#state.nowMs = nowMs;
     this.#handle(input);
     this.#tasks.startScans();
+    if (!this.isBusy) this.#state.lag.rest();
     return this.#state.effects;
   }
 
@@ -162,6 +163,7 @@ export class ReductionCore {
   }
 
   #onTick(): void {
+    this.#state.lag.tick(this.#state.nowMs);
     this.#report();
     this.#slowness.update(this.#state);
     this.#advanceAll();

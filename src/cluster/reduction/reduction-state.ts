@@ -8,11 +8,13 @@ import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { Vertex } from "../../job/tree.js";
 import type { View } from "../member.js";
 import { generationOf } from "../member.js";
+import { withoutOverload } from "../placement/overload.js";
 import type { Protocol } from "../protocol.js";
 import { CacheHints, type ReportedRate, SPLIT } from "./cache-hints.js";
 import type { VertexTask } from "./computing/vertex-task.js";
 import type { AttemptContext } from "./fetching/attempt.js";
 import { FileRefusals } from "./fetching/file-refusals.js";
+import { OwnLag } from "./fetching/own-lag.js";
 import { PeerContacts } from "./fetching/peer-contacts.js";
 import { HeldValues } from "./held-values.js";
 import { JobContext } from "./job-context.js";
@@ -65,6 +67,7 @@ export class ReductionState implements AttemptContext {
   readonly loads = new MemberLoads();
   readonly rates = new ScanRates();
   readonly refusals: FileRefusals;
+  readonly lag: OwnLag;
   /** Total bytes scanned on this node. Requesters of queued spans treat its growth as progress. */
   scannedBytes = 0;
   #nextPull = 1;
@@ -89,13 +92,19 @@ export class ReductionState implements AttemptContext {
     this.options = options;
     this.protocol = options.protocol;
     this.refusals = new FileRefusals(options.protocol);
+    this.lag = new OwnLag(options.protocol);
+  }
+
+  get patienceMs(): number {
+    return this.lag.patienceMs(this.nowMs);
   }
 
   get view(): View {
     return this.#view;
   }
 
-  set view(view: View) {
+  set view(reported: View) {
+    const view = withoutOverload(reported);
     if (!this.hints.isEmpty) this.#noteNewcomers(view);
     this.#view = view;
     this.alive = aliveIn(view);

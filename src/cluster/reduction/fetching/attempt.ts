@@ -16,11 +16,13 @@ export interface AttemptContext {
   readonly alive: ReadonlySet<NodeId>;
   readonly protocol: Protocol;
   readonly contacts: PeerContacts;
+  /** See `own-lag.ts`. */
+  readonly patienceMs: number;
 }
 
 /** Tests whether a node is alive, or is suspected although it still answers pulls. */
-export const isResponsive = (node: NodeId, { alive, contacts, nowMs, protocol }: AttemptContext): boolean =>
-  alive.has(node) || nowMs - contacts.heardAtMs(node) < protocol.pullSilenceMs;
+export const isResponsive = (node: NodeId, { alive, contacts, nowMs, protocol, patienceMs }: AttemptContext): boolean =>
+  alive.has(node) || nowMs - contacts.heardAtMs(node) < protocol.pullSilenceMs + patienceMs;
 
 /** A scan measurement and the node that it came from. */
 export interface SpanMeasurement extends Measurement {
@@ -87,16 +89,18 @@ export class Attempt {
   }
 
   /** Tests whether the node has been silent for `silenceMs`, has stalled, or is not known to be alive. */
-  isOverdue({ nowMs, protocol, alive }: AttemptContext, silenceMs: number): boolean {
-    if (nowMs - this.advancedAtMs >= protocol.pullStallMs) return true;
+  isOverdue(context: AttemptContext, silenceMs: number): boolean {
+    const { nowMs, protocol, alive, patienceMs } = context;
+    if (nowMs - this.advancedAtMs >= protocol.pullStallMs + patienceMs) return true;
     if (this.pull === undefined) return false;
-    if (nowMs - this.reportedAtMs >= silenceMs) return true;
-    return !alive.has(this.node);
+    if (nowMs - this.reportedAtMs >= silenceMs + patienceMs) return true;
+    return patienceMs > 0 ? !isResponsive(this.node, context) : !alive.has(this.node);
   }
 
   /** Like {@link isOverdue}, for a bucket or a slice. These queue on the connection, so the peer's other replies count too. */
   isShuffleOverdue(context: AttemptContext, silenceMs: number): boolean {
-    const { nowMs, protocol, contacts } = context;
+    const { protocol, contacts } = context;
+    const nowMs = context.nowMs - context.patienceMs;
     const stalledMs = nowMs - this.advancedAtMs;
     if (this.pull === undefined || this.node === context.view.self) return stalledMs >= protocol.pullStallMs;
     if (!isResponsive(this.node, context) || stalledMs >= MAX_QUEUED_STALLS * protocol.pullStallMs) return true;

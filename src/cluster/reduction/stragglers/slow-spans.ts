@@ -108,7 +108,8 @@ export class SlowSpans {
     if (measurement === undefined) return false;
     const others = rates.matching(fetch.work, (id) => id !== attempt.node && healthy.has(id));
     if (isVerySlow(measurement, fetch.bytes, others)) return true;
-    if (isRun(fetch.vertex)) return false;
+    // Without measurements, a node that lags itself cannot expect others to be faster.
+    if (isRun(fetch.vertex) || this.#state.patienceMs > 0) return false;
     if (others.length === 0 && this.#isLong(attempt, fetch, measurement)) return true;
     return others.length < MIN_CONCLUSIVE_RATES && !healthy.has(attempt.node) && this.#takesLong(fetch, measurement);
   }
