@@ -48,3 +48,22 @@ describe("A healthy cluster with slow merges", () => {
     finish();
   });
 });
+
+it("A cluster whose nodes all pause again and again repeats no scan", () => {
+  const cluster = new FaultFreeCluster(FILES, 10_000, BUCKETS);
+  const nodes = [..."abcd"].map((name) => cluster.start(name, name === "a" ? undefined : "a"));
+  const { time } = cluster;
+  time.runUntil(8000);
+  const result = submitJob(nodes[0]);
+  // The first pause is harmless, and shows each node that it lags. The others exceed the timeout for silence.
+  for (const [turn, pauseMs] of [400, 1700, 1700, 1700].entries()) {
+    for (const [index, { process }] of nodes.entries()) {
+      const delayMs = 1000 + 3000 * turn + 100 * index;
+      time.schedule(delayMs, () => process.freeze());
+      time.schedule(delayMs + pauseMs, () => process.thaw());
+    }
+  }
+  time.runUntil(300_000, () => result() !== undefined);
+  expect(inMemory(result().table)).toEqual(oracleTable(FILES));
+  expect(cluster.scannedBytes / LEAF_BYTES).toBeCloseTo(16, 1);
+});

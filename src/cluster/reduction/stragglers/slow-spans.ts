@@ -103,13 +103,15 @@ export class SlowSpans {
    * Tests whether the scan is far slower than healthy nodes. If few rates are known, a degraded node also qualifies.
    */
   #isVerySlow(fetch: VertexFetch, attempt: Attempt): boolean {
-    const { rates, healthy, protocol } = this.#state;
+    const { rates, alive, healthy, view, protocol, patienceMs } = this.#state;
     const measurement = fetch.measureOf(attempt, protocol.rateWindowMs) ?? this.#estimate(fetch, attempt);
     if (measurement === undefined) return false;
     const others = rates.matching(fetch.work, (id) => id !== attempt.node && healthy.has(id));
+    // A node that lags may be in an overloaded cluster, where rates vary widely and no other node is faster.
+    const isLagging = patienceMs > 0 || !healthy.has(view.self);
+    if (isLagging && others.length < Math.min(MIN_CONCLUSIVE_RATES, Math.max(1, alive.size - 1))) return false;
     if (isVerySlow(measurement, fetch.bytes, others)) return true;
-    // Without measurements, a node that lags itself cannot expect others to be faster.
-    if (isRun(fetch.vertex) || this.#state.patienceMs > 0) return false;
+    if (isRun(fetch.vertex)) return false;
     if (others.length === 0 && this.#isLong(attempt, fetch, measurement)) return true;
     return others.length < MIN_CONCLUSIVE_RATES && !healthy.has(attempt.node) && this.#takesLong(fetch, measurement);
   }
