@@ -56,7 +56,6 @@ export class ReductionCore {
     this.#state.nowMs = nowMs;
     this.#handle(input);
     this.#tasks.startScans();
-    if (!this.isBusy) this.#state.lag.rest();
     return this.#state.effects;
   }
 
@@ -157,13 +156,13 @@ export class ReductionCore {
         this.#previews.withdraw(input.asker);
         break;
       case "tick":
-        this.#onTick();
+        this.#onTick(input);
         break;
     }
   }
 
-  #onTick(): void {
-    this.#state.lag.tick(this.#state.nowMs);
+  #onTick({ lagMs = 0 }: Input<"tick">): void {
+    this.#state.lag.record(this.#state.nowMs, lagMs);
     this.#report();
     this.#slowness.update(this.#state);
     this.#advanceAll();

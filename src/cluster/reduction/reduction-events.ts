@@ -120,7 +120,8 @@ export type ReductionInput =
       readonly key: VertexKey | undefined;
       readonly doneBytes: number;
     }
-  | { readonly kind: "tick" };
+  /** `lagMs`: how late the timer has fired. */
+  | { readonly kind: "tick"; readonly lagMs?: number };
 
 export type ReductionEffect =
   | { readonly kind: "scan"; readonly key: VertexKey; readonly manifest: Manifest; readonly vertex: Vertex }

@@ -376,7 +376,7 @@ export class NodeDriver implements NodeService {
     this.#excerpts.retain(this.#reductionEffects.responders);
     this.#tickMembership();
     this.#inbox.job({ kind: "tick" });
-    if (this.#reduction.isBusy) this.#inbox.reduction({ kind: "tick" });
+    if (this.#reduction.isBusy) this.#inbox.reduction({ kind: "tick", lagMs: lateMs });
     this.#setTimer();
   }
 

@@ -11,7 +11,6 @@ const WINDOW_MS = 10_000;
 
 export class OwnLag {
   readonly #protocol: Protocol;
-  #tickAtMs: number | undefined;
   /** The largest recent lag. */
   #peak = { lagMs: 0, atMs: Number.NEGATIVE_INFINITY };
 
@@ -19,17 +18,9 @@ export class OwnLag {
     this.#protocol = protocol;
   }
 
-  tick(nowMs: number): void {
-    const { tickMs, lagMs: minLagMs } = this.#protocol;
-    const lagMs = nowMs - (this.#tickAtMs ?? nowMs) - tickMs;
+  record(nowMs: number, lagMs: number): void {
     const isPeak = lagMs >= this.#peak.lagMs || nowMs - this.#peak.atMs >= WINDOW_MS / 2;
-    if (lagMs >= minLagMs && isPeak) this.#peak = { lagMs, atMs: nowMs };
-    this.#tickAtMs = nowMs;
-  }
-
-  /** An idle core gets no ticks. */
-  rest(): void {
-    this.#tickAtMs = undefined;
+    if (lagMs >= this.#protocol.lagMs && isPeak) this.#peak = { lagMs, atMs: nowMs };
   }
 
   /** Returns the time to add to the timeouts of pulls. It is 0 on a healthy node. */
