@@ -157,16 +157,16 @@ export class DirectoryCatalog implements SourceCatalog {
           const problem = "one of these files crashed the thread that describes them";
           return done({ files: [unreadableFile(selection.glob, problem)], gaps: [] });
         }
-        const { files, loan, gaps = [] } = described;
+        const { loan, gaps = [], ...listing } = described;
         const nowMs = this.#clock.nowMs();
-        for (const file of files) {
+        for (const file of listing.files) {
           if (needsFiles && file.identity !== undefined) this.#pinned.touch(file.identity, nowMs);
           // A mark has the identity.
           if (selection.detail !== "sizes" || file.encoding !== undefined) this.#remember(source, file);
         }
         for (const [identity, descriptor] of loan?.descriptors ?? []) this.#pinned.add(identity, descriptor, nowMs);
-        if (loan === undefined) done({ files, gaps });
-        else void call("release", loan.id).then(() => done({ files, gaps }));
+        if (loan === undefined) done({ ...listing, gaps });
+        else void call("release", loan.id).then(() => done({ ...listing, gaps }));
       },
     );
   }

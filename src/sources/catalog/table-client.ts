@@ -5,7 +5,7 @@ import { groupsOf } from "../../base/group-by.js";
 import type { Digest } from "../../base/ids.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { type DigestRequest, QUICK_DIGEST_BYTES } from "../table/slow-reads.js";
-import type { DirectoryOperations, TableOperations } from "../table/table-operations.js";
+import type { Described, DirectoryOperations, SourceRequest, TableOperations } from "../table/table-operations.js";
 import type { TableCall, TableThread } from "./table-thread.js";
 
 type Digested = (digests: readonly Digest[] | undefined) => void;
@@ -16,6 +16,7 @@ export class TableClient {
   #watched: readonly WatchedSource[] = [];
   #isKeeping = false;
   #hasRows = false;
+  readonly #inspectorLoans = new Set<string>();
   readonly #undigested: { readonly isSlow: boolean; readonly range: DigestRequest; readonly done: Digested }[] = [];
   #isClosed = false;
 
@@ -44,15 +45,30 @@ export class TableClient {
       : this.#callAgain;
   }
 
-  /** A new setting for keeping restarts the thread, which must not fail a query. */
+  /** Neither a new setting for keeping, which restarts the thread, nor a keeper that crashes it may fail a query. */
   readonly #callAgain: TableCall<DirectoryOperations> = async (operation, request) => {
-    const { stops } = this.#thread;
+    const { stops, inspector } = this.#thread;
     this.#hasRows = true;
     const result = await this.#call(operation, request as never);
     if (this.#isClosed) return await new Promise<never>(() => undefined);
-    const wasStopped = result instanceof Error && stops !== this.#thread.stops;
-    return (wasStopped ? await this.#callAgain(operation, request) : result) as never;
+    if (operation === "release" && this.#inspectorLoans.delete(request as string))
+      return (await inspector.call("release", request as string)) as never;
+    if (!(result instanceof Error) || operation === "release") return result as never;
+    if (stops !== this.#thread.stops) return (await this.#callAgain(operation, request)) as never;
+    if (!this.#isKeeping) return result;
+    if (operation === "describe") return (await this.#describeOnInspector(request as SourceRequest)) as never;
+    return (await inspector.call(operation, request as never)) as never;
   };
+
+  async #describeOnInspector(request: SourceRequest): Promise<Described | Error> {
+    const described = await this.#thread.inspector.call("describe", request);
+    if (described instanceof Error) return described;
+    if (described.loan !== undefined) this.#inspectorLoans.add(described.loan.id);
+    // A kept source reports the failure of its keeper.
+    const isWatched = this.#watched.some(({ source, isKept }) => source === request.source && !isKept);
+    const text = `Gaps in "${request.source}" are not reported, because the thread that watches it has crashed. See the node's log.`;
+    return isWatched ? { ...described, notes: [{ text }] } : described;
+  }
 
   /** Computes the digests of sampled pages. The files of one span share a message, which costs more than reading a page. */
   digests(isShared: boolean, range: DigestRequest, done: Digested): void {

@@ -13,6 +13,8 @@ import { FileInspector } from "./file-inspector.js";
 const RESTART_MS = 5_000;
 
 export interface TableStart {
+  /** Tells the thread apart from the inspector, for a debugger or a test. */
+  readonly role: "table";
   readonly dataDir: string;
 }
 
@@ -45,7 +47,7 @@ export class TableThread {
       name: "table",
       log,
       restartMs: RESTART_MS,
-      workerOptions: () => ({ ...THREAD_OPTIONS, workerData: { dataDir } satisfies TableStart }),
+      workerOptions: () => ({ ...THREAD_OPTIONS, workerData: { role: "table", dataDir } satisfies TableStart }),
       onStart: () => {
         for (const user of this.#users) user.onStart();
       },

@@ -13,9 +13,11 @@ import { unreadableLogs } from "./unreadable-logs.js";
 
 export type SourceRequest = DirectoryRequest & { readonly source: string };
 
+export type Described = DescribedDirectory & Pick<Listing, "gaps" | "notes">;
+
 /** What both the table's thread and the inspector can do for a directory. */
 export interface DirectoryOperations {
-  describe(request: SourceRequest): Promise<DescribedDirectory & Pick<Listing, "gaps">>;
+  describe(request: SourceRequest): Promise<Described>;
   release(loanId: string): Promise<void>;
   unreadableLogs: typeof unreadableLogs;
   digests: SlowReads["digests"];

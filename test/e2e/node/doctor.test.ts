@@ -114,7 +114,7 @@ test.concurrent("A keeper that crashes and a damaged segment are reported", asyn
   await cluster.start(
     "a",
     KEEP,
-    preloading('if (require("worker_threads").workerData?.counters) throw new Error("a bug");'),
+    preloading('if (require("worker_threads").workerData?.role === "table") throw new Error("a bug");'),
   );
   expect(await finds("keeper-stalled a")).toMatchObject({ nodes: { healthy: 0 }, unkept: [] });
   const restart = (): Promise<unknown> => cluster.kill("a").then(() => cluster.start("a", KEEP));
