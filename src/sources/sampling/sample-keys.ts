@@ -37,16 +37,29 @@ type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 export type SearchedBlocks = Map<number, { readonly format: string; readonly start: number; readonly end: number }>;
 
 /** Adds the keys found in about `maxBytes` of a JSON or logfmt file to its current `format`. Throws an InputError. */
-export function sampleKeys(input: InputFile, format: string, maxBytes: number, searched: SearchedBlocks = new Map()): KeySample {
+export function sampleKeys(
+  input: InputFile,
+  format: string,
+  maxBytes: number,
+  searched: SearchedBlocks = new Map(),
+): KeySample {
   const { isFullySampled, size, encoding } = input;
   if (isFullySampled || isOneShot(input) || keyedSpecOf(format) === undefined) return { format, isFullySampled };
   // Another request would find little that the first sample did not.
   if (input.locator.object !== undefined && maxBytes <= SAMPLE_BYTES) return { format, isFullySampled };
-  return withReader(input, (read) => readKeys(read, encoding === undefined ? size : undefined, format, maxBytes, searched));
+  return withReader(input, (read) =>
+    readKeys(read, encoding === undefined ? size : undefined, format, maxBytes, searched),
+  );
 }
 
 /** `size` is undefined for an encoded file, which can only be read sequentially. */
-function readKeys(read: ReadAt, size: number | undefined, format: string, maxBytes: number, searched: SearchedBlocks): KeySample {
+function readKeys(
+  read: ReadAt,
+  size: number | undefined,
+  format: string,
+  maxBytes: number,
+  searched: SearchedBlocks,
+): KeySample {
   const isSequential = size === undefined || size <= maxBytes;
   const blocks = isSequential ? 1 : Math.max(2, Math.floor(maxBytes / BLOCK_BYTES));
   const length = isSequential ? (size ?? Math.floor(maxBytes)) : BLOCK_BYTES;

@@ -21,7 +21,14 @@ test.each([1, 2, 3])("Searching only the new lines of each block finds the same 
     });
     appendFileSync(path, lines.join(""));
     const sampled = { format: FORMAT, isEmpty: false, isFullySampled: false, hasInvalidUtf8: false };
-    const input = { ...sampled, path, locator: fileLocator(path), size: statSync(path).size, mtimeMs: 0, version: undefined };
+    const input = {
+      ...sampled,
+      path,
+      locator: fileLocator(path),
+      size: statSync(path).size,
+      mtimeMs: 0,
+      version: undefined,
+    };
     const maxBytes = pick(random, [80_000, 270_000, 270_000, 270_000]);
     const { format } = sampleKeys(input, FORMAT, maxBytes, searched);
     expect(format, `step ${step}`).toBe(sampleKeys(input, FORMAT, maxBytes).format);
