@@ -227,3 +227,17 @@ test("A seek is reused for a slightly later time, but not for an earlier one or 
   fs.writeFileSync(path, `${textFrom(90_000)}${LINES.text(190_000).repeat(2000)}\n`);
   expect(await seek(9000)).toBe(0);
 });
+
+test("A new line with a second level raises the doubt, although it starts like the others", async () => {
+  const path = join(logs, "app.log");
+  const lineOf = (n: number, word: string): string => `${LINES.text(n).slice(0, 24)} INFO ${word} with request ${n}\n`;
+  const lines = (first: number, count: number): string =>
+    Array.from({ length: count }, (_, n) => lineOf(first + n, "done")).join("");
+  const doubtsAfter = async (text: string): Promise<readonly string[]> => {
+    fs.appendFileSync(path, text);
+    return (await list("sizes", Date.now()))[0]?.doubts ?? [];
+  };
+  await doubtsAfter(`${"starting up, please wait\n".repeat(6000)}${lines(0, 100)}`);
+  for (let step = 0; step < 3; step += 1) expect(await doubtsAfter(lines(100 + step, 1))).not.toContain("two-levels");
+  expect(await doubtsAfter(lineOf(104, "ERROR"))).toContain("two-levels");
+});

@@ -82,7 +82,7 @@ const RECORD_MESSAGE = canonicalValue("_message");
 const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, RECORD_MESSAGE, "container_time"]);
 const PROBED_RECORDS = 20;
 const FEW_RECORDS = 50;
-const HEADER_BYTES = 200;
+export const HEADER_BYTES = 200;
 const MAX_OFFSET_MINUTES = 14 * 60;
 const MONTH_MS = 31 * DAY_MS;
 
@@ -251,7 +251,8 @@ const isLoneFrame = (row: Row): boolean =>
 
 const isDetail = ({ level, header }: Row): boolean => level === "" && DETAIL_LABEL.test(header);
 
-function hasSecondLevel({ level, header, message }: Row): boolean {
+/** Whether a line has another level besides `level`. All three are the starts of the texts, as Latin-1. */
+export function hasSecondLevel({ level, header, message }: Pick<Row, "level" | "header" | "message">): boolean {
   const removed = header.slice(0, Math.max(0, header.indexOf(message.slice(0, 16))));
   if (removed.match(UPPERCASE_LEVELS)?.some((name) => levelOfText(name, "names") !== level)) return true;
   const second = levelOfText(SECOND_LEVEL.exec(message)?.slice(1).join("") ?? "", "names");

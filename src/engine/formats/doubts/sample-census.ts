@@ -18,6 +18,7 @@ import { type FormatSample, linesOf, PART_LINES, partsOf, withoutComments } from
 import { cleanupOf } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { HEADER_BYTES as DOUBTED_BYTES, hasSecondLevel } from "./doubts.js";
 import { excerptKindsOf } from "./excerpts.js";
 
 const [LEVEL, MESSAGE] = [canonicalValue("_level"), canonicalValue("_message")];
@@ -69,6 +70,9 @@ function templateHash(line: Uint8Array, seed: number): number {
   }
   return hash;
 }
+
+const startOf = (value: unknown): string =>
+  value instanceof Uint8Array ? latin1Of(value.subarray(0, DOUBTED_BYTES)) : "";
 
 const zonesIn = (line: Uint8Array = new Uint8Array()): string =>
   Array.from(latin1Of(line.subarray(0, HEADER_BYTES)).matchAll(CLOCK), ([, zone = "local"]) => zone).join();
@@ -168,6 +172,8 @@ export class SampleCensus {
       isOpen ? shapeOf(latin1Of(message.subarray(0, 32)), SHAPE_SYMBOLS.parsed) : "",
       zonesIn(line),
       hasMessageCode(line),
+      this.#format.derivations.some(({ kind }) => kind === "level-within") &&
+        hasSecondLevel({ level: startOf(level), header: startOf(line), message: startOf(message) }),
     ].join();
   }
 }
