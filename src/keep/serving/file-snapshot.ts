@@ -6,6 +6,7 @@
 import { messageOf } from "../../base/message-of.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import { DecodingError } from "../../sources/decoding/decoding-error.js";
+import { originalNamesOf } from "../../sources/duplicates/find-duplicates.js";
 import { existedAt } from "../../sources/files/snapshot.js";
 import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";
@@ -115,11 +116,14 @@ export function snapshotFiles(
   }
   const readPaths = new Set(files.flatMap(({ path }) => (dropped.has(path) ? [] : path)));
   const [skipped, missed] = [new Set(duplicates), new Set(moved)];
+  // If the original has been removed since the listing, only the segments have the lines.
+  const isDuplicate = ({ identity, path }: TrackedFile): boolean =>
+    skipped.has(identity) && originalNamesOf(path).some((original) => readPaths.has(original));
   // A listing can miss a file that moves, so a selected file is omitted only as a duplicate, as new, or for the file at its path.
   const wasMissed = (file: TrackedFile): boolean => {
     if (missed.has(file.identity)) return true;
     const isNew = since("found", file) && !existedAt(file.stat, startedMs);
-    return !isNew && !skipped.has(file.identity) && !readPaths.has(file.path) && isSelected(file);
+    return !isNew && !isDuplicate(file) && !readPaths.has(file.path) && isSelected(file);
   };
   const isServed = (file: TrackedFile): boolean =>
     !confirmed.has(file) &&

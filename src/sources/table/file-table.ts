@@ -9,7 +9,7 @@ import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { Cache } from "../../base/cache.js";
 import { definedOnly } from "../../base/defined-only.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
+import type { FileDescription, Listing } from "../../ports/source-catalog.js";
 import { Discovery, MovedFileError } from "../discover.js";
 import type { CompressedCopies, CopyVerdict } from "../duplicates/compressed-copies.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
@@ -25,7 +25,7 @@ import { type DirectoryRequest, TableSource } from "./table-source.js";
 const SWEEP_MS = 5 * 60_000;
 const MAX_VERDICT_BYTES = 2 * 1024 * 1024;
 
-export interface DescribedDirectory {
+export interface DescribedDirectory extends Pick<Listing, "duplicates"> {
   /** `identity` is that of the regular file, or of the archive of a member. It is absent for a file that cannot be read, unless it has moved. */
   readonly files: readonly FileDescription[];
   /** Descriptors by identity. They stay open until `release` is called with the ID. */
@@ -53,10 +53,10 @@ export class FileTable {
     const source = new TableSource(request, this.#rows, this.#generations);
     const id = randomUUID();
     try {
-      const files = await this.#filesOf(source, request);
-      if (source.opened.size === 0) return { files };
+      const listing = await this.#list(source, request);
+      if (source.opened.size === 0) return listing;
       this.#loans.set(id, [...source.opened.values()]);
-      return { files, loan: { id, descriptors: source.opened } };
+      return { ...listing, loan: { id, descriptors: source.opened } };
     } catch (error) {
       for (const descriptor of source.opened.values()) closeSync(descriptor);
       throw error;
@@ -68,17 +68,15 @@ export class FileTable {
     this.#loans.delete(loanId);
   }
 
-  async #filesOf(
-    source: TableSource,
-    { glob, needles, wallMs }: DirectoryRequest,
-  ): Promise<readonly FileDescription[]> {
+  async #list(source: TableSource, { glob, needles, wallMs }: DirectoryRequest): Promise<DescribedDirectory> {
     if (needles !== undefined) {
       const ruledOut = await source.ruleOut(new IndexStore(this.#indexDirectory), needles);
-      return ruledOut.map(({ description, identity }) => ({ ...description, identity }));
+      return { files: ruledOut.map(({ description, identity }) => ({ ...description, identity })) };
     }
-    const { files, problems } = await this.#discovery.discover({ patterns: [glob], sourceOf: () => source, wallMs });
+    const request = { patterns: [glob], sourceOf: () => source, wallMs };
+    const { files, problems, duplicates } = await this.#discovery.discover(request);
     this.#generations.save();
-    return [
+    const descriptions = [
       ...files.map(({ description, identity, note }) => ({ ...description, identity, ...definedOnly({ note }) })),
       ...problems.map((error) => ({
         ...unreadableFile(error.path, error.message),
@@ -86,6 +84,7 @@ export class FileTable {
         ...(error instanceof MovedFileError && definedOnly({ identity: error.identity })),
       })),
     ];
+    return { files: descriptions, ...(duplicates.length > 0 && { duplicates }) };
   }
 }
 

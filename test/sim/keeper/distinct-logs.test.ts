@@ -55,3 +55,21 @@ test("The segments answer for a file that was elsewhere during the listing", asy
   assert(node.keeper !== undefined);
   expect((await answer(node.keeper)).rows).toHaveLength(3);
 });
+
+test.each([
+  { waitMs: 0, isRemoved: false },
+  { waitMs: 15_000, isRemoved: false },
+  { waitMs: 0, isRemoved: true },
+  { waitMs: 15_000, isRemoved: true },
+])("A compressed file and its decompressed copy count once: %o", async ({ waitMs, isRemoved }) => {
+  const text = Buffer.from(requestOf("B") + requestOf("C"));
+  node.disk.write("b/app.log.1.gz", 0, node.disk.compress(text));
+  await node.run(30_000);
+  node.disk.write("b/app.log.1", 0, text);
+  node.disk.copyMtime("b/app.log.1.gz", "b/app.log.1");
+  await node.run(waitMs);
+  const answer = node.list("b", ["b/app.log.1.gz"]);
+  if (isRemoved) node.disk.remove("b/app.log.1");
+  assert(node.keeper !== undefined);
+  expect((await answer(node.keeper)).rows).toHaveLength(2);
+});

@@ -164,11 +164,14 @@ export class SimulatedKeeper {
     }
   }
 
-  /** Lists the files. The result plans and reads, at any later time. */
-  list(team?: string): (keeper: Keeper<SourceCopier>) => Promise<Answer> {
-    const start = { seenChange: this.#changes, startedMs: this.disk.wallMs(), duplicates: [], moved: [] };
+  /** Lists the files, and skips `copies` as duplicates. The result plans and reads, at any later time. */
+  list(team?: string, copies: readonly string[] = []): (keeper: Keeper<SourceCopier>) => Promise<Answer> {
+    const duplicates = [...this.disk.names].flatMap(([path, inode]) =>
+      copies.includes(path) ? identityOf(inode) : [],
+    );
+    const start = { seenChange: this.#changes, startedMs: this.disk.wallMs(), duplicates, moved: [] };
     const files = [...this.disk.names]
-      .filter(([path]) => path.startsWith(team ?? "") && !path.includes("/."))
+      .filter(([path]) => path.startsWith(team ?? "") && !path.includes("/.") && !copies.includes(path))
       .map(([path, inode]) => ({
         ...inode,
         path,

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 import type { DescribeRequest, FileDescription } from "../../../src/ports/source-catalog.js";
 import { OpenArchives } from "../../../src/sources/archives/open-archives.js";
+import { identityOf } from "../../../src/sources/files/file-identity.js";
 import { endCrc32Of, hasMark, markOf } from "../../../src/sources/files/file-mark.js";
 import { isBeingWritten } from "../../../src/sources/model/quiet-time.js";
 import { KEY_SAMPLE_BYTES } from "../../../src/sources/sampling/sample-keys.js";
@@ -240,4 +241,16 @@ test("A new line with a second level raises the doubt, although it starts like t
   await doubtsAfter(`${"starting up, please wait\n".repeat(6000)}${lines(0, 100)}`);
   for (let step = 0; step < 3; step += 1) expect(await doubtsAfter(lines(100 + step, 1))).not.toContain("two-levels");
   expect(await doubtsAfter(lineOf(104, "ERROR"))).toContain("two-levels");
+});
+
+test("A listing names the compressed copies that it skips, for the keeper", async () => {
+  const [plain, compressed, text] = [join(logs, "a.log"), join(logs, "a.log.gz"), `${LINES.text(1)}\n`];
+  fs.writeFileSync(plain, text);
+  fs.writeFileSync(compressed, gzipSync(text));
+  for (const path of [plain, compressed]) fs.utimesSync(path, 1000, 1000);
+  const scope = { directory: logs, linkTargets: [], pinned: new Set<string>(), wallMs: Date.now() };
+  expect(await table.describe({ ...scope, glob: "*", detail: "names" })).toMatchObject({
+    files: [{ path: "a.log" }],
+    duplicates: [identityOf(fs.statSync(compressed))],
+  });
 });
