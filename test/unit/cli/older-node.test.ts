@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { packageVersion } from "../../../src/base/package-root.js";
 import { NodeClientError } from "../../../src/client/remote/node-client.js";
-import { remoteSnapshot } from "../../../src/client/remote/remote-snapshot.js";
+import { withRemoteSnapshot } from "../../../src/client/remote/remote-snapshot.js";
 import type { RoamingClient } from "../../../src/client/remote/roaming-client.js";
 
 const ADDRESS = "10.0.0.1:7401";
@@ -18,7 +18,7 @@ test("A node that is too old for a search is reported with both versions", async
     submit: () => Promise.reject(new NodeClientError("invalid", ADDRESS, REFUSAL)),
     cluster: async () => ({ self: "old", members }),
   } as unknown as RoamingClient;
-  await expect(remoteSnapshot(client, { inputs: ["web:*"] }, "search")).rejects.toThrow(
+  await expect(withRemoteSnapshot(client, { inputs: ["web:*"] }, "search", async () => undefined)).rejects.toThrow(
     `the node at ${ADDRESS} runs version 0.1.0, which cannot run this command; upgrade it to this client's version, ${packageVersion()},`,
   );
 });

@@ -108,7 +108,7 @@ export class SlowSpans {
     if (measurement === undefined) return false;
     const others = rates.matching(fetch.work, (id) => id !== attempt.node && healthy.has(id));
     // A node that lags may be in an overloaded cluster, where rates vary widely and no other node is faster.
-    const isLagging = patienceMs > 0 || !healthy.has(view.self);
+    const isLagging = patienceMs > 0 || (alive.has(view.self) && !healthy.has(view.self));
     if (isLagging && others.length < Math.min(MIN_CONCLUSIVE_RATES, Math.max(1, alive.size - 1))) return false;
     if (isVerySlow(measurement, fetch.bytes, others)) return true;
     if (isRun(fetch.vertex)) return false;
