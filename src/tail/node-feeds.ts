@@ -1,52 +1,40 @@
-/** The feeds that a node reads from its own directories and journals. They run on the thread of its file table. */
+/** The feeds that a node reads from its own directories and journals. Most run on the thread of its file table. */
 
 import { MessageChannel } from "node:worker_threads";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
-import type { TableCall } from "../sources/catalog/table-thread.js";
+import { TableThread } from "../sources/catalog/table-thread.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import type { WatchedPods } from "../sources/model/pod-table.js";
 import type { FeedRequest } from "./feed.js";
-import type { FeedOperations, FeedOrder, FeedReply } from "./thread-feeds.js";
+import { FeedThread } from "./feed-thread.js";
+import type { FeedOrder, FeedReply } from "./thread-feeds.js";
 
 /** Each feed polls its directory and holds up to 128 open files. */
 const MAX_FEEDS = 256;
-/**
- * How long the thread outlives its last feed, if nothing else uses it. Starting a thread for each short tail would cost CPU time and fragment the
- * native heap, which the allocator does not return to the system.
- */
-const IDLE_MS = 60_000;
 
 /** A feed cannot be read at the moment. The message follows the node's name, as in "web-2 does not respond". */
 export class FeedError extends Error {
   override readonly name = "FeedError";
 }
 
-type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor" | "thread">;
+type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor" | "isShared" | "thread">;
 
 export class NodeFeeds {
   readonly #catalog: Catalog;
   readonly #temporaryDirectory: string;
   readonly #zone: string;
-  readonly #call: TableCall<FeedOperations>;
-  readonly #pods: WatchedPods | undefined;
-  /** Whether the running thread has the pods. It gets them with its first feed. */
-  #hasPods = false;
+  readonly #tableThread: FeedThread;
+  /** A shared directory is usually on a network file system, where any call can block, so it stays away from the keepers. */
+  readonly #sharedThread: FeedThread;
   #count = 0;
-  #idleTimer: NodeJS.Timeout | undefined;
 
   /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
   constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
-    this.#call = catalog.thread.connect<FeedOperations>({
-      onStart: () => {
-        this.#hasPods = false;
-      },
-      isActive: () => this.#count > 0,
-    });
-    pods?.subscribe((entry) => this.#hasPods && catalog.thread.isRunning && void this.#call("addPods", [entry]));
-    this.#pods = pods;
+    this.#tableThread = new FeedThread(catalog.thread, pods);
+    this.#sharedThread = new FeedThread(new TableThread(temporaryDirectory), pods);
     this.#zone = zone;
     this.#catalog = catalog;
     this.#temporaryDirectory = temporaryDirectory;
@@ -87,12 +75,8 @@ export class NodeFeeds {
       port: port2,
     };
     this.#count += 1;
-    clearTimeout(this.#idleTimer);
-    const { thread } = this.#catalog;
-    thread.wake();
-    if (this.#pods !== undefined && !this.#hasPods) void this.#call("addPods", this.#pods.entries());
-    this.#hasPods = true;
-    void this.#call("follow", order, [port2]).then((outcome) => outcome instanceof Error && close());
+    const thread = this.#catalog.isShared(source) ? this.#sharedThread : this.#tableThread;
+    thread.follow(order, close);
     const { stops } = thread;
     try {
       while (!signal.aborted) {
@@ -112,7 +96,7 @@ export class NodeFeeds {
       signal.removeEventListener("abort", close);
       close();
       this.#count -= 1;
-      if (this.#count === 0) this.#idleTimer = setTimeout(() => void thread.rest(), IDLE_MS).unref();
+      thread.release();
     }
   }
 }

@@ -100,6 +100,10 @@ export class NodeCatalog implements SourceCatalog {
     return this.#directories.scopeOf(source, permitted);
   }
 
+  isShared(source: string): boolean {
+    return this.#sources.some(({ name, shared }) => name === source && shared);
+  }
+
   /** Returns the source's `--log-tz`. */
   logZoneOf(source: string): string | undefined {
     return this.#sources.find(({ name }) => name === source)?.logZone;

@@ -18,6 +18,7 @@ const newCatalog = () => ({
   locationOf: () => undefined,
   scopeOf: () => ({ directory, linkTargets: [] }),
   formatFor: () => undefined,
+  isShared: () => false,
 });
 
 /** Resolves once the feed has opened the log. */
@@ -69,4 +70,11 @@ test.skipIf(process.platform !== "linux")("An idle thread holds no log open", as
   expect(isLogOpen()).toBe(true);
   await feed.return();
   await eventually(async () => (isLogOpen() ? { seen: "the log is open" } : { found: true, seen: "" }));
+});
+
+test("A feed of a shared directory does not use the keepers' thread", async () => {
+  const catalog = { ...newCatalog(), isShared: () => true };
+  const feed = await startFeed(new NodeFeeds(catalog, directory));
+  expect(catalog.thread.isRunning).toBe(false);
+  await feed.return();
 });
