@@ -6,12 +6,19 @@ import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
+import { CHECKSUM_BYTES } from "../../../src/base/sealed-value.js";
 import { sealFirstRows } from "../../../src/engine/answer/parallel-finish.js";
 import { firstRows } from "../../../src/engine/finish/finish-query.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
+import { ROW } from "../../../src/engine/kernels/layout.js";
 import { ALL_GROUPS, groupBucketOf } from "../../../src/engine/partial/group-bucket.js";
-import { finishPartial, isPackedPartial, wholeChecksumOf } from "../../../src/engine/partial/partial-format.js";
+import {
+  finishPartial,
+  isPackedPartial,
+  partialHeaderBytes,
+  wholeChecksumOf,
+} from "../../../src/engine/partial/partial-format.js";
 import { sourceOf } from "../../../src/engine/partial/row-source.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
@@ -164,6 +171,15 @@ describe("A bucket", () => {
       expect(() => merged([damaged, stored(`sound-${kind}-${Object.keys(options)}`, 6)], options)).toThrow(
         expect.objectContaining({ keys: [damaged.key] }),
       );
+  });
+
+  test("names a file in which the size of a row overflows", () => {
+    const file = stored("overflowing", 7);
+    const bytes = readFileSync(file.path);
+    bytes.writeUInt32LE(2 ** 32 - 1, CHECKSUM_BYTES + partialHeaderBytes(1) + ROW.keyLength);
+    writeFileSync(file.path, bytes);
+    for (const options of [{}, { first: plan }, { isPacked: true }])
+      expect(() => merged([file], options)).toThrow(expect.objectContaining({ keys: [file.key] }));
   });
 
   test.each([

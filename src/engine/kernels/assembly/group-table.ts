@@ -276,8 +276,10 @@ export function probeRows(
 export function endOfWholeRows(table: GroupTable, from: usize, end: usize): usize {
   let row = from;
   while (end - row >= ROW_HEADER_BYTES) {
-    const size = rowBytes(table, load<u32>(row, 8));
-    if (end - row < size) break;
+    const keyLength = load<u32>(row, 8);
+    const size = rowBytes(table, keyLength);
+    // A file is verified only after its rows are merged, and the size of a damaged row can overflow.
+    if (end - row < keyLength || end - row < size) break;
     row += size;
   }
   return row;
