@@ -322,8 +322,9 @@ describeInChromium("The console of a cluster", ({ visit }) => {
 
   it("cancels a job from the Jobs page, and when its connection closes", async () => {
     const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log' WHERE ${SLOW}`;
+    // A query is small at first, and only a job has copies.
     const stateOf = async (name: string): Promise<string | undefined> =>
-      (await jobs()).find((job) => job.sql === sql(name))?.state;
+      (await jobs()).find((job) => job.sql === sql(name) && job.copies > 0)?.state;
     writeFileSync(at("odd/slow.log"), slowLog());
     const controller = new AbortController();
     const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
