@@ -73,7 +73,9 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
   );
   // A segment without a footer is not missing, and one that is not on this machine may be in an unlisted destination.
   const isKnown = isListed && set.unreadable.size === 0;
-  const missing = isKnown ? status.gaps.filter(({ kind }) => kind === "segment-missing") : [];
+  const missing = isKnown
+    ? status.gaps.filter((gap) => gap.kind === "segment-missing" && !set.isLeftByRetention(gap))
+    : [];
   const { storedBytes, oldestMs } = permitted === undefined ? status : used;
   return {
     ...{ source, delayMs, storedBytes, oldestMs, quotas },

@@ -183,6 +183,22 @@ export class SegmentSet {
     return lost.sort((one, other) => one.fromMs - other.fromMs)[0];
   }
 
+  /**
+   * Whether a break in the numbers follows a segment that has expired too, and nothing is known to be lost. After a crash, such a
+   * segment may have outlived later ones, until retention runs again.
+   */
+  isLeftByRetention({ fromMs, toMs }: Gap): boolean {
+    const before = this.#segments.find(
+      ({ watermarkMs }, index) => watermarkMs === fromMs && this.#segments[index + 1]?.startMs === toMs,
+    );
+    if (before === undefined) return false;
+    const { retained, retainedByGlob = [] } = this.lost;
+    const limits = [this.#state?.retention, ...(this.#segments.at(-1)?.rules ?? [])];
+    const ageMs = this.#clock.wallMs() - before.endMs;
+    const hasExpired = limits.every((limit) => ageMs > (limit?.ageMs ?? Number.POSITIVE_INFINITY));
+    return hasExpired && retained === undefined && retainedByGlob.length === 0;
+  }
+
   /** The recorded gaps, and one for each break in the numbers of the segments. */
   get gaps(): readonly Gap[] {
     const archivedEnds = new Set(

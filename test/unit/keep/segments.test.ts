@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { keptDirectory } from "../../../src/keep/keep-settings.js";
 import { adoptSegments } from "../../../src/keep/renamed-node.js";
 import { expiredSegments, expiryOf, nextMerge, retainedSegment, retentionAt } from "../../../src/keep/retention.js";
@@ -115,6 +115,24 @@ test.each([0, 1])("Segment %i is a gap if something other than retention deletes
   expect(set.gaps).toEqual([]);
   await storeAt("remote").delete(set.segments[index]?.name ?? "");
   expect((await archiveAt(undefined)).set.gaps).toMatchObject([{ kind: "segment-missing" }]);
+});
+
+test.each([
+  { days: [0, 0.1, 1.2], isExpected: true },
+  { days: [0, 0.1, 0.9], isExpected: false },
+  { days: [0, 0.5, 1.2], isExpected: false },
+])("Retention explains a break only if the missing segment has expired: %o", async ({ days, isExpected }) => {
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [archive, startMs] = [await archiveAt("local"), Date.now()];
+  for (const day of days) {
+    vi.setSystemTime(startMs + day * DAY_MS);
+    await commit(archive, `day ${day}`);
+  }
+  while (await archive.uploadNext());
+  await storeAt("remote").delete(archive.set.segments[1].name);
+  const { set } = await archiveAt(undefined);
+  expect(set.gaps.map((gap) => set.isLeftByRetention(gap))).toEqual([isExpected]);
 });
 
 test("Renumbering a provisional segment does not hide a later loss of the oldest segment", async () => {
