@@ -134,7 +134,7 @@ describe("in a cgroup", { timeout: TIMEOUT_MS }, () => {
     const flags = ["--memory", "4GiB", "--threads", "1"];
     const first = track(Cgroup.withMemory(400));
     const killed = await startNode(first, "killed", flags);
-    const sql = "SELECT _raw FROM 'web:*' GROUP BY _raw LIMIT 10";
+    const sql = "SELECT _raw, upper(_raw), _raw || _raw, max(_raw) FROM 'web:*' GROUP BY 1, 2, 3 LIMIT 10";
     const job = (await runClient(["submit", sql, "--node", killed.grpc])).stdout.trim();
     await killed.ended;
     expect(first.oomKills).toBe(1);
