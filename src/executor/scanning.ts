@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import { CONTENT_DIGEST } from "../base/canonical-json.js";
+import { getOrCreate } from "../base/get-or-create.js";
 import type { ByteReader, Kernels, MemoryBudget } from "../engine/front/bytes.js";
 import {
   type Accumulator,
@@ -33,6 +34,12 @@ export function reportStep(ledger: ChunkLedger, thread: number): void {
   ledger.step(thread);
   if (ledger.isCancelled) throw new ScanCancelled();
 }
+
+/** `tail` scans many chunks with one plan. */
+const planTexts = new WeakMap<MapPlan, string>();
+
+/** The table of a JOIN can have megabytes. */
+const textOf = (map: MapPlan): string => JSON.stringify(map, (_, value) => value?.[CONTENT_DIGEST] ?? value);
 
 /** Holds a thread's accumulator. Its table is in kernel memory, and is reused across tasks with the same plan. */
 export class ThreadAccumulator {
@@ -67,8 +74,7 @@ export class ThreadAccumulator {
 
   /** Returns an empty accumulator for the plan, and invalidates any accumulator returned earlier. */
   begin(map: MapPlan): Accumulator {
-    // The table of a JOIN can have megabytes.
-    const plan = JSON.stringify(map, (_, value) => value?.[CONTENT_DIGEST] ?? value);
+    const plan = getOrCreate(planTexts, map, textOf);
     if (this.#current !== undefined && this.#plan === plan) {
       this.#current.reset();
       return this.#current;

@@ -34,7 +34,7 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const format = formatByName(name);
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
-  if (!isMultiline) return lines.length;
+  if (!isMultiline || hasOnlyWholeLines(format, lines)) return lines.length;
   // Parsing all lines would cost more than compressing them. As in a scan, the number of columns shows where a CSV record starts.
   const isQuoted = format.required[0]?.kind === "csv" && lines.includes('"');
   let near: ReturnType<typeof recordsOf> = [];
@@ -47,6 +47,15 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
+const mayHavePartTag = (bytes: Buffer): boolean => bytes.includes("out P") || bytes.includes("err P");
+
+/** Whether the format joins only the lines that a container runtime has tagged as parts, and there are none. */
+function hasOnlyWholeLines({ joins, startShapes }: ReturnType<typeof formatByName>, lines: Buffer): boolean {
+  const joinsOnlyParts =
+    joins?.part?.kind === "tag" && (joins.startShapes ?? joins.entries ?? startShapes) === undefined;
+  return joinsOnlyParts && !mayHavePartTag(lines);
+}
+
 /** How many of the last lines are examined for one that awaits its rest. */
 const SPLIT_SEARCH_LINES = 64;
 
@@ -54,7 +63,7 @@ const SPLIT_SEARCH_LINES = 64;
 function startOfSplitLine(bytes: Buffer, format: string): number {
   const { joins } = formatByName(format);
   if (joins?.part === undefined) return bytes.length;
-  if (joins.part.kind === "tag" && !bytes.includes("out P") && !bytes.includes("err P")) return bytes.length;
+  if (joins.part.kind === "tag" && !mayHavePartTag(bytes)) return bytes.length;
   const unwrap = wrapperReader(joins);
   const finished = new Set<string>();
   let found = bytes.length;

@@ -7,11 +7,13 @@ import { crc32 } from "node:zlib";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { ExactStats } from "../model/file-state.js";
 import { exactFstat, identityOf } from "./file-identity.js";
-import { readerAt, readRange } from "./read-at.js";
+import { readerAt, readInto } from "./read-at.js";
 
 const PREFIX = "listed:";
 /** A file that was truncated and has grown again differs in this many bytes before its former end. */
 export const MARK_BYTES = 4096;
+/** Allocating a buffer costs more than filling it. */
+const page = Buffer.allocUnsafeSlow(MARK_BYTES);
 
 export interface FileMark extends Pick<ExactStats, "size" | "mtimeMs"> {
   readonly identity: string;
@@ -41,7 +43,7 @@ export function markOf({ generation }: Pick<ManifestFile, "generation">): FileMa
 
 /** Returns `FileMark.endCrc32` for the first `size` bytes of an open file. */
 export const endCrc32Of = (descriptor: number, size: number): number =>
-  crc32(readRange(readerAt(descriptor), Math.max(0, size - MARK_BYTES), Math.min(size, MARK_BYTES)));
+  crc32(readInto(readerAt(descriptor), Math.max(0, size - MARK_BYTES), page.subarray(0, Math.min(size, MARK_BYTES))));
 
 /** Whether an open file is the marked one. It is read only if it has grown. Never throws. */
 export function hasMark(descriptor: number, { identity, size, mtimeMs, endCrc32 }: FileMark): boolean {

@@ -108,7 +108,9 @@ function isSameInode(before: Observation, now: FileTimes): boolean {
   return before.ino === now.ino && (lacksBirthTime || before.birthtimeMs === now.birthtimeMs);
 }
 
+const page = Buffer.allocUnsafeSlow(SAMPLE_PAGE_BYTES);
+
 function tailOf(descriptor: number, size: number): string {
-  const page = Buffer.alloc(Math.min(SAMPLE_PAGE_BYTES, size));
-  return digestOf(page.subarray(0, readSync(descriptor, page, 0, page.length, size - page.length)));
+  const length = Math.min(SAMPLE_PAGE_BYTES, size);
+  return digestOf(page.subarray(0, readSync(descriptor, page, 0, length, size - length)));
 }

@@ -87,10 +87,19 @@ function isMisread(part: SyntaxPart): boolean {
   return windows.some((window) => window !== null && window.base !== null && window.partitionBy.length > 0);
 }
 
+/** Planning asks about the same query several times in a row. */
+let latest: { readonly sql: string; readonly calls: readonly Call[] } | undefined;
+
+function callsIn(sql: string): readonly Call[] {
+  if (latest?.sql !== sql)
+    latest = { sql, calls: partsOf([parseStatement(sql).query]).filter((part) => part.kind === "call") };
+  return latest.calls;
+}
+
 /** Returns the names that are the first argument of one of these functions. Throws a QueryError on a syntax error. */
 export const namesPassedTo = (sql: string, functions: readonly string[]): readonly string[] =>
-  partsOf([parseStatement(sql).query]).flatMap((part) => {
-    const [first] = part.kind === "call" && functions.includes(functionOf(part)) ? part.call.arguments : [];
+  callsIn(sql).flatMap((part) => {
+    const [first] = functions.includes(functionOf(part)) ? part.call.arguments : [];
     const operand = first?.kind === "cast" && first.typeName === "json" ? first.operand : first;
     return operand?.kind === "name" ? operand.name : [];
   });
