@@ -34,7 +34,7 @@ COPY --from=build /image /
 LABEL org.opencontainers.image.title="logmr" \
       org.opencontainers.image.description="SQL queries over log files, on one machine or many" \
       org.opencontainers.image.licenses="Apache-2.0"
-ENV PATH=/usr/bin:/usr/lib/logmr/libexec LOGMR_DATA_DIR=/var/lib/logmr MALLOC_MMAP_THRESHOLD_=32768 MALLOC_ARENA_MAX=1
+ENV PATH=/usr/bin:/usr/lib/logmr/libexec LOGMR_DATA_DIR=/var/lib/logmr MALLOC_MMAP_THRESHOLD_=32768 MALLOC_ARENA_MAX=1 NODE_OPTIONS=--v8-pool-size=1
 USER 65532:65532
 EXPOSE 7400 7401 7402
 ENTRYPOINT ["logmr-node"]

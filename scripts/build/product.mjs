@@ -47,11 +47,11 @@ const commonJs = {
  * With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3). It reads the
  * variable only at startup, so `logmr-node` starts as a shell script. `exec` keeps the process ID, and thus signals and exit
  * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
- * docs/internals/decisions/0051 explains the flag.
+ * docs/internals/decisions/0051 explains the flags.
  */
 const nodeBanner = {
   js: `#!/bin/sh
-":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-32768}" MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX-1}"; exec node --max-semi-space-size=2 "$0" "$@"
+":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-32768}" MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX-1}"; exec node --max-semi-space-size=2 --v8-pool-size=1 "$0" "$@"
 ${commonJs.banner.js}`,
 };
 /** Small entry points that load a cached bundle at run time. */

@@ -13,8 +13,9 @@ export interface Target extends NativeFiles {
 }
 
 const PROGRAMS = ["logmr", "logmr-node"] as const;
-/** Follows the path of Node.js. A `#!` line takes only one argument. */
+/** Follows the path of Node.js. A `#!` line takes only one argument, so the unit passes {@link POOL_FLAG} in `NODE_OPTIONS`. */
 const NODE_FLAG = { logmr: "", "logmr-node": " --max-semi-space-size=2" } as const;
+const POOL_FLAG = { logmr: "", "logmr-node": " --v8-pool-size=1" } as const;
 const PREFIX = "/usr/lib/logmr";
 
 const read = (path: string): string => readFileSync(inProject(path), "utf8");
@@ -43,7 +44,7 @@ export async function writePortableTree(directory: string, target: Target): Prom
   for (const program of PROGRAMS) {
     // The client does not load LMDB.
     const glibcMinor = program === "logmr" ? NODE_GLIBC_MINOR : target.glibcMinor;
-    const values = { PROGRAM: program, GLIBC_MINOR: glibcMinor, NODE_FLAG: NODE_FLAG[program] };
+    const values = { PROGRAM: program, GLIBC_MINOR: glibcMinor, NODE_FLAG: NODE_FLAG[program] + POOL_FLAG[program] };
     put(join(directory, "bin", program), template("launcher.sh", values), 0o755);
   }
   cpSync(inProject("deploy/systemd"), join(directory, "systemd"), { recursive: true });

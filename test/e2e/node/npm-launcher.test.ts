@@ -23,7 +23,8 @@ test.runIf(process.platform === "linux").each([
   const read = (file: string): string[] => readFileSync(`/proc/${node.process.pid}/${file}`, "utf8").split("\0");
   expect(read("environ")).toContain(`MALLOC_MMAP_THRESHOLD_=${expected}`);
   expect(read("environ")).toContain("MALLOC_ARENA_MAX=1");
-  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), "--max-semi-space-size=2", command, ...flags, ""]);
+  const nodeFlags = ["--max-semi-space-size=2", "--v8-pool-size=1"];
+  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), ...nodeFlags, command, ...flags, ""]);
   node.process.kill("SIGHUP");
   await until(() => node.log().includes("Reloaded the configuration"), node.log);
   node.process.kill("SIGTERM");

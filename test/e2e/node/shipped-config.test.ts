@@ -71,3 +71,10 @@ test.each(["MALLOC_MMAP_THRESHOLD_", "MALLOC_ARENA_MAX"])(
     expect(read("container/Dockerfile")).toContain(` ${name}=${value}`);
   },
 );
+
+test("The unit and the image start Node.js with the thread pool that the npm command has", () => {
+  const read = (file: string): string => readFileSync(join(packageRoot(), file), "utf8");
+  const [flag] = /--v8-pool-size=\d+/.exec(read("dist/bin/logmr-node.js")) ?? [];
+  expect(read("deploy/systemd/logmr-node.service")).toContain(`\nEnvironment=NODE_OPTIONS=${flag}\n`);
+  expect(read("deploy/container/Dockerfile")).toContain(` NODE_OPTIONS=${flag}\n`);
+});
