@@ -58,7 +58,7 @@ function checkSearch(): void {
     [],
   );
   const [requests, kib] = busiest();
-  for (const name of ["a node's first search", "a later search"]) {
+  for (const name of ["the first search", "a later search"]) {
     const outcome = new FleetSearch(fleet, name).next(60_000);
     fleet.checkResult(outcome, []);
     check(`jobs for ${name}`, Number(outcome.way === "job"), 0);
