@@ -3,8 +3,10 @@
  * snapshot run. If one of those continues as a job, its lists get their digests and move to the `ListingStore`.
  */
 
+import { Cache } from "../base/cache.js";
 import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
+import { getOrCreate } from "../base/get-or-create.js";
 import { IdleCache } from "../base/idle-cache.js";
 import type { Digest, NodeId } from "../base/ids.js";
 import type { ManifestFile } from "../job/manifest.js";
@@ -31,6 +33,8 @@ const OF_SINGLE_QUERIES = { idleMs: 10_000, maxBytes: 4 * 2 ** 20 };
 const IN_USE_MS = 60_000;
 /** An estimate of what a file takes in memory. */
 const FILE_BYTES = 400;
+const MAX_SHARED_TEXT_BYTES = 512 * 1024;
+const NO_DIGESTS: readonly Digest[] = [];
 
 export interface HeldList extends StoredListing {
   /** The request that found the files. */
@@ -53,6 +57,12 @@ export class HeldLists {
   readonly #clock: Pick<Clock, "wallMs">;
   readonly #ofSnapshots: IdleCache<HeldList>;
   readonly #ofSingleQueries: IdleCache<HeldList>;
+  /** Each query lists nearly the same files, and would otherwise hold its own copy of their paths and formats. */
+  readonly #texts = new Cache<string, string>({
+    name: "held-lists",
+    maxBytes: MAX_SHARED_TEXT_BYTES,
+    bytesOf: (text) => text.length,
+  });
   #listCount = 0;
 
   constructor(catalog: ListingCatalog, stored: ListingStore, self: NodeId, clock: Clock) {
@@ -84,11 +94,21 @@ export class HeldLists {
     this.#listCount += 1;
     // Cache keys may come to include it, so it must never be reused.
     const key = digestOf(`logmr held list ${this.#self} ${this.#clock.wallMs()} ${this.#listCount}`);
-    lists.set(key, {
-      ...list,
-      files: list.files.map(({ tailDigests: _, ...file }) => ({ ...file, isHeld: true })),
-    });
+    lists.set(key, { ...list, files: list.files.map((file) => this.#heldFile(file)) });
     return key;
+  }
+
+  #heldFile({ tailDigests: _, ...file }: ManifestFile): ManifestFile {
+    const shared = (text: string): string => getOrCreate(this.#texts, text, () => text);
+    const { path, format, lineage, spanDigests } = file;
+    return {
+      ...file,
+      path: shared(path),
+      format: shared(format),
+      ...(lineage !== undefined && { lineage: shared(lineage) }),
+      ...(spanDigests.length === 0 && { spanDigests: NO_DIGESTS }),
+      isHeld: true,
+    };
   }
 
   /** Returns undefined if the list is lost, or was made for another source or other rights. */

@@ -43,6 +43,9 @@ export interface Chunk {
 
 /** All scanners of a thread take turns with its kernels. */
 let accumulators: ThreadAccumulator | undefined;
+/** Each plan touches other pages of the kernels' memory, which never shrinks, so the kernels are replaced after this many scans. */
+const SCANS_PER_KERNELS = 5_000;
+let scanCount = 0;
 
 /** Lets the memory of the kernels be collected. The next scan gets new ones. */
 export function releaseKernels(): void {
@@ -169,6 +172,8 @@ export class ChunkScanner {
 
 /** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
 function scan(plan: QueryPlan, format: string, { bytes, file, node, zone, pod }: Chunk): ResultTable {
+  scanCount += 1;
+  if (scanCount % SCANS_PER_KERNELS === 0) releaseKernels();
   accumulators ??= new ThreadAccumulator(Kernels.instantiate());
   const accumulator = accumulators.begin(plan.map);
   const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
