@@ -2,6 +2,7 @@
 
 import { formatByName, isContinuation, recordsOf, wrapperReader } from "../engine/front/formats.js";
 import { MAX_LINE_BYTES } from "../sources/follow/line-ends.js";
+import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 
 /** A longer record is delivered in pieces. It could not be sent in one gRPC message. */
 const MAX_RECORD_BYTES = MAX_LINE_BYTES;
@@ -34,7 +35,7 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const format = formatByName(name);
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
-  if (!isMultiline || hasOnlyWholeLines(format, lines)) return lines.length;
+  if (!isMultiline) return lines.length;
   // Parsing all lines would cost more than compressing them. As in a scan, the number of columns shows where a CSV record starts.
   const isQuoted = format.required[0]?.kind === "csv" && lines.includes('"');
   let near: ReturnType<typeof recordsOf> = [];
@@ -50,7 +51,8 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
 const mayHavePartTag = (bytes: Buffer): boolean => bytes.includes("out P") || bytes.includes("err P");
 
 /** Whether the format joins only the lines that a container runtime has tagged as parts, and there are none. */
-function hasOnlyWholeLines({ joins, startShapes }: ReturnType<typeof formatByName>, lines: Buffer): boolean {
+function hasOnlyWholeLines(lines: Buffer, format: string): boolean {
+  const { joins, startShapes } = formatByName(format);
   const joinsOnlyParts =
     joins?.part?.kind === "tag" && (joins.startShapes ?? joins.entries ?? startShapes) === undefined;
   return joinsOnlyParts && !mayHavePartTag(lines);
@@ -101,7 +103,9 @@ export class FinalRecords {
     const from = Math.max(0, awaitedBytes, size - MAX_RECORD_BYTES / 2 - offset);
     const hole = bytes.indexOf(0, from);
     const filled = hole < 0 ? bytes : bytes.subarray(0, hole);
-    const count = completeBytes(filled, format, outlook);
+    // The next lines of a short log may still show that its records have several lines.
+    const needsNoWait = size >= SAMPLE_BYTES && hasOnlyWholeLines(filled, format);
+    const count = completeBytes(filled, format, needsNoWait ? "idle" : outlook);
     const end = Math.min(count, startOfSplitLine(filled.subarray(0, count), format));
     if (hole >= 0 || end < count) this.#waiting ??= { sinceMs: nowMs, size };
     return end < awaitedBytes || (end === 0 && from > 0) ? count : end;
