@@ -111,10 +111,17 @@ function absorbBuckets(
 ): void {
   const lost: VertexKey[] = [];
   for (const [index, partial] of partials.entries()) {
-    if (partial instanceof Uint8Array) for (const share of shares) accumulator.absorb(partial, share);
+    if (partial instanceof Uint8Array) absorbInMemory(accumulator, partial, shares);
     else if (!absorbStored(accumulator, partial, shares, isChecked(index))) lost.push(partial.key);
   }
   if (lost.length > 0) throw new PartialsLostError(lost);
+}
+
+/** Validates the partial only once, however many buckets are merged. */
+function absorbInMemory(accumulator: MergeAccumulator, partial: Uint8Array, shares: readonly GroupBucket[]): void {
+  if (shares.length === 1) return accumulator.absorb(partial, shares[0]);
+  accumulator.validate(sourceOf(partial));
+  accumulator.absorbFrom(sourceOf(partial), shares);
 }
 
 /** Merges the groups in `part`. Partials that other nodes have already filtered for it are merged whole. */

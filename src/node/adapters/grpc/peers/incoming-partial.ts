@@ -8,6 +8,7 @@
 import { crc32 } from "node:zlib";
 import type { PartialSource, ReceivingDraft } from "../../../../ports/stored-partial.js";
 import { dataKey } from "../../../../runtime/encryption.js";
+import { paceCollector } from "../../../../runtime/pace-collector.js";
 import { releasePayload } from "../../../../runtime/release-buffer.js";
 import { MIN_FILE_BYTES, SealedFileWriter } from "../../../../runtime/sealed-file.js";
 import { MAX_RECORD_BYTES } from "../../../../wire/frames.js";
@@ -36,6 +37,7 @@ export class IncomingPartial {
 
   /** Takes ownership of the chunk. */
   push(chunk: Uint8Array): ReceiveProblem | undefined {
+    paceCollector(chunk.length);
     this.lengthBytes += chunk.length;
     if (this.#checksum !== undefined) this.#checksum = crc32(chunk, this.#checksum);
     this.#chunks.push(chunk);

@@ -6,6 +6,7 @@ import type { FinishedVertex } from "../../../../job/hash-bucket.js";
 import { NOTHING_SKIPPED } from "../../../../job/skipped.js";
 import type { PartialOrigin, PullFailure, PullProgress, PullResponder } from "../../../../ports/exchange.js";
 import type { PartialSource } from "../../../../ports/stored-partial.js";
+import { paceCollector } from "../../../../runtime/pace-collector.js";
 import { releasePayload } from "../../../../runtime/release-buffer.js";
 import { SealedFileReader } from "../../../../runtime/sealed-file.js";
 import { framesOf, type MessageSink, writeAll } from "../../../../wire/frames.js";
@@ -49,6 +50,7 @@ function chunkAnswers(
   return (data) => {
     checksum = knownSum() ?? crc32(data, checksum);
     writtenBytes += data.length;
+    paceCollector(data.length);
     const response: PullResponse = { event: { $case: "chunk", value: { data } } };
     if (writtenBytes < lengthBytes) return { response };
     const end = {

@@ -19,6 +19,8 @@ const NO_TASK = { code: status.INVALID_ARGUMENT, details: "a pull requires a map
 
 /** Small, so that one pull's data does not delay the progress reports of the others. Slices report no progress. */
 const SHARED_CHUNK_BYTES = 64 * 1024;
+/** A larger chunk takes so long to arrive that its buffers survive until a full garbage collection. */
+const SLICE_CHUNK_BYTES = 256 * 1024;
 
 /** Returns undefined for an invalid request. */
 function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink): Cancel | undefined {
@@ -146,7 +148,8 @@ class MultiplexedPulls {
     this.#open.set(number, () => undefined);
     const withdraw = serve(this.#handlers, pull, {
       peer: this.#call.getPeer(),
-      chunkBytes: pull.task?.$case === "slice" || pull.task?.$case === "slices" ? FRAME_BYTES : SHARED_CHUNK_BYTES,
+      chunkBytes:
+        pull.task?.$case === "slice" || pull.task?.$case === "slices" ? SLICE_CHUNK_BYTES : SHARED_CHUNK_BYTES,
       write: (answer, onWritten) => this.#write(number, answer, onWritten),
       once: (event, listener) => this.#call.once(event, listener),
       isOpen: () => this.#open.has(number),
