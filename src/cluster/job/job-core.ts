@@ -174,6 +174,7 @@ export class JobCore {
         break;
       case "replicate":
         this.#replicas.replicate(nowMs, input);
+        this.#gossip.found(input.record.manifest.jobId);
         break;
       case "fetched":
         this.#onFetched(nowMs, input);
@@ -278,7 +279,7 @@ export class JobCore {
     }
     this.#lookups.finish(jobId);
     const entry = this.#table.adopt(nowMs, outcome);
-    this.#gossip.found(entry);
+    this.#gossip.found(entry.id);
     // A record that a peer shows is already replicated, so it can be shown here too.
     if (entry.record === outcome) entry.shown = outcome;
     this.#submits.found(nowMs, entry);

@@ -41,9 +41,16 @@ export class JobGossip {
     }
   }
 
-  /** Called when a job's record arrives from a peer. */
-  found(entry: JobEntry): void {
-    if (this.#new.delete(entry.id)) entry.isNew = true;
+  /** Called when a job's record arrives from a peer. A replica may overtake the reply to a fetch. */
+  found(id: JobId): void {
+    const entry = this.#table.get(id);
+    if (entry !== undefined && this.#new.delete(id)) this.#markNew(entry);
+  }
+
+  /** The record may have arrived first, and work may have begun as for an old job. */
+  #markNew(entry: JobEntry): void {
+    entry.isNew = true;
+    if (entry.working && isRunning(entry)) this.#table.work(entry);
   }
 
   /** Records the progress of the root on node `root`. */
@@ -109,8 +116,7 @@ export class JobGossip {
       return;
     }
     if (message.isNew === true && !entry.isNew && isRunning(entry)) {
-      entry.isNew = true;
-      if (entry.working) this.#table.work(entry);
+      this.#markNew(entry);
       this.#table.scheduleWork(nowMs, entry);
     }
     if (recordVersion(entry.record) === message.version) {

@@ -9,6 +9,7 @@ import {
   filesOf,
   isSpan,
   isTop,
+  LEAF_BYTES,
   type RangeVertex,
   rootOf,
   spansOf,
@@ -70,6 +71,11 @@ export class JobContext {
     const { planDigest, files } = this.manifest;
     const file = files[filesOf(this.shape, vertex).first];
     return `${planDigest} ${isFile(file) && [file.format, file.encoding]}`;
+  }
+
+  /** Tests whether the duration of a scan shows the speed of its node. Beside runs, that of a leaf is mostly latency. */
+  isMeasurable(vertex: Vertex, view: View): boolean {
+    return this.bytesOf(vertex) > LEAF_BYTES || !this.placement(view).hasRuns;
   }
 
   placement(view: View): Placement {

@@ -4,7 +4,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { FinishedVertex } from "../../job/hash-bucket.js";
-import { isDivisible } from "../../job/tree.js";
+import { isDivisible, isRun } from "../../job/tree.js";
 import { SPLIT } from "./cache-hints.js";
 import { digestMismatchMessage, keysOfPartials } from "./computing/serve-values.js";
 import type { VertexTask } from "./computing/vertex-task.js";
@@ -143,9 +143,10 @@ export class VertexFetches {
   }
 
   #recordRate(fetch: VertexFetch): void {
+    const { view, rates } = this.#state;
     const measure = fetch.measure(0);
-    if (measure === undefined || measure.node === this.#state.view.self) return;
-    this.#state.rates.record(fetch.work, measure.node, measure.rate);
+    if (measure === undefined || measure.node === view.self || !fetch.context.isMeasurable(fetch.vertex, view)) return;
+    rates.record(fetch.work, measure.node, measure.rate);
   }
 
   /** Ends a fetch without a value. */
@@ -261,7 +262,9 @@ export class VertexFetches {
       const task = this.#state.tasks.get(fetch.taskKey);
       if (task === undefined) return;
       this.tasks.leaveTask(task, (waiter) => waiter.kind === "fetch" && waiter.attempt === attempt);
-      if (fetch.isDone && !task.isWanted) this.tasks.drop(task);
+      // A run whose parent was abandoned keeps its progress, because the parent's requester may have died.
+      const isNeedless = isRun(task.vertex) ? fetch.source !== undefined : fetch.isDone;
+      if (isNeedless && !task.isWanted) this.tasks.drop(task);
       return;
     }
     if (this.#pulls.delete(attempt.pull)) this.#state.emit({ kind: "cancel-pull", pull: attempt.pull });

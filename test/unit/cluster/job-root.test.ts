@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { JobCore } from "../../../src/cluster/job/job-core.js";
 import type { JobEffect } from "../../../src/cluster/job/job-events.js";
+import { announcementFor } from "../../../src/cluster/job/job-messages.js";
 import { runningRecord } from "../../../src/cluster/job/job-record.js";
 import { rootDelayMs } from "../../../src/cluster/job/root-watch.js";
 import { rootRanks } from "../../../src/cluster/placement/successors.js";
@@ -22,6 +23,23 @@ describe("Two manifests from a partition", () => {
     node.step({ kind: "replicate", caller: 3, record: high });
     expect(node.record()).toBe(low);
   });
+});
+
+describe("A new job", () => {
+  it.each(["a", "b", "c"])(
+    "starts the spans of node %s, even if a replica overtakes the fetch of its record",
+    (self) => {
+      const node = coreOf(viewOf(self, "a b c d"));
+      const record = runningRecord(manifestOf([2]));
+      const message = { ...announcementFor(JOB, record), isNew: true };
+      const effects = [
+        { kind: "message", from: nodeId("d"), message },
+        { kind: "replicate", caller: 1, record },
+        { kind: "fetched", jobId: JOB, from: nodeId("d"), outcome: record },
+      ].flatMap((input) => node.step(input));
+      expect(effects.filter((effect) => effect.kind === "work" && effect.isNew)).toHaveLength(1);
+    },
+  );
 });
 
 describe("The root", () => {

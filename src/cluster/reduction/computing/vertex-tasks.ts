@@ -312,7 +312,7 @@ export class VertexTasks {
     const { context, vertex } = part;
     this.#scanned(task, context.bytesOf(vertex));
     hints.add("scanned", part, view);
-    rates.record(context.workOf(vertex), view.self, this.#shareRate(task));
+    if (context.isMeasurable(vertex, view)) rates.record(context.workOf(vertex), view.self, this.#shareRate(task));
   }
 
   /** Returns the bytes per millisecond of a scan, and adds that to the next hint. */

@@ -8,7 +8,7 @@
  */
 
 import type { NodeId } from "../../../base/ids.js";
-import { isDivisible, isRun } from "../../../job/tree.js";
+import { isDivisible, isRun, LEAF_BYTES } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
@@ -94,12 +94,18 @@ export class LateSpans {
         this.#actions.split(fetch);
         continue;
       }
-      if (!idle.isAny) continue;
+      if (!idle.isAny || this.#isShortEnd(fetch, attempt)) continue;
       const node = idle.nodeFor(fetch, (id) => this.#isSooner(fetch, attempt, id));
       if (node === undefined) continue;
       idle.take(node);
       this.#actions.ask(fetch, node, true);
     }
+  }
+
+  /** Tests whether the span is the last few lines of a file beside runs. A pull would cost more than scanning them here. */
+  #isShortEnd({ context, vertex, bytes }: VertexFetch, { pull }: Attempt): boolean {
+    const isEnd = vertex.kind === "range" && bytes < LEAF_BYTES;
+    return isEnd && pull === undefined && context.placement(this.#state.view).hasRuns;
   }
 
   /** Tests whether an idle but possibly slow node would finish before the busy one. */

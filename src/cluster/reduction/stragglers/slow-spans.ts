@@ -116,13 +116,14 @@ export class SlowSpans {
     return others.length < MIN_CONCLUSIVE_RATES && !healthy.has(attempt.node) && this.#takesLong(fetch, measurement);
   }
 
-  /** Once most owners of runs are idle, a local scan that is too young to measure is judged by the one before it. */
-  #estimate(fetch: VertexFetch, { node, progress }: Attempt): SpanMeasurement | undefined {
-    const { jobs, view, rates } = this.#state;
+  /** Once most owners of runs are idle, a local scan that is too young to measure is judged by the one before it, unless it is faster. */
+  #estimate(fetch: VertexFetch, { node, progress, startedAtMs }: Attempt): SpanMeasurement | undefined {
+    const { jobs, view, rates, nowMs } = this.#state;
     if (node !== view.self || !fetch.isSpan || fetch.isSplit || progress?.isWaiting !== false) return undefined;
     const rate = rates.at(fetch.work, node);
     if (rate === undefined || !jobs.get(fetch.context.manifest.jobId)?.idleReports?.areMostIdle) return undefined;
-    return { node, doneBytes: progress.doneBytes, rate };
+    const { doneBytes } = progress;
+    return { node, doneBytes, rate: Math.max(rate, doneBytes / Math.max(1, nowMs - startedAtMs)) };
   }
 
   /** Tests whether the scan has run for a long time and is far from done. */
