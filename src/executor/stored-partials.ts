@@ -119,9 +119,12 @@ function absorbBuckets(
 
 /** Validates the partial only once, however many buckets are merged. */
 function absorbInMemory(accumulator: MergeAccumulator, partial: Uint8Array, shares: readonly GroupBucket[]): void {
-  if (shares.length === 1) return accumulator.absorb(partial, shares[0]);
-  accumulator.validate(sourceOf(partial));
-  accumulator.absorbFrom(sourceOf(partial), shares);
+  if (shares.length === 1) {
+    accumulator.absorb(partial, shares[0]);
+  } else {
+    accumulator.validate(sourceOf(partial));
+    accumulator.absorbFrom(sourceOf(partial), shares);
+  }
 }
 
 /** Merges the groups in `part`. Partials that other nodes have already filtered for it are merged whole. */
