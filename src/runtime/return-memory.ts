@@ -46,6 +46,17 @@ export class CollectionPolicy {
   }
 }
 
+/**
+ * Tests whether a busy thread mostly waited for a CPU, given its active time and the CPU time of the whole process. A collection
+ * would then block it for seconds, and its peers would take it for frozen.
+ */
+const isStarved = (activeMs: number, processMs: number): boolean => processMs < activeMs / 2;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 function usedBytes(): number {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
   return heapBytes + bufferBytes;
@@ -68,17 +79,16 @@ export function collectGarbage(done: () => void = () => undefined): void {
 /** Applies to the calling thread. */
 export function returnGarbage(): void {
   const policy = new CollectionPolicy(usedBytes());
-  let last = performance.eventLoopUtilization();
+  let last = { loop: performance.eventLoopUtilization(), cpuMs: cpuMs() };
   setInterval(() => {
-    const { utilization } = performance.eventLoopUtilization(last);
-    last = performance.eventLoopUtilization();
-    const startMs = performance.now();
-    if (!policy.isDue(usedBytes(), startMs, utilization >= IDLE_UTILIZATION)) return;
-    // On a busy machine, most of the elapsed time is spent waiting for a CPU.
-    const cpu = process.cpuUsage();
+    const { utilization, active } = performance.eventLoopUtilization(last.loop);
+    const [startMs, startCpuMs, isBusy] = [performance.now(), cpuMs(), utilization >= IDLE_UTILIZATION];
+    const mustWait = isBusy && isStarved(active, startCpuMs - last.cpuMs);
+    last = { loop: performance.eventLoopUtilization(), cpuMs: startCpuMs };
+    if (mustWait || !policy.isDue(usedBytes(), startMs, isBusy)) return;
     collectGarbage(() => {
-      const { user, system } = process.cpuUsage(cpu);
-      const costMs = Math.min(performance.now() - startMs, (user + system) / 1000);
+      // On a busy machine, most of the elapsed time is spent waiting for a CPU.
+      const costMs = Math.min(performance.now() - startMs, cpuMs() - startCpuMs);
       policy.noteCollection(usedBytes(), performance.now(), costMs);
     });
   }, CHECK_MS).unref();
