@@ -17,6 +17,9 @@ const BUSY_SHARE = 0.004;
 /** Data that survives a collection may become garbage later. The pause between such attempts doubles. */
 const RETRY_MS = { min: 60_000, max: 3_600_000 };
 
+/** A busy thread that has been short of CPU is left alone for this long. */
+const STARVED_MS = 30_000;
+
 /** Decides when a collection is worthwhile. Sizes are in bytes, and times are monotonic. */
 export class CollectionPolicy {
   #lowestBytes: number;
@@ -24,13 +27,23 @@ export class CollectionPolicy {
   #collectedAtMs = 0;
   #retryMs = RETRY_MS.min;
   #costMs = 0;
+  #starvedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(bytes: number) {
     this.#lowestBytes = bytes;
     this.#lastBytes = bytes;
   }
 
+  /**
+   * Records how long the thread was active in an interval, and the CPU time of the whole process. If the thread mostly waited for
+   * a CPU, a collection would block it for seconds, and the node would appear frozen to its peers.
+   */
+  noteInterval(activeMs: number, processCpuMs: number, nowMs: number): void {
+    if (processCpuMs < activeMs / 2) this.#starvedAtMs = nowMs;
+  }
+
   isDue(bytes: number, nowMs: number, isBusy = false): boolean {
+    if (isBusy && nowMs - this.#starvedAtMs < STARVED_MS) return false;
     if (isBusy && nowMs - this.#collectedAtMs < this.#costMs / BUSY_SHARE) return false;
     if (bytes > this.#lastBytes + Math.max(MIN_GARBAGE_BYTES, this.#lastBytes / 5)) return true;
     return bytes > this.#lowestBytes + 4 * MIN_GARBAGE_BYTES && nowMs - this.#collectedAtMs >= this.#retryMs;
@@ -45,12 +58,6 @@ export class CollectionPolicy {
     [this.#lastBytes, this.#collectedAtMs] = [bytes, nowMs];
   }
 }
-
-/**
- * Tests whether a busy thread mostly waited for a CPU, given its active time and the CPU time of the whole process. A collection
- * would then block it for seconds, and its peers would take it for frozen.
- */
-const isStarved = (activeMs: number, processMs: number): boolean => processMs < activeMs / 2;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -83,9 +90,9 @@ export function returnGarbage(): void {
   setInterval(() => {
     const { utilization, active } = performance.eventLoopUtilization(last.loop);
     const [startMs, startCpuMs, isBusy] = [performance.now(), cpuMs(), utilization >= IDLE_UTILIZATION];
-    const mustWait = isBusy && isStarved(active, startCpuMs - last.cpuMs);
+    if (isBusy) policy.noteInterval(active, startCpuMs - last.cpuMs, startMs);
     last = { loop: performance.eventLoopUtilization(), cpuMs: startCpuMs };
-    if (mustWait || !policy.isDue(usedBytes(), startMs, isBusy)) return;
+    if (!policy.isDue(usedBytes(), startMs, isBusy)) return;
     collectGarbage(() => {
       // On a busy machine, most of the elapsed time is spent waiting for a CPU.
       const costMs = Math.min(performance.now() - startMs, cpuMs() - startCpuMs);
