@@ -50,8 +50,8 @@ test.each<[string, Partial<Outcome>, string[]]>([
   ["1 failure in a bucket outage", plus(1, { isGood: false, inBucketOutage: true }), []],
   ["2 failures in a bucket outage", plus(2, { isGood: false, inBucketOutage: true }), ["in bucket outages"]],
   ["many incomplete searches", plus(200, { isComplete: false }), ["complete"]],
-  ["a slow median", plus(3_100, { elapsedMs: 401 }), ["p50"]],
-  ["a slow tail", plus(40, { elapsedMs: 10_001 }), ["p99"]],
+  ["a slow median", plus(3_100, { elapsedMs: 251 }), ["p50"]],
+  ["a slow tail", plus(40, { elapsedMs: 8_001 }), ["p99"]],
   ["a slow rollback", plus(40, { elapsedMs: 30_000, isGood: false, atMs: ROLLBACK_MS }), []],
   ["a rollback without answers", plus(2, { isAnswered: false, atMs: ROLLBACK_MS }), ["rollback"]],
   ["a wrong answer in the rollback", { findings: [{ kind: "wrong answer", atMs: ROLLBACK_MS, text: "" }] }, ["wrong"]],
@@ -65,7 +65,8 @@ test.each<[string, Partial<Outcome>, string[]]>([
   ]),
   ["growth", { usage: usageWith({ privateBytes: 109, openFiles: 111, diskBytes: 111 }) }, ["open files", "disk"]],
   ["a large node", { usage: usageWith({ privateBytes: 251e6 }) }, ["memory", "peak"]],
-  ["no samples", { usage: [] }, ["memory", "open files", "disk", "peak"]],
+  ["a busy node", { usage: usageWith({ cpuSeconds: 1 + 0.13 * 30 * 60 }) }, ["CPU time"]],
+  ["no samples", { usage: [] }, ["memory", "open files", "disk", "peak", "CPU time"]],
 ])("A full run with %s misses the right targets", (_, given, missed) => {
   const totals = {
     plan: planOf(90, 1),

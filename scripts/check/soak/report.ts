@@ -14,9 +14,10 @@ import type { Usage } from "./usage.js";
 const FULL_RUN_MS = 90 * MINUTE_MS;
 const MIN_SEARCHES = 3_000;
 const MIN_SHARE = { good: 0.999, goodInBucketOutage: 0.99, complete: 0.94 };
-const MAX_LATENCY_MS = { p50: 400, p99: 10_000 };
+const MAX_LATENCY_MS = { p50: 250, p99: 8_000 };
 const MAX_CHANGE = 0.1;
 const MAX_PRIVATE_BYTES = 250e6;
+const MAX_CORE_SHARE = 0.12;
 
 export interface Totals {
   /** The start of the full load. */
@@ -131,6 +132,11 @@ function searchTargets(outcome: Outcome): readonly Target[] {
   ];
 }
 
+function coreShareOf(usage: readonly Usage[]): number {
+  const growth = (field: "cpuSeconds" | "atMs"): number => (usage.at(-1)?.[field] ?? 0) - (usage[0]?.[field] ?? 0);
+  return growth("cpuSeconds") / (growth("atMs") / 1000);
+}
+
 function resourceTargets(outcome: Outcome): readonly Target[] {
   const change = (
     name: string,
@@ -149,6 +155,7 @@ function resourceTargets(outcome: Outcome): readonly Target[] {
     );
   };
   const peakBytes = Math.max(0, ...outcome.usage.map(({ privateBytes }) => privateBytes));
+  const coreShare = coreShareOf(outcome.usage);
   return [
     change("memory", "privateBytes", megabytes),
     change("open files", "openFiles", String),
@@ -159,6 +166,12 @@ function resourceTargets(outcome: Outcome): readonly Target[] {
       megabytes(peakBytes),
       peakBytes > 0 && peakBytes <= MAX_PRIVATE_BYTES,
     ),
+    target(
+      `CPU time of ${STEADY_NODE}`,
+      `≤ ${100 * MAX_CORE_SHARE}% of a core`,
+      `${(100 * coreShare).toFixed(1)}%`,
+      coreShare <= MAX_CORE_SHARE,
+    ),
   ];
 }
 
@@ -167,11 +180,6 @@ export function targetsOf(outcome: Outcome): readonly Target[] {
     (one): Target => (outcome.plan.durationMs < FULL_RUN_MS ? { ...one, verdict: "run too short" } : one),
   );
   return [...correctnessTargets(outcome), ...ofFullRun];
-}
-
-function cpuText(usage: readonly Usage[]): string {
-  const growth = (field: "cpuSeconds" | "atMs"): number => (usage.at(-1)?.[field] ?? 0) - (usage[0]?.[field] ?? 0);
-  return `${((100 * growth("cpuSeconds")) / (growth("atMs") / 1000)).toFixed(1)}% of a core`;
 }
 
 function memoryCacheFigures(usage: readonly Usage[]): readonly (readonly string[])[] {
@@ -203,7 +211,6 @@ export function reportOf(outcome: Outcome): string {
     ["incidents notified", `${alerts.delaysMs.length} of ${alerts.incidents.length}`],
     ["alert delay: p50, p99, max", secondsText(alerts.delaysMs)],
     [`peak memory of ${STEADY_NODE} with mapped files`, megabytes(usage.at(-1)?.peakBytes ?? Number.NaN)],
-    [`CPU time of ${STEADY_NODE}`, cpuText(usage)],
     ...memoryCacheFigures(usage),
     ["a fixed task: fastest, slowest five minutes", fixedTaskText(usage, outcome.startMs)],
     ["first third: cache size, limit", `${megabytes(firstPeak("cacheBytes"))}, ${megabytes(plan.cacheBytes)}`],
