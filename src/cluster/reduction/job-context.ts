@@ -73,9 +73,15 @@ export class JobContext {
     return `${planDigest} ${isFile(file) && [file.format, file.encoding]}`;
   }
 
-  /** Tests whether the duration of a scan shows the speed of its node. Beside runs, that of a leaf is mostly latency. */
+  /**
+   * Tests whether the duration of a scan shows the speed of its node. Compared with a run, that of a leaf is mostly latency.
+   * If all spans are leaves, whole leaves are comparable, and there is no other measure.
+   */
   isMeasurable(vertex: Vertex, view: View): boolean {
-    return this.bytesOf(vertex) > LEAF_BYTES || !this.placement(view).hasRuns;
+    const { level, hasRuns } = this.shape.spanLevel;
+    const bytes = this.bytesOf(vertex);
+    const isLargeEnough = level === 0 && hasRuns !== true ? bytes >= LEAF_BYTES : bytes > LEAF_BYTES;
+    return isLargeEnough || !this.placement(view).hasRuns;
   }
 
   placement(view: View): Placement {

@@ -102,7 +102,7 @@ export class LateSpans {
     }
   }
 
-  /** Tests whether the span is the last few lines of a file beside runs. A pull would cost more than scanning them here. */
+  /** Tests whether the span is the last few lines of a file in a job with runs. A pull would cost more than scanning them here. */
   #isShortEnd({ context, vertex, bytes }: VertexFetch, { pull }: Attempt): boolean {
     const isEnd = vertex.kind === "range" && bytes < LEAF_BYTES;
     return isEnd && pull === undefined && context.placement(this.#state.view).hasRuns;
