@@ -1,18 +1,19 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { ALL_GROUPS, type GroupBucket } from "../../../src/engine/partial/group-bucket.js";
 import { hasSideTables } from "../../../src/engine/partial/partial-schema.js";
 import { isSliceable } from "../../../src/engine/partial/partial-size.js";
+import { RowMerger } from "../../../src/engine/partial/row-merger.js";
 import { combinePlans, type MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { absorbAll, absorbBucket, writePartial } from "../../../src/executor/stored-partials.js";
-import { ALL_BUCKETS } from "../../../src/job/hash-bucket.js";
+import { ALL_BUCKETS, MAX_BUCKET_BITS } from "../../../src/job/hash-bucket.js";
 import type { WrittenPartial } from "../../../src/ports/stored-partial.js";
 import { SealedFileWriter } from "../../../src/runtime/sealed-file.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
@@ -106,6 +107,38 @@ describe.each(PLANS)("A partial of %s in a file", (name, map) => {
         return accumulator.seal();
       });
       for (const other of others) expect(Buffer.compare(other, expected ?? inMemory)).toBe(0);
+    });
+
+    test.each([[[900, 0, 7, 300, 1023, 16, 512]], [[1, 2, 3, 4, 5, 6, 7, 8]]])(
+      "is validated once in memory for the prefixes %j, and gives the same groups and counters as each in turn",
+      (only) => {
+        accumulator.reset();
+        for (const index of only) accumulator.absorb(inMemory, { index, of: 2 ** MAX_BUCKET_BITS });
+        expect(accumulator.groupCount).toBeGreaterThan(0);
+        const expected = accumulator.seal();
+        accumulator.reset();
+        const checks = vi.spyOn(RowMerger.prototype, "check");
+        accumulator.absorb(inMemory);
+        const once = checks.mock.calls.length;
+        checks.mockClear();
+        accumulator.reset();
+        absorbBucket(accumulator, [inMemory], { ...ALL_BUCKETS, only });
+        const count = checks.mock.calls.length;
+        checks.mockRestore();
+        expect(count).toBe(once);
+        expect(Buffer.compare(accumulator.seal(), expected)).toBe(0);
+      },
+    );
+
+    test("is rejected in memory if it is invalid, also for several prefixes", () => {
+      const absorb = (partial: Uint8Array): void => {
+        accumulator.reset();
+        absorbBucket(accumulator, [partial], { ...ALL_BUCKETS, only: [1, 2] });
+      };
+      const invalid = Buffer.from(inMemory).fill(0xff, 1000, 1200);
+      expect(() => absorb(invalid)).toThrow("has a wrong checksum");
+      invalid.writeUInt32LE(crc32(invalid.subarray(0, -8)), invalid.length - 8);
+      expect(() => absorb(invalid)).toThrow("has an invalid row");
     });
   }
 
