@@ -22,6 +22,10 @@ describe("A simulated cluster", () => {
     expect(tally.missed()).toEqual([]);
   });
 
+  it("finishes a job whose spans only a slow node watches, although that node lags", () => {
+    expect(new ClusterSimulation(1836).run().failure).toBeUndefined();
+  });
+
   it.each([7, 77, 177])("is deterministic, event by event: seed %i", (seed) => {
     const one = new ClusterSimulation(seed).run();
     const again = new ClusterSimulation(seed).run();

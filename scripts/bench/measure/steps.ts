@@ -19,7 +19,7 @@ const step = (name: string, command: string, needs?: Step["needs"]): Step => ({
 });
 
 const LIVE = "bench-live --nodes 1 --only rules,search --runs 3";
-const SCALE = "bench-scale --nodes 1,8 --trials 3";
+const SCALE = "bench-scale --size 2GiB --nodes 1,8 --trials 3";
 
 /** In the order of the pages, except that the longest step is last. */
 export const STEPS: readonly Step[] = [
@@ -46,7 +46,7 @@ export const STEPS: readonly Step[] = [
   step("small-jobs", "bench-cluster --only small --runs 3"),
   step("idle", "bench-idle --settle 125 --seconds 60 --freezes 3"),
   step("neighbor", "bench-neighbor", "root"),
-  ...["groups", "shuffle", "private", "shared", "surge"].map((only) =>
+  ...["groups", "shuffle", "cores", "repeat", "private", "shared", "surge"].map((only) =>
     step(`scale-${only}`, `${SCALE} --only ${only}`),
   ),
   step("alerts", "bench-alerts --size 1GiB --every 10"),
