@@ -25,7 +25,7 @@ const END_TAG = (3 << 3) | 2;
 /** Smaller messages use the generated code. Any larger message is long enough to contain all tags and lengths. */
 const MIN_BYTES = 1024;
 
-/** A frame with its headers and the end of a partial. Smaller messages than a quarter of this get a buffer of their own. */
+/** A frame with its headers and the end of a partial. Smaller messages than an eighth of this get a buffer of their own. */
 const REUSED_BYTES = FRAME_BYTES + 1024;
 const MAX_SPARES = 8;
 
@@ -43,7 +43,7 @@ function takeSpare(): Buffer {
 
 function encode(response: PullResponse, pieces: readonly Uint8Array[]): Buffer {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
-  if (length < REUSED_BYTES / 4 || length > REUSED_BYTES) return Buffer.concat(pieces, length);
+  if (length < REUSED_BYTES / 8 || length > REUSED_BYTES) return Buffer.concat(pieces, length);
   const buffer = takeSpare();
   let at = 0;
   for (const piece of pieces) {
