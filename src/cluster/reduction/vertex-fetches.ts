@@ -261,10 +261,10 @@ export class VertexFetches {
     if (attempt.pull === undefined) {
       const task = this.#state.tasks.get(fetch.taskKey);
       if (task === undefined) return;
-      this.tasks.leaveTask(task, (waiter) => waiter.kind === "fetch" && waiter.attempt === attempt);
-      // A run whose parent was abandoned keeps its progress, because the parent's requester may have died.
-      const isNeedless = isRun(task.vertex) ? fetch.source !== undefined : fetch.isDone;
-      if (isNeedless && !task.isWanted) this.tasks.drop(task);
+      // A run whose parent was abandoned continues, because the parent's requester may have died.
+      const isOrphan = isRun(task.vertex) && fetch.isDone && fetch.source === undefined;
+      this.tasks.leaveTask(task, (waiter) => waiter.kind === "fetch" && waiter.attempt === attempt, isOrphan);
+      if (fetch.isDone && !isOrphan && !task.isWanted) this.tasks.drop(task);
       return;
     }
     if (this.#pulls.delete(attempt.pull)) this.#state.emit({ kind: "cancel-pull", pull: attempt.pull });

@@ -131,8 +131,7 @@ describe("A speculative run whose requester is gone", () => {
     expect([canceled(effects), of(effects, "scan"), node.core.isBusy]).toEqual([[node.first.key], [], false]);
   });
 
-  it("is canceled if it has only just begun", () => {
-    const node = orphaned(RUN_BYTES / 20);
-    expect(canceled(node.effects)).toEqual([node.first.key]);
+  it("continues even if it has only just begun", () => {
+    expect(canceled(orphaned(RUN_BYTES / 20).effects)).toEqual([]);
   });
 });

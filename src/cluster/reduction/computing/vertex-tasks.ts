@@ -410,13 +410,14 @@ export class VertexTasks {
     for (const task of [...this.#state.tasks.values()]) this.leaveTask(task, isLeaving);
   }
 
-  leaveTask(task: VertexTask, isLeaving: (waiter: Waiter) => boolean): void {
+  /** With `keepsOwn`, even a speculative scan that has hardly begun continues. */
+  leaveTask(task: VertexTask, isLeaving: (waiter: Waiter) => boolean, keepsOwn = false): void {
     const at = task.waiters.findIndex(isLeaving);
     if (at < 0) return;
     const [left] = task.waiters.splice(at, 1);
     // The requester got the value elsewhere, or its successor will ask again. Canceling an early scan loses little.
     const isEarly = task.isSpan && task.scannedBytes < EARLY_SCAN_FRACTION * task.bytes;
-    const isPointless = left?.kind !== "own" && isEarly && !task.isWanted;
+    const isPointless = !keepsOwn && left?.kind !== "own" && isEarly && !task.isWanted;
     if (task.waiters.length === 0 || isPointless) this.drop(task);
   }
 
