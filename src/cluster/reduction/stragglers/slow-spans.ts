@@ -110,8 +110,8 @@ export class SlowSpans {
     // A node that lags may be in an overloaded cluster, where rates vary widely and no other node is faster.
     const isLagging = patienceMs > 0 || (alive.has(view.self) && !healthy.has(view.self));
     const isInconclusive = isLagging && others.length < Math.min(MIN_CONCLUSIVE_RATES, Math.max(1, alive.size - 1));
-    // It may also be the only slow node, and the only one that watches its scans.
-    if (isInconclusive && !this.#isLong(attempt, fetch, measurement)) return false;
+    // It may also be the only slow node, and the only one that watches its own scans.
+    if (isInconclusive && !(attempt.node === view.self && this.#isLong(attempt, fetch, measurement))) return false;
     if (isVerySlow(measurement, fetch.bytes, others)) return true;
     if (isRun(fetch.vertex)) return false;
     if (others.length === 0 && this.#isLong(attempt, fetch, measurement)) return true;
