@@ -93,6 +93,8 @@ export interface NodeService {
   view(): View;
   /** Whether the node has joined its cluster, or timed out trying, and is not shutting down. */
   isReady(): boolean;
+  /** Whether the node has seeds but has not reached a member yet. This has no timeout. */
+  isJoining(): boolean;
   /** How long a member has been dead or away, counting only this node's uptime. 0 if the member is present. */
   absentMs(member: NodeId): number;
   /**

@@ -8,7 +8,13 @@ import { type Finding, isNoise, type Line, NOISE } from "./model.js";
 
 /** A problem must appear within this time of its cause, and disappear within this time of its end. */
 const DELAY_MS = 30_000;
-const ABSENCE: readonly ProblemCode[] = ["node-down", "node-unresponsive", "node-restarting", "port-blocked"];
+const ABSENCE: readonly ProblemCode[] = [
+  "node-down",
+  "node-unresponsive",
+  "node-restarting",
+  "node-not-joined",
+  "port-blocked",
+];
 /** These are true without any fault if the machine is overloaded, which the ledger cannot rule out. */
 const SLOWNESS: readonly ProblemCode[] = [
   "node-unresponsive",

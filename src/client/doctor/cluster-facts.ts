@@ -16,7 +16,7 @@ export async function clusterFacts(
   client: RoamingClient,
   within?: readonly string[],
 ): Promise<Omit<ClusterFacts, "rules">> {
-  const { self, members } = await client.cluster();
+  const { self, members, isJoining } = await client.cluster();
   const running = members.filter(({ state }) => state === "alive");
   const capable = running.filter((member) => !isOutdated(member));
   const collect = async (): Promise<GetHealthResponse> => {
@@ -34,5 +34,5 @@ export async function clusterFacts(
     ...member,
     sources: member.sources.filter(({ name }) => includesPartOf(within ?? "all", name)),
   });
-  return { ...(await collect()), members: members.map(confined) };
+  return { ...(await collect()), members: members.map(confined), joining: isJoining ? self : undefined };
 }

@@ -21,13 +21,15 @@ const MAX_LARGEST = 20;
 export interface ClusterFacts extends GetHealthResponse {
   readonly members: readonly ListedMember[];
   readonly rules: readonly ListedRule[];
+  /** The ID of the responding node, if it has yet to reach its cluster. */
+  readonly joining?: string | undefined;
 }
 
 type NodeKeeper = KeeperHealth & { readonly node: string };
 
 const { compare: compareNumbered } = new Intl.Collator("en", { numeric: true });
 
-export function diagnose({ nodes, outdated, nowMs, rules, ...facts }: ClusterFacts): Diagnosis {
+export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: ClusterFacts): Diagnosis {
   const members = facts.members
     .filter(({ state }) => state !== "left")
     .sort((left, right) => compareNumbered(left.name, right.name));
@@ -52,6 +54,7 @@ export function diagnose({ nodes, outdated, nowMs, rules, ...facts }: ClusterFac
   const keepersOf = (name: string): readonly NodeKeeper[] => keepers.filter(({ source }) => source === name);
   const problems = worstFirst([
     ...memberProblems(members),
+    ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
     ...members.flatMap(problemsOf),
     ...kept.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
     ...ruleProblems(rules, nowMs),
@@ -73,6 +76,13 @@ export function diagnose({ nodes, outdated, nowMs, rules, ...facts }: ClusterFac
 
 const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
   problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);
+
+const notJoinedProblem = ({ name: node }: ListedMember): Problem =>
+  problemOf("node-not-joined", { node }, [
+    `${node} has not joined its cluster.`,
+    "It refuses queries until it reaches a member.",
+    "If this lasts, check its --join addresses and its log.",
+  ]);
 
 function nodeProblems(node: string, health: NodeHealth): readonly Problem[] {
   const { keepers, stalledKeepers, unreadable, freeDisk = 1, kubernetesProblem } = health;

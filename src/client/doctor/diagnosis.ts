@@ -6,6 +6,7 @@ export type Severity = "error" | "warning";
 export const SEVERITIES = {
   "node-down": "error",
   "node-unresponsive": "error",
+  "node-not-joined": "error",
   "port-blocked": "error",
   "keeping-paused": "error",
   "keeper-stalled": "error",

@@ -138,6 +138,8 @@ export interface ListedCluster {
   readonly self: string;
   readonly members: readonly ListedMember[];
   readonly usage?: NodeUsage | undefined;
+  /** Whether that node has yet to reach its cluster. */
+  readonly isJoining?: boolean;
 }
 
 export interface ListedSources {

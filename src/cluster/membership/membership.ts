@@ -162,6 +162,8 @@ export class Membership {
         if (this.#own.lagged(nowMs, input.lateMs)) this.#publishHealth(nowMs);
         break;
       case "leave":
+        this.#persistThrottle.skipPause();
+        this.#persistIfDue(nowMs);
         this.#own.leave(input);
         this.#records.publish(nowMs, this.#own.member);
         for (const to of this.#connected) this.#send(to, { kind: "news", members: [this.#own.member] });
@@ -313,11 +315,15 @@ export class Membership {
     for (const peer of this.#detector.silentPeers(nowMs, this.#connected))
       this.#effects.push({ kind: "hang-up", peer });
     if (this.#joining.timeOut(nowMs)) this.#persistThrottle.changed();
-    // Stored members count as history, so nothing is stored until the wait is over.
-    if (!this.isAwaitingPeers && this.#persistThrottle.isDue(nowMs)) this.#effects.push(this.#retirements.persist());
+    this.#persistIfDue(nowMs);
     this.#advanceRetirements(nowMs);
     const isDue = this.#announcements.isDue(nowMs, this.#census.of(this.view).alive);
     if (isDue && this.audience === undefined) this.#records.announce(this.view.self);
+  }
+
+  #persistIfDue(nowMs: number): void {
+    // Stored members count as history, so nothing is stored until the wait is over.
+    if (!this.isAwaitingPeers && this.#persistThrottle.isDue(nowMs)) this.#effects.push(this.#retirements.persist());
   }
 
   #runProbe(nowMs: number, random: number): void {

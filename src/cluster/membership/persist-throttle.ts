@@ -14,6 +14,11 @@ export class PersistThrottle {
     this.#isDirty = true;
   }
 
+  /** Lets the next write happen at once. */
+  skipPause(): void {
+    this.#writtenAtMs = Number.NEGATIVE_INFINITY;
+  }
+
   /** Returns true if the list must be written now, and marks it as written. */
   isDue(nowMs: number): boolean {
     if (!this.#isDirty || nowMs - this.#writtenAtMs < this.#pauseMs) return false;

@@ -306,6 +306,10 @@ export class NodeDriver implements NodeService {
     return this.#state === "running" && this.#membership.state.isReady;
   }
 
+  isJoining(): boolean {
+    return !this.#membership.state.joined;
+  }
+
   absentMs(member: NodeId): number {
     return this.#membership.absentMs(member);
   }

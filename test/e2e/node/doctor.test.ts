@@ -56,6 +56,14 @@ test.concurrent("A member that restarts, freezes or dies is named until it is ba
   expect((await finds()).nodes.total).toBe(1);
 });
 
+test.concurrent("A node that cannot reach its seed is not healthy until it has joined", async (context) => {
+  const { cluster, finds } = setUp(context);
+  await cluster.start("a", ["--join", `127.0.0.1:${await freePort()}`]);
+  expect((await finds("node-not-joined a")).nodes).toEqual({ total: 1, healthy: 0 });
+  await cluster.start("b");
+  expect((await finds()).nodes).toEqual({ total: 2, healthy: 2 });
+});
+
 test.concurrent("Failures of the logs, the data directory and the destination are reported until they end", async (context) => {
   const { cluster, write, finds } = setUp(context);
   const destination = join(cluster.directory, "destination");

@@ -167,6 +167,15 @@ describe("A node's stored member list", () => {
     expect(written(a.tickAfter(1000))).toEqual([]);
   });
 
+  it("is written without delay when the node shuts down", () => {
+    const a = node("a");
+    a.meet("b");
+    a.hear("b", sync(member("b")));
+    expect(written(a.tickAfter(0))).toEqual(["b"]);
+    a.hear("b", sync(member("b"), member("c")));
+    expect(written(a.step({ kind: "leave", returnMs: 1000 }))).toEqual(["b", "c"]);
+  });
+
   it("lets it rejoin through any member when its seed is gone", () => {
     const b = node("b", ["gone:7400"]);
     expect(dials(b.step(remembered(member("a"), member("b"), member("c"))))).toEqual(["gone:7400", "a:7400", "c:7400"]);

@@ -28,6 +28,7 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
     backlog: () => ({ oldestSubmitMs: undefined, underReplicatedJobs: 0, queuedBytes: 0 }),
     absentMs: () => 0,
     isReady: () => true,
+    isJoining: () => false,
     retire: unexpectedCall,
     scannedBytes: () => 0,
     ...answers,

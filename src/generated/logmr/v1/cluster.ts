@@ -361,7 +361,11 @@ export interface ListMembersResponse {
   self: string;
   members: Member[];
   /** The usage of the responding node. Absent for release 0.1. */
-  usage: NodeUsage | undefined;
+  usage:
+    | NodeUsage
+    | undefined;
+  /** The responding node has seeds but has not reached a member yet, so it refuses queries, and `members` may be incomplete. */
+  isJoining: boolean;
 }
 
 export interface NodeUsage {
@@ -2911,7 +2915,7 @@ export const RetireMemberResponse: MessageFns<RetireMemberResponse> = {
 };
 
 function createBaseListMembersResponse(): ListMembersResponse {
-  return { self: "", members: [], usage: undefined };
+  return { self: "", members: [], usage: undefined, isJoining: false };
 }
 
 export const ListMembersResponse: MessageFns<ListMembersResponse> = {
@@ -2924,6 +2928,9 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
     }
     if (message.usage !== undefined) {
       NodeUsage.encode(message.usage, writer.uint32(26).fork()).join();
+    }
+    if (message.isJoining !== false) {
+      writer.uint32(32).bool(message.isJoining);
     }
     return writer;
   },
@@ -2963,6 +2970,14 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
             }
 
             message.usage = NodeUsage.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isJoining = reader.bool();
             continue;
           }
         }

@@ -70,7 +70,8 @@ export function clusterService(
       const disk = diskUse?.();
       const freeDisk = disk && disk.totalBytes > 0 ? freeShareOf(disk) : undefined;
       const usage = { uptimeMs: performance.now(), scannedBytes: node.scannedBytes(), freeDisk };
-      callback(null, { self, members: listed.map((member) => memberToWire(member, notesOf(member))), usage });
+      const described = listed.map((member) => memberToWire(member, notesOf(member)));
+      callback(null, { self, members: described, usage, isJoining: node.isJoining() });
     },
     retireMember: (call, callback) => {
       const { self, members } = node.view();
