@@ -71,7 +71,7 @@ function replyOf(
   selection: Selection,
   found: Pick<Answer, "rows" | "cutOffMs">,
   { status, notes }: Pick<QueryResult, "status" | "notes">,
-  jobs: readonly string[],
+  jobs: readonly string[] = [],
 ): Reply {
   const isComplete = status.state === "COMPLETED";
   const absent = (isComplete ? [] : (status.absentHolders ?? [])).map((node) => {
@@ -107,9 +107,10 @@ export function drawSearch(context: RequestContext): Request {
   return {
     text: `search '${text}' ${limit === undefined ? "" : `-n ${limit} `}${argumentsOf(drawn, node)}`,
     async send() {
-      const [records, jobs]: [LogRecord[], string[]] = [[], []];
+      const records: LogRecord[] = [];
+      // An observer of jobs would force a job for each query, which `logmr search` does not.
       const summary = await searchLogs(
-        { inputs: [`${drawn.source}:`], node, observer: { onJob: (id) => jobs.push(id) } },
+        { inputs: [`${drawn.source}:`], node },
         { search: parseSearch(text), limit, ...rangeOf(drawn) },
         { onRecords: (batch) => void records.push(...batch) },
       );
@@ -120,7 +121,7 @@ export function drawSearch(context: RequestContext): Request {
         file: record.file,
       }));
       const cutOffMs = records.length === limit ? Number(records[0]?.time) / 1000 : 0;
-      return replyOf({ ...drawn, matches }, { rows, cutOffMs }, summary, jobs);
+      return replyOf({ ...drawn, matches }, { rows, cutOffMs }, summary);
     },
   };
 }
