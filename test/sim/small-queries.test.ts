@@ -1,6 +1,7 @@
 /** Small queries, and holders that fail during them. All times are simulated. */
 
 import { expect, test, vi } from "vitest";
+import { RepairPace } from "../../src/cluster/job/repair-pace.js";
 import { jobIdOf } from "../../src/job/request.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
 import { VertexKeys } from "../../src/job/vertex-key.js";
@@ -36,6 +37,15 @@ test.each([3, 17, 60])("With %i members, a search is one request per holder, and
   ]);
   expect(fleet.traffic.busiest("requests")).toBeLessThanOrEqual(16);
   expect(fleet.nodes.flatMap(({ driver }) => driver.jobs())).toEqual([]);
+});
+
+test("A search slows the repair of replicas on each holder", () => {
+  const fleet = warmFleet(3);
+  const noteWork = vi.spyOn(RepairPace.prototype, "noteWork");
+  const { way } = new FleetSearch(fleet, "search").next(1000);
+  const paces = new Set(noteWork.mock.contexts);
+  noteWork.mockRestore();
+  expect([way, paces.size]).toEqual(["small", 3]);
 });
 
 test("The first search of a node takes a second request, because it has no formats to guess", () => {

@@ -81,7 +81,7 @@ const notJoinedProblem = ({ name: node }: ListedMember): Problem =>
   problemOf("node-not-joined", { node }, [
     `${node} has not joined its cluster.`,
     "It refuses queries until it reaches a member.",
-    "If this lasts, check its --join addresses and its log.",
+    "If this lasts, check its log, which names the addresses that it cannot reach.",
   ]);
 
 function nodeProblems(node: string, health: NodeHealth): readonly Problem[] {

@@ -206,16 +206,23 @@ export class JobCore {
       case "tick":
         this.#onTick(nowMs);
         break;
+      case "small-query":
+        this.#table.flowControl.pace.noteWork(nowMs);
+        return;
       case "delete-finished":
-        for (const { id, record } of this.#table.all()) {
-          this.#table.onRetired(nowMs, { kind: "retired", jobId: id, manifestDigest: record.manifestDigest });
-        }
-        this.#table.persist(nowMs);
+        this.#deleteFinished(nowMs);
         break;
       case "leave":
         this.#onLeave(nowMs);
         break;
     }
+  }
+
+  #deleteFinished(nowMs: number): void {
+    for (const { id, record } of this.#table.all()) {
+      this.#table.onRetired(nowMs, { kind: "retired", jobId: id, manifestDigest: record.manifestDigest });
+    }
+    this.#table.persist(nowMs);
   }
 
   #onView(nowMs: number, input: Input<"view">): void {

@@ -98,6 +98,8 @@ export type JobInput =
       readonly failure: JobFailure;
     }
   | { readonly kind: "tick" }
+  /** This node scans for a query that has no job. That slows the repair of replicas, as a job does. */
+  | { readonly kind: "small-query" }
   /** Deletes all finished jobs, as if their retention period had ended. */
   | { readonly kind: "delete-finished" }
   /** This node is shutting down. It gives up its roots and accepts no new work. */

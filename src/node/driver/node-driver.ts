@@ -149,7 +149,10 @@ export class NodeDriver implements NodeService {
       whenCaughtUp: (done) => this.#jobEffects.whenCaughtUp(done),
       relayFor: (member) => this.reach.relayFor(member),
       runningJobs: () => this.#jobs.runningJobs(),
-      scan: (manifest, scan) => this.#worker.scanTransient(manifest, scan),
+      scan: (manifest, scan) => {
+        this.#inbox.job({ kind: "small-query" });
+        return this.#worker.scanTransient(manifest, scan);
+      },
       announce: (message) => this.#jobEffects.broadcast({ core: "small", message }),
       send: (to, message) => this.#ports.peerNetwork?.send(to, encodeControl({ core: "small", message })),
     });

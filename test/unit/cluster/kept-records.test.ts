@@ -212,6 +212,15 @@ describe("A node with many finished jobs", () => {
     expect(sentBetween(node, 15_000, 20_000)).toBeGreaterThan(210);
   });
 
+  it("resends slowly while it serves small queries", () => {
+    const node = nodeWith(300);
+    node.sees(back);
+    node.core.step(5000, { kind: "small-query" });
+    const first = sentBetween(node, 5000, 10_000);
+    expect(first).toBeLessThan(90);
+    expect(first + sentBetween(node, 15_000, 20_000)).toBe(300);
+  });
+
   it("resends slowly after it starts", () => {
     const node = nodeWith(0);
     const records = Array.from({ length: 300 }, (_, index) => ended(`job ${index}`));
