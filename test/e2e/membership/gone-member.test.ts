@@ -6,7 +6,6 @@ import { eventually } from "../../support/polling.js";
 
 const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "-" "agent"\n';
 const COUNT = "SELECT count(*) AS lines FROM 'web:*.log'";
-const ANY_PORT = { listen: "127.0.0.1:0", grpc: "127.0.0.1:0", http: "127.0.0.1:0" };
 
 /** With two nodes, no third can confirm a death, so detection takes half a minute. */
 const TIMEOUT_MS = 300_000;
@@ -14,12 +13,12 @@ const TIMEOUT_MS = 300_000;
 const processes = new Processes();
 afterAll(() => processes.close());
 
-function start(name: string, lines: number, joined?: NodeProcess, { listen, grpc, http } = ANY_PORT) {
+function start(name: string, lines: number, joined?: NodeProcess) {
   const directory = join(processes.directory, `logs-${name}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "access.log"), LINE.repeat(lines));
-  return processes.nodeWith([
-    ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1", "--gone-after", "2s"],
+  return processes.node([
+    ...["--name", name, "--threads", "1", "--gone-after", "2s"],
     ...["--data-dir", join(processes.directory, name), "--logs", `web=${directory}`],
     ...(joined === undefined ? [] : ["--join", joined.listen]),
   ]);
@@ -43,7 +42,7 @@ test(
       stdout: expect.any(String),
       stderr: 'logmr: "web" on two was skipped: absent for longer than --gone-after\n',
     });
-    await start("two", 20, one, two);
+    await start("two", 20, one);
     expect(await untilCounted(120)).toMatchObject({ code: 0, stderr: "" });
   },
   TIMEOUT_MS,
