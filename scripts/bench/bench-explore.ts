@@ -11,6 +11,7 @@ import { chromium, type Page } from "playwright-core";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { packageRoot } from "../../src/base/package-root.js";
 import { startConsole, startSecuredCluster } from "../../test/support/console-process.js";
+import { findChromium } from "../../test/support/find-chromium.js";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
 import { LOG_START_MS } from "../../test/support/logs/generator/traffic-clock.js";
 import { Processes } from "../../test/support/node-process.js";
@@ -24,7 +25,7 @@ const HELP = `Usage: npm run tool -- bench-explore [options]
   --runs N         times that the page is opened; medians are shown (default 5)
   --lines N        lines to scroll through (default 100000)
   --seconds N      duration of the live tail (default 60)
-  --chromium PATH  the browser (default /usr/bin/chromium)
+  --chromium PATH  the browser (default: Chromium on the PATH)
 `;
 
 const NODES = ["web-1", "web-2", "web-3"];
@@ -162,17 +163,20 @@ await run("bench-explore", async () => {
   const text = (value: string) => ({ type: "string", default: value }) as const;
   const flags = readFlags(HELP, {
     ...{ only: { type: "string" } as const, size: text("5GiB"), runs: text("5") },
-    ...{ lines: text("100000"), seconds: text("60"), chromium: text("/usr/bin/chromium") },
+    ...{ lines: text("100000"), seconds: text("60"), chromium: { type: "string" } as const },
   });
   const parts = choice("--only", flags.only, ["open", "scroll", "live"], String);
   const [bytes, runs] = [byteSize("--size", flags.size), wholeNumber("--runs", flags.runs, 1)];
   const [lines, seconds] = [wholeNumber("--lines", flags.lines, 5), wholeNumber("--seconds", flags.seconds, 2)];
-  if (!existsSync(flags.chromium)) throw new ScriptError(`there is no ${flags.chromium}; pass --chromium`);
+  const executablePath = flags.chromium ?? findChromium();
+  if (executablePath === undefined)
+    throw new ScriptError("Chromium is not on the PATH; install it, or pass --chromium");
+  if (!existsSync(executablePath)) throw new ScriptError(`there is no ${executablePath}; check --chromium`);
   const directory = join(packageRoot(), `.cache/bench/explore-${bytes}`);
   if (!existsSync(directory)) generate(directory, bytes);
   const processes = new Processes();
   onSignals((code) => void processes.close().then(() => process.exit(code)));
-  const browser = await chromium.launch({ executablePath: flags.chromium, args: ["--disable-background-networking"] });
+  const browser = await chromium.launch({ executablePath, args: ["--disable-background-networking"] });
   try {
     const files = NODES.map((node) => join(processes.directory, node, "app.log"));
     const sources = NODES.map((node) => {

@@ -1,18 +1,16 @@
 /** Opens pages in the local Chromium through playwright-core. The browser can reach only loopback. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
 import { removeDirectory, temporaryDirectory } from "../support/directories.js";
+import { findChromium } from "../support/find-chromium.js";
 
-/** The path of the first working browser on PATH, or undefined. The headless shell is lightest. No browser is ever downloaded. */
-const CHROMIUM = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"]
-  .flatMap((name) => (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, name)))
-  .find((path) => existsSync(path) && spawnSync(path, ["--version"]).status === 0);
+const CHROMIUM = findChromium();
 
 const FLAGS = [
   "--disable-gpu",
