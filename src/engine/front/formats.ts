@@ -36,7 +36,13 @@ export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/d
 export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";
-export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";
+export {
+  columnsInLines,
+  hasUnlistedKeys,
+  keyedSpecOf,
+  withAllKeys,
+  withColumns,
+} from "../formats/inference/record-keys.js";
 export {
   blankDoubtsOf,
   isInferred,

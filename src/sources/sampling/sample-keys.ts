@@ -1,8 +1,16 @@
 /** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` also shows rare keys. */
 
+import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { getOrCreate } from "../../base/get-or-create.js";
-import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../../engine/front/formats.js";
+import {
+  columnsInLines,
+  keyedSpecOf,
+  MAX_COLUMNS,
+  splitLines,
+  withAllKeys,
+  withColumns,
+} from "../../engine/front/formats.js";
 import { type ReadAt, readInto, readRange } from "../files/read-at.js";
 import type { InputFile, SampledFormat } from "../model/source.js";
 import { isOneShot, withReader } from "../reading/open-reader.js";
@@ -30,19 +38,23 @@ let blockBuffer: Buffer | undefined;
 
 type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 
-/**
- * For each block of a file, the lines that have added nothing to `format`, as of the last sample. It stays valid while the file only
- * grows, and the next sample then searches only the lines that have entered each block.
- */
-export type SearchedBlocks = Map<number, { readonly format: string; readonly start: number; readonly end: number }>;
+/** The ranges that the previous sample of a file searched. While the file only grows, the next sample searches only new lines. */
+export class SearchedLines {
+  /** For each block, the lines that have added nothing to `format`. */
+  readonly blocks = new Map<number, { readonly format: string; readonly start: number; readonly end: number }>();
+  whole: SearchedFile | undefined;
+}
+
+/** A file that was read whole. `extended` is `format` plus the keys before offset `end`, which is a record boundary. */
+interface SearchedFile {
+  readonly format: string;
+  readonly extended: string;
+  readonly end: number;
+  readonly crc32: number;
+}
 
 /** Adds the keys found in about `maxBytes` of a JSON or logfmt file to its current `format`. Throws an InputError. */
-export function sampleKeys(
-  input: InputFile,
-  format: string,
-  maxBytes: number,
-  searched: SearchedBlocks = new Map(),
-): KeySample {
+export function sampleKeys(input: InputFile, format: string, maxBytes: number, searched?: SearchedLines): KeySample {
   const { isFullySampled, size, encoding } = input;
   if (isFullySampled || isOneShot(input) || keyedSpecOf(format) === undefined) return { format, isFullySampled };
   // Another request would find little that the first sample did not.
@@ -58,7 +70,7 @@ function readKeys(
   size: number | undefined,
   format: string,
   maxBytes: number,
-  searched: SearchedBlocks,
+  searched: SearchedLines | undefined,
 ): KeySample {
   const isSequential = size === undefined || size <= maxBytes;
   const blocks = isSequential ? 1 : Math.max(2, Math.floor(maxBytes / BLOCK_BYTES));
@@ -69,27 +81,37 @@ function readKeys(
     // Detection has already found the keys of this block.
     if (!isSequential && start + length < SAMPLE_BYTES) continue;
     blockBuffer ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
-    const known = isSequential ? undefined : searched.get(block);
+    const known = isSequential ? undefined : searched?.blocks.get(block);
     if (known?.format === sampled && known.start <= start && start < known.end && known.end <= start + length) {
       const added = readInto(read, known.end, blockBuffer.subarray(0, start + length - known.end));
       const end = added.lastIndexOf(NEWLINE) + 1;
-      searched.set(block, { ...known, end: known.end + end });
+      searched?.blocks.set(block, { ...known, end: known.end + end });
       if (withKeysIn(added.subarray(0, end), sampled) === sampled) continue;
     }
     const text = isSequential ? readRange(read, start, length) : readInto(read, start, blockBuffer);
-    if (text.length === size || (size === undefined && text.length < length)) {
-      return {
-        format: withColumns(format, columnsInLines(format, splitLines(text), 2 * MAX_COLUMNS)),
-        isFullySampled: true,
-      };
-    }
+    if (text.length === size || (size === undefined && text.length < length))
+      return { format: withKeysOfFile(text, format, searched), isFullySampled: true };
     const lines = text.subarray(start === 0 ? 0 : text.indexOf(NEWLINE) + 1, text.lastIndexOf(NEWLINE) + 1);
     const before = sampled;
     sampled = withKeysIn(lines, before);
-    if (sampled !== before || lines.length === 0) searched.delete(block);
-    else searched.set(block, { format: sampled, start, end: start + text.lastIndexOf(NEWLINE) + 1 });
+    if (sampled !== before || lines.length === 0) searched?.blocks.delete(block);
+    else searched?.blocks.set(block, { format: sampled, start, end: start + text.lastIndexOf(NEWLINE) + 1 });
   }
   return { format: sampled, isFullySampled: false };
+}
+
+/** Searches only the new lines, unless they have a key that `format` lacks. The type of such a key depends on all of its values. */
+function withKeysOfFile(text: Uint8Array, format: string, searched: SearchedLines | undefined): string {
+  const known = searched?.whole;
+  const isAppendedTo = known?.format === format && crc32(text.subarray(0, known.end)) === known.crc32;
+  const added = isAppendedTo ? withAllKeys(format, splitLines(text.subarray(known.end))) : undefined;
+  const { extended, hasPartialLine } =
+    known !== undefined && added?.extended === format
+      ? { ...added, extended: known.extended }
+      : withAllKeys(format, splitLines(text));
+  if (searched !== undefined && !hasPartialLine && text.at(-1) === NEWLINE)
+    searched.whole = { format, extended, end: text.length, crc32: crc32(text) };
+  return extended;
 }
 
 function withKeysIn(lines: Uint8Array, format: string): string {

@@ -11,7 +11,7 @@ import type { SampledFormat } from "../model/source.js";
 import { isPlainText } from "../reading/encodings.js";
 import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
-import type { SearchedBlocks } from "../sampling/sample-keys.js";
+import { SearchedLines } from "../sampling/sample-keys.js";
 import { KnownSeeks } from "./known-seeks.js";
 
 /** The search for the last newline goes back this far. */
@@ -35,7 +35,7 @@ export interface TextState {
   readonly known: KnownFile;
   /** Absent for a short file, like `searched`. */
   readonly seeks?: KnownSeeks;
-  readonly searched?: SearchedBlocks;
+  readonly searched?: SearchedLines;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
 }
@@ -127,7 +127,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     ...sizes,
     sampled,
     known,
-    ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new Map() }),
+    ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new SearchedLines() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     headCrc32: crc32(head.subarray(0, HEAD_BYTES)),
     ...(census && sampled.format === before?.sampled.format && { census }),

@@ -10,6 +10,7 @@
 import { unreachable } from "../../../base/assert.js";
 import { Cache } from "../../../base/cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
+import { type InnerLines, innerTexts } from "../interpreter/join-texts.js";
 import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";
@@ -193,6 +194,19 @@ export const wrapperByName = (name: string): Wrapper =>
 export function linesInside(prefix: Prefix, lines: readonly Uint8Array[]): readonly Uint8Array[] {
   if (prefix.kind === "wrapper") return unwrapLines(wrapperByName(printPrefix(prefix)), lines);
   return prefix.kind === "cleanup" ? lines.map((line) => cleanText(line, [prefix.cleanup])) : lines;
+}
+
+/** Applies {@link linesInside} for all prefixes of a format. */
+export function innermostLines(format: string, outer: readonly Uint8Array[]): InnerLines {
+  return parseSpec(format).prefixes.reduce<InnerLines>(
+    ({ lines, hasPartialLine }, prefix) => {
+      const wrapper = prefix.kind === "wrapper" ? wrapperByName(printPrefix(prefix)) : undefined;
+      if (wrapper?.part === undefined) return { lines: linesInside(prefix, lines), hasPartialLine };
+      const inner = innerTexts({ wrapper: wrapper.operations, streams: wrapper.streams, part: wrapper.part }, lines);
+      return { lines: inner.lines, hasPartialLine: hasPartialLine || inner.hasPartialLine };
+    },
+    { lines: outer, hasPartialLine: false },
+  );
 }
 
 /** Looks up a field by name. */

@@ -142,7 +142,7 @@ export function unwrapLines(
   { name, operations, streams, part }: Wrapper,
   lines: readonly Uint8Array[],
 ): readonly Uint8Array[] {
-  if (part !== undefined) return innerTexts({ wrapper: operations, streams, part }, lines);
+  if (part !== undefined) return innerTexts({ wrapper: operations, streams, part }, lines).lines;
   const read = wrapperReader({ wrapper: operations, streams: [] });
   return lines.flatMap((line) => {
     const byName = knownTexts.entries.get(line) ?? new Map<string, readonly Uint8Array[]>();

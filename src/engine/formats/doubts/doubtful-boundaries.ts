@@ -38,7 +38,11 @@ export function boundaryDoubts(
     startShapes?.includes(RULES.only) === true ||
     (joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? ""));
   const entryOf = (record: LogRecord): Entry => {
-    const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
+    const [text = record.text] = record.inner
+      ? [record.inner.text]
+      : joins
+        ? innerTexts(joins, [record.text]).lines
+        : [];
     return {
       lines: splitLines(text).filter(({ length }) => length > 0),
       hasHeader: () => hasHeader(record),

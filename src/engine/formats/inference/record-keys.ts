@@ -7,7 +7,7 @@ import { Cache } from "../../../base/cache.js";
 import type { RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
-import { formatByName, linesInside } from "../definitions/formats.js";
+import { formatByName, innermostLines } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { Format, KeyedField } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
@@ -48,8 +48,18 @@ export function columnsInLines(
 ): readonly RecordColumn[] {
   const kind = keyedSpecOf(format)?.kind;
   if (kind === undefined) return [];
-  const inner = parseSpec(format).prefixes.reduce((outer, prefix) => linesInside(prefix, outer), lines);
-  return inferColumns(kind, inner.map(latin1Of), maxColumns);
+  return inferColumns(kind, innermostLines(format, lines).lines.map(latin1Of), maxColumns);
+}
+
+/** Appends the keys of consecutive lines to a format. With `hasPartialLine`, a wrapper has split a record whose end is missing. */
+export function withAllKeys(
+  format: string,
+  outer: readonly Uint8Array[],
+): { readonly extended: string; readonly hasPartialLine: boolean } {
+  const kind = keyedSpecOf(format)?.kind;
+  const { lines, hasPartialLine } = innermostLines(format, outer);
+  const columns = kind === undefined ? [] : inferColumns(kind, lines.map(latin1Of), 2 * MAX_COLUMNS);
+  return { extended: withColumns(format, columns), hasPartialLine };
 }
 
 /** Every search plans and scans with the same few of these. */

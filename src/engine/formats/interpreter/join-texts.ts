@@ -26,14 +26,20 @@ export const joinWrapped = (
   reachBytes = wrappedReachOf(join),
 ): readonly LogRecord[] => openRecords(join, lines, reachBytes).map(recordOf);
 
+export interface InnerLines {
+  readonly lines: readonly Uint8Array[];
+  /** Whether any of them lacks its last part, which may follow later. */
+  readonly hasPartialLine: boolean;
+}
+
 /** Returns the inner text of each line, with partial lines joined. Drops lines that the wrapper does not parse. */
-export const innerTexts = (
-  { startShapes: _, ...join }: RecordJoin,
-  lines: readonly Uint8Array[],
-): readonly Uint8Array[] =>
-  openRecords(join, lines, WRAPPED_REACH_BYTES).flatMap(({ texts }) =>
-    texts.length === 0 ? [] : [concatenated(texts.map(({ text }) => text))],
-  );
+export function innerTexts({ startShapes: _, ...join }: RecordJoin, lines: readonly Uint8Array[]): InnerLines {
+  const records = openRecords(join, lines, WRAPPED_REACH_BYTES).filter(({ texts }) => texts.length > 0);
+  return {
+    lines: records.map(({ texts }) => concatenated(texts.map(({ text }) => text))),
+    hasPartialLine: records.some(({ texts }) => texts.at(-1)?.isPart),
+  };
+}
 
 function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes: number): readonly OpenRecord[] {
   const records: OpenRecord[] = [];
