@@ -10,7 +10,7 @@
 import { unreachable } from "../../../base/assert.js";
 import { Cache } from "../../../base/cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
-import { type InnerLines, innerTexts } from "../interpreter/join-texts.js";
+import type { InnerLines } from "../interpreter/join-texts.js";
 import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";
@@ -49,7 +49,7 @@ import { PLAIN, plainFormat, REQUEST_MESSAGES } from "./plain.js";
 import { recordFormat } from "./record-formats.js";
 import { templateFormat } from "./templates/template.js";
 import { w3cFormat } from "./w3c.js";
-import { messageWrapper, unwrapLines, wrapFormat } from "./wrappers.js";
+import { joinParts, messageWrapper, unwrapLines, wrapFormat } from "./wrappers.js";
 import { xmlFormat } from "./xml-records.js";
 
 export type { FieldSpec, Format } from "../model/format.js";
@@ -200,10 +200,9 @@ export function linesInside(prefix: Prefix, lines: readonly Uint8Array[]): reado
 export function innermostLines(format: string, outer: readonly Uint8Array[]): InnerLines {
   return parseSpec(format).prefixes.reduce<InnerLines>(
     ({ lines, hasPartialLine }, prefix) => {
-      const wrapper = prefix.kind === "wrapper" ? wrapperByName(printPrefix(prefix)) : undefined;
-      if (wrapper?.part === undefined) return { lines: linesInside(prefix, lines), hasPartialLine };
-      const inner = innerTexts({ wrapper: wrapper.operations, streams: wrapper.streams, part: wrapper.part }, lines);
-      return { lines: inner.lines, hasPartialLine: hasPartialLine || inner.hasPartialLine };
+      const joined = prefix.kind === "wrapper" ? joinParts(wrapperByName(printPrefix(prefix)), lines) : undefined;
+      if (joined === undefined) return { lines: linesInside(prefix, lines), hasPartialLine };
+      return { lines: joined.lines, hasPartialLine: hasPartialLine || joined.hasPartialLine };
     },
     { lines: outer, hasPartialLine: false },
   );

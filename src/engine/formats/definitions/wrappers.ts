@@ -3,7 +3,7 @@
  * such as `docker:combined` names the wrapper and then the inner format.
  */
 
-import { innerTexts, wrapperReader } from "../interpreter/join-texts.js";
+import { type InnerLines, innerTexts, wrapperReader } from "../interpreter/join-texts.js";
 import { sampleCache } from "../lines/sample-cache.js";
 import { namesIn } from "../model/field-dependencies.js";
 import {
@@ -137,12 +137,17 @@ export function wrapsAtLeast({ operations, streams }: Wrapper, lines: readonly U
 /** By the name of a wrapper. Detection unwraps the same lines to choose a format, and again to find other formats. */
 const knownTexts = sampleCache<Uint8Array, Map<string, readonly Uint8Array[]>>();
 
-/** Returns the inner lines, dropping those that the wrapper does not parse. */
-export function unwrapLines(
-  { name, operations, streams, part }: Wrapper,
+/** Returns the inner lines, with partial lines joined. Returns undefined for a wrapper that never splits a line. */
+export const joinParts = (
+  { operations, streams, part }: Wrapper,
   lines: readonly Uint8Array[],
-): readonly Uint8Array[] {
-  if (part !== undefined) return innerTexts({ wrapper: operations, streams, part }, lines).lines;
+): InnerLines | undefined => part && innerTexts({ wrapper: operations, streams, part }, lines);
+
+/** Returns the inner lines, dropping those that the wrapper does not parse. */
+export function unwrapLines(wrapper: Wrapper, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  const joined = joinParts(wrapper, lines);
+  if (joined !== undefined) return joined.lines;
+  const { name, operations } = wrapper;
   const read = wrapperReader({ wrapper: operations, streams: [] });
   return lines.flatMap((line) => {
     const byName = knownTexts.entries.get(line) ?? new Map<string, readonly Uint8Array[]>();
