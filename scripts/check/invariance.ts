@@ -20,7 +20,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --comparisons N  run rounds until N answers are compared (default 500)
   --seed S         seed for the records, their storage and the commands (default 1)
   --build DIR      test the nodes of another built checkout
-  --previous DIR   compare with this built checkout (default: $LOGMR_RELEASED_0_5)
+  --previous DIR   compare with this built checkout (default: $LOGMR_PREVIOUS_RELEASE)
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
   --stages A,…     compare only at these of ${STAGES.join(", ")}
@@ -89,7 +89,7 @@ const isCompared = ({ verdict }: Comparison): boolean => verdict !== "skipped";
 
 installDuckDb();
 const duckDb = await DuckDb.open();
-const previous = values.previous ?? process.env.LOGMR_RELEASED_0_5;
+const previous = values.previous ?? process.env.LOGMR_PREVIOUS_RELEASE;
 const options = { oracle: new Oracle(duckDb), stages, build: values.build, previous, saveIn: values.keep };
 const hasJournal = missingJournalTools() === "";
 if (!hasJournal) console.log(`Scenarios with a journal${missingJournalTools()}`);

@@ -22,7 +22,7 @@ const HELP = `Usage: npm run tool -- soak [options]
   --minutes N      how long to run between the upgrade and the rollback (default 90)
   --seed S         seed for the faults, requests and incidents (default 1)
   --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${SEARCHES_PER_MINUTE})
-  --released DIR   a built checkout of version 0.5 (default: $LOGMR_RELEASED_0_5)
+  --released DIR   a built checkout of the previous release (default: $LOGMR_PREVIOUS_RELEASE)
 
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
 `;
@@ -32,7 +32,7 @@ await run("soak", async () => {
     minutes: { type: "string", default: "90" },
     seed: { type: "string", default: "1" },
     rate: { type: "string", default: `${SEARCHES_PER_MINUTE}` },
-    released: { type: "string", default: process.env.LOGMR_RELEASED_0_5 ?? "" },
+    released: { type: "string", default: process.env.LOGMR_PREVIOUS_RELEASE ?? "" },
   });
   const plan = planOf(
     wholeNumber("--minutes", flags.minutes, 1),
@@ -41,7 +41,7 @@ await run("soak", async () => {
   );
   if (flags.released === "" || !existsSync(nodeFile(flags.released)))
     refuse(
-      "The soak starts on version 0.5. Check it out, run npm run build there, and pass its directory as --released.",
+      "The soak starts on the previous release. Check it out, run npm run build there, and pass its directory as --released.",
     );
   for (const tool of ["nginx", "logrotate"]) if (!isInstalled(tool)) throw new ScriptError(`${tool} is not installed`);
   if (!hasSeaweed()) throw new ScriptError("SeaweedFS's weed is not installed");

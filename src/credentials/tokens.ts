@@ -7,7 +7,6 @@
 import { hash, randomBytes } from "node:crypto";
 import { parseHostPort } from "../base/host-port.js";
 import type { NodeId } from "../base/ids.js";
-import { isLimited } from "../job/source-rights.js";
 import type { UserPrincipal } from "./certificates.js";
 import { issuerHash } from "./cluster-file.js";
 import type { Message } from "./messages.js";
@@ -96,9 +95,9 @@ export class TokenRegistry {
 
   /**
    * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
-   * response may have been lost. `canLimit` is false if a node of version 0.2 would issue the certificate.
+   * response may have been lost.
    */
-  redeem({ kind, secret }: Redemption, by: Redeemer, canLimit = true): NewToken | string {
+  redeem({ kind, secret }: Redemption, by: Redeemer): NewToken | string {
     this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) return UNKNOWN_TOKEN;
@@ -106,8 +105,6 @@ export class TokenRegistry {
       return `this is a sign-in token for ${entry.user.name}; create a node token with: logmr cluster token`;
     }
     if (kind === "sign-in" && entry.user === undefined) return NOT_A_SIGN_IN_TOKEN;
-    if (!canLimit && isLimited(entry.user?.sources))
-      return "this node does not support rights on part of a source; sign in through one that has been upgraded";
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
     return entry;

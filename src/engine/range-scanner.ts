@@ -191,8 +191,7 @@ export class RangeScanner {
     if (range.hasZoneMaps === true && this.#programFor(range).zoneMap !== undefined) return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
     const keys = keysReadBy(plans, formatFor(range.format, plans));
-    // Version 0.5 does not find the column of a key with escapes.
-    return range.isPrevious === true ? keys : keys?.map(unescapedName);
+    return keys?.map(unescapedName);
   }
 
   /** See `VertexAccumulator.scanFiles`. */

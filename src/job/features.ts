@@ -14,33 +14,9 @@ interface FeatureDefinition {
 }
 
 export const FEATURES = {
-  checkedSamples: {
-    release: "0.6",
-    without: "logs are read as in version 0.5, which misses or misreads some values",
-  },
-  perElement: {
-    release: "0.6",
-    without: "until every node is upgraded, this query can skip elements of an array, or mix up their values",
-  },
-  untimedRowsFirst: {
-    release: "0.6",
-    without: "until every node is upgraded, list and string_agg put rows without a timestamp last",
-  },
-  escapedKeys: {
-    release: "0.6",
-    without: "until every node is upgraded, a key that some records write with escapes is NULL in those",
-  },
-  smallQueries: {
-    release: "0.6",
-    without: "every query runs as a job",
-  },
-  packedSlices: {
-    release: "0.6",
-    without: "until every node is upgraded, a large GROUP BY sends twice as many bytes",
-  },
-  scannedRuns: {
-    release: "0.6",
-    without: "until every node is upgraded, a large job stores a partial for each span",
+  revisedFormats: {
+    release: "0.7",
+    without: "logs are read as in the previous version, which misses or misreads some values",
   },
 } as const satisfies Record<string, FeatureDefinition>;
 

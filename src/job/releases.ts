@@ -6,8 +6,8 @@
 import { nameList } from "../base/name-list.js";
 
 /** The release that this build is, or will become. To raise it, see docs/internals/testing.md#starting-the-next-release. */
-export const RELEASE = "0.6";
-export const PREVIOUS_RELEASE = "0.5";
+export const RELEASE = "0.7";
+export const PREVIOUS_RELEASE = "0.6";
 
 export const RELEASE_PREFIX = "release:";
 
@@ -16,20 +16,23 @@ export const RELEASE_REVISION = RELEASE_PREFIX + RELEASE;
 export const PREVIOUS_REVISION = RELEASE_PREFIX + PREVIOUS_RELEASE;
 
 /**
- * The features of earlier releases, which are now always on. Every job still records them, because a node of 0.5 would otherwise
- * compile it as one of those releases does. Never remove a name.
+ * The features of earlier releases, which are now always on. Every job still records them, because a node of the previous release
+ * would otherwise refuse it, or compile it as its own predecessor does. Never remove a name.
  */
 export const SETTLED_IN_JOBS = {
   "feature:embedded-fields": 1,
   "feature:nested-values": 1,
   "format:revised-readers": 1,
   "release:0.5": 1,
+  "release:0.6": 1,
 };
 
 /** The rest of those features. A member record still lists them, because older nodes and clients test for each. */
 export const SETTLED_IN_MEMBERS = {
+  "feature:date-call": 1,
   "feature:health-updates": 1,
   "feature:scoped-silences": 1,
+  "feature:sql-syntax": 1,
 };
 
 /** A member or a manifest. */

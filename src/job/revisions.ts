@@ -25,12 +25,6 @@ export const MICROSECOND_RANGE = "feature:microsecond-range";
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
-/** A job has this revision if its SQL has syntax that version 0.3.0 misreads or rejects, such as ANTI JOIN. Version 0.5 records it too. */
-export const SQL_SYNTAX = "feature:sql-syntax";
-
-/** A job has this revision if its SQL calls `date()`. Version 0.5 rejects the call, but has `function:date` for its casts. */
-export const DATE_CALL = "feature:date-call";
-
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
 export const DROPPED_HOLDERS = "feature:dropped-holders";
 

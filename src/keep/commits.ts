@@ -142,18 +142,6 @@ export class Commits {
     return { ...saved, ...(files && { files }), evicted: this.evictions.saved, isPaused: this.isPaused || undefined };
   }
 
-  /** Writes an empty segment between those without rules and the first with them. Release 0.4 needs its hidden watermark; see `encodeFooter`. */
-  async #introduceRules(): Promise<void> {
-    const { archive, local, source, node, zone } = this.#options;
-    const [{ state, segments, lastCommit }, rules] = [archive.set, this.rules.stored];
-    const newest = segments.at(-1);
-    if (rules === undefined || state === undefined || newest === undefined || newest.rules !== undefined) return;
-    const { endMs, watermarkMs, steady } = newest;
-    const numbers = { first: lastCommit + 1, last: lastCommit + 1, revision: 0, isMerged: true };
-    const header = { source, node, zone, ...numbers, startMs: endMs, endMs, watermarkMs, steady, rules, state };
-    archive.addOwn(await writeSegment(local, { ...header, streams: [], gaps: [] }, []));
-  }
-
   #withRule(frame: EncodedFrame): EncodedFrame {
     const rule = this.rules.ruleOf(this.#table.copies.get(frame.stream)?.stream.log ?? "");
     return rule === undefined ? frame : { ...frame, rule: rule.glob };
@@ -180,7 +168,6 @@ export class Commits {
     // A number is not reused even if its segment has been deleted, so that the gap shows.
     const isProvisional = !isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
     this.rules.update(this.#time.nowMs());
-    if (!isProvisional) await this.#introduceRules();
     const number = Math.max(
       archive.set.lastCommit + 1,
       this.#lastCommit + 1,

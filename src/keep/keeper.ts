@@ -228,8 +228,6 @@ export class Keeper<Input extends Copier = Copier> {
     this.#commits.isStopping = true;
     this.#schedule.stop();
     await this.#attempt("copy", () => this.#exclusively(() => this.#round(true)));
-    // After a rollback, release 0.4 can resume only from a segment without the frames of globs.
-    if (this.#commits.rules.stored !== undefined) await this.#commitState();
     await this.#exclusively(async () => this.#copier?.close());
     await this.#attempt("upload", () => this.#upkeep.stop());
   }

@@ -283,8 +283,6 @@ export class KeptSources {
         const { logZone } = (target.node !== node && target.archive.set.state?.owner) || own;
         forgotten.push(await forgetRecords({ ...target, requested: requestInZone(undefined, logZone) }, request));
       }
-      // After a rollback, release 0.3 must be able to read the newest positions.
-      if (request.removes) await keeper.commitNow();
       return forgotten.map((one) =>
         one.node === node ? { ...one, uncopied: this.#uncopied.get(request.source) } : one,
       );

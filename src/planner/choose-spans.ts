@@ -24,7 +24,7 @@ export interface SpanRequest extends Pick<JobRequest, "submitter"> {
   readonly seek: Seek | undefined;
   readonly extent?: Extent | undefined;
   readonly repeats: boolean;
-  /** Whether every node knows runs, and can find their cached prefixes. */
+  /** Whether every node can find the cached prefixes of runs. */
   readonly allowsRuns?: boolean;
   readonly nowMs: number;
 }

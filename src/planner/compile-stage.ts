@@ -136,7 +136,7 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 /** Returns the columns that a query can name in the files of one FROM clause. */
 function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
-  const files = fieldsOfFiles(formats, podColumnsOf(state), !hasFeature(state, "checkedSamples"));
+  const files = fieldsOfFiles(formats, podColumnsOf(state), !hasFeature(state, "revisedFormats"));
   return {
     ...files,
     fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],

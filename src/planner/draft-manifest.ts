@@ -55,7 +55,7 @@ export function draftManifest(
   if (refusal !== undefined) return refusal;
   const matched = inputs.flatMap(matchesOf);
   const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, !hasFeature(jobScope(header), "checkedSamples"))
+    ? selectAccessLogs(matched, !hasFeature(jobScope(header), "revisedFormats"))
     : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined
@@ -71,8 +71,7 @@ export function draftManifest(
     seek: request.seek,
     extent: listedExtentOf(request),
     repeats: isRepeated(request),
-    allowsRuns:
-      hasFeature(jobScope(header), "scannedRuns") && job.view.members.filter(isPlaced).length <= MAX_HINTED_MEMBERS,
+    allowsRuns: job.view.members.filter(isPlaced).length <= MAX_HINTED_MEMBERS,
     nowMs: header.nowMs,
   });
   const described = found.map(({ format }) => format);
@@ -164,9 +163,7 @@ function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDr
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
   const { indexed, ...snapshot } = snapshotOf(earlier);
   const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
-  const { hasRuns: _hasRuns, ...plain } = earlier.spanLevel;
-  const spanLevel = hasFeature(jobScope(header), "scannedRuns") ? earlier.spanLevel : plain;
-  const draft = { ...snapshot, ...files, spanLevel, ...header };
+  const draft = { ...snapshot, ...files, ...header };
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));

@@ -5,7 +5,6 @@
 
 import { sqlName } from "../base/sql-text.js";
 import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql.js";
-import { hasFeature } from "../job/features.js";
 import { probeId, probeRows } from "./probe-results.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 import type { ColumnSearch } from "./unknown-columns.js";
@@ -15,7 +14,7 @@ export function emptyColumnSearch(
   state: QueryState,
   fieldsOf: (from: string | null) => readonly FieldName[],
 ): ColumnSearch | undefined {
-  if (hasDeclaredColumns(state.request) || !hasFeature(state, "checkedSamples")) return undefined;
+  if (hasDeclaredColumns(state.request)) return undefined;
   const { sql, also = [] } = state.request;
   const named = new Set([sql, ...also].flatMap(columnNamesOf).map((name) => name.toLowerCase()));
   for (const from of state.filesByFrom?.keys() ?? [null]) {

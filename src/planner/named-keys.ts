@@ -40,7 +40,7 @@ export function withRecordKeys(
     !NEVER_EMBEDDED.test(name) && formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
-    fieldsOfFormats(formats, !hasFeature(state, "checkedSamples")).filter(
+    fieldsOfFormats(formats, !hasFeature(state, "revisedFormats")).filter(
       (field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field) && !ACTOR_FIELDS.includes(field),
     ),
   );

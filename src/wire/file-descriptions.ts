@@ -24,8 +24,6 @@ const MAX_FILES = 1_000_000;
 const NO_FILE = { path: "", size: 0, scanSize: 0, sealedSize: 0, mtimeMs: 0, format: "", leafDigests: [] };
 const PART_PATH = /^\(.*\)$/s;
 const NOTE_PATH = "(kept logs)";
-/** A planner of release 0.2 ignores `gaps`, and shows this instead. */
-const GAP_NOTE = "The logs have gaps, so lines may be missing.";
 /** Enough for one gap in each workload of a full Kubernetes node. */
 const MAX_GAP_ITEMS = 400;
 
@@ -45,8 +43,6 @@ export function* allMessagesOf(listing: Listing): Generator<WireDescription, voi
       keptNode,
       gaps,
       path: index === 0 ? "(gaps)" : `(gaps ${index})`,
-      problem: GAP_NOTE,
-      note: GAP_NOTE,
     })),
     ...watermarks.map(({ keptNode, timeMs }) => ({ keptNode, watermarkMs: timeMs, problem: "is a watermark" })),
     ...narrowed.map(({ generation, rest = "", ruledOutBytes, sizes }) => ({

@@ -11,7 +11,7 @@ import type { NoteCode } from "../../job/note.js";
 import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { valueFromWire } from "../../tail/wire-values.js";
-import { CommandError, EXIT, exitCodeOf, refusalReasonOf } from "../exit-codes.js";
+import { EXIT, exitCodeOf, refusalReasonOf } from "../exit-codes.js";
 import type { TailGap } from "../library/types.js";
 import { nodeFor, openClient } from "../open-client.js";
 import type { ClientOptions } from "../query-client.js";
@@ -249,11 +249,7 @@ export class Tail {
       this.#options.observer?.onNote?.(isAboutPod ? text : `in ${origin.file}, ${text}`);
       this.#noted.add(text);
     }
-    const { sinceMs, columns = [] } = this.#request;
-    if (records.some(({ values }) => values.length < columns.length)) {
-      const problem = `a node of version 0.2 cannot follow the fields ${nameList(columns)}`;
-      throw new CommandError(EXIT.failed, `${problem}; upgrade all nodes, or omit them from --fields`);
-    }
+    const { sinceMs } = this.#request;
     // For files, the search has applied the start time.
     const since = sinceMs !== undefined && this.#options.inputs.includes(STDIN) ? microsOf(sinceMs) : undefined;
     const delivered = records

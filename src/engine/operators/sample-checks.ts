@@ -18,8 +18,7 @@ import { tokenAt } from "./pick-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 
 /** Whether scans check the rows of a format. An access log needs a time and a status to parse. */
-export const hasSampleChecks = ({ isPrevious, required }: Format): boolean =>
-  isPrevious !== true && !required.some(({ kind }) => kind === "clf-time");
+export const hasSampleChecks = ({ required }: Format): boolean => !required.some(({ kind }) => kind === "clf-time");
 
 /** Whether a canonical column has sources. One without any has a note already. */
 const hasSources = ({ derivations }: Format, field: string): boolean =>

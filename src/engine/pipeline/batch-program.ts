@@ -145,7 +145,6 @@ export class BatchProgram {
     this.#steps = new SharedSteps(batch, groupings, this.#fields);
     const plans = groupings.map((grouping) => grouping.plan);
     this.checksEncoding =
-      format.isPrevious !== true &&
       format.cleanup?.includes("windows-1252") !== true &&
       plans.some(hasNonAsciiText) &&
       plans.some((one) => timeLimitsOf(one) === undefined);

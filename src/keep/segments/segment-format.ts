@@ -320,9 +320,7 @@ function versionOf({ frames }: Footer): number {
 
 /** Returns the last frame of a segment. */
 export function encodeFooter(footer: Footer): Buffer {
-  // Release 0.4 ignores a newer segment for the times before its predecessor's watermark, although it may have old lines.
-  const hidden = footer.rules && { watermarkMs: 0, ruleWatermarkMs: footer.watermarkMs };
-  const json = Buffer.from(JSON.stringify({ ...footer, ...hidden, streams: footer.streams.map(storeFormat) }));
+  const json = Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
   const stored = compressFrame(json);
   const trailer = Buffer.alloc(TRAILER_BYTES);
   for (const [index, number] of [stored.length, json.length, crc32(stored), versionOf(footer)].entries())
@@ -355,6 +353,7 @@ export async function readFooter(
   if (crc32(stored) !== sum) return "damaged";
   try {
     const json = decompressFrame(stored, jsonBytes).toString();
+    // Releases 0.5 and 0.6 store the watermark of a footer with rules under a key of its own.
     const { ruleWatermarkMs, ...footer } = JSON.parse(json) as Footer & { ruleWatermarkMs?: number };
     return { ...footer, watermarkMs: ruleWatermarkMs ?? footer.watermarkMs, streams: footer.streams.map(loadFormat) };
   } catch {

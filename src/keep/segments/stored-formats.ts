@@ -2,8 +2,8 @@
 
 import { previousFormatString } from "../../engine/front/formats.js";
 
-/** Versions 0.4, 0.5 and 0.6 each added a key for their own format strings. The newest key that is present counts. */
-type NewerFormats = Partial<Readonly<Record<"revisedFormat" | "format05" | "format06", string>>>;
+/** Each version since 0.4 has added a key for its own format strings. The newest key that is present counts. */
+type NewerFormats = Partial<Readonly<Record<"revisedFormat" | "format05" | "format06" | "format07", string>>>;
 
 interface Formatted {
   readonly format?: ({ readonly format: string } & NewerFormats) | undefined;
@@ -12,14 +12,20 @@ interface Formatted {
 /** Returns a stream as a footer stores it. */
 export function storeFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
-  const format06 = stream.format.format;
-  const format = previousFormatString(format06);
-  return format === format06 ? stream : { ...stream, format: { ...stream.format, format, format06 } };
+  const format07 = stream.format.format;
+  const format = previousFormatString(format07);
+  return format === format07 ? stream : { ...stream, format: { ...stream.format, format, format07 } };
 }
 
 /** The inverse of {@link storeFormat}, also for the footers of every earlier release. */
 export function loadFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
-  const { revisedFormat, format05 = revisedFormat, format06 = format05, ...stored } = stream.format;
-  return format06 === undefined ? stream : { ...stream, format: { ...stored, format: format06 } };
+  const {
+    revisedFormat,
+    format05 = revisedFormat,
+    format06 = format05,
+    format07 = format06,
+    ...stored
+  } = stream.format;
+  return format07 === undefined ? stream : { ...stream, format: { ...stored, format: format07 } };
 }

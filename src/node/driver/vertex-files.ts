@@ -42,7 +42,7 @@ export class VertexFiles {
     onOpened: (opened: OpenedFile) => void,
   ): void {
     const ranges: ScanRange[] = [];
-    const isPrevious = !hasFeature(jobScope(manifest), "checkedSamples");
+    const isPrevious = !hasFeature(jobScope(manifest), "revisedFormats");
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       onOpened(opened);

@@ -1,7 +1,6 @@
 /** Runs the reduction core's scans and merges on the executor, and manages their values. */
 
 import type { JobId, VertexKey } from "../../base/ids.js";
-import { hasFeature, jobScope } from "../../job/features.js";
 import type { HashBucket, PartialSize } from "../../job/hash-bucket.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
@@ -59,8 +58,6 @@ const MAX_SEARCHED_BYTES = 320 * 1024;
 
 /** Size limit of the metadata cache. */
 const MAX_SIZES = 4096;
-
-const isPacked = (manifest: Manifest): boolean => hasFeature(jobScope(manifest), "packedSlices");
 
 export class VertexWorker {
   readonly #ports: DriverPorts;
@@ -153,7 +150,7 @@ export class VertexWorker {
     this.#borrow(keys, cut, (sources, ended) => {
       this.#ports.executor.merge(this.plans.planOf(manifest).map, sources, ended, {
         part,
-        isPacked: isPacked(manifest),
+        isPacked: true,
         urgency: urgencyOf(manifest),
       });
     });
@@ -264,9 +261,9 @@ export class VertexWorker {
       typeof how === "string"
         ? this.#draftFor(key, manifest)
         : "slice" in how
-          ? { part: how.slice, isPacked: isPacked(manifest) }
+          ? { part: how.slice, isPacked: true }
           : // A single bucket is cached as the answer.
-            { first: plan, part: how, isPacked: how.bits > 0 && isPacked(manifest) };
+            { first: plan, part: how, isPacked: how.bits > 0 };
     run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, {
       ...options,
       urgency: urgencyOf(manifest),

@@ -22,8 +22,6 @@ const JOB = 2;
 const REACH = 3;
 const HELLO = 4;
 // src/node/side-channel.ts uses 5 to 9.
-/** Nodes of 0.5 send cache hints with the tag of single sign-on, so those arrive only in a cluster without TLS. */
-const OLD_REDUCTION = 9;
 const SMALL_QUERIES = 10;
 const REDUCTION = 11;
 
@@ -79,7 +77,6 @@ export function decodeControl(bytes: Uint8Array): ControlMessage | undefined {
       const message = decodeHello(body);
       return message && { core: "hello", message };
     }
-    case OLD_REDUCTION:
     case REDUCTION: {
       const message = decodeCacheHint(body);
       return message && { core: "reduction", message };

@@ -28,7 +28,7 @@ interface RelayMessage {
   readonly number: number;
   readonly redemption?: Redemption;
   readonly by?: Redeemer;
-  /** Set in a request if its sender can issue a certificate for part of a source. */
+  /** Without it, the previous release refuses to redeem a token for part of a source. */
   readonly canLimit?: boolean;
   readonly outcome?: Outcome;
 }
@@ -84,10 +84,10 @@ export class TokenRelay {
     }).finally(() => this.#pending.delete(number));
   }
 
-  #onMessage(from: NodeId, { number, redemption, by, canLimit = false, outcome }: Partial<RelayMessage>): void {
+  #onMessage(from: NodeId, { number, redemption, by, outcome }: Partial<RelayMessage>): void {
     if (number === undefined) return;
     if (outcome) this.#pending.get(number)?.(outcome);
     else if (redemption && by)
-      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by, canLimit) });
+      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by) });
   }
 }

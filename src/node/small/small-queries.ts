@@ -8,7 +8,6 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { orElse } from "../../base/or-else.js";
 import { tooManyJobs } from "../../cluster/job/user-job-limit.js";
-import { clusterScope, hasFeature } from "../../job/features.js";
 import { allFilesOf, type Manifest } from "../../job/manifest.js";
 import { type JobRequest, jobIdOf } from "../../job/request.js";
 import { sourceOfEntry } from "../../job/source-rights.js";
@@ -91,8 +90,6 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const onAdmitted = (): void =>
       driver.whenCaughtUp(() => {
         if (isOver) return;
-        // A member of the previous release may have joined in the meantime.
-        if (!this.#isAvailable()) return end({ kind: "declined" });
         query = new SmallQuery(this.#context, terms, end);
         query.start();
       });
@@ -103,11 +100,6 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     return stop;
   }
 
-  #isAvailable(): boolean {
-    const { driver } = this.#context;
-    return driver.hasJoined() && hasFeature(clusterScope(driver.view().members), "smallQueries");
-  }
-
   /** Returns the outcome of a call that involves no holder. */
   #earlyOutcome(
     { clientKey, request, snapshot, mayGuess, maxJobs }: SmallRequest,
@@ -116,7 +108,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const { driver, forecasts } = this.#context;
     const { submitter, maxResultBytes } = shown;
     if (!driver.isRunning()) return { kind: "refused", refusal: LEAVING };
-    if (!this.#isAvailable() || maxResultBytes > driver.protocol.maxResultBytes) return { kind: "declined" };
+    if (!driver.hasJoined() || maxResultBytes > driver.protocol.maxResultBytes) return { kind: "declined" };
     const facts = mayGuess && request === undefined ? forecasts.get(shown)?.facts : undefined;
     if (snapshot !== undefined && facts !== undefined)
       return {

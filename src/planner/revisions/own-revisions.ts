@@ -6,7 +6,6 @@ import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../job/releases.js";
 import {
-  DATE_CALL,
   DROPPED_HOLDERS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
@@ -14,14 +13,13 @@ import {
   LISTINGS,
   MICROSECOND_RANGE,
   type Revisions,
-  SQL_SYNTAX,
 } from "../../job/revisions.js";
 import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
 import { BASELINE } from "./baseline.js";
 
 /**
- * The functions and formats whose values changed up to release 0.4. Later changes are rows of `job/features.ts`, which need no
- * entry of their own in a member record.
+ * The functions and formats whose values changed after the baseline, and stay listed. New changes are rows
+ * of `job/features.ts`, which need no entry of their own in a member record.
  */
 const CHANGED: Revisions = {
   "function:quantity": 2,
@@ -55,8 +53,6 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   LISTINGS,
   ...Object.keys(SETTLED_IN_JOBS),
   LIMITED_RIGHTS,
-  SQL_SYNTAX,
-  DATE_CALL,
   STORED_VIEW_FEATURE,
   RELEASE_REVISION,
 ]);

@@ -20,7 +20,7 @@ export function listingFor(
   { format: requested = "" }: DescribeRequest,
   listing: Listing,
 ): Listing {
-  const lacking = clusterScope(members).lacking?.checkedSamples;
+  const lacking = clusterScope(members).lacking?.revisedFormats;
   if (lacking === undefined || previousFormatString(requested) !== requested) return listing;
   const lists = listing.lists?.map((list) => ({ ...list, sampleFormat: previousFormatString(list.sampleFormat) }));
   return { ...listing, ...(lists && { lists }), files: listing.files.map((file) => withPreviousFormat(file, lacking)) };

@@ -3,14 +3,13 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { Member } from "../../cluster/member.js";
 import { previousFormatString, shortName } from "../../engine/front/formats.js";
-import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
+import { SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
 import { RELEASE_REVISION } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
-  DATE_CALL,
   DROPPED_HOLDERS,
   disagreements,
   FORMAT_PREFIX,
@@ -19,7 +18,6 @@ import {
   MICROSECOND_RANGE,
   type Revisions,
   type Semantics,
-  SQL_SYNTAX,
   USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
@@ -43,8 +41,7 @@ export function requestRevisions(
   const texts = new Set([...formats, ...(request.format === undefined ? [] : [request.format])]);
   const queries = [request.sql, ...(request.also ?? [])];
   const candidates = new Set([
-    ...(queries.some((sql) => queryFactsOf(sql).isMisreadByOldNodes) ? [SQL_SYNTAX] : []),
-    ...queries.flatMap(calledNames).map((name) => (name === "date" ? DATE_CALL : FUNCTION_PREFIX + name)),
+    ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     // The formats in the summary of a long listing are not rewritten for the previous release.
     ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_REVISION] : []),

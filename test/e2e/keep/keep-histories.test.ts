@@ -24,7 +24,7 @@ import { formatSteps, Script } from "../../sim/keeper/script.js";
 import { KeepCluster, QUICKLY } from "../../support/clusters/keep-cluster.js";
 import { RandomStream } from "../../support/random-stream.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const FLAGS = ["--keep", "web=7d", ...QUICKLY];
 
 function realDisk(root: string): Disk {
@@ -134,7 +134,7 @@ test("A real node agrees with the ledger in 100 histories", async () => {
 });
 
 test.skipIf(RELEASED === undefined)(
-  "An upgrade from 0.5.0, a rollback and another upgrade double no line (skipped without LOGMR_RELEASED_0_5)",
+  "An upgrade from the previous release, a rollback and another upgrade double no line (skipped without LOGMR_PREVIOUS_RELEASE)",
   async () => {
     const replay = new Replay(
       40,

@@ -1,4 +1,4 @@
-/** A node of 0.5.0 and a current one share a destination, and each stands in for the other. */
+/** A node of the previous release and a current one share a destination, and each stands in for the other. */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const COUNTS = "SELECT _node, count(*) AS n, count(DISTINCT n) AS different FROM 'web:' GROUP BY 1 ORDER BY 1";
 const countsOf = (n: number): unknown => ["new", "old"].map((_node) => ({ _node, n, different: n }));
 
@@ -14,7 +14,7 @@ test.skipIf(RELEASED === undefined).each([
   ["old", "new"],
   ["new", "old"],
 ])(
-  "The %s node reads what the %s one has kept (skipped without LOGMR_RELEASED_0_5)",
+  "The %s node reads what the %s one has kept (skipped without LOGMR_PREVIOUS_RELEASE)",
   async (reader, writer) => {
     const cluster = new KeepCluster();
     onTestFinished(() => cluster.close());

@@ -12,7 +12,7 @@ import { freePort } from "../../support/node-process.js";
 import { LONGEST_WAIT_MS, until } from "../../support/polling.js";
 
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 
 function setUp({ onTestFinished }: TestContext) {
   const cluster = new KeepCluster();
@@ -195,7 +195,7 @@ test.concurrent("A slow node is named by the status of its job, and makes a rule
 });
 
 test.skipIf(RELEASED === undefined)(
-  "A node of 0.4.0 is named, and is not healthy (skipped without LOGMR_RELEASED_0_5)",
+  "An outdated node is named, and is not healthy (skipped without LOGMR_PREVIOUS_RELEASE)",
   async (context) => {
     const { cluster, finds } = setUp(context);
     cluster.checkout = buildOutdatedRelease(RELEASED ?? "", join(cluster.directory, "outdated"));

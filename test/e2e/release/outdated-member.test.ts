@@ -1,4 +1,4 @@
-/** A cluster of this release, the previous one, and one that is too old. `LOGMR_RELEASED_0_5` names a built checkout of 0.5.0. */
+/** A cluster of this release, the previous one, and one that is too old. `LOGMR_PREVIOUS_RELEASE` names a built checkout of the previous one. */
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,12 +6,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
 import { buildOutdatedRelease } from "../../support/next-release.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
 const COUNT = "SELECT count(*) AS n FROM 'web:*.log'";
 
 test.skipIf(RELEASED === undefined)(
-  "An outdated member is named in refusals until it is upgraded (skipped without LOGMR_RELEASED_0_5)",
+  "An outdated member is named in refusals until it is upgraded (skipped without LOGMR_PREVIOUS_RELEASE)",
   async () => {
     const cluster = new KeepCluster();
     onTestFinished(() => cluster.close());
@@ -32,7 +32,7 @@ test.skipIf(RELEASED === undefined)(
     });
     expect(await cluster.run("new", ["forget", "n:3", "web:", "--yes"])).toMatchObject({
       code: 4,
-      stderr: expect.stringMatching(/old.* runs a version older than 0\.5/),
+      stderr: expect.stringMatching(/old.* runs a version older than 0\.6/),
     });
 
     await cluster.kill("old", "SIGTERM");

@@ -1,6 +1,6 @@
 /**
  * Upgrades a secured cluster from the previous release, one node at a time, and back. Needs a built checkout of that release:
- * `LOGMR_RELEASED_0_5=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
+ * `LOGMR_PREVIOUS_RELEASE=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const NAMES = ["one", "two", "three"];
 const LINES_PER_FILE = 120;
 
@@ -97,7 +97,7 @@ async function expectAnswers(client: typeof newClient, through: string) {
 }
 
 describe.skipIf(RELEASED === undefined)(
-  "During a rolling upgrade from 0.5 (skipped without LOGMR_RELEASED_0_5)",
+  "During a rolling upgrade from the previous release (skipped without LOGMR_PREVIOUS_RELEASE)",
   () => {
     let job: string;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { previousFormatString, resolveFormat } from "../../../src/engine/front/formats.js";
+import { resolveFormat } from "../../../src/engine/front/formats.js";
 import { formatOf } from "../../../src/sources/reading/sample.js";
 import { query } from "./query-lines.js";
 
@@ -106,7 +106,7 @@ test.each([
   [["2026-03-02 10:00:00.104.221-05:00 up"], /%g/],
   [["gw 1772445600 up", "gw 1772445601 up"], /epochColumn/],
   [[1, 2].flatMap(audited), /<only>/],
-])("the format string for version 0.5 lacks newer syntax: %#", (lines, newer) => {
+])("the format string describes an unusual layout: %#", (lines, syntax) => {
   const { format } = resolveFormat(undefined, sampleOf(lines));
-  expect([newer.test(format), newer.test(previousFormatString(format))]).toEqual([true, false]);
+  expect(format).toMatch(syntax);
 });

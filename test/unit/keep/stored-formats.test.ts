@@ -10,6 +10,7 @@ test.each([
     { format: "openstack", revisedFormat: 'or(["cmtrace"]):openstack', format05: 'or(["cmtrace"]):pid-level' },
     'or(["cmtrace"]):pid-level',
   ],
+  ["0.6", { format: "plain", format06: 'plain:{"epochColumn":"| |"}' }, 'plain:{"epochColumn":"| |"}'],
 ])("a footer of version %s with %j has its newest format string", (_, stored, format) => {
   const stream = loadFormat({ id: "a", format: { ...stored, timedFrom: 0 } });
   expect(stream).toEqual({ id: "a", format: { format, timedFrom: 0 } });

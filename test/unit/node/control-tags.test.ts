@@ -9,7 +9,3 @@ test.each<ControlMessage>([HINT, { core: "small", message: {} }])("no side chann
   expect(Object.values(SIDE_CHANNEL_TAGS)).not.toContain(bytes[0]);
   expect(decodeControl(bytes)).toMatchObject(sent);
 });
-
-test("a cache hint of 0.5 is still read", () => {
-  expect(decodeControl(Uint8Array.of(9, ...encodeControl(HINT).subarray(1)))).toMatchObject(HINT);
-});

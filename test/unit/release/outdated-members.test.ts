@@ -38,8 +38,8 @@ const viewOf = (...nodes: FakeNode[]) => ({ self: nodeId("new"), members: nodes.
 
 describe("A planner", () => {
   test.each([
-    ["alive", /^old .* does not support sharing work .*\. Upgrade old to 0\.5 or later or pass --allow-incomplete$/],
-    ["dead", /^old .* is not responding.*\. Upgrade old to 0\.5 or later, .* run: logmr members retire old$/],
+    ["alive", /^old .* does not support sharing work .*\. Upgrade old to 0\.6 or later or pass --allow-incomplete$/],
+    ["dead", /^old .* is not responding.*\. Upgrade old to 0\.6 or later, .* run: logmr members retire old$/],
   ] as const)("refuses a query over the logs of an outdated member that is %s", async (state, message) => {
     const { plan, asked } = clusterOf([current, { ...old, state }]);
     expect(await plan(COUNT)).toMatchObject({ code: "holders-missing", message: expect.stringMatching(message) });
@@ -76,7 +76,7 @@ describe("A planner", () => {
     const earlier = expectManifest(
       await clusterOf([current, { name: "five", state: "dead", revisions: PREVIOUS }]).plan(COUNT),
     );
-    expect(earlier.lackingFeatures?.checkedSamples).toContain('run "logmr members retire five"');
+    expect(earlier.lackingFeatures?.revisedFormats).toContain('run "logmr members retire five"');
     const { plan, asked } = clusterOf([current, { name: "five", state: "left", revisions: PREVIOUS }]);
     expect(expectManifest(await plan(COUNT, {}, { earlier })).revisions).toHaveProperty([RELEASE_REVISION], 1);
     expect(asked).toHaveLength(1);
@@ -150,7 +150,7 @@ test("A node removes nothing for an outdated member that forwards a search inste
     const request = { query, thisNodeOnly: true, standsInFor: [], members: [], selection };
     return new Promise((resolve) => handler({ request } as never, resolve));
   };
-  expect(await send()).toMatchObject({ details: expect.stringMatching(/older than 0\.5.*upgrade it/) });
+  expect(await send()).toMatchObject({ details: expect.stringMatching(/older than 0\.6.*upgrade it/) });
   expect(forget).not.toHaveBeenCalled();
   expect(await send({ streams: [] })).toBeNull();
   expect(forget).toHaveBeenCalledOnce();
@@ -164,6 +164,6 @@ test("A tail does not follow an outdated member, and says why", async () => {
   const request = { query: { inputs: [] }, ageMs: undefined, cursors: new Cursors() };
   await new ClusterTail(request, { view, allowsSource: () => true, send, follow }).run(stop.signal);
   expect(follow).not.toHaveBeenCalled();
-  const feeds = [{ node: "old", problem: expect.stringMatching(/older than 0\.5.*upgrade it/) }];
+  const feeds = [{ node: "old", problem: expect.stringMatching(/older than 0\.6.*upgrade it/) }];
   expect(send.mock.calls).toMatchObject([[{ part: { value: { feeds } } }]]);
 });

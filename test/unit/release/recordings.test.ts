@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { casesOf, digestsOf, type Recording } from "./recordings.js";
 
-const RECORDINGS = join(import.meta.dirname, "fixtures/0.5/plans.ndjson");
+const RECORDINGS = join(import.meta.dirname, "fixtures/0.6/plans.ndjson");
 const THIS_CHECKOUT = join(import.meta.dirname, "../../..");
 
 beforeAll(async () => {
@@ -25,7 +25,7 @@ beforeAll(async () => {
 test.each([
   ["query cases", false],
   ["logs of the corpus", true],
-])("beside version 0.5, the %s have its manifests, plans, vertex keys and values", async (_, hasLog) => {
+])("beside the previous release, the %s have its manifests, plans, vertex keys and values", async (_, hasLog) => {
   const all: Recording[] = readFileSync(RECORDINGS, "utf8")
     .trimEnd()
     .split("\n")

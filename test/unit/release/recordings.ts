@@ -65,11 +65,14 @@ export async function digestsOf(
   const planned = await plan(sql, { inputs: ["web:*.log"] });
   if ("code" in planned) return planned;
   // Nodes need not agree on text that is only shown.
-  const { notes: _notes, typedNotes: _typedNotes, lackingFeatures: _lackingFeatures, ...manifest } = planned;
+  const { notes: _notes, typedNotes: _typedNotes, lackingFeatures: _lackingFeatures, ...shared } = planned;
+  // Both releases advertise these revisions, so it makes no difference whether a job lists them.
+  const listed = Object.entries(shared.revisions).filter(([name]) => !/(?::date|date-call|sql-syntax)$/.test(name));
+  const manifest = { ...shared, revisions: Object.fromEntries(listed) };
   const { map, finish } = planner.queryPlanOf(planned);
   const [{ rootOf }, { treeShapeOf }] = [await load("src/job/tree"), await load("src/job/manifest")];
   const { VertexKeys } = await load("src/job/vertex-key");
-  const values = [manifest, [map, finish], new VertexKeys(planned).keyOf(rootOf(treeShapeOf(planned)))];
+  const values = [manifest, [map, finish], new VertexKeys(manifest).keyOf(rootOf(treeShapeOf(planned)))];
   if (log === undefined) return values.map(shortDigest).join(" ");
 
   const { Kernels } = await load("src/engine/kernels/kernels");

@@ -6,7 +6,6 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
-import { corrected } from "../model/corrected-steps.js";
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
 import type { MessageDerivation } from "../model/message-derivations.js";
 import {
@@ -160,10 +159,8 @@ const filledMessageOf = (templateKey: string, unfilled: string): readonly Deriva
 
 /** If the sample needs no templates, only the records whose message is one pay for filling it in. */
 function messageWithLaterTemplates(sources: readonly Source[]): Derivation {
-  const marked = sources.map((source) =>
-    "key" in source && TEMPLATE_KEYS.has(source.key)
-      ? corrected<Source>({ ...source, isTemplate: true }, [source])
-      : source,
+  const marked = sources.map(
+    (source): Source => ("key" in source && TEMPLATE_KEYS.has(source.key) ? { ...source, isTemplate: true } : source),
   );
   return { kind: "pick", as: "message", sources: marked, field: canonicalValue("_message") };
 }

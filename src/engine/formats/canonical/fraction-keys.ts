@@ -1,6 +1,5 @@
 /** Finds the fraction of a time whose own key has only whole seconds, as in `timestampSeconds` and `timestampNanos`. */
 
-import { corrected } from "../model/corrected-steps.js";
 import { INSTANT_KEYS, type KeySource, normalizedName } from "../model/pick.js";
 import type { SampledKeys } from "./sampled-keys.js";
 
@@ -38,11 +37,11 @@ function expectedFractionOf(key: string): KeySource["fraction"] {
 /** Precedes each source of a time with one that also reads its fraction, if it may have one. */
 export function withFractions(sources: readonly KeySource[], sampled: SampledKeys): readonly KeySource[] {
   const known = KNOWN_SECONDS.filter((key) => !sources.some((source) => source.key === key));
-  const all = [...sources, ...known.map((key) => corrected<KeySource>({ key }))];
+  const all: readonly KeySource[] = [...sources, ...known.map((key) => ({ key }))];
   return all.flatMap((source): readonly KeySource[] => {
     const { key, when, inAnySpelling } = source;
     if (inAnySpelling) return [source];
     const fraction = (sampled.types.has(key) ? sampledFractionOf(key, sampled) : undefined) ?? expectedFractionOf(key);
-    return fraction === undefined ? [source] : [corrected<KeySource>({ key, fraction, ...(when && { when }) }), source];
+    return fraction === undefined ? [source] : [{ key, fraction, ...(when && { when }) }, source];
   });
 }

@@ -1,5 +1,5 @@
 /**
- * Reads a format as the previous release does, for jobs without the feature `checkedSamples`. Both versions then compile the same
+ * Reads a format as the previous release does, for jobs without the feature `revisedFormats`. Both versions then compile the same
  * plan and compute the same partials. See model/previous-spec.ts for the format strings.
  */
 
@@ -11,10 +11,10 @@ import { withCanonicalFields } from "./canonical-fields.js";
 
 const known = new WeakMap<Format, Format>();
 
-/** Returns `format` as version 0.5 reads it, with its canonical columns. */
+/** Returns `format` as the previous release reads it, with its canonical columns. */
 export function previousFormat(format: Format): Format {
   return getOrCreate(known, format, () => {
-    const { elements: _, ...current } = withCanonicalFields(format);
+    const current = withCanonicalFields(format);
     const { required, optional, derivations, others } = current;
     return {
       ...current,

@@ -2,7 +2,6 @@
 
 import { groupBy } from "../../../base/group-by.js";
 import type { GuessedType } from "../../plan.js";
-import { corrected } from "../model/corrected-steps.js";
 import { recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format, RecordOperation } from "../model/format.js";
 import { type KeySource, normalizedName, type Roles } from "../model/pick.js";
@@ -15,8 +14,8 @@ export function recordOperationOf({ required }: Format): RecordOperation | undef
 }
 
 /** Whether `key='two words'` is one value, even if the sample has none. In an audit record, such quotes enclose more pairs. */
-export function readsSingleQuotes({ required: [first], isPrevious }: Format): boolean {
-  return first?.kind === "logfmt" && isPrevious !== true && !new SampledKeys(first).isAudit;
+export function readsSingleQuotes({ required: [first] }: Format): boolean {
+  return first?.kind === "logfmt" && !new SampledKeys(first).isAudit;
 }
 
 /** The CSV exports of CloudWatch have the level only in the message. */
@@ -91,7 +90,7 @@ export class SampledKeys {
       const name = normalizedName(key);
       if (seen.has(name) || name === normalizedName(spellings[index + 1] ?? "")) return [{ key }];
       seen.add(name);
-      return [{ key }, corrected<KeySource>({ key, inAnySpelling: true })];
+      return [{ key }, { key, inAnySpelling: true }];
     });
   }
 }

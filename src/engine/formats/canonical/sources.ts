@@ -12,7 +12,6 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
-import { corrected } from "../model/corrected-steps.js";
 import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import {
@@ -119,13 +118,7 @@ function guessedSources(role: Role, { types, roles }: SampledKeys): readonly Key
 /** A logger that is passed an exception or another object writes the object in place of the message. */
 const isNestedMessage = (key: string): boolean => /^(?:message|msg)\.(?:message|msg)$/i.test(key);
 
-const NESTED_MESSAGES = listOf("message.message message.msg msg.message msg.msg").map((key) =>
-  corrected<KeySource>({ key }),
-);
-
-/** The sources of a profile that no record of the sample matches. */
-const laterSources = (profile: Profile, role: Role): readonly KeySource[] =>
-  sourcesOfProfile(profile, role).map((source) => corrected(source));
+const NESTED_MESSAGES = listOf("message.message message.msg msg.message msg.msg").map((key) => ({ key }));
 
 /** The JSON of Kubernetes components has no level. An error has no verbosity, and usually has `err`. */
 const KUBERNETES_LEVELS: readonly KeySource[] = [
@@ -143,7 +136,7 @@ const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
     ...WINDOWS_EVENTS.flatMap((profile) =>
-      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : laterSources(profile, role),
+      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : sourcesOfProfile(profile, role),
     ),
     ...profileSources()[role],
     ...sampled.sourcesFor(COMMON_KEYS[role]),

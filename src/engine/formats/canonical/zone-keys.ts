@@ -11,7 +11,7 @@ const USUAL_ZONE_KEYS = listOf("tz timezone timeZone time_zone TimeZone tz_offse
 /** Returns the keys that may have the zone of a record's time, although the format does not read them. */
 export function unreadZoneKeysOf(format: Format): readonly string[] {
   const operation = recordOperationOf(format);
-  if (operation === undefined || format.isPrevious === true) return [];
+  if (operation === undefined) return [];
   const { types, roles } = new SampledKeys(operation);
   const type = types.get(roles.dateKey ?? canonicalOrigins(format)._time[0] ?? "");
   const isText = type === "timestamp" || type === "times" || (type !== undefined && isWrittenTimes(type));

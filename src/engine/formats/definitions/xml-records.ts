@@ -9,7 +9,6 @@ import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -112,13 +111,13 @@ export function xmlFormat(list: string): Format {
     find(own, field),
     ...namesOf(role, own)
       .slice(1)
-      .map((name) => corrected(find(name, `${name} of the element`))),
+      .map((name) => find(name, `${name} of the element`)),
   ];
   const sourcesOf = (role: Role, own: string, first: FieldSource): readonly FieldSource[] => [
     first,
     ...namesOf(role, own)
       .slice(1)
-      .map((name) => corrected({ field: `${name} of the element` })),
+      .map((name) => ({ field: `${name} of the element` })),
   ];
   const [times, details] = [namesOf("time", time), [...namesOf("level", level), ...namesOf("message", message)]];
   const headers = outer === undefined ? [] : [`<${outer}>`];
@@ -142,7 +141,7 @@ export function xmlFormat(list: string): Format {
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      corrected(opening(isPerLine ? listedTag : String.raw`(?:${element}[\s>/]|${otherTag})`), [opening(listedTag)]),
+      opening(isPerLine ? listedTag : String.raw`(?:${element}[\s>/]|${otherTag})`),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
     derivations: [
@@ -158,14 +157,14 @@ export function xmlFormat(list: string): Format {
         }),
         field: XML_LEVEL,
       },
-      corrected(find(message, "message as text"), [find(message, "message")]),
+      find(message, "message as text"),
       ...firstOf("message", message, "").slice(1),
-      corrected<Derivation>({
+      {
         kind: "pick",
         as: "text",
         sources: sourcesOf("message", message, { field: "message as text" }),
         field: "message",
-      }),
+      },
     ],
     fields: fieldsNamed("time", "message"),
   };

@@ -59,9 +59,9 @@ function roleOfPosition(line: string, start: number, end: number): number {
 
 /**
  * Returns the first address after a word such as `client`, or else after one such as `from`, or else the only address that may be
- * a client's. An IPv4-mapped address becomes IPv4. Version 0.5 lacks `readsPositions`.
+ * a client's. An IPv4-mapped address becomes IPv4.
  */
-export function findClient(message: string, readsPositions = false): string | null {
+export function findClient(message: string): string | null {
   const [line = ""] = message.split("\n", 1);
   const unintroduced = new Set<string>();
   let hasSuffix = false;
@@ -71,7 +71,7 @@ export function findClient(message: string, readsPositions = false): string | nu
     const address = addressAt(line, start);
     if (address === undefined) continue;
     const role = introductionOf(line, start);
-    const implied = readsPositions && role === 0 ? roleOfPosition(line, start, start + address.length) : 0;
+    const implied = role === 0 ? roleOfPosition(line, start, start + address.length) : 0;
     start += address.length;
     if (role === WORD.client || implied === WORD.client) return address;
     if (implied === WORD.origin) source ??= address;

@@ -1,8 +1,8 @@
-/** Marks the operations, derivations and sources that version 0.5 lacks. canonical/previous-format.ts undoes them. */
+/** Marks the operations, derivations and sources that the previous release lacks. canonical/previous-format.ts undoes them. */
 
 type Corrected<Step> = Step & { readonly previous?: readonly Step[] };
 
-/** `previous` is what version 0.5 runs in place of `step`. */
+/** `previous` is what the previous release runs in place of `step`. */
 export const corrected = <Step extends object>(step: Step, previous: readonly Step[] = []): Step => ({
   ...step,
   previous,

@@ -267,7 +267,7 @@ export interface Format extends Traits {
   readonly joins?: RecordJoin;
   /** Replaces `startShapes` for XML that has no wrapper. */
   readonly elements?: ElementRule;
-  /** Set by canonical/previous-format.ts. The format has its canonical columns, and scans skip operators/sample-checks.ts. */
+  /** Set by canonical/previous-format.ts. The format has its canonical columns, and is read as the previous release does. */
   readonly isPrevious?: true;
   /** Applied to each record before it is parsed, and to `_raw`. */
   readonly cleanup?: readonly Cleanup[];

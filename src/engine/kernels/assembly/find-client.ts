@@ -11,10 +11,10 @@ const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
 
 /** Writes the client of each live row, or NULL. `words` is the table of actor-words.ts. */
-export function findClients(text: Vector, live: usize, words: usize, readsPositions: u32, out: Vector, rows: u32): void {
+export function findClients(text: Vector, live: usize, words: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     useFirstLine(text, live, row, words);
-    const span = findClient(readsPositions != 0);
+    const span = findClient();
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
@@ -143,7 +143,7 @@ function hasOtherTopic(): bool {
 }
 
 /** Returns a span, or 0. */
-function findClient(readsPositions: bool): u64 {
+function findClient(): u64 {
   let source: u64 = 0;
   let origin: u64 = 0;
   let isChange = false;
@@ -160,7 +160,7 @@ function findClient(readsPositions: bool): u64 {
     mark = end;
     const length = u32(end - start);
     const role = introductionOf(start);
-    const mayImply = readsPositions && role == 0;
+    const mayImply = role == 0;
     if (role == CLIENT || (mayImply && followsHandle(start))) return spanOf(start, length);
     if (mayImply && source == 0 && isSource(end)) source = spanOf(start, length);
     if (role == ORIGIN && origin == 0) {

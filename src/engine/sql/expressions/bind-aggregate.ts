@@ -1,6 +1,5 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
-import { hasFeature } from "../../../job/features.js";
 import {
   type AggregateFunction,
   aggregateFunction,
@@ -75,7 +74,7 @@ function overSeveral(
   const numberType = numberTypeOf(operand.expression);
   const isExtreme = (name === "min" || name === "max") && numberType !== undefined;
   const definition = aggregateFunction(isExtreme ? name : "sum");
-  const isSupported = isExtreme ? hasFeature(context, "perElement") : ["sum", "count", "avg"].includes(name);
+  const isSupported = isExtreme || ["sum", "count", "avg"].includes(name);
   if (definition === undefined || node.call.distinct || !isSupported) {
     const quoted = quoteOperand(context.sql, operand);
     const rewrite = `${name}(${node.call.distinct ? "DISTINCT " : ""}x) FROM logs, unnest(${quoted}) AS t(x)`;
@@ -94,12 +93,9 @@ function overSeveral(
   const countOf = (ofList: string): Expression => call("coalesce", "i64", total(ofList, "i64"), literalOf("i64", 0n));
   if (isExtreme) return total(`${name}_element`, numberType);
   if (name === "count") return countOf("json_array_length");
-  const [sums, counts] = hasFeature(context, "perElement")
-    ? ["sum_quantities", "count_quantities"]
-    : ["list_sum", "json_array_length"];
-  if (name === "sum") return total(sums, "f64");
-  const count = countOf(counts);
-  return call("div", "f64", total(sums, "f64"), call("cast", "f64", count));
+  if (name === "sum") return total("sum_quantities", "f64");
+  const count = countOf("count_quantities");
+  return call("div", "f64", total("sum_quantities", "f64"), call("cast", "f64", count));
 }
 
 /** `avg` uses the definition of `sum`, which takes the same arguments. */

@@ -1,7 +1,6 @@
 /** Binds function calls: aggregates, window functions, scalar functions and special forms such as `now()`. */
 
 import { assert } from "../../../base/assert.js";
-import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
@@ -255,7 +254,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   const operands = node.call.arguments.map((argument, index): Expression => {
     const operand = binder.operand(argument, scope);
     original ??= operand.expression;
-    const takesList = index === 0 && TAKES_LIST.has(name) && hasFeature(binder.context, "perElement");
+    const takesList = index === 0 && TAKES_LIST.has(name);
     if (takesList && isTypedElement(operand.expression)) return jsonOperand(binder, operand);
     const expression = converted(
       binder.context.sql,

@@ -4,7 +4,6 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
-import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
@@ -243,8 +242,7 @@ export class ExpressionBinder implements Binder {
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
     const spellings = field === undefined ? [] : fields.escapedSpellings(node.name).filter((other) => other !== field);
-    if (field !== undefined && spellings.length > 0 && hasFeature(this.context, "escapedKeys"))
-      return this.#firstOf([field, ...spellings], node);
+    if (field !== undefined && spellings.length > 0) return this.#firstOf([field, ...spellings], node);
     if (field !== undefined) {
       const { name, type, holds, definition, form } = field;
       if (definition !== undefined) return this.#withPosition(withForm({ ...definition }, form), node);
@@ -324,7 +322,7 @@ export class ExpressionBinder implements Binder {
     });
     const last = values.at(-1) ?? otherwise.expression;
     // As a constant, NULL fits any type. A key that no element has is bound to it.
-    if (values.every(isNull) && hasFeature(this.context, "perElement")) return last;
+    if (values.every(isNull)) return last;
     return asListLike(values, this.invoke("case", last.type, [...operands, last], node));
   }
 }

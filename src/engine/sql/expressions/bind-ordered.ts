@@ -3,7 +3,6 @@
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { hasFeature } from "../../../job/features.js";
 import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
@@ -119,7 +118,7 @@ const EARLIEST = literalOf("timestamp", -(2n ** 62n));
 /** A row without a timestamp is the earliest, as it is for `first` and `last`. */
 function listOrderOf(binder: Binder): Expression | undefined {
   const time = defaultOrderOf(binder, "list");
-  return time && hasFeature(binder.context, "untimedRowsFirst") ? call("coalesce", "timestamp", time, EARLIEST) : time;
+  return time && call("coalesce", "timestamp", time, EARLIEST);
 }
 
 function operandOf(binder: Binder, { expression }: SyntaxSortKey, scope: Scope): Operand {

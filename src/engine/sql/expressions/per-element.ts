@@ -5,7 +5,6 @@
  * Such an expression is bound a second time, with each name as a key of one element.
  */
 
-import { hasFeature } from "../../../job/features.js";
 import { QueryError } from "../../errors/query-error.js";
 import { expressionText } from "../../operators/expression-text.js";
 import type { Expression } from "../../plan.js";
@@ -83,7 +82,7 @@ export class PerElement {
       const bound = this.#attempt(bind);
       const isRoot = !isOperand || (bound instanceof QueryError ? isCondition(node) : bound.type === "bool");
       const members = mayIterate && isRoot ? this.#membersToIterate(node, start, bound, bind) : [];
-      const applies = members.length > 0 && hasFeature(context, "perElement");
+      const applies = members.length > 0;
       const iteration = applies ? iterationOver(members, context.elementTypes, bound instanceof QueryError) : undefined;
       if (applies && iteration === undefined) this.#checkUnrelated(node, members);
       const result = iteration === undefined ? bound : this.#overElements(node, iteration, bind);

@@ -11,8 +11,6 @@ export interface QueryFacts {
   readonly columns: ReadonlySet<string>;
   /** Whether any FROM clause is `records()`. */
   readonly readsRecords: boolean;
-  /** Whether it has a SEMI or ANTI JOIN, or adds PARTITION BY to a named window. */
-  readonly isMisreadByOldNodes: boolean;
   /** Whether it has `AT TIME ZONE 'UTC' AT TIME ZONE …`, the idiom for a timestamp without a zone. */
   readonly convertsFromUtc: boolean;
   /** The divisor of the first division that seems meant to drop its remainder, such as `100` in `GROUP BY status / 100`. */
@@ -38,7 +36,6 @@ export function queryFactsOf(sql: string): QueryFacts {
   return {
     columns: new Set(columnNames.map((name) => name.toLowerCase())),
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
-    isMisreadByOldNodes: parts.some(isMisread),
     convertsFromUtc: parts.some(isConversionFromUtc),
     classDivisor: classDivisorsIn(parts)[0],
     measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
@@ -79,12 +76,6 @@ function sortKeysOf(part: SyntaxPart): readonly SyntaxSortKey[] {
   if (part.kind === "call") return [...(part.call.orderBy ?? []), ...(part.call.over?.orderBy ?? [])];
   if (part.kind === "select") return [part, ...part.windows.values()].flatMap(({ orderBy }) => orderBy);
   return "arms" in part ? part.orderBy : [];
-}
-
-function isMisread(part: SyntaxPart): boolean {
-  if (part.kind === "join") return part.filter !== undefined;
-  const windows = part.kind === "select" ? [...part.windows.values()] : part.kind === "call" ? [part.call.over] : [];
-  return windows.some((window) => window !== null && window.base !== null && window.partitionBy.length > 0);
 }
 
 /** Planning asks about the same query several times in a row. */

@@ -4,7 +4,6 @@
  */
 
 import type { ValueType } from "../../../plan.js";
-import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   type Derivation,
@@ -119,11 +118,7 @@ class ProgramBuilder {
     } else if (variable.field === "user_agent" && this.#agentPattern(index) !== "") {
       this.#addLiteral(before);
       const pattern = this.#agentPattern(index);
-      const word: FieldOperation = { kind: "until", delimiter: " ", mayEnd: false, field: token };
-      this.#operations.push(
-        corrected<FieldOperation>({ kind: "match", pattern, field: token }, [word]),
-        corrected<FieldOperation>({ kind: "literal", text: " " }),
-      );
+      this.#operations.push({ kind: "match", pattern, field: token }, { kind: "literal", text: " " });
       this.#texts[index + 1] = after.slice(1);
     } else if (after === "") {
       this.#addLiteral(before);

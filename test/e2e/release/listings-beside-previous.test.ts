@@ -1,4 +1,4 @@
-/** Listings and pod columns in a cluster that has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
+/** Listings and pod columns in a cluster that has a node of the previous release. `LOGMR_PREVIOUS_RELEASE` names a built checkout of that release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { KubernetesServer } from "../../support/servers/kubernetes-server.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const PODS = 20;
 const processes = new Processes();
 const server = new KubernetesServer();
@@ -40,29 +40,34 @@ async function countOn({ grpc }: NodeProcess, from: string) {
   return stdout === "" ? stderr : JSON.parse(stdout).n;
 }
 
-describe.skipIf(RELEASED === undefined)("With a node of 0.5.0 (skipped without LOGMR_RELEASED_0_5)", () => {
-  beforeAll(async () => {
-    const url = await server.listen();
-    writeFileSync(pathOf("token"), server.token);
-    writeFileSync(pathOf("ca.crt"), "unused without TLS");
-    nodes.push(await processes.nodeWith(prepare("new", 10, url)));
-    const flags = [...prepare("old", 10 + PODS, url), "--join", nodes[0].listen];
-    nodes.push(await processes.command(process.execPath, [nodeFile(RELEASED), ...flags]));
-  });
+describe.skipIf(RELEASED === undefined)(
+  "With a node of the previous release (skipped without LOGMR_PREVIOUS_RELEASE)",
+  () => {
+    beforeAll(async () => {
+      const url = await server.listen();
+      writeFileSync(pathOf("token"), server.token);
+      writeFileSync(pathOf("ca.crt"), "unused without TLS");
+      nodes.push(await processes.nodeWith(prepare("new", 10, url)));
+      const flags = [...prepare("old", 10 + PODS, url), "--join", nodes[0].listen];
+      nodes.push(await processes.command(process.execPath, [nodeFile(RELEASED), ...flags]));
+    });
 
-  test("both nodes know all pods", async () => {
-    for (const node of nodes)
-      await expect.poll(() => countOn(node, `'pods:**' WHERE "label.tier" <> ''`), { timeout: 60_000 }).toBe(2 * PODS);
-  });
+    test("both nodes know all pods", async () => {
+      for (const node of nodes)
+        await expect
+          .poll(() => countOn(node, `'pods:**' WHERE "label.tier" <> ''`), { timeout: 60_000 })
+          .toBe(2 * PODS);
+    });
 
-  test.each([
-    [`'pods:**' WHERE "label.tier" = 'front'`, 10],
-    [`'pods:shop_pod?2_*/**' WHERE "label.tier" = 'front'`, 2],
-    [`(SELECT workload, "label.tier", n FROM 'pods:**' GROUP BY ALL)`, 40],
-    [`(SELECT "label.tier" AS tier FROM 'pods:**' GROUP BY _file) WHERE tier = 'back'`, 30],
-    [`'pods:**' a FULL JOIN 'pods:shop_pod1*/**' b USING (workload) WHERE b.n IS NULL`, 30],
-    [`'pods:**' WHERE "order.id" >= 25 AND items.sku = 'A'`, 25],
-  ])("either node can plan %s", async (from, expected) => {
-    for (const node of nodes) expect(await countOn(node, from)).toBe(expected);
-  });
-});
+    test.each([
+      [`'pods:**' WHERE "label.tier" = 'front'`, 10],
+      [`'pods:shop_pod?2_*/**' WHERE "label.tier" = 'front'`, 2],
+      [`(SELECT workload, "label.tier", n FROM 'pods:**' GROUP BY ALL)`, 40],
+      [`(SELECT "label.tier" AS tier FROM 'pods:**' GROUP BY _file) WHERE tier = 'back'`, 30],
+      [`'pods:**' a FULL JOIN 'pods:shop_pod1*/**' b USING (workload) WHERE b.n IS NULL`, 30],
+      [`'pods:**' WHERE "order.id" >= 25 AND items.sku = 'A'`, 25],
+    ])("either node can plan %s", async (from, expected) => {
+      for (const node of nodes) expect(await countOn(node, from)).toBe(expected);
+    });
+  },
+);

@@ -1,4 +1,4 @@
-/** A cluster keeps answering while it has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
+/** A cluster keeps answering while it has a node of the previous release. `LOGMR_PREVIOUS_RELEASE` names a built checkout of that release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const processes = new Processes();
 afterAll(() => processes.close());
 
@@ -58,41 +58,45 @@ const untilAnswer = (sql: string, node: NodeProcess, answer: string) =>
     return seen.stdout === `${answer}\n` ? { found: seen, seen } : { seen };
   });
 
-describe.skipIf(RELEASED === undefined)("With a node of 0.5.0 (skipped without LOGMR_RELEASED_0_5)", () => {
-  let current: NodeProcess;
-  let old: NodeProcess;
-  beforeAll(async () => {
-    writeDays("new", [1, 3, 5]);
-    writeDays("old", [2, 4, 6]);
-    current = await processes.nodeWith(flagsOf("new"));
-    const released = [nodeFile(RELEASED ?? ""), ...flagsOf("old"), "--join", current.listen];
-    old = await processes.command(process.execPath, released);
-    for (const node of [current, old]) await untilAnswer("SELECT count(*) AS n", node, '{"n":6}');
-  });
+describe.skipIf(RELEASED === undefined)(
+  "With a node of the previous release (skipped without LOGMR_PREVIOUS_RELEASE)",
+  () => {
+    let current: NodeProcess;
+    let old: NodeProcess;
+    beforeAll(async () => {
+      writeDays("new", [1, 3, 5]);
+      writeDays("old", [2, 4, 6]);
+      current = await processes.nodeWith(flagsOf("new"));
+      const released = [nodeFile(RELEASED ?? ""), ...flagsOf("old"), "--join", current.listen];
+      old = await processes.command(process.execPath, released);
+      for (const node of [current, old]) await untilAnswer("SELECT count(*) AS n", node, '{"n":6}');
+    });
 
-  test.each([
-    "SELECT last(a.day) FROM logs a FULL JOIN logs b USING (day)",
-    "SELECT list_distinct(tags), count(*) WHERE tags = ['a', 'a'] GROUP BY 1",
-    "SELECT count(*) WHERE lower(items.sku) = 'a'",
-  ])("both nodes give the same answer to %s", async (sql) => {
-    const { code, stdout } = await query(sql, old);
-    expect(code).toBe(0);
-    expect(await query(sql, current)).toMatchObject({ code, stdout });
-  });
+    test.each([
+      "SELECT last(a.day) FROM logs a FULL JOIN logs b USING (day)",
+      "SELECT list_distinct(tags), count(*) WHERE tags = ['a', 'a'] GROUP BY 1",
+      "SELECT count(*) WHERE lower(items.sku) = 'a'",
+    ])("both nodes give the same answer to %s", async (sql) => {
+      const { code, stdout } = await query(sql, old);
+      expect(code).toBe(0);
+      expect(await query(sql, current)).toMatchObject({ code, stdout });
+    });
 
-  test.each(REVISED)("either node can plan %s", async (sql, answer) => {
-    for (const node of [current, old]) expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
-  });
+    test.each(REVISED)("either node can plan %s", async (sql, answer) => {
+      for (const node of [current, old])
+        expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
+    });
 
-  test("the new node advertises every revision of the old one", async () => {
-    const members = await withNode(current.grpc, (client) => client.members());
-    const [own, previous] = ["new", "old"].map((node) => members.find(({ name }) => name === node)?.revisions);
-    expect(previous).toHaveProperty(["release:0.5"], 1);
-    expect(own).toMatchObject({ ...previous, "release:0.6": 1 });
-  });
+    test("the new node advertises every revision of the old one", async () => {
+      const members = await withNode(current.grpc, (client) => client.members());
+      const [own, previous] = ["new", "old"].map((node) => members.find(({ name }) => name === node)?.revisions);
+      expect(previous).toHaveProperty(["release:0.6"], 1);
+      expect(own).toMatchObject({ ...previous, "release:0.7": 1 });
+    });
 
-  test("a search through either node sees the elements of arrays", async () => {
-    for (const { grpc } of [current, old])
-      expect((await runClient(["search", "-c", "tags:a", "s:", "--node", grpc])).stdout).toBe("6\n");
-  });
-});
+    test("a search through either node sees the elements of arrays", async () => {
+      for (const { grpc } of [current, old])
+        expect((await runClient(["search", "-c", "tags:a", "s:", "--node", grpc])).stdout).toBe("6\n");
+    });
+  },
+);

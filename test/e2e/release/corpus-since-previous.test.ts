@@ -10,7 +10,7 @@ import { packageRoot } from "../../../src/base/package-root.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { runClient } from "../../support/node-process.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const CORPUS = join(packageRoot(), "test/unit/engine/formats/corpus");
 const SQL = "SELECT _offset AS _at, _time, _level, _message, _client, _user, * FROM records()";
 
@@ -47,7 +47,7 @@ async function changesOf(name: string): Promise<readonly string[]> {
 }
 
 test.skipIf(RELEASED === undefined)(
-  "Only reviewed values and notes differ from 0.5 (needs LOGMR_RELEASED_0_5)",
+  "Only reviewed values and notes differ from the previous release (needs LOGMR_PREVIOUS_RELEASE)",
   async () => {
     const changes: string[] = [];
     for (const name of readdirSync(CORPUS).sort()) changes.push(...(await changesOf(name)));

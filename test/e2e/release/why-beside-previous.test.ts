@@ -1,4 +1,4 @@
-/** `why` follows a failure across nodes. `LOGMR_RELEASED_0_5` names a built checkout of 0.5.0. */
+/** `why` follows a failure across nodes. `LOGMR_PREVIOUS_RELEASE` names a built checkout of the previous release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const processes = new Processes();
 afterAll(() => processes.close());
 
@@ -35,7 +35,7 @@ function flagsOf(name: string, depth: number): readonly string[] {
 }
 
 test.skipIf(RELEASED === undefined)(
-  "A chain leads to a node of 0.5.0 (skipped without LOGMR_RELEASED_0_5)",
+  "A chain leads to a node of the previous release (skipped without LOGMR_PREVIOUS_RELEASE)",
   async () => {
     const current = await processes.nodeWith(flagsOf("front", 0));
     const flags = [...flagsOf("store", 1), "--join", current.listen];
