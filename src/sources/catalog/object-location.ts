@@ -1,5 +1,6 @@
 /** Maps the paths of a node's source to URLs. Nothing else on a node builds the URL of an object. */
 
+import { isContainerMetadata } from "../../base/container-metadata.js";
 import { compileGlob } from "../../base/glob.js";
 import { isS3Url, type ListedObject, splitS3Url } from "../model/object-url.js";
 
@@ -27,7 +28,8 @@ export class ObjectLocation {
     if (only !== undefined)
       return compileGlob(glob).matches(only) ? objects.map((one) => ({ ...one, path: only })) : [];
     const { length } = splitS3Url(this.root).key;
-    return objects.map((object) => ({ ...object, path: splitS3Url(object.url).key.slice(length) }));
+    const logs = objects.filter(({ url }) => !isContainerMetadata(url));
+    return logs.map((object) => ({ ...object, path: splitS3Url(object.url).key.slice(length) }));
   }
 }
 

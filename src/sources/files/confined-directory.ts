@@ -6,9 +6,11 @@
 
 import { closeSync, constants, openSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { join, normalize, relative } from "node:path";
+import { isContainerMetadata } from "../../base/container-metadata.js";
 import { compileGlob, type Glob, splitGlob } from "../../base/glob.js";
 import { orElse } from "../../base/or-else.js";
 import { compilePermitted } from "../../job/source-rights.js";
+import { platform } from "../../runtime/platform.js";
 import type { ExactStats } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import type { Listing } from "../model/source.js";
@@ -195,14 +197,14 @@ export class ConfinedDirectory {
     return chain.every((location) => this.#ownerOf(location, kindAt(location)) !== "hidden");
   }
 
-  /** Whether a path within the source is excluded. */
+  /** Whether a path within the source is excluded. A container's metadata always is. */
   excludes(path: string): boolean {
-    return (
-      this.#excluded.length > 0 && [this.#root, this.#declaredRoot].some((root) => this.#isExcluded(join(root, path)))
-    );
+    if (this.#excluded.length === 0) return isContainerMetadata(platform.withSlashes(`${this.#root}/${path}`));
+    return [this.#root, this.#declaredRoot].some((root) => this.#isExcluded(join(root, path)));
   }
 
   #isExcluded(absolute: string): boolean {
+    if (isContainerMetadata(platform.withSlashes(absolute))) return true;
     return this.#excluded.some(
       ({ prefix, glob }) =>
         absolute.startsWith(prefix) &&

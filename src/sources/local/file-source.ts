@@ -2,7 +2,8 @@
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { devNull, tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
+import { isUnnamedMetadata } from "../../base/container-metadata.js";
 import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import { orElse } from "../../base/or-else.js";
 import type { Locator } from "../../ports/executor.js";
@@ -127,11 +128,13 @@ async function listPattern(written: string): Promise<Listing> {
   if (!(stats?.isDirectory() ?? /[*?[{]/.test(pattern))) return { files: snapshotOf([pattern]), problems: [] };
   const { directory, below } = stats === undefined ? splitGlob(pattern) : { directory: pattern, below: "**" };
   const walk = await walkFiles(directory, below);
+  const root = platform.withSlashes(resolve(directory));
+  const paths = walk.paths.filter((path) => !isUnnamedMetadata(`${root}/${path}`, below));
   const problems = [
     ...walk.problems.map(({ path, problem }) => unlistable(join(directory, path), problem)),
     ...walk.skippedLinks.map((path) => skippedLink(join(directory, path))),
   ];
-  if (walk.paths.length + problems.length === 0) {
+  if (paths.length + problems.length === 0) {
     const hint = isLikeSource(pattern) ? " To query a cluster, pass --node." : "";
     const problem = stats === undefined ? `matches no file.${hint}` : "has no files.";
     throw new InputError("no-match", pattern, `"${pattern}" ${problem}`);
@@ -139,7 +142,7 @@ async function listPattern(written: string): Promise<Listing> {
   const prefix = platform.withSlashes(join(directory, "-")).slice(0, -1);
   // With `+`, V8 would keep a concatenation object in addition to each flat string.
   return {
-    files: snapshotOf(walk.paths.map((path) => [prefix, path].join(""))),
+    files: snapshotOf(paths.map((path) => [prefix, path].join(""))),
     problems,
     isCurrent: walk.isCurrent,
   };

@@ -118,7 +118,7 @@ export interface FormatTraits {
   readonly hasJournal: boolean;
 }
 
-/** Separates the names in a list of {@link suppliedFields} from its markers, which nodes of release 0.2 also send. */
+/** Separates the names in a list of {@link suppliedFields} from its markers. */
 export function parseSuppliedFields(supplied: readonly string[]): {
   readonly fields: ReadonlySet<string>;
   readonly traits: FormatTraits;

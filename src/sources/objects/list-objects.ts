@@ -5,6 +5,7 @@
  * every directory that is read.
  */
 
+import { isUnnamedMetadata } from "../../base/container-metadata.js";
 import { compileGlob, type Glob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import type { Extent } from "../../job/extent.js";
@@ -137,7 +138,7 @@ async function listMatches(selection: Selection, extent: Extent): Promise<Object
       unneeded = partition;
       // A key that ends in a slash is the marker of a folder.
       if (!key.startsWith(directory) || key.endsWith("/") || !pattern.matches(path) || !isPermitted(path)) continue;
-      if (TEST_OBJECT.test(key) && path !== literal) continue;
+      if ((TEST_OBJECT.test(key) && path !== literal) || isUnnamedMetadata(key, glob)) continue;
       if (partition !== undefined) skipped.add(partition);
       if (archiveClass !== undefined && (await archived.isUnreadable(object, archiveClass))) {
         if (partition === undefined) archived.omit(key);

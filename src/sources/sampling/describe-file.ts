@@ -1,5 +1,6 @@
 /** Describes the logs in an open file: finds its encoding, skips leading NUL bytes, expands an archive and samples the text. */
 
+import { isContainerMetadata } from "../../base/container-metadata.js";
 import { nameList } from "../../base/name-list.js";
 import { type FormatSample, hasVerbatimLines, isDetected, withDeclaredColumns } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
@@ -132,6 +133,7 @@ async function describeMembers(
   const binaries: string[] = [];
   for (const entry of open.members) {
     const { name, start, end, mtimeMs } = entry;
+    if (isContainerMetadata(name)) continue;
     const path = `${archive.path}/${name}`;
     const stored = { read: readerAt(open.descriptor, start, open.key), locator: memberLocator(open, entry) };
     const member = { ...archive, ...stored, path, versionPath: archive.path, size: end - start, mtimeMs };

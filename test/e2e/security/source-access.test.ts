@@ -24,6 +24,33 @@ const WITHOUT_OVERRIDE = ["setpriv", "--bounding-set=-dac_override,-dac_read_sea
 const isRoot = process.getuid?.() === 0;
 const obeysModes = !isRoot || spawnSync("setpriv", [...WITHOUT_OVERRIDE.slice(1), "true"]).status === 0;
 
+test("A container's metadata is no log, unless a local command names it", async () => {
+  const container = `docker/${"ab12".repeat(16)}`;
+  writeLog(`${container}/app-json.log`, 2);
+  for (const name of ["config.v2.json", "hostconfig.json", "hosts", "mounts/secrets/key", "userdata/config.json"])
+    writeLog(`${container}/${name}`, 100);
+  symlinkSync(at(`${container}/config.v2.json`), at("docker/.link"));
+  writeLog("docker/hosts", 1);
+  spawnSync("tar", ["-cf", at("docker.tar"), "--exclude=.link", "-C", at("docker"), "."]);
+  const { grpc } = await processes.node(["--logs", `all=${at("docker")}`, "--logs", `one=${at(container)}`]);
+  const lines = async (...words) => (await runClient(["query", "SELECT count(*) AS n", ...words, "--quiet"])).stdout;
+  for (const [input, n] of [
+    ["docker", 3],
+    ["docker/*/*", 2],
+    ["docker.tar", 3],
+    ["docker/*/config.v2.json", 100],
+    [`${container}/hosts`, 100],
+  ])
+    expect(await lines(at(input)), input).toBe(`{"n":${n}}\n`);
+  for (const [input, n] of [
+    ["all:", 3],
+    ["one:", 2],
+  ])
+    expect(await lines(input, "--node", grpc)).toBe(`{"n":${n}}\n`);
+  for (const input of ["one:config.v2.json", "all:.link"])
+    expect(await lines(input, "--node", grpc)).not.toContain("100");
+});
+
 describe("With two hosts", () => {
   let first: NodeProcess;
   const query = (from: string, ...flags: readonly string[]): Promise<Finished> =>
