@@ -41,6 +41,24 @@ describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" 
     expect(JSON.stringify(pods)).toContain("fs.chownSync(data, 0, 1000680000)");
   });
 
+  test.each([
+    [{ securityContext: { runAsUser: 1000, runAsGroup: 7 }, podSecurityContext: { runAsUser: 0 } }, true, "1000, 7"],
+    [{ securityContext: { runAsUser: 0 } }, false, "0, 65532"],
+    [{ podSecurityContext: { runAsUser: null, runAsGroup: null } }, true, "65532, 65532"],
+  ])("own their data as the user that %j selects", (nodes, runAsNonRoot, owner) => {
+    const pod = podsWith({ nodes }).find((one) => "initContainers" in one);
+    expect(pod).toMatchObject({ securityContext: { runAsNonRoot } });
+    expect(JSON.stringify(pod)).toContain(`fs.chownSync(data, ${owner})`);
+  });
+
+  test.each([{ privileged: true }, { capabilities: { add: ["CAP_SYS_ADMIN"] } }])(
+    "may escalate with %j",
+    (securityContext) => {
+      const pod = podsWith({ nodes: { securityContext } }).find((one) => "initContainers" in one);
+      expect(pod).toMatchObject({ containers: [{ securityContext: { allowPrivilegeEscalation: true } }] });
+    },
+  );
+
   test("get the extra variables and volumes", () => {
     const extraEnv = [{ name: "NODE_EXTRA_CA_CERTS", value: "/ca/ca.crt" }];
     const extraVolumes = [{ name: "ca", configMap: { name: "ca" } }];

@@ -54,13 +54,30 @@ an upgrade with --reuse-values lacks new values.
 {{- define "logmr.podSecurity" -}}
 {{- $context := dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") -}}
 {{- range $key, $value := .podSecurityContext }}{{ $_ := set $context $key $value }}{{ end -}}
-{{- if not (hasKey $context "runAsNonRoot") }}{{ $_ := set $context "runAsNonRoot" (ne (int64 $context.runAsUser) 0) }}{{ end -}}
+{{- $user := (include "logmr.runAs" . | fromJson).runAsUser -}}
+{{- if not (hasKey $context "runAsNonRoot") }}{{ $_ := set $context "runAsNonRoot" (ne (int64 $user) 0) }}{{ end -}}
 {{- toJson $context -}}
+{{- end -}}
+
+{{/* The user and group of the process: those of the container, or else of the pod, or else of the image. */}}
+{{- define "logmr.runAs" -}}
+{{- $ids := dict "runAsUser" 65532 "runAsGroup" 65532 -}}
+{{- range $context := list .podSecurityContext .securityContext -}}
+{{- range $key, $value := pick ($context | default dict) "runAsUser" "runAsGroup" -}}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $ids $key $value }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $ids -}}
 {{- end -}}
 
 {{- define "logmr.containerSecurity" -}}
 {{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
-{{- range $key, $value := .securityContext }}{{ $_ := set $context $key $value }}{{ end -}}
+{{- $own := .securityContext | default dict -}}
+{{- /* Kubernetes rejects allowPrivilegeEscalation: false together with either of these. */ -}}
+{{- if or $own.privileged (has "CAP_SYS_ADMIN" (($own.capabilities | default dict).add | default list)) -}}
+{{- $_ := set $context "allowPrivilegeEscalation" true -}}
+{{- end -}}
+{{- range $key, $value := $own }}{{ $_ := set $context $key $value }}{{ end -}}
 {{- toJson $context -}}
 {{- end -}}
 
@@ -118,7 +135,8 @@ spec:
         - |
           const data = "/var/lib/logmr";
           if (fs.statSync(data).uid === 0) fs.chmodSync(data, 0o700);
-          fs.chownSync(data, {{ int64 $security.runAsUser }}, {{ int64 $security.runAsGroup }});
+          {{- $runAs := include "logmr.runAs" .values | fromJson }}
+          fs.chownSync(data, {{ int64 $runAs.runAsUser }}, {{ int64 $runAs.runAsGroup }});
       resources: {{ toJson .values.resources }}
       securityContext:
         runAsNonRoot: false
