@@ -147,7 +147,7 @@ async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
   }
 }
 
-const INVITATION = { uses: 10, redeemMs: 30 * 60_000 } as const;
+const INVITATION = { uses: 10, redeemMs: 30 * 60_000, grant: { admits: "node" } } as const;
 
 function joinLine({ tokens, file }: Trust, listen: string): string {
   const token = tokens.make(file.issuer, INVITATION);

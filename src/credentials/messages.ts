@@ -37,7 +37,7 @@ const FIELDS = {
   certificate: { certificate: "string", issuer: "string", grpc: "string" },
 } as const satisfies Record<string, Readonly<Record<string, "string" | "number">>>;
 
-/** The fields that version 0.3 does not send. */
+/** The fields that a client of version 0.3 does not send. */
 const OPTIONAL_FIELDS = {
   provider: { clientAuth: "string", usesProxy: "boolean", startStamp: "string" },
   "id-token": { startStamp: "string" },

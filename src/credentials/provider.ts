@@ -20,7 +20,7 @@ export interface Provider {
   readonly clientAuth?: string | undefined;
   /** Whether requests follow `https_proxy` and `no_proxy`. */
   readonly usesProxy?: boolean | undefined;
-  /** See start-stamp.ts. It is absent while the cluster has nodes of version 0.3. */
+  /** See start-stamp.ts. */
   readonly startStamp?: string | undefined;
 }
 

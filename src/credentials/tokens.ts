@@ -19,11 +19,13 @@ export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sourc
   readonly isFromSso?: true;
 }
 
+/** Whom a token admits. Only a `node` receives the issuer's key. */
+export type Grant = { readonly admits: "node" } | { readonly admits: "user"; readonly user: UserGrant };
+
 export interface NewToken {
   readonly uses: number;
   readonly redeemMs: number;
-  /** Absent for a node token. */
-  readonly user?: UserGrant;
+  readonly grant: Grant;
 }
 
 /** The peer that redeems a token, with its remote address. */
@@ -97,23 +99,24 @@ export class TokenRegistry {
    * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
    * response may have been lost.
    */
-  redeem({ kind, secret }: Redemption, by: Redeemer): NewToken | string {
+  redeem({ kind, secret }: Redemption, by: Redeemer): Grant | string {
     this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) return UNKNOWN_TOKEN;
-    if (kind === "join" && entry.user !== undefined) {
-      return `this is a sign-in token for ${entry.user.name}; create a node token with: logmr cluster token`;
+    const { grant } = entry;
+    if (kind === "join" && grant.admits === "user") {
+      return `this is a sign-in token for ${grant.user.name}; create a node token with: logmr cluster token`;
     }
-    if (kind === "sign-in" && entry.user === undefined) return NOT_A_SIGN_IN_TOKEN;
+    if (kind === "sign-in" && grant.admits !== "user") return NOT_A_SIGN_IN_TOKEN;
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
-    return entry;
+    return grant;
   }
 
   /** Invalidates the tokens of one user or, without a name, all tokens. */
   revoke(name?: string): void {
-    for (const [secret, { user }] of this.#entries) {
-      if (name === undefined || user?.name === name) this.#entries.delete(secret);
+    for (const [secret, { grant }] of this.#entries) {
+      if (name === undefined || (grant.admits === "user" && grant.user.name === name)) this.#entries.delete(secret);
     }
   }
 
@@ -123,7 +126,8 @@ export class TokenRegistry {
   }
 }
 
-function usedText({ usedBy, user }: Entry): string {
+function usedText({ usedBy, grant }: Entry): string {
+  const user = grant.admits === "user" ? grant.user : undefined;
   const uses = [...usedBy.values()];
   const [first, another] = uses;
   const texts = uses.map(({ name, address, at }) => {

@@ -29,7 +29,7 @@ export interface Gap extends GapTimes {
     | "segment-missing";
   /** Relative to the source. Absent if any file may be affected. */
   readonly path?: string | undefined;
-  /** Without a path, only the files below these directories are affected. Releases up to 0.4 omit and ignore it. */
+  /** Without a path, only the files below these directories are affected. Releases up to 0.4 did not store it. */
   readonly directories?: readonly GapDirectory[] | undefined;
 }
 

@@ -46,8 +46,8 @@ export interface JobRequest {
   readonly repeats?: true;
   readonly allowIncomplete: boolean;
   /**
-   * With `allowIncomplete`, continues without a holder that fails, instead of waiting until the deadline. Nodes of 0.3 ignore
-   * it, so it is not part of the request's digest, and a manifest has a revision in its place.
+   * With `allowIncomplete`, continues without a holder that fails, instead of waiting until the deadline. It is not
+   * part of the request's digest, and a manifest has a revision in its place.
    */
   readonly dropsHolders?: true;
   /** How long the job may run without its coverage increasing. */

@@ -1,6 +1,6 @@
 /**
  * Rights on parts of sources. An entry of {@link Sources} is a whole source, such as `pods`, or the files of one that match a
- * glob, such as `pods:shop_web/**`. Version 0.2 takes the latter for an unknown source, so it grants nothing there.
+ * glob, such as `pods:shop_web/**`.
  */
 
 import { compileGlob, type Glob } from "../base/glob.js";
@@ -52,11 +52,14 @@ export const isWithinRights = (reach: readonly string[], sources: Sources): bool
     return permittedGlobs(sources, source)?.some((permitted) => coversGlob(permitted, glob));
   });
 
-/** Whether two users see the same files, as far as a limit to part of a source is concerned. */
-export const haveSameLimits = (left: Sources | undefined, right: Sources | undefined): boolean =>
-  limitsKeyOf(left) === limitsKeyOf(right);
+/**
+ * Identifies rights in a cache that a request can look up. Any two rights may list different files, even in a source that both
+ * include, because its symlinks can lead into other sources.
+ */
+export const rightsKeyOf = (sources: Sources = "all"): string =>
+  JSON.stringify(sources === "all" ? sources : sources.toSorted());
 
-/** Identifies limited rights in a cache. It is empty for all others. */
+/** Identifies limited rights in a listing, which is looked up by the digest of its content. It is empty for all others. */
 export const limitsKeyOf = (sources: Sources | undefined): string =>
   typeof sources === "object" && isLimited(sources) ? sources.toSorted().join("\0") : "";
 

@@ -53,7 +53,7 @@ export interface JobStatus {
    * Names of the missing holders: `a or b` for a shared source, and `unknown` for one implied by `--expect-holders`.
    */
   readonly absentHolders: readonly string[];
-  /** Set if `missing` has input that an available holder could not read. Null if a node of 0.5 does not say. */
+  /** Set if `missing` has input that an available holder could not read. Null if the node does not say. */
   readonly hasUnreadableInput?: boolean | null;
   /** Number of unparsed lines. It is 0 until the job ends. */
   readonly unparsed: number;

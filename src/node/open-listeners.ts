@@ -10,6 +10,7 @@ import { type Audit, writeAudit } from "./adapters/grpc/services/audit-calls.js"
 import { type GrpcServer, openGrpcServer } from "./adapters/grpc/services/server.js";
 import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
+import type { AuditEntry } from "./data-dir/audit-log.js";
 import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
@@ -51,10 +52,11 @@ export async function openListeners(
     openGrpcServer(listeners.grpc, exchange.server, trust, audit, log),
   );
   closers.push(() => grpc.stop(STOP_GRACE_MS));
-  const http = await explainListenError("http", listeners.http, openStatusServer(listeners.http, trust, log));
+  const record = (entry: AuditEntry): void => audit && writeAudit(audit, entry);
+  const http = await explainListenError("http", listeners.http, openStatusServer(listeners.http, trust, log, record));
   closers.push(() => http.stop());
   const relay = trust && new TokenRelay(trust, processClock);
-  const sso = trust && new SingleSignOn(trust, (entry) => audit && writeAudit(audit, entry));
+  const sso = trust && new SingleSignOn(trust, record);
   const admission = trust && relay && sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso };
   const network = await explainListenError(
     "listen",

@@ -4,7 +4,7 @@ import { compileGlob } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
 import { covers, type Extent } from "../job/extent.js";
-import { limitsKeyOf } from "../job/source-rights.js";
+import { rightsKeyOf } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import type { Listing as HolderResponse } from "../ports/source-catalog.js";
 
@@ -13,7 +13,7 @@ export interface CachedFile {
   readonly bytes: number;
 }
 
-/** A source on one node, or a shared one, as a user sees it. Each set of limited rights has listings of its own. */
+/** A source on one node, or a shared one, as a user sees it. Each set of rights has listings of its own. */
 export interface ListedPart {
   readonly source: string;
   readonly node: NodeId | null;
@@ -59,7 +59,7 @@ export class LastListings {
     else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
     const sources = this.#holders.get(part.node) ?? new Map<string, Map<string, Listing>>();
     const listings = sources.get(part.source) ?? new Map<string, Listing>();
-    sources.set(part.source, listings.set(limitsKeyOf(part.permitted), { files, globs }));
+    sources.set(part.source, listings.set(rightsKeyOf(part.permitted), { files, globs }));
     this.#holders.set(part.node, sources);
   }
 
@@ -93,6 +93,6 @@ export class LastListings {
   }
 
   #listingOf({ source, node, permitted }: ListedPart): Listing | undefined {
-    return this.#holders.get(node)?.get(source)?.get(limitsKeyOf(permitted));
+    return this.#holders.get(node)?.get(source)?.get(rightsKeyOf(permitted));
   }
 }

@@ -30,9 +30,7 @@ import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { computes, disagreements, INDEX_REVISIONS, type Revisions, USER_CODE } from "../job/revisions.js";
-import { haveSameLimits, includesPartOf } from "../job/source-rights.js";
-import { storedGlobOf } from "../job/stored-view.js";
-import { forbiddenMessage } from "../job/submitter.js";
+import { rightsKeyOf } from "../job/source-rights.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
@@ -45,6 +43,7 @@ import type { ListingStore, StoredListing } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
+import { readRefusal } from "./read-refusal.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
@@ -185,7 +184,7 @@ export class SourcePlanner implements Planner {
     planned: Manifest | PlanRefusal,
     done: (outcome: Manifest | PlanRefusal) => void,
   ): void {
-    // Nodes before 0.3 would show the job to users who may not read the files that an index rules out.
+    // An outdated member might show the job to users who may not read the files that an index rules out.
     if ("code" in planned || !mayUseIndexes(planned) || outdatedMembers(job.view.members).length > 0) {
       done(planned);
       return;
@@ -281,18 +280,9 @@ function permittedGlobs({ request, view }: Pick<PlanJob, "request" | "view">): r
       message: `${self?.name ?? "this node"} does not run user code; start it with --allow-code`,
     };
   }
-  const globs = sourceGlobsOf(request, sourceNames(view));
-  const { submitter } = request;
+  // Rules and queued jobs do not pass through the gate.
+  const globs = readRefusal(request, () => sourceNames(view)) ?? sourceGlobsOf(request, sourceNames(view));
   if ("code" in globs) return globs;
-  const forbidden = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
-  if (forbidden !== undefined && submitter !== undefined)
-    return { code: "forbidden", message: forbiddenMessage(submitter, forbidden.source) };
-  const stored = submitter && globs.find(({ glob }) => storedGlobOf(glob) !== undefined);
-  if (stored !== undefined)
-    return {
-      code: "forbidden",
-      message: `only a node's own user may read ${stored.from}; run the command on a node, without --node`,
-    };
   // The FROM clauses of a query are separate tables, whereas its inputs form one.
   return request.inputs === undefined ? globs : mergeJournalGlobs(globs, view);
 }
@@ -343,8 +333,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
   if (earlier.omitsHolders === true || needsUnbundledLogs(request, earlier)) return false;
-
-  if (!haveSameLimits(request.submitter?.sources, before.submitter?.sources)) return false;
+  if (rightsKeyOf(request.submitter?.sources) !== rightsKeyOf(before.submitter?.sources)) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
   if (!covers(earlier.extent, request.extent ?? request)) return false;
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));

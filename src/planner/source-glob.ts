@@ -20,8 +20,13 @@ export interface SourceGlob {
   readonly isJoined?: boolean;
 }
 
+/** The parts of a request that decide which inputs it reads. */
+export interface NamedInputs extends Pick<QueryParameters, "sql" | "inputs"> {
+  readonly lookups?: readonly { readonly name: string }[] | undefined;
+}
+
 /** Returns the distinct texts of the FROM clauses, except tables sent with the request. Throws a QueryError. */
-export const fromTextsOf = ({ sql, lookups = [], inputs }: QueryParameters): readonly (string | null)[] =>
+export const fromTextsOf = ({ sql, lookups = [], inputs }: NamedInputs): readonly (string | null)[] =>
   inputs ??
   [...sourcesOfQuery(sql), ...tablesOfQuery(sql).filter((from) => from.includes(":"))].filter(
     (from) => !lookups.some(({ name }) => name === from),
@@ -32,7 +37,7 @@ export const fromTextsOf = ({ sql, lookups = [], inputs }: QueryParameters): rea
  * Throws a QueryError for a syntax error.
  */
 export function sourceGlobsOf(
-  request: QueryParameters & { readonly submitter?: Submitter | undefined },
+  request: NamedInputs & { readonly submitter?: Submitter | undefined },
   known: readonly string[],
 ): readonly SourceGlob[] | PlanRefusal {
   const visible = known.filter((source) => includesPartOf(request.submitter?.sources ?? "all", source));

@@ -176,7 +176,7 @@ export class DescriptionJoiner {
     ...sizes
   }: WireDescription): boolean {
     const summary = bytes.length === 0 ? undefined : (inflateJson(bytes) as ListingSummary | undefined);
-    if (summary === undefined) return false;
+    if (typeof summary !== "object" || summary === null) return false;
     this.#otherCount += 1;
     this.#others.lists.push({
       ...summary,

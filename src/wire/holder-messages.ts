@@ -1,8 +1,15 @@
 /** Encodes the requests of small queries and their replies. Like job records, they are compressed JSON; partials follow as they are. */
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
-import type { HolderReply, HolderRequest, NotScanned, OmittedBytes } from "../ports/holder-requests.js";
+import {
+  type HolderReply,
+  type HolderRequest,
+  NOT_SCANNED,
+  type NotScanned,
+  type OmittedBytes,
+} from "../ports/holder-requests.js";
 import type { Listing } from "../ports/source-catalog.js";
+import { type Check, isNumber, isText, isWellFormedListing, listOf, objectWith } from "./listing-shapes.js";
 
 /** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
 interface ReplyHead extends Pick<HolderReply, "holders"> {
@@ -11,12 +18,31 @@ interface ReplyHead extends Pick<HolderReply, "holders"> {
 
 const LENGTH_BYTES = 4;
 
+const isLength: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
+const isScanned = objectWith({ partials: listOf(isLength), ruledOutBytes: isNumber, skippedBytes: isNumber });
+const isReplyHead = objectWith({
+  holders: listOf(objectWith({ holder: isText, listings: listOf(isWellFormedListing) })),
+  scan: (scan) => NOT_SCANNED.some((reason) => reason === scan) || isScanned(scan),
+});
+
+const isSlots = objectWith({ first: isLength, count: isLength });
+const isRequest = objectWith({
+  questions: listOf(objectWith({ source: isText, glob: isText })),
+  tasks: listOf(
+    objectWith({
+      holder: isText,
+      questions: listOf(objectWith({ index: isLength })),
+      lists: listOf(objectWith({ entry: objectWith({ source: isText, digest: isText }), slots: isSlots })),
+    }),
+  ),
+});
+
 export const holderRequestToBytes = (request: HolderRequest): Buffer => Buffer.from(deflateJson(request).buffer);
 
 /** Returns undefined if the bytes are damaged. */
 export function holderRequestFromBytes(bytes: Uint8Array): HolderRequest | undefined {
-  const request = inflateJson(bytes) as HolderRequest | undefined;
-  return Array.isArray(request?.tasks) && Array.isArray(request.questions) ? request : undefined;
+  const request = inflateJson(bytes);
+  return isRequest(request) ? (request as HolderRequest) : undefined;
 }
 
 /** Leaves out what means something only to the holder. */
@@ -40,8 +66,9 @@ export function holderReplyToBytes({ holders, scan }: HolderReply): Uint8Array {
 export function holderReplyFromBytes(bytes: Uint8Array): HolderReply | undefined {
   if (bytes.length < LENGTH_BYTES) return undefined;
   let end = LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
-  const { holders, scan } = (inflateJson(bytes.subarray(LENGTH_BYTES, end)) ?? {}) as Partial<ReplyHead>;
-  if (!Array.isArray(holders) || scan === undefined) return undefined;
+  const head = inflateJson(bytes.subarray(LENGTH_BYTES, end));
+  if (!isReplyHead(head)) return undefined;
+  const { holders, scan } = head as ReplyHead;
   if (typeof scan === "string") return { holders, scan };
   // Each partial gets its own buffer, because a thread receives a copy of the whole buffer.
   const partials = scan.partials.map((length) => {

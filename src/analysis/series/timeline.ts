@@ -146,8 +146,7 @@ export async function readTimeline(
     undated: Number(buckets.table.rows.find(([time]) => time === null)?.[3] ?? 0),
     origins: origins.table,
     kinds: kinds?.table.rows,
-    // Nodes of 0.3.0 do not send the amount.
-    skewMs: skew === undefined ? 0 : Number(skew.parameters.spreadMs ?? Number.POSITIVE_INFINITY),
+    skewMs: skew === undefined ? 0 : Number(skew.parameters.spreadMs),
     gaps: gapsOfNotes(buckets.notes),
   };
 }

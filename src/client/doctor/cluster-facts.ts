@@ -1,5 +1,6 @@
 /** Requests the facts that `logmr doctor` judges. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { nameList } from "../../base/name-list.js";
 import type { GetHealthResponse } from "../../generated/logmr/v1/cluster.js";
 import { isOutdated } from "../../job/releases.js";
@@ -8,15 +9,32 @@ import type { ListedMember } from "../../wire/wire-cluster.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { withNode } from "../remote/connect.js";
 import { requestHealth } from "../remote/health.js";
+import type { ListedCluster } from "../remote/node-client.js";
 import type { RoamingClient } from "../remote/roaming-client.js";
 import type { ClusterFacts } from "./diagnose.js";
+
+/** A node accepts calls a moment before it has reached its peers. */
+const JOIN_WAIT_MS = 10_000;
+/** A node that has run for longer than this is not just starting. */
+const STARTING_MS = 30_000;
+const POLL_MS = 200;
+
+async function clusterAfterJoin(client: RoamingClient): Promise<ListedCluster> {
+  const untilMs = performance.now() + JOIN_WAIT_MS;
+  for (;;) {
+    const cluster = await client.cluster();
+    const isStarting = cluster.isJoining === true && (cluster.usage?.uptimeMs ?? STARTING_MS) < STARTING_MS;
+    if (!isStarting || performance.now() >= untilMs) return cluster;
+    await sleep(POLL_MS);
+  }
+}
 
 /** `within` narrows the user's rights to entries such as `web` or `pods:shop_api/**`. Throws what the client throws. */
 export async function clusterFacts(
   client: RoamingClient,
   within?: readonly string[],
 ): Promise<Omit<ClusterFacts, "rules">> {
-  const { self, members, isJoining } = await client.cluster();
+  const { self, members, isJoining } = await clusterAfterJoin(client);
   const running = members.filter(({ state }) => state === "alive");
   const capable = running.filter((member) => !isOutdated(member));
   const collect = async (): Promise<GetHealthResponse> => {

@@ -36,8 +36,8 @@ export async function jobRequestOf(
 ): Promise<JobRequest> {
   const { format, durability, expectHolders, priority, extent } = options;
   const { title, continues, series, timeZone } = query;
-  const also = await Promise.all((query.also ?? []).map(sqlForNodes));
-  const bound = await bindInputs(await sqlForNodes(query.sql), options.inputs);
+  const also = query.also ?? [];
+  const bound = await bindInputs(query.sql, options.inputs);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
     const joined = tablesOfQuery(bound.sql).filter((from) => from.includes(":"));
@@ -68,10 +68,6 @@ export async function jobRequestOf(
     maxResultBytes: options.maxResultBytes ?? DEFAULT_MAX_RESULT_BYTES,
   };
 }
-
-/** The quick check avoids loading the parser for most queries. */
-const sqlForNodes = async (sql: string): Promise<string> =>
-  /\bjoin\b/i.test(sql) ? (await import("../../engine/front/sql.js")).withExplicitJoins(sql) : sql;
 
 const tableReader =
   (client: RoamingClient, waitMs: number | undefined) =>

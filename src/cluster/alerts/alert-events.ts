@@ -27,10 +27,7 @@ export type AttemptResult =
   | { readonly outcome: "sent" }
   | { readonly outcome: "pending" | "failed"; readonly error: string };
 
-export type AlertMessage = SyncMessage & {
-  /** A node of 0.5 sends no dashboards or views to a peer that omits this. */
-  readonly keepsSaved?: true;
-};
+export type AlertMessage = SyncMessage;
 
 type SyncMessage =
   /** Starts a sync. A peer with a different digest replies with its index. `savedDigest` covers the dashboards and views. */

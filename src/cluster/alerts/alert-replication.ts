@@ -218,7 +218,7 @@ export class AlertReplication {
   }
 
   #send(to: NodeId, message: AlertMessage): void {
-    this.#emit({ kind: "send", to, message: { ...message, keepsSaved: true } });
+    this.#emit({ kind: "send", to, message });
   }
 
   #sync(to: NodeId): void {

@@ -32,7 +32,7 @@ export interface ListedRule {
   readonly evaluatedBy: string | null;
   readonly elapsedMs: number | null;
   readonly alerts: readonly ListedAlert[];
-  /** The receivers that do not accept the rule's notifications. Nodes of version 0.2 omit it. */
+  /** The receivers that do not accept the rule's notifications. */
   readonly failing?: readonly FailingReceiver[];
   /** Newest first. */
   readonly history: readonly ListedEvent[];

@@ -47,7 +47,7 @@ export interface BeaconEntry extends ExcerptNotice {
   /** Finished bytes and spans, as seen by the root. */
   readonly doneBytes: number;
   readonly doneSpans: number;
-  /** Releases up to 0.4 omit it. */
+  /** An outdated member may omit it. */
   readonly activity?: JobActivity;
 }
 

@@ -43,6 +43,12 @@ export interface AuditEntry {
   readonly missing?: number;
 }
 
+/** Returns the entry of a call that was refused before its request was read. */
+export const refusedEntry = (call: string, from: string, outcome: string): AuditEntry => ({
+  ...{ time: new Date().toISOString(), name: null, from, call },
+  ...{ job: null, sql: null, sources: null, outcome },
+});
+
 const gapEntry = (time: string, missing: number): AuditEntry => ({
   time,
   name: null,

@@ -38,6 +38,7 @@ import { PeerCalls } from "./peer-calls.js";
 import { peerHandlers } from "./peer-handlers.js";
 import { ReachCalls } from "./reach-calls.js";
 import { ReductionEffects } from "./reduction-effects.js";
+import { SmallQueryCalls } from "./small-query-calls.js";
 import type { DriverServices, SmallQueryHooks } from "./small-query-hooks.js";
 import { VertexWorker } from "./vertex-worker.js";
 import { encodeControl } from "./wire.js";
@@ -53,6 +54,7 @@ export class NodeDriver implements NodeService {
   readonly #jobEffects: JobEffects;
   readonly #reductionEffects: ReductionEffects;
   readonly #clients: ClientCalls;
+  readonly #smallCalls: SmallQueryCalls;
   readonly #peers: PeerCalls;
   readonly #excerpts: ExcerptJobs;
   /** Checks whether members can connect to each other. */
@@ -128,6 +130,12 @@ export class NodeDriver implements NodeService {
       isRunning: () => this.#state === "running",
     };
     this.#clients = new ClientCalls(parts);
+    this.#smallCalls = new SmallQueryCalls({
+      jobs: this.#clients,
+      clock: ports.clock,
+      small: () => this.#small,
+      hasJob: (id) => this.#jobs.shownRecord(id) !== undefined,
+    });
     this.#peers = new PeerCalls(parts, ports.catalog, () => this.#membership.cluster);
     this.reach = new ReachCalls(ports, config, (blocked) => this.updateDescription({ blocked }));
   }
@@ -245,10 +253,7 @@ export class NodeDriver implements NodeService {
   }
 
   status(id: JobId, done: JobCallback<JobStatus>): Cancel {
-    const [small] = this.#small?.statuses(id) ?? [];
-    if (small === undefined || this.#jobs.shownRecord(id) !== undefined) return this.#clients.status(id, done);
-    done(small);
-    return () => undefined;
+    return this.#smallCalls.status(id, done);
   }
 
   /** Returns undefined if the job is unknown or the status is stale. */
@@ -257,15 +262,15 @@ export class NodeDriver implements NodeService {
   }
 
   watch(id: JobId, onStatus: JobCallback<JobStatus>): Cancel {
-    return this.#clients.watch(id, onStatus);
+    return this.#smallCalls.watch(id, onStatus);
   }
 
   result(id: JobId, done: JobCallback<FinishedJob>): Cancel {
-    return this.#clients.result(id, done);
+    return this.#clients.result(id, this.#smallCalls.orNoResult(id, done));
   }
 
   preview(id: JobId, done: JobCallback<FinishedJob>): Cancel {
-    return this.#clients.preview(id, done);
+    return this.#clients.preview(id, this.#smallCalls.orNoResult(id, done));
   }
 
   cancel(id: JobId, done: JobCallback<JobStatus>): void {

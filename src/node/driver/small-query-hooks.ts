@@ -47,6 +47,8 @@ export interface SmallQueryHooks {
   queriesOf(user: string): readonly JobId[];
   /** The statuses of the running queries of users, or of the query with this ID. */
   statuses(id?: JobId): readonly JobStatus[];
+  /** The last status of a query that was listed while it ran, for a few seconds after its end. */
+  endedStatus(id: JobId): JobStatus | undefined;
   /** Returns undefined if no query with this ID is running. */
   cancel(id: JobId): JobStatus | undefined;
 }

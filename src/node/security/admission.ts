@@ -26,7 +26,7 @@ import {
 } from "../../credentials/handshake.js";
 import type { Message } from "../../credentials/messages.js";
 import { isPassFor } from "../../credentials/passes.js";
-import type { NewToken, Redeemer, Redemption, UserGrant } from "../../credentials/tokens.js";
+import type { Grant, Redeemer, Redemption, UserGrant } from "../../credentials/tokens.js";
 import { type SingleSignOn, SSO_IS_OFF } from "./sso/single-sign-on.js";
 import type { Trust } from "./trust.js";
 
@@ -36,7 +36,7 @@ export interface Admission {
   /** Returns this node's gRPC address, which is given to users who sign in. */
   readonly grpc: () => string;
   /** Resolves with a token's grant, or with the reason for refusing it. Rejects if the applicant should retry. */
-  readonly redeem: (redemption: Redemption, by: Redeemer) => Promise<Pick<NewToken, "user"> | string>;
+  readonly redeem: (redemption: Redemption, by: Redeemer) => Promise<Grant | string>;
   readonly sso: Pick<SingleSignOn, "provider" | "signIn">;
 }
 
@@ -44,6 +44,8 @@ type ApplicantRequest = Message<"join" | "sign-in" | "find-provider" | "id-token
 
 /** An ID token can list hundreds of groups. */
 const MAX_REQUEST_BYTES = 64 * 1024;
+
+const ISSUER_CHANGED = "the cluster's issuer has just been replaced; start again with a new token or sign-in";
 
 /**
  * Runs a member's side of the handshake. Resolves if the peer is a member with the same issuer. Otherwise throws, and
@@ -98,7 +100,10 @@ function checkPeer(
 
 async function serveApplicant(admission: Admission, channel: HandshakeChannel): Promise<never> {
   const request = await receiveMessage(channel, ["join", "sign-in", "find-provider", "id-token"], MAX_REQUEST_BYTES);
-  const answer = await answerOf(request, admission, channel);
+  const { file } = admission.trust;
+  const granted = await answerOf(request, admission, channel);
+  // The token or the identity provider was trusted under the old issuer, perhaps at the request of a node that is now removed.
+  const answer = admission.trust.file.issuer === file.issuer ? granted : ISSUER_CHANGED;
   await channel.send(typeof answer === "string" ? { kind: "refused", reason: answer } : answer);
   return await closeWith(channel, "the peer connected only to redeem a token");
 }
@@ -124,9 +129,11 @@ async function answerOf(
     address,
   });
   if (typeof granted === "string") return granted;
-  if (request.kind === "join" || granted.user === undefined)
+  if (request.kind === "join" && granted.admits === "node")
     return { kind: "file", text: encodeClusterFile(trust.file) };
-  return await certify(admission, granted.user, request.publicKey);
+  if (request.kind === "sign-in" && granted.admits === "user")
+    return await certify(admission, granted.user, request.publicKey);
+  return "this node does not accept that kind of token here; upgrade it, or use the node that created the token";
 }
 
 async function certify(

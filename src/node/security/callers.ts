@@ -1,4 +1,7 @@
-/** Identifies callers by certificates that TLS has already verified. */
+/**
+ * Identifies callers by their certificates. TLS has verified a certificate when its connection began, but the cluster's issuer may
+ * have been replaced since.
+ */
 
 import { X509Certificate } from "node:crypto";
 import { principalOf } from "../../credentials/certificates.js";
@@ -19,6 +22,7 @@ export interface Unauthenticated {
 
 interface ParsedCertificate {
   readonly principal: Caller | undefined;
+  readonly isFromIssuer: boolean;
   /** Unix time in milliseconds. */
   readonly expiresAtMs: number;
 }
@@ -40,6 +44,8 @@ export function callersOf(trust: Trust | undefined): Callers {
 export class Callers {
   readonly #trust: Trust | undefined;
   readonly #cache = new Map<string, ParsedCertificate>();
+  /** The issuer against which the cached certificates were verified. */
+  #issuer = "";
 
   /** Without `trust`, every caller has the permissions of the node's own user. */
   constructor(trust: Trust | undefined) {
@@ -49,7 +55,8 @@ export class Callers {
   callerOf(certificate: PeerCertificate | undefined): Caller | Unauthenticated {
     if (this.#trust === undefined) return LOCAL;
     if (certificate === undefined) return { problem: "a certificate is required; get one with logmr login" };
-    const { principal, expiresAtMs } = this.#parse(certificate);
+    const { principal, isFromIssuer, expiresAtMs } = this.#parse(certificate, this.#trust.file.issuer);
+    if (!isFromIssuer) return { problem: NEW_ISSUER_TEXT };
     if (principal === undefined) return { problem: "the certificate does not identify a user or node" };
     if (principal.kind !== "user") return principal;
     this.#trust.users.record(principal.name);
@@ -69,15 +76,20 @@ export class Callers {
     return expirations;
   }
 
-  #parse({ raw, fingerprint256 }: PeerCertificate): ParsedCertificate {
+  #parse({ raw, fingerprint256 }: PeerCertificate, issuer: string): ParsedCertificate {
+    if (issuer !== this.#issuer) this.#cache.clear();
+    this.#issuer = issuer;
     const known = this.#cache.get(fingerprint256);
     if (known !== undefined) return known;
     const certificate = new X509Certificate(raw);
-    const parsed = { principal: principalOf(certificate), expiresAtMs: Date.parse(certificate.validTo) };
+    const isFromIssuer = certificate.verify(new X509Certificate(issuer).publicKey);
+    const principal = isFromIssuer ? principalOf(certificate) : undefined;
+    const parsed = { principal, isFromIssuer, expiresAtMs: Date.parse(certificate.validTo) };
     if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
     this.#cache.set(fingerprint256, parsed);
     return parsed;
   }
 }
 
+export const NEW_ISSUER_TEXT = "the cluster has a new issuer; sign in again";
 export const REVOKED_TEXT = "your certificate was revoked; sign in again";

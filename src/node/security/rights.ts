@@ -2,6 +2,8 @@
  * The authorization table: for each gRPC method and HTTP path, the roles that may use it and their scope. A call that
  * is not listed is denied.
  *
+ * `request-rules.ts` says what each field of a request gives access to, and the gate enforces both tables.
+ *
  * The submitter's name and permitted sources are part of a job's request, and each node checks them before it reads files
  * or cached data. That protects against bugs, not against a compromised node.
  */

@@ -6,10 +6,12 @@
 import type { NodeId } from "../../base/ids.js";
 import {
   creatorTag,
+  type Grant,
   NOT_A_SIGN_IN_TOKEN,
   type Redeemer,
   type Redemption,
   UNKNOWN_TOKEN,
+  type UserGrant,
 } from "../../credentials/tokens.js";
 import type { Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
@@ -31,6 +33,12 @@ interface RelayMessage {
   /** Without it, the previous release refuses to redeem a token for part of a source. */
   readonly canLimit?: boolean;
   readonly outcome?: Outcome;
+}
+
+/** The previous release replies with the token's entry, which has `uses` but no `admits`. Its only kinds are nodes and users. */
+function grantOf(outcome: Grant | { readonly uses: number; readonly user?: UserGrant }): Grant {
+  if (!("uses" in outcome) || "admits" in outcome) return outcome as Grant;
+  return outcome.user === undefined ? { admits: "node" } : { admits: "user", user: outcome.user };
 }
 
 export class TokenRelay {
@@ -59,7 +67,7 @@ export class TokenRelay {
     const expiryMs = reusableExpiryMs(this.#trust.file, secret);
     if (expiryMs !== undefined) {
       if (kind === "sign-in") return NOT_A_SIGN_IN_TOKEN;
-      if (this.#clock.wallMs() < expiryMs) return {};
+      if (this.#clock.wallMs() < expiryMs) return { admits: "node" };
       return `the token expired at ${new Date(expiryMs).toISOString()}. Create one with: logmr cluster token --reusable`;
     }
     let outcome: Outcome = this.#trust.tokens.redeem({ kind, secret }, by);
@@ -86,7 +94,7 @@ export class TokenRelay {
 
   #onMessage(from: NodeId, { number, redemption, by, outcome }: Partial<RelayMessage>): void {
     if (number === undefined) return;
-    if (outcome) this.#pending.get(number)?.(outcome);
+    if (outcome) this.#pending.get(number)?.(typeof outcome === "string" ? outcome : grantOf(outcome));
     else if (redemption && by)
       this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by) });
   }

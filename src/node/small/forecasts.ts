@@ -12,7 +12,7 @@ import { type FileKind, holderOf, type Manifest } from "../../job/manifest.js";
 import { fileCountOf, isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
 import { type JobRequest, listedExtentOf } from "../../job/request.js";
-import { limitsKeyOf } from "../../job/source-rights.js";
+import { rightsKeyOf } from "../../job/source-rights.js";
 import { factsOf, type SnapshotFacts } from "../../planner/snapshot-facts.js";
 import { fromTextsOf } from "../../planner/source-glob.js";
 import type { Clock } from "../../ports/clock.js";
@@ -98,7 +98,7 @@ const keyOf = (request: JobRequest): string =>
         request.format,
         request.accessLogsOnly,
         showsAllColumns(request.sql),
-        limitsKeyOf(request.submitter?.sources),
+        rightsKeyOf(request.submitter?.sources),
       ]),
     "",
   );

@@ -95,7 +95,10 @@ export class ListingRound {
     if (guessed === undefined || scanned === undefined) return "unscanned";
     const { kinds, nowMs, parts } = scanHeaderOf(manifest);
     const hasSamePlan =
-      isDeepStrictEqual(kinds, guessed.kinds) && nowMs === guessed.nowMs && parts === undefined && isCurrent(manifest);
+      isDeepStrictEqual(kinds, guessed.kinds) &&
+      nowMs === guessed.nowMs &&
+      parts === undefined &&
+      isCurrent(manifest) === isCurrent(guessed);
     const hasSameLists =
       manifest.files.length === scanned.lists.size &&
       manifest.files.every((entry) => isListing(entry) && scanned.lists.has(entry.digest));

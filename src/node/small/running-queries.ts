@@ -7,11 +7,18 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import type { JobRequest } from "../../job/request.js";
 import { isEvaluation } from "../../job/submitter.js";
 import type { SmallPorts } from "./small-ports.js";
-import type { RunningQuery } from "./small-status.js";
+import type { QueryEnd, RunningQuery } from "./small-status.js";
 
 type Message =
   | { readonly kind: "running"; readonly queries: readonly RunningQuery[] }
-  | { readonly kind: "cancel" | "ended"; readonly id: JobId };
+  | { readonly kind: "cancel"; readonly id: JobId }
+  /** Without `end`, the query continues as a job. */
+  | { readonly kind: "ended"; readonly id: JobId; readonly end?: QueryEnd | undefined };
+
+interface EndedQuery {
+  readonly query: RunningQuery;
+  readonly end: QueryEnd;
+}
 
 const ANNOUNCE_AFTER_MS = 250;
 /** Announced queries are dropped after this many missed announcements. */
@@ -19,6 +26,8 @@ const MAX_MISSED = 3;
 /** A gossip message has at most 64 KiB. */
 const MAX_MESSAGE_BYTES = 48 * 1024;
 const MAX_SQL_CHARACTERS = 2_000;
+/** Long enough for whoever follows a query to fetch its last status. */
+const ENDED_MS = 10_000;
 
 interface OwnQuery extends RunningQuery {
   readonly startedMs: number;
@@ -31,6 +40,9 @@ export class RunningQueries {
   /** A client may send a query twice, if it has lost its connection. */
   readonly #own = new Set<OwnQuery>();
   readonly #announced = new Map<NodeId, { readonly queries: readonly RunningQuery[]; readonly atMs: number }>();
+  /** The own queries that a client has seen, and may ask about after their end. */
+  readonly #shown = new WeakSet<RunningQuery>();
+  readonly #ended = new Map<JobId, EndedQuery>();
   #isAnnouncementDue = false;
 
   constructor(ports: Pick<SmallPorts, "driver" | "clock">) {
@@ -38,15 +50,30 @@ export class RunningQueries {
   }
 
   /** Returns a function that removes the query. */
-  add(query: RunningQuery, cancel: () => void): () => void {
+  add(query: RunningQuery, cancel: () => void): (end: QueryEnd | undefined) => void {
     const own = { ...query, cancel, startedMs: this.#ports.clock.nowMs(), isAnnounced: false };
     this.#own.add(own);
     if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS);
-    return () => {
+    return (end) => {
+      if (!this.#own.delete(own)) return;
+      if (end !== undefined && (own.isAnnounced || this.#shown.has(own))) this.#keepEnded({ query, end });
       // Its user's next query may go to another node at once.
-      if (this.#own.delete(own) && own.isAnnounced)
-        this.#ports.driver.announce({ kind: "ended", id: own.id } satisfies Message);
+      if (own.isAnnounced) this.#ports.driver.announce({ kind: "ended", id: own.id, end } satisfies Message);
     };
+  }
+
+  markShown(queries: readonly RunningQuery[]): void {
+    for (const query of queries) this.#shown.add(query);
+  }
+
+  ended(id: JobId): EndedQuery | undefined {
+    return this.#ended.get(id);
+  }
+
+  #keepEnded(ended: EndedQuery): void {
+    const { id } = ended.query;
+    this.#ended.set(id, ended);
+    this.#ports.clock.setTimer(ENDED_MS, () => this.#ended.get(id) === ended && this.#ended.delete(id));
   }
 
   get hasOwn(): boolean {
@@ -74,9 +101,11 @@ export class RunningQueries {
   }
 
   receive(from: NodeId, message: unknown): void {
-    const { kind, id, queries }: Partial<Record<"kind" | "id" | "queries", unknown>> = Object(message);
+    const { kind, id, queries, end }: Partial<Record<"kind" | "id" | "queries" | "end", unknown>> = Object(message);
     if (kind === "cancel") for (const own of this.#own) if (own.id === id) own.cancel();
     const known = kind === "ended" ? this.#announced.get(from) : undefined;
+    const query = known?.queries.find((one) => one.id === id);
+    if (query !== undefined && isQueryEnd(end)) this.#keepEnded({ query, end });
     if (known !== undefined)
       this.#announced.set(from, { ...known, queries: known.queries.filter((query) => query.id !== id) });
     if (kind === "running" && Array.isArray(queries))
@@ -114,6 +143,12 @@ function withinMessage(queries: readonly OwnQuery[]): readonly RunningQuery[] {
       return bytes > MAX_MESSAGE_BYTES ? [] : query;
     },
   );
+}
+
+function isQueryEnd(value: unknown): value is QueryEnd {
+  const { state, coverage, endedMs }: Partial<QueryEnd> = Object(value);
+  const isState = ["COMPLETED", "INCOMPLETE", "FAILED", "CANCELLED"].includes(state ?? "");
+  return isState && typeof coverage === "number" && !Number.isNaN(new Date(endedMs ?? Number.NaN).getTime());
 }
 
 function isRunningQuery(value: unknown): value is RunningQuery {

@@ -5,7 +5,6 @@
 
 import { IdleCache } from "../../base/idle-cache.js";
 import type { JobId, NodeId } from "../../base/ids.js";
-import { isoTime } from "../../base/iso-time.js";
 import { orElse } from "../../base/or-else.js";
 import { tooManyJobs } from "../../cluster/job/user-job-limit.js";
 import { allFilesOf, type Manifest } from "../../job/manifest.js";
@@ -26,7 +25,7 @@ import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
 import { type QueryContext, SmallQuery } from "./small-query.js";
 import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
-import { type RunningQuery, runningStatus } from "./small-status.js";
+import { lastStatus, type QueryEnd, type RunningQuery, runningStatus } from "./small-status.js";
 
 /** If a job comes too late for its snapshot, its client hands the snapshot over again. */
 const HANDOVERS = { name: "handovers", idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfManifest };
@@ -74,15 +73,15 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     let query: SmallQuery | undefined;
     let leave: Cancel | undefined;
     let isOver = false;
-    const stop = (): void => {
+    const stop = (outcome?: SmallOutcome): void => {
       isOver = true;
       query?.stop();
-      remove();
+      remove(endOf(outcome, clock.wallMs()));
       leave?.();
     };
     const end = (outcome: SmallOutcome): void => {
       if (isOver) return;
-      stop();
+      stop(outcome);
       if ("status" in outcome) onEnded?.(outcome.status);
       done(outcome);
     };
@@ -97,7 +96,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     this.#admission.enter({ isUrgent: isEvaluation(shown), onAdmitted, onRefused }, (cancel) => {
       leave = cancel;
     });
-    return stop;
+    return () => stop();
   }
 
   /** Returns the outcome of a call that involves no holder. */
@@ -135,13 +134,11 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
   }
 
   #canceledStatus(query: RunningQuery): JobStatus {
-    const { phase: _, ...status } = runningStatus(query, this.#context.driver.view());
-    return {
-      ...status,
-      state: "CANCELLED",
-      ended: isoTime(this.#context.clock.wallMs()),
-      error: "the job was cancelled",
-    };
+    return lastStatus(
+      query,
+      { state: "CANCELLED", coverage: 0, endedMs: this.#context.clock.wallMs() },
+      this.#context.driver.view(),
+    );
   }
 
   serve(request: HolderRequest, events: HolderEvents): Cancel {
@@ -173,13 +170,27 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const queries = this.#running
       .all()
       .filter((query) => (id === undefined ? !isEvaluation(query.request) : query.id === id));
+    this.#running.markShown(queries);
     return queries.map((query) => runningStatus(query, view));
+  }
+
+  endedStatus(id: JobId): JobStatus | undefined {
+    const ended = this.#running.ended(id);
+    return ended && lastStatus(ended.query, ended.end, this.#context.driver.view());
   }
 
   cancel(id: JobId): JobStatus | undefined {
     const query = this.#running.cancel(id);
     return query && this.#canceledStatus(query);
   }
+}
+
+/** Without an outcome, the client has withdrawn the query. Returns undefined if a job takes over. */
+function endOf(outcome: SmallOutcome | undefined, endedMs: number): QueryEnd | undefined {
+  if (outcome === undefined) return { state: "CANCELLED", coverage: 0, endedMs };
+  if ("status" in outcome) return { state: outcome.status.state, coverage: outcome.status.coverage, endedMs };
+  if (outcome.kind === "opened") return { state: "COMPLETED", coverage: 1, endedMs };
+  return outcome.kind === "refused" ? { state: "FAILED", coverage: 0, endedMs } : undefined;
 }
 
 /** A mistake in the SQL is reported by the planner. */

@@ -1,6 +1,7 @@
 /** Gives a small query the status that a job would have. */
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
+import { isoTime } from "../../base/iso-time.js";
 import { createEntry } from "../../cluster/job/job-entry.js";
 import { completedRecord, type JobRecord, runningRecord } from "../../cluster/job/job-record.js";
 import { statusOf } from "../../cluster/job/job-status.js";
@@ -45,6 +46,22 @@ export function runningStatus({ id, node, request, sources, submittedMs }: Runni
     ...reachOfJob(manifest, sources),
     ...(sources.length === 0 && { isForAdmins: true }),
   };
+}
+
+/** How a query ended. Other nodes receive no more than this, because notes and errors can name files. */
+export interface QueryEnd extends Pick<JobStatus, "state" | "coverage"> {
+  /** In Unix milliseconds. */
+  readonly endedMs: number;
+}
+
+const ERRORS: Partial<Record<JobStatus["state"], string>> = {
+  CANCELLED: "the job was cancelled",
+  FAILED: "the query was refused; its client has the reason",
+};
+
+export function lastStatus(query: RunningQuery, { state, coverage, endedMs }: QueryEnd, view: View): JobStatus {
+  const { phase: _, ...status } = runningStatus(query, view);
+  return { ...status, state, coverage, ended: isoTime(endedMs), error: ERRORS[state] ?? null };
 }
 
 interface Ending extends OmittedBytes {

@@ -103,7 +103,7 @@ test("a query that is too large continues as a job over the same snapshot", asyn
   });
 });
 
-test("a query that waits for a frozen holder is listed on another node, and can be canceled there", async () => {
+test("a query that waits for a frozen holder is listed on another node, and can be followed and canceled there", async () => {
   const before = await jobIds("b");
   cluster.node("c").process.kill("SIGSTOP");
   try {
@@ -112,8 +112,11 @@ test("a query that waits for a frozen holder is listed on another node, and can 
       const seen = JSON.parse((await cluster.run("b", ["jobs", "--output", "json"])).stdout);
       return { found: seen.find(({ id, state }) => state === "RUNNING" && !before.includes(id)), seen };
     });
+    const following = ["a", "b"].map((node) => cluster.run(node, ["status", id, "--follow"]));
     expect((await cluster.run("b", ["cancel", id])).code).toBe(0);
     expect((await searching).stderr).toContain("CANCELLED");
+    for (const { code, stdout, stderr } of await Promise.all(following))
+      expect([code, JSON.parse(stdout.trimEnd().split("\n").at(-1)).state], stderr).toEqual([0, "CANCELLED"]);
   } finally {
     cluster.node("c").process.kill("SIGCONT");
   }

@@ -65,9 +65,13 @@ export class LimitedCluster {
   readonly asLimited = (...words: readonly string[]): Promise<Finished> => runClient(words, this.limited);
   readonly asWide = (...words: readonly string[]): Promise<Finished> => runClient(words, this.wide);
 
+  signIn(user: string, ...flags: readonly string[]): Promise<NodeJS.ProcessEnv> {
+    return this.#cluster?.signIn(user, ...flags);
+  }
+
   /** Signs in with files, for a client of gRPC or HTTP. */
-  async credential(): Promise<Credential> {
-    const flags = ["--data-dir", this.at("data-a"), "--user", "ada", "--sources", RIGHTS];
+  async credential(user = "ada", rights = ["--sources", RIGHTS]): Promise<Credential> {
+    const flags = ["--data-dir", this.at("data-a"), "--user", user, ...rights];
     const token = (await runClient(["cluster", "token", ...flags])).stdout.trim();
     await this.asLimited("login", this.nodes.a.listen, "--token", token, "--files", this.at("files"));
     const read = (name: string): string => readFileSync(this.at(`files/${name}.pem`), "utf8");

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../src/base/ids.js";
 import type { GrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
+import type { Trust } from "../../../src/node/security/trust.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";
 import { processClock } from "../../../src/runtime/clock.js";
 import { TableThread } from "../../../src/sources/catalog/table-thread.js";
@@ -14,7 +15,7 @@ const unexpectedCall = (): never => {
 };
 
 /** Serves a cluster without members that gives these responses, and fails any other request. */
-export function answerWith(server: GrpcServer, answers: Partial<NodeService>): void {
+export function answerWith(server: GrpcServer, answers: Partial<NodeService>, trust?: Trust): void {
   const node: NodeService = {
     submit: unexpectedCall,
     status: unexpectedCall,
@@ -42,7 +43,7 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
     { locationOf: unexpectedCall, scopeOf: unexpectedCall, formatFor: unexpectedCall, thread: new TableThread("") },
     "",
   );
-  const tails = { feeds, trust: undefined, stopping: new AbortController().signal };
+  const tails = { feeds, trust, stopping: new AbortController().signal };
   const refuse = async (): Promise<never> => unexpectedCall();
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };
   server.serve({

@@ -127,7 +127,7 @@ test("Rules are not exchanged with an outdated member, and beside one a node of 
     const core = new AlertCore(entries, protocolWith());
     const effects = Array.from({ length: 300 }, (_, step) => {
       const context = { nowMs: 100 * step, wallMs: 1e12, spreadMs: 0, view: viewOf(...nodes), isReady: true };
-      const message = { kind: "index", digests: [], keepsSaved: true } as const;
+      const message = { kind: "index", digests: [] } as const;
       const received = nodes
         .slice(1)
         .map(({ name }) => core.step(context, { kind: "message", from: nodeId(name), message }));

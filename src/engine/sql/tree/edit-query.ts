@@ -89,10 +89,7 @@ export function withSource(sql: string, references: readonly SyntaxLogs[], sourc
   return edited(sql, edits);
 }
 
-/**
- * Spells SEMI and ANTI JOIN with LEFT, for SQL that nodes will parse. Versions up to 0.3.0 reject that form, whereas they take
- * the bare keyword for an alias and run an inner join.
- */
+/** Spells SEMI and ANTI JOIN with LEFT. Stored rules have that form, so applying one again must produce it too. */
 export function withExplicitJoins(sql: string): string {
   const joins = partsOf([parseStatement(sql).query]).filter((part) => part.kind === "join" && part.omitsLeft === true);
   return editedKeepingNames(

@@ -11,9 +11,10 @@ import { blockedText } from "../../../cluster/reachability/blocked-port.js";
 import { secureContextOf } from "../../../credentials/secure-context.js";
 import type { Log } from "../../../ports/log.js";
 import { serveRequests } from "../../../runtime/http-requests.js";
+import { type AuditEntry, refusedEntry } from "../../data-dir/audit-log.js";
 import type { NodeService } from "../../node-service.js";
 import { callersOf, type PeerCertificate } from "../../security/callers.js";
-import { type Permit, permitFor } from "../../security/rights.js";
+import { type Permit, permitFor, RIGHTS } from "../../security/rights.js";
 import type { Trust } from "../../security/trust.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
 
@@ -34,7 +35,12 @@ interface Serving {
  * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `trust`, accepts any client. Throws if the
  * address cannot be bound.
  */
-export async function openStatusServer(listen: string, trust?: Trust, log?: Log): Promise<StatusServer> {
+export async function openStatusServer(
+  listen: string,
+  trust?: Trust,
+  log?: Log,
+  audit?: (entry: AuditEntry) => void,
+): Promise<StatusServer> {
   let serving: Serving | undefined;
   const callers = callersOf(trust);
   const server = listener(trust);
@@ -43,8 +49,13 @@ export async function openStatusServer(listen: string, trust?: Trust, log?: Log)
   serveRequests(server, {
     async respond(request, response) {
       const path = pathOf(request);
-      const caller = callers.callerOf(certificateOf(request));
+      const certificate = certificateOf(request);
+      const caller = callers.callerOf(certificate);
+      const from = formatHostPort({ host: request.socket.remoteAddress ?? "", port: request.socket.remotePort ?? 0 });
       await respond(request.method, path, serving, response, "problem" in caller ? undefined : permitFor(caller, path));
+      // Strangers could otherwise fill the audit log.
+      if (certificate !== undefined && response.statusCode === 401)
+        audit?.(refusedEntry(`GET ${path}`, from, "UNAUTHENTICATED"));
     },
     respondWithError(response, error) {
       log?.error({ path: pathOf(response.req), reason: messageOf(error) }, "An HTTP request failed unexpectedly");
@@ -93,7 +104,9 @@ function send(response: ServerResponse, code: number, text: string, type = "text
   response.end(text);
 }
 
-/** A caller without a permit sees only whether the node is up. */
+const NOT_FOUND = "not found; the available paths are /healthz, /livez, /readyz, /metrics and /targets\n";
+
+/** A caller without a permit sees only whether the node is up. Every other path needs a row in `RIGHTS`. */
 async function respond(
   method: string | undefined,
   path: string,
@@ -110,14 +123,15 @@ async function respond(
   else if (path === "/readyz") {
     const isReady = serving.node.isReady();
     end(isReady ? 200 : 503, isReady ? "ok\n" : isAllowed ? "waiting to join the cluster\n" : "not ready\n");
-  } else if ((path === "/metrics" || path === "/targets") && !isAllowed) {
+  } else if (!Object.hasOwn(RIGHTS, path) || path.lastIndexOf("/") > 0) end(404, NOT_FOUND);
+  else if (permit === undefined) {
     end(401, "metrics require a certificate from this cluster; get one with logmr login\n");
   } else if (path === "/targets") {
     end(200, `${JSON.stringify(scrapeTargets(serving.node.view()))}\n`, "application/json");
   } else if (path === "/metrics") {
     const { metrics } = serving;
-    end(200, await metrics.text(permit?.sources), metrics.contentType);
-  } else end(404, "not found; the available paths are /healthz, /livez, /readyz, /metrics and /targets\n");
+    end(200, await metrics.text(permit.sources), metrics.contentType);
+  } else end(404, NOT_FOUND);
 }
 
 /**

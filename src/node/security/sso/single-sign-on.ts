@@ -31,7 +31,7 @@ interface SsoState {
 
 interface SsoMessage {
   readonly state?: SsoState;
-  /** Accompanies the state, except from nodes of version 0.3. */
+  /** Accompanies the state. Without it, the previous release sends no start stamps. */
   readonly readsStamps?: true;
   /** The nonce of an ID token that was just used. */
   readonly used?: string;
@@ -60,8 +60,6 @@ export class SingleSignOn {
   readonly #audit: (entry: AuditEntry) => void;
   /** When each nonce was used, oldest first. */
   readonly #used = new Map<string, number>();
-  /** These peers would refuse a nonce with a start stamp, and a sign-in may end at any node. */
-  readonly #olderPeers = new Set<string>();
   #state: SsoState;
   #idTokens: IdTokens | undefined;
   #channel: SideChannel<SsoMessage> | undefined;
@@ -80,11 +78,9 @@ export class SingleSignOn {
     this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.sso, {
       onConnected: (peer) =>
         this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state, readsStamps: true }),
-      onMessage: (from, { state, used, readsStamps }) => {
+      onMessage: (_from, { state, used }) => {
         if (typeof used === "string") this.#markUsed(used);
         if (typeof state !== "object" || state === null) return;
-        if (readsStamps === true) this.#olderPeers.delete(from);
-        else this.#olderPeers.add(from);
         this.#merge(state as SsoState);
       },
     });
@@ -115,8 +111,7 @@ export class SingleSignOn {
   /** A sign-in follows, so the provider's metadata is fetched meanwhile. */
   provider(): Provider | undefined {
     void this.problem();
-    const isMixed = [...(this.#channel?.peers ?? [])].some((peer) => this.#olderPeers.has(peer));
-    const startStamp = isMixed ? undefined : startStampOf(this.#trust.file.issuerKey, Date.now());
+    const startStamp = startStampOf(this.#trust.file.issuerKey, Date.now());
     return this.settings && { ...providerOf(this.settings), startStamp };
   }
 

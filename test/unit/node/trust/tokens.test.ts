@@ -13,10 +13,10 @@ import { type Identity, temporaryIdentity } from "../../../../src/transport/libp
 import { join, signIn } from "../../../../src/transport/libp2p/redeem-token.js";
 import { closeAll, dataDirectory, type SecuredNode, securedNode } from "./secured-cluster.js";
 
-const MACHINES: NewToken = { uses: 1, redeemMs: 60_000 };
+const MACHINES: NewToken = { uses: 1, redeemMs: 60_000, grant: { admits: "node" } };
 const ADA: NewToken = {
   ...MACHINES,
-  user: { name: "ada", roles: ["read"], sources: ["web"], validMs: 3_600_000 },
+  grant: { admits: "user", user: { name: "ada", roles: ["read"], sources: ["web"], validMs: 3_600_000 } },
 };
 const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const PUBLIC_KEY = publicKey.export({ type: "spki", format: "pem" }).toString();
@@ -149,7 +149,7 @@ it("token expiration uses a monotonic clock", () => {
       { peer: nodeId("a"), name: "web-4", address: "10.0.0.9:1" },
     );
   const token = book.make(file.issuer, MACHINES);
-  expect(redeem(token)).toMatchObject(MACHINES);
+  expect(redeem(token)).toEqual(MACHINES.grant);
   nowMs = MACHINES.redeemMs;
   expect(redeem(token)).toContain("it has expired");
 });

@@ -18,6 +18,7 @@ import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { DescriptionJoiner } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
+import { isWellFormedListing } from "../../../../wire/listing-shapes.js";
 import { extentToWire } from "../../../../wire/wire-extent.js";
 import { submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { Trust } from "../../../security/trust.js";
@@ -148,7 +149,8 @@ export class GrpcExchange implements Exchange {
       },
       (error) => {
         stopTimer();
-        done(error === null ? joiner.listing : "unreachable");
+        const { listing } = joiner;
+        done(error === null && isWellFormedListing(listing) ? listing : "unreachable");
       },
     );
   }

@@ -11,8 +11,8 @@ import { GuardedServer } from "../../../../transport/grpc/guarded-server.js";
 import { socketAddress } from "../../../../transport/grpc/node-address.js";
 import { ADMIN_DIRECTORY_MODE, adminDirectory, adminSocket } from "../../../../transport/local/admin-socket.js";
 import type { Audit } from "./audit-calls.js";
-import { CallerCheck } from "./caller-check.js";
 import type { ServedNode } from "./cluster-service.js";
+import { Gate } from "./gate.js";
 import { addReflection } from "./reflection.js";
 import { addNodeServices, bind, stopServer } from "./server.js";
 
@@ -27,9 +27,9 @@ export async function openAdminServer(
   log: Log,
   audit: Audit | undefined,
 ): Promise<() => Promise<void>> {
-  const callers = new CallerCheck(undefined, audit, true);
-  const server = new GuardedServer(callers.interceptors, log);
-  addNodeServices(server, callers, served);
+  const gate = new Gate(undefined, audit, true);
+  const server = new GuardedServer(gate.interceptors, log);
+  addNodeServices(server, gate, served);
   server.addService(AdminService, admin);
   addReflection(server);
   try {

@@ -7,6 +7,7 @@ import { nameList } from "../../../../base/name-list.js";
 import type { View } from "../../../../cluster/member.js";
 import { renewCluster } from "../../../../credentials/cluster-file.js";
 import { isSafeUrl } from "../../../../credentials/provider.js";
+import type { Grant } from "../../../../credentials/tokens.js";
 import { fingerprintOf, type UserGrant } from "../../../../credentials/tokens.js";
 import type {
   AdminServer,
@@ -85,11 +86,11 @@ export function adminService(
         if (user !== undefined) throw new Error("a sign-in token cannot be reusable");
         return { token: reusableToken(file, Date.now() + token.redeemMs), address: listen, warnings: [] };
       }
-      const grant = user === undefined ? {} : { user: grantOf(user) };
+      const grant: Grant = user === undefined ? { admits: "node" } : { admits: "user", user: grantOf(user) };
       if (user !== undefined) users.record(user.name);
-      const warnings = warnOfUnknownSources(grant.user?.sources ?? "all", sourceNames(view()));
+      const warnings = warnOfUnknownSources(grant.admits === "user" ? grant.user.sources : "all", sourceNames(view()));
       if (user !== undefined) warnings.push(...ineffectiveLimits(user));
-      return { token: tokens.make(file.issuer, { ...token, ...grant }), address: listen, warnings };
+      return { token: tokens.make(file.issuer, { ...token, grant }), address: listen, warnings };
     }),
     firstSeen: secured(({ firstSeen }: Trust, _request: FirstSeenRequest): FirstSeenResponse => {
       const times = Object.entries(firstSeen.times).map(([id, ms]) => [id, BigInt(ms)]);

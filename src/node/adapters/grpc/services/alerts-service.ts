@@ -7,7 +7,7 @@ import { type Refusal, refusal } from "../../../../wire/error-details.js";
 import { writeAll } from "../../../../wire/frames.js";
 import type { AlertRefusal } from "../../../alerts/alert-refusal.js";
 import type { NodeAlerts } from "../../../alerts/node-alerts.js";
-import type { CallerCheck } from "./caller-check.js";
+import type { Gate } from "./gate.js";
 
 const CODES = {
   "invalid-argument": status.INVALID_ARGUMENT,
@@ -37,10 +37,10 @@ export type ServedAlerts = Pick<
   | "dashboards"
 >;
 
-export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
+export function alertsService(alerts: ServedAlerts, gate: Gate): AlertsServer {
   return {
     applyRules: (call, callback) =>
-      answer(alerts.apply(call.request, callers.permit(call)), callback, (applied, replication) => ({
+      answer(alerts.apply(call.request, gate.permit(call)), callback, (applied, replication) => ({
         replication,
         changes: [...applied.changes],
         notes: [...applied.notes],
@@ -48,7 +48,7 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
     listRules: (call) =>
       writeAll(
         call,
-        alerts.list(callers.permit(call).sources).values(),
+        alerts.list(gate.permit(call).sources).values(),
         (rule) => {
           const { name, state, value, since } = rule;
           return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };
@@ -57,17 +57,17 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
         () => call.end(),
       ),
     deleteRule: (call, callback) =>
-      answer(alerts.deleteRule(call.request.name, callers.permit(call)), callback, onlyReplication),
+      answer(alerts.deleteRule(call.request.name, gate.permit(call)), callback, onlyReplication),
     deleteReceiver: (call, callback) =>
-      answer(alerts.deleteReceiver(call.request.name, callers.permit(call)), callback, onlyReplication),
+      answer(alerts.deleteReceiver(call.request.name, gate.permit(call)), callback, onlyReplication),
     listReceivers: (_call, callback) => callback(null, { receivers: [...alerts.receivers()] }),
     testReceiver: async (call, callback) => {
-      const outcome = await alerts.testReceiver(call.request.name, callers.permit(call));
+      const outcome = await alerts.testReceiver(call.request.name, gate.permit(call));
       if ("code" in outcome) callback(refusalOf(outcome));
       else callback(null, outcome);
     },
     addSilence: (call, callback) =>
-      answer(alerts.addSilence(call.request, callers.permit(call)), callback, ({ silence, notes }, replication) => ({
+      answer(alerts.addSilence(call.request, gate.permit(call)), callback, ({ silence, notes }, replication) => ({
         replication,
         id: silence.id,
         from: new Date(silence.fromMs).toISOString(),
@@ -75,9 +75,9 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
         notes: [...notes],
       })),
     endSilence: (call, callback) =>
-      answer(alerts.endSilence(call.request, callers.permit(call)), callback, onlyReplication),
+      answer(alerts.endSilence(call.request, gate.permit(call)), callback, onlyReplication),
     silenceRule: (call, callback) =>
-      answer(alerts.silence(call.request, callers.permit(call)), callback, ({ untilMs }, replication) => ({
+      answer(alerts.silence(call.request, gate.permit(call)), callback, ({ untilMs }, replication) => ({
         replication,
         until: untilMs === 0 ? undefined : new Date(untilMs).toISOString(),
       })),

@@ -1,11 +1,16 @@
 /** An interceptor that audits reads of logs, changes of state, and denied calls. */
 
-import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import {
+  ServerInterceptingCall,
+  type ServerInterceptingCallInterface,
+  type ServerInterceptor,
+  status,
+} from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
 import { codeDigest, jobIdOf } from "../../../../job/request.js";
 import type { Log } from "../../../../ports/log.js";
 import { callName } from "../../../../transport/grpc/call-name.js";
-import type { AuditEntry, AuditLog } from "../../../data-dir/audit-log.js";
+import { type AuditEntry, type AuditLog, refusedEntry } from "../../../data-dir/audit-log.js";
 import { redactQuery } from "../../../redact-query.js";
 import type { Callers } from "../../../security/callers.js";
 import { AUDITED } from "../../../security/rights.js";
@@ -60,11 +65,24 @@ export function writeAudit({ file, log }: Audit, entry: AuditEntry): void {
   }
 }
 
+const isRefusal = (outcome: status): boolean =>
+  outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
+
+/** A node's calls serve a user's request, which the node that received it has logged. */
+function auditingRefusals(audit: Audit, path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
+  return new ServerInterceptingCall(call, {
+    sendStatus: (sent, next) => {
+      if (isRefusal(sent.code)) writeAudit(audit, refusedEntry(callName(path), call.getPeer(), status[sent.code]));
+      next(sent);
+    },
+  });
+}
+
 /** `isLocal` is true for the server on the admin socket. */
 export function auditing(audit: Audit, callers: Callers, isLocal: boolean): ServerInterceptor {
   return ({ path }, call) => {
     const caller = callers.callerOf(call.getAuthContext().sslPeerCertificate);
-    if ("kind" in caller && caller.kind === "node") return new ServerInterceptingCall(call);
+    if ("kind" in caller && caller.kind === "node") return auditingRefusals(audit, path, call);
     const user = "kind" in caller && caller.kind === "user" ? caller : undefined;
     const from = isLocal ? null : call.getPeer();
     let job: string | null = null;
@@ -115,8 +133,7 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
       writeAudit(audit, { time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
     };
     const end = (outcome: status): void => {
-      const isRefused = outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
-      if (isLogged || !(isRefused || AUDITED.has(path))) return;
+      if (isLogged || !(isRefusal(outcome) || AUDITED.has(path))) return;
       isLogged = true;
       if (path !== SMALL_QUERY) record(isUndelivered ? "NOT_DELIVERED" : status[outcome]);
       else if (parts.has("result")) record(status[outcome], GET_RESULT);

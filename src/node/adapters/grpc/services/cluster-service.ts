@@ -19,9 +19,9 @@ import type { Revocations } from "../../../security/revocations.js";
 import type { SmallService } from "../../../small/small-service.js";
 import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
-import type { CallerCheck } from "./caller-check.js";
 import type { ClearCaches } from "./clear-cache.js";
 import type { CollectHealth } from "./collect-health.js";
+import type { Gate } from "./gate.js";
 import { renewalHandler } from "./renew-certificate.js";
 import { SourcePages } from "./source-pages.js";
 import type { ServedTails } from "./tail-service.js";
@@ -43,16 +43,16 @@ export interface ServedNode {
 
 export function clusterService(
   { node, finder, revocations, clocks, diskUse, clearCache, forget, health, tails }: ServedNode,
-  callers: CallerCheck,
+  gate: Gate,
 ): ClusterServer {
   return {
     forget,
     renewCertificate: renewalHandler(tails.trust),
     clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
-    getHealth: async (call, callback) => callback(null, await health(call.request, callers.permit(call))),
+    getHealth: async (call, callback) => callback(null, await health(call.request, gate.permit(call))),
     listMembers: (call, callback) => {
       const { self, members, awaited } = node.view();
-      const permit = callers.permit(call);
+      const permit = gate.permit(call);
       const skewMs = clocks?.skewMs;
       const listed = members
         .filter((member) => call.request.all || !isRetired(member))
@@ -106,18 +106,18 @@ export function clusterService(
         callback(null, { knowing: others.length - absent.length + 1, absent, unknownUser: !isKnownUser });
       }
     },
-    listSources: sourcesHandler({ node, finder }, callers),
+    listSources: sourcesHandler({ node, finder }, gate),
   };
 }
 
 function sourcesHandler(
   { node, finder }: Pick<ServedNode, "node" | "finder">,
-  callers: CallerCheck,
+  gate: Gate,
 ): ClusterServer["listSources"] {
   const pages = new SourcePages();
   return (call, callback) => {
     const view = node.view();
-    const permit = callers.permit(call);
+    const permit = gate.permit(call);
     const { submitter } = permit;
     if (call.request.pageToken !== "") {
       const page = pages.next(call.request.pageToken, submitter?.name);

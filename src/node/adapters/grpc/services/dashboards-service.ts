@@ -5,7 +5,7 @@ import type { Saved } from "../../../../job/dashboard.js";
 import { writeAll } from "../../../../wire/frames.js";
 import type { NodeDashboards } from "../../../alerts/node-dashboards.js";
 import { answer, onlyReplication } from "./alerts-service.js";
-import type { CallerCheck } from "./caller-check.js";
+import type { Gate } from "./gate.js";
 
 const itemToWire = ({ kind, definition, version, changedBy, changedMs = 0 }: Saved): SavedItem => ({
   kind,
@@ -16,9 +16,9 @@ const itemToWire = ({ kind, definition, version, changedBy, changedMs = 0 }: Sav
   changedMs,
 });
 
-export const dashboardsService = (dashboards: NodeDashboards, callers: CallerCheck): DashboardsServer => ({
+export const dashboardsService = (dashboards: NodeDashboards, gate: Gate): DashboardsServer => ({
   applyDashboards: (call, callback) =>
-    answer(dashboards.apply(call.request, callers.permit(call)), callback, ({ changes, notes }, replication) => ({
+    answer(dashboards.apply(call.request, gate.permit(call)), callback, ({ changes, notes }, replication) => ({
       replication,
       changes: changes.map(({ saved, action }) => ({ name: saved.definition.name, action, item: itemToWire(saved) })),
       notes: [...notes],
@@ -26,7 +26,7 @@ export const dashboardsService = (dashboards: NodeDashboards, callers: CallerChe
   listDashboards: (call) =>
     writeAll(
       call,
-      dashboards.list(callers.permit(call)).values(),
+      dashboards.list(gate.permit(call)).values(),
       (saved) => ({ item: itemToWire(saved) }),
       () => !call.cancelled,
       () => call.end(),
@@ -34,6 +34,6 @@ export const dashboardsService = (dashboards: NodeDashboards, callers: CallerChe
   deleteDashboard: (call, callback) => {
     const { name, isView, version } = call.request;
     const request = { kind: isView ? "view" : "dashboard", name, version } as const;
-    return answer(dashboards.delete(request, callers.permit(call)), callback, onlyReplication);
+    return answer(dashboards.delete(request, gate.permit(call)), callback, onlyReplication);
   },
 });

@@ -58,7 +58,7 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const view = parts.node.view();
   const globs = globsOf(query, view);
   if (request.thisNodeOnly) {
-    // Version 0.3 sends only the search, which would match other records here than it does there.
+    // An outdated member may send only the search, which would match other records here than it does there.
     if (request.selection === undefined) throw new Error(`the node that forwarded the request ${TOO_OLD}`);
     return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
   }

@@ -1,4 +1,8 @@
-/** Authenticates and authorizes each gRPC call before its request is read. */
+/**
+ * The one place where gRPC calls are authorized. It is an interceptor, so it runs before any handler, cache or shortcut. When a call
+ * starts, and again for each of its requests, the caller needs a valid certificate and a role in `rights.ts`. Each request must then
+ * pass `request-rules.ts`.
+ */
 
 import {
   ServerInterceptingCall,
@@ -6,12 +10,24 @@ import {
   type ServerInterceptor,
   status,
 } from "@grpc/grpc-js";
+import { readRefusal } from "../../../../planner/read-refusal.js";
+import { sourceNames } from "../../../../planner/source-files.js";
+import type { Cancel } from "../../../../ports/clock.js";
 import { callName } from "../../../../transport/grpc/call-name.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { type Callers, callersOf, type PeerCertificate, REVOKED_TEXT } from "../../../security/callers.js";
+import type { NodeService } from "../../../node-service.js";
+import {
+  type Callers,
+  callersOf,
+  NEW_ISSUER_TEXT,
+  type PeerCertificate,
+  REVOKED_TEXT,
+} from "../../../security/callers.js";
+import { type Access, accessesOf } from "../../../security/request-rules.js";
 import { type Caller, type Permit, permitFor } from "../../../security/rights.js";
 import type { Trust } from "../../../security/trust.js";
 import { type Audit, auditing } from "./audit-calls.js";
+import { isJobId, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
 /** The part of a call that both interceptors and handlers can access. */
 interface Call {
@@ -19,11 +35,15 @@ interface Call {
 }
 
 type AbortableCall = Pick<ServerInterceptingCallInterface, "sendStatus">;
+type GatedNode = Pick<NodeService, "view" | "status">;
+/** Called without a refusal if the request may proceed. */
+type Decide = (refused?: Refusal) => void;
 
-export class CallerCheck {
+export class Gate {
   readonly #callers: Callers;
   /** In-flight calls by user name, so that a revocation can abort them. */
   readonly #open = new Map<string, Set<AbortableCall>>();
+  #node: GatedNode | undefined;
 
   /** The audit interceptor comes first, so that it sees denied calls. */
   readonly interceptors: ServerInterceptor[];
@@ -35,14 +55,18 @@ export class CallerCheck {
       ...(audit === undefined ? [] : [auditing(audit, this.#callers, isLocal)]),
       (method, call) => this.#intercept(method.path, call),
     ];
-    trust?.revocationList.onRevoked((name) => {
-      for (const call of this.#open.get(name) ?? []) call.sendStatus(unauthenticated(REVOKED_TEXT));
+    trust?.revocationList.onRevoked((name) => this.#abort(name, REVOKED_TEXT));
+    trust?.onRenewed(() => {
+      for (const name of [...this.#open.keys()]) this.#abort(name, NEW_ISSUER_TEXT);
     });
   }
 
-  /**
-   * Returns the permissions for a handler. Throws for an unauthorized call, which the interceptor has already denied.
-   */
+  /** Supplies the node whose sources and jobs the requests name. Until then, such requests are refused. */
+  guard(node: GatedNode): void {
+    this.#node = node;
+  }
+
+  /** Returns the permissions for a handler. Throws for an unauthorized call, which the interceptor has already denied. */
   permit(call: Call & { getPath(): string }): Permit {
     const permit = this.#permitOf(call, call.getPath());
     if ("details" in permit) throw new Error(permit.details);
@@ -55,29 +79,87 @@ export class CallerCheck {
     return "details" in permit ? permit : undefined;
   }
 
-  #intercept(path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
-    const permit = this.#permitOf(call, path);
-    if (!("details" in permit)) return this.#track(call, permit.submitter?.name);
-    return new ServerInterceptingCall(call, {
-      start: (next) => next({ onReceiveMetadata: () => call.sendStatus(permit) }),
-    });
+  #abort(name: string, problem: string): void {
+    for (const call of this.#open.get(name) ?? []) call.sendStatus(unauthenticated(problem));
   }
 
-  #track(call: ServerInterceptingCallInterface, name: string | undefined): ServerInterceptingCall {
-    if (name === undefined) return new ServerInterceptingCall(call);
-    const calls = this.#open.get(name) ?? new Set();
-    this.#open.set(name, calls.add(call));
-    const untrack = (): void => {
-      // This runs for the status and again for the close. By then, the user may have a new set.
-      if (calls.delete(call) && calls.size === 0) this.#open.delete(name);
+  #intercept(path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
+    const permit = this.#permitOf(call, path);
+    if ("details" in permit) {
+      return new ServerInterceptingCall(call, {
+        start: (next) => next({ onReceiveMetadata: () => call.sendStatus(permit) }),
+      });
+    }
+    const untrack = this.#track(call, permit.submitter?.name);
+    let stopLookup: Cancel | undefined;
+    const end = (): void => {
+      untrack();
+      stopLookup?.();
+    };
+    /** A unary handler starts when its caller half-closes, which may be long after the request. */
+    const withPermit = (proceed: (current: Permit) => void): void => {
+      const current = this.#permitOf(call, path);
+      if ("details" in current) call.sendStatus(current);
+      else proceed(current);
     };
     return new ServerInterceptingCall(call, {
-      start: (next) => next({ onCancel: untrack }),
+      start: (next) =>
+        next({
+          onReceiveMessage: (request: object, pass) =>
+            withPermit((current) => {
+              stopLookup = this.#authorize(path, request, current, (refused) =>
+                refused === undefined ? pass(request) : call.sendStatus(refused),
+              );
+            }),
+          onReceiveHalfClose: (pass) => withPermit(() => pass()),
+          onCancel: end,
+        }),
       sendStatus: (sent, next) => {
-        untrack();
+        end();
         next(sent);
       },
     });
+  }
+
+  /** Returns the function that removes the call again. */
+  #track(call: AbortableCall, name: string | undefined): () => void {
+    if (name === undefined) return () => undefined;
+    const calls = this.#open.get(name) ?? new Set();
+    this.#open.set(name, calls.add(call));
+    return () => {
+      // This runs for the status and again for the close. By then, the user may have a new set.
+      if (calls.delete(call) && calls.size === 0) this.#open.delete(name);
+    };
+  }
+
+  /** Calls `decide` once, unless the returned lookup of a job is canceled. */
+  #authorize(path: string, request: object, permit: Permit, decide: Decide): Cancel | undefined {
+    const { submitter } = permit;
+    // Nodes and the node's own user may read everything.
+    const accesses = submitter === undefined ? [] : accessesOf(path, request);
+    const [refused] = accesses.flatMap((access) => this.#refusalFor(access, permit) ?? []);
+    const job = permit.allowsAllJobs ? undefined : accesses.find((access) => access.kind === "job");
+    if (refused !== undefined || job === undefined) return void decide(refused);
+    if (!isJobId(job.id)) return void decide(notFound(job.id));
+    return this.#node?.status(job.id, (found, silent) => {
+      if (found === undefined) decide(notFound(job.id, silent));
+      else decide(permit.allowsJob(found) ? undefined : forbiddenJob(permit, job.id));
+    });
+  }
+
+  #refusalFor(access: Access, { submitter, allowsCode }: Permit): Refusal | undefined {
+    if (access.kind === "unruled") return denied(`no rule permits ${access.name}`);
+    if (this.#node === undefined) return refusal(status.UNAVAILABLE, "the node is starting", { reason: "NOT_JOINED" });
+    if (access.kind === "job") return undefined;
+    if (access.kind === "code") {
+      const problem = "may not run user code; that needs the role code, which admin does not include";
+      return allowsCode ? undefined : denied(`${submitter?.name} ${problem}`);
+    }
+    const tooLong = sqlRefusal([access.query.sql]);
+    if (tooLong !== undefined) return tooLong;
+    const node = this.#node;
+    const refused = readRefusal({ ...access.query, submitter }, () => sourceNames(node.view()));
+    return refused && submitRefusal(refused);
   }
 
   #permitOf(call: Call, path: string): Permit | Refusal {
@@ -90,9 +172,14 @@ export class CallerCheck {
 const unauthenticated = (problem: string): Refusal =>
   refusal(status.UNAUTHENTICATED, problem, { reason: "CERTIFICATE_ENDED" });
 
+const denied = (problem: string): Refusal => refusal(status.PERMISSION_DENIED, problem, { reason: "FORBIDDEN" });
+
 function forbidden(caller: Caller, path: string): Refusal {
   const who = caller.kind === "user" ? `${caller.name} (${caller.roles.join(", ")})` : `a ${caller.kind} caller`;
-  return refusal(status.PERMISSION_DENIED, `${who} does not have permission to call ${callName(path)}`, {
-    reason: "FORBIDDEN",
-  });
+  return denied(`${who} does not have permission to call ${callName(path)}`);
+}
+
+function forbiddenJob({ submitter }: Permit, id: string): Refusal {
+  const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
+  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
 }

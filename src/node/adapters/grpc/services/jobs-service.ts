@@ -28,62 +28,22 @@ import { writeAll } from "../../../../wire/frames.js";
 import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { waitingMetadata } from "../../../../wire/waiting-metadata.js";
 import { requestFromWire, statusToWire } from "../../../../wire/wire-jobs.js";
-import { queryErrorToMetadata } from "../../../../wire/wire-query-error.js";
 import type { JobCallback, NodeService, SubmitRefusal, Submitted } from "../../../node-service.js";
-import type { Permit } from "../../../security/rights.js";
-import type { CallerCheck } from "./caller-check.js";
+import type { Gate } from "./gate.js";
+import { invalid, isJobId, noResult, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
-const MAX_SQL_BYTES = 64 * 1024;
 const MAX_CLIENT_KEY_BYTES = 256;
 /** Maximum number of additional queries that share a job's scan. */
 const MAX_EXTRA_QUERIES = 100;
 const MAX_TITLE_BYTES = 256;
 
-/** Within this time, an unresponsive member either recovers or becomes a suspect. */
-const RETRY_MS = 1_000;
 const REFUSE_AHEAD_MS = 1_000;
-/** Maximum number of members listed in an error, which must fit in a header. */
-const MAX_LISTED = 8;
-
-/** The format produced by `jobIdOf`. Other ids are rejected without asking any peer. */
-const JOB_ID = /^[0-9a-f]{20}$/;
 
 /** `query-call.ts` has the remaining method. */
 type JobCalls = Pick<JobsServer, "submit" | "getStatus" | "watchStatus" | "getResult" | "cancel" | "list">;
 type JobCall = ServerUnaryCall<{ readonly jobId: string }, unknown>;
 
-const CODES = {
-  "invalid-query": status.INVALID_ARGUMENT,
-  "invalid-argument": status.INVALID_ARGUMENT,
-  "source-unknown": status.NOT_FOUND,
-  "no-files": status.NOT_FOUND,
-  "holders-missing": status.FAILED_PRECONDITION,
-  "key-conflict": status.ALREADY_EXISTS,
-  "reached-elsewhere": status.UNAVAILABLE,
-  "not-joined": status.UNAVAILABLE,
-  leaving: status.UNAVAILABLE,
-  full: status.RESOURCE_EXHAUSTED,
-  "too-many-jobs": status.RESOURCE_EXHAUSTED,
-  "result-cap": status.OUT_OF_RANGE,
-  "too-few-copies": status.UNAVAILABLE,
-  forbidden: status.PERMISSION_DENIED,
-} as const satisfies Record<SubmitRefusal["code"], status>;
-
-export function jobsService(node: NodeService, callers: CallerCheck): JobCalls {
-  /** Calls `proceed` if the caller may access the job, and `refuse` otherwise. */
-  const withJob = (call: JobCall, refuse: (refused: Refusal) => void, proceed: (id: JobId) => void): void => {
-    const id = call.request.jobId as JobId;
-    const permit = callers.permit(call);
-    if (!JOB_ID.test(id)) refuse(unknownJob(id));
-    else if (permit.allowsAllJobs) proceed(id);
-    else {
-      whileOpen(call, node.status.bind(node, id), (found, silent) => {
-        if (found === undefined) refuse(notFound(id, silent));
-        else if (permit.allowsJob(found)) proceed(id);
-        else refuse(forbiddenJob(permit, found));
-      });
-    }
-  };
+export function jobsService(node: NodeService, gate: Gate): JobCalls {
   return {
     submit: (call, callback) => {
       const checked = checkSubmit(call.request.request, call.request.clientKey);
@@ -91,11 +51,7 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobCalls {
         callback(checked);
         return;
       }
-      const { submitter, maxJobs, allowsCode } = callers.permit(call);
-      if (checked.code !== undefined && !allowsCode) {
-        callback(forbiddenCode(submitter?.name));
-        return;
-      }
+      const { submitter, maxJobs } = gate.permit(call);
       let hasSentMetadata = false;
       const disconnected = new AbortController();
       const terms = {
@@ -149,7 +105,7 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobCalls {
         );
       }),
     list: (call, callback) => {
-      const permit = callers.permit(call);
+      const permit = gate.permit(call);
       const reply = (): void => {
         const seen = node.jobs().filter((job) => permit.allowsJob(job));
         const jobs = fitInMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
@@ -158,6 +114,16 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobCalls {
       node.fetchRunningJobs(guarded(call, reply));
     },
   };
+}
+
+/** Calls `proceed` unless the ID is malformed. The gate has already checked that the caller may access the job. */
+function withJob(
+  { request: { jobId } }: JobCall,
+  refuse: (refused: Refusal) => void,
+  proceed: (id: JobId) => void,
+): void {
+  if (isJobId(jobId)) proceed(jobId);
+  else refuse(notFound(jobId));
 }
 
 /** Passes the node's answers to `onAnswer`, and withdraws the request when the call ends. */
@@ -210,16 +176,13 @@ export function checkSubmit(
     return invalid("request.sql is empty; expected one SELECT statement");
   }
   if (wire.also.some((sql) => sql.trim() === "")) return invalid("request.also has an empty query");
-  const [sqlBytes = 0] = [sql, ...wire.also].map((sql) => Buffer.byteLength(sql)).sort((one, other) => other - one);
-  if (sqlBytes > MAX_SQL_BYTES) {
-    const details = `the query has ${sqlBytes} bytes; the maximum is ${MAX_SQL_BYTES}`;
-    return refusal(status.RESOURCE_EXHAUSTED, details, { reason: "QUERY_TOO_LONG" });
-  }
+  const tooLong = sqlRefusal([sql, ...wire.also]);
+  if (tooLong !== undefined) return tooLong;
   if (wire.also.length > MAX_EXTRA_QUERIES) {
     return invalid(`request.also has ${wire.also.length} queries; the maximum is ${MAX_EXTRA_QUERIES}`);
   }
   for (const [name, id] of Object.entries({ continues: wire.continues, series: wire.series })) {
-    if (id !== undefined && !JOB_ID.test(id))
+    if (id !== undefined && !isJobId(id))
       return invalid(`request.${name} is ${JSON.stringify(id.slice(0, 40))}, which is not a valid job id`);
   }
   const titleBytes = Buffer.byteLength(wire.title ?? "");
@@ -238,55 +201,6 @@ export function checkSubmit(
     }
     throw error;
   }
-}
-
-export const invalid = (details: string): Refusal =>
-  refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
-
-function forbiddenJob({ submitter }: Permit, { id }: JobStatus): Refusal {
-  const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
-  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
-}
-
-function forbiddenCode(name = "this caller"): Refusal {
-  const details = `${name} may not run user code; that needs the role code, which admin does not include`;
-  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN" });
-}
-
-export function submitRefusal(refused: SubmitRefusal): Refusal {
-  const reason = refused.code.toUpperCase().replaceAll("-", "_");
-  if (refused.code !== "too-few-copies") {
-    const metadata = {
-      ...("elsewhere" in refused && refused.elsewhere !== undefined && { elsewhere: refused.elsewhere }),
-      ...("queryError" in refused && queryErrorToMetadata(refused.queryError)),
-    };
-    return refusal(CODES[refused.code], refused.message, { reason, metadata });
-  }
-  const { jobId, copies } = refused;
-  const metadata = { job_id: jobId, copies: String(copies) };
-  return refusal(CODES[refused.code], `${refused.message} (job ${jobId})`, { reason, metadata });
-}
-
-export function noResult({ id, state, error, isQueryInvalid, queryError, hasInputChanged }: JobStatus): Refusal {
-  const why = error === null ? "" : `: ${error}`;
-  const cause = hasInputChanged === true && { cause: "INPUT_CHANGED" };
-  const info = { reason: "NO_RESULT", metadata: { job_id: id, state, ...cause, ...queryErrorToMetadata(queryError) } };
-  if (isQueryInvalid === true && error !== null) return refusal(status.INVALID_ARGUMENT, error, info);
-  return refusal(status.FAILED_PRECONDITION, `job ${id} is ${state} and has no result${why}`, info);
-}
-
-function unknownJob(id: JobId): Refusal {
-  const shown = id.slice(0, 40);
-  const details = `job "${shown}" was not found on any reachable node; list the jobs with logmr jobs (Jobs.List)`;
-  return refusal(status.NOT_FOUND, details, { reason: "JOB_UNKNOWN", metadata: { job_id: shown } });
-}
-
-/** Reports a job as unknown only if every member that might have it has responded. */
-function notFound(id: JobId, silent: readonly NodeId[] = []): Refusal {
-  if (silent.length === 0) return unknownJob(id);
-  const details = `job "${id}" was not found, but ${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`;
-  const metadata = { job_id: id, silent: silent.slice(0, MAX_LISTED).join(","), retry_ms: String(RETRY_MS) };
-  return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
 }
 
 function answerStatus(

@@ -10,13 +10,14 @@ import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { openedToWire } from "../../../../wire/wire-snapshot.js";
 import type { Permit } from "../../../security/rights.js";
 import type { SmallOutcome, SmallRequest, SmallService } from "../../../small/small-service.js";
-import type { CallerCheck } from "./caller-check.js";
-import { checkSubmit, invalid, noResult, submitRefusal } from "./jobs-service.js";
+import type { Gate } from "./gate.js";
+import { invalid, noResult, submitRefusal } from "./job-refusals.js";
+import { checkSubmit } from "./jobs-service.js";
 
 export const queryHandler =
-  (small: SmallService, callers: CallerCheck): JobsServer["query"] =>
+  (small: SmallService, gate: Gate): JobsServer["query"] =>
   (call) => {
-    const request = checkQuery(call.request, callers.permit(call));
+    const request = checkQuery(call.request, gate.permit(call));
     const answer = (outcome: SmallOutcome): void => {
       const refusal =
         outcome.kind === "refused"

@@ -1,4 +1,4 @@
-/** Handles `Cluster.RenewCertificate`. The caller's certificate has already been checked for expiry and revocation. */
+/** Handles `Cluster.RenewCertificate`. The gate has just checked the certificate's issuer, expiry and revocation. */
 
 import { X509Certificate } from "node:crypto";
 import { status } from "@grpc/grpc-js";

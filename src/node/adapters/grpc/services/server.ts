@@ -16,9 +16,9 @@ import type { Trust } from "../../../security/trust.js";
 import { pullManyResponseToBytes, pullResponseToBytes } from "../peers/pull-messages.js";
 import { alertsService } from "./alerts-service.js";
 import type { Audit } from "./audit-calls.js";
-import { CallerCheck } from "./caller-check.js";
 import { clusterService, type ServedNode } from "./cluster-service.js";
 import { dashboardsService } from "./dashboards-service.js";
+import { Gate } from "./gate.js";
 import { jobsService } from "./jobs-service.js";
 import { queryHandler } from "./query-call.js";
 import { addReflection } from "./reflection.js";
@@ -61,8 +61,8 @@ export async function openGrpcServer(
 ): Promise<GrpcServer> {
   // Errors are thrown anyway, and the library's own output would break the log format on stderr.
   if (process.env.GRPC_VERBOSITY === undefined) setLogVerbosity(logVerbosity.NONE);
-  const callers = new CallerCheck(trust, audit);
-  const server = new GuardedServer(callers.interceptors, log);
+  const gate = new Gate(trust, audit);
+  const server = new GuardedServer(gate.interceptors, log);
   const health = new HealthImplementation({ "": "NOT_SERVING" });
   const setHealth = (state: "SERVING" | "NOT_SERVING"): void => {
     for (const service of ["", ...SERVICES]) health.setStatus(service, state);
@@ -83,7 +83,7 @@ export async function openGrpcServer(
   return {
     address,
     serve: (served) => {
-      addNodeServices(server, callers, served);
+      addNodeServices(server, gate, served);
       setHealth("SERVING");
     },
     reportNotServing: () => setHealth("NOT_SERVING"),
@@ -96,12 +96,13 @@ export async function openGrpcServer(
 }
 
 /** Adds the services that clients call. */
-export function addNodeServices(server: Server, callers: CallerCheck, served: ServedNode): void {
-  server.addService(JobsService, { ...jobsService(served.node, callers), query: queryHandler(served.small, callers) });
-  server.addService(ClusterService, clusterService(served, callers));
-  server.addService(TailService, tailService(served.node, served.tails, callers));
-  server.addService(AlertsService, alertsService(served.alerts, callers));
-  server.addService(DashboardsService, dashboardsService(served.alerts.dashboards, callers));
+export function addNodeServices(server: Server, gate: Gate, served: ServedNode): void {
+  gate.guard(served.node);
+  server.addService(JobsService, { ...jobsService(served.node, gate), query: queryHandler(served.small, gate) });
+  server.addService(ClusterService, clusterService(served, gate));
+  server.addService(TailService, tailService(served.node, served.tails, gate));
+  server.addService(AlertsService, alertsService(served.alerts, gate));
+  server.addService(DashboardsService, dashboardsService(served.alerts.dashboards, gate));
 }
 
 /** Waits up to `graceMs` for in-flight calls, then closes. */

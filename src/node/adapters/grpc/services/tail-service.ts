@@ -29,7 +29,7 @@ import { type Refusal, refusal } from "../../../../wire/error-details.js";
 import { submitterFromWire, submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { NodeService } from "../../../node-service.js";
 import type { Trust } from "../../../security/trust.js";
-import type { CallerCheck } from "./caller-check.js";
+import type { Gate } from "./gate.js";
 
 export interface ServedTails {
   readonly feeds: NodeFeeds;
@@ -62,7 +62,7 @@ const LEAVING = (): Refusal => refusal(status.UNAVAILABLE, "the node is shutting
 
 type FollowCall = Parameters<TailServer["follow"]>[0];
 
-export function tailService(node: NodeService, served: ServedTails, callers: CallerCheck): TailServer {
+export function tailService(node: NodeService, served: ServedTails, gate: Gate): TailServer {
   let tails = 0;
   // Every open call listens for the shutdown.
   setMaxListeners(0, served.stopping);
@@ -73,7 +73,7 @@ export function tailService(node: NodeService, served: ServedTails, callers: Cal
         const problem = `this node already serves ${MAX_TAILS} tails; use another node`;
         const isFull = tails > MAX_TAILS;
         if (isFull) return Promise.resolve(refusal(status.RESOURCE_EXHAUSTED, problem, { reason: "FULL" }));
-        return serveTail(call, stream, { node, served, callers });
+        return serveTail(call, stream, { node, served, gate });
       }).finally(() => {
         tails -= 1;
       });
@@ -135,9 +135,9 @@ async function serveStream<Response>(
 async function serveTail(
   call: FollowCall,
   { signal, send, end }: ResponseStream<FollowResponse>,
-  { node, served, callers }: { node: NodeService; served: ServedTails; callers: CallerCheck },
+  { node, served, gate }: { node: NodeService; served: ServedTails; gate: Gate },
 ): Promise<Refusal | undefined> {
-  const permit = callers.permit(call);
+  const permit = gate.permit(call);
   const { submitter } = permit;
   const request = await readRequest(call, signal);
   if ("details" in request) return request;
@@ -153,7 +153,7 @@ async function serveTail(
         : followAt(holder, feed, { submitter, trust: served.trust }, stop),
   });
   const checkRights = (): void => {
-    const lapsed = callers.refusalOf(call);
+    const lapsed = gate.refusalOf(call);
     if (lapsed !== undefined) end(lapsed);
   };
   const rightsCheck = setInterval(guarded(call, checkRights), RIGHTS_CHECK_MS);
@@ -192,12 +192,9 @@ function checkRequest(
   // The only node with a source may have left since a resumed tail started.
   const known = ageMs === undefined ? sourceNames(node.view()) : query.inputs.map((input) => input.replace(/:.*/s, ""));
   const globs = sourceGlobsOf({ sql: "SELECT * FROM logs", inputs: query.inputs, submitter }, known);
-  if ("code" in globs) {
-    const isUnknown = globs.code === "source-unknown";
-    return isUnknown ? refusal(status.NOT_FOUND, globs.message, { reason: "SOURCE_UNKNOWN" }) : invalid(globs.message);
-  }
-  const denied = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
-  return submitter && denied && forbidden(submitter, denied.source);
+  if (!("code" in globs)) return undefined;
+  const isUnknown = globs.code === "source-unknown";
+  return isUnknown ? refusal(status.NOT_FOUND, globs.message, { reason: "SOURCE_UNKNOWN" }) : invalid(globs.message);
 }
 
 function searchProblem({ search }: TailQuery): string | undefined {
