@@ -6,7 +6,7 @@
 /** Also as the temporary files from which Docker renames them. */
 const DISTINCTIVE = /(?:^|\/)(?:\.tmp-)?(?:config\.v2|hostconfig)\.json\d*$/;
 const IN_CONTAINER =
-  /(?:^|\/)[0-9a-f]{64}\/(?:userdata\/)?(?:(?:config\.json|hostname|hosts|resolv\.conf(?:\.hash)?)$|(?:checkpoints|mounts|secrets|shm)\/)/;
+  /(?:^|\/)[0-9a-f]{64}\/(?:(?:userdata\/)?(?:config\.json|hostname|hosts|resolv\.conf(?:\.hash)?)$|(?:mounts|userdata)\/(?:secrets|shm)\/)/;
 
 /** `path` has forward slashes, and should include the container's directory. */
 export const isContainerMetadata = (path: string): boolean => DISTINCTIVE.test(path) || IN_CONTAINER.test(path);

@@ -9,6 +9,7 @@ import { digestOf } from "../base/digest.js";
 import { getOrCreate } from "../base/get-or-create.js";
 import { IdleCache } from "../base/idle-cache.js";
 import type { Digest, NodeId } from "../base/ids.js";
+import type { Member } from "../cluster/member.js";
 import type { ManifestFile } from "../job/manifest.js";
 import { isFile, type ManifestListing } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
@@ -21,6 +22,7 @@ import { callCatalog } from "../sources/model/listing.js";
 import type { ListingCatalog } from "./listing-catalog.js";
 import type { ListingStore, StoredListing } from "./listing-store.js";
 import { withoutRuledOut } from "./manifest-state.js";
+import { hasNewerFormats, listingFor } from "./revisions/previous-listing.js";
 import { ruleOutFiles } from "./search-indexes.js";
 import { splitRequest } from "./selections.js";
 import { withDigests } from "./with-digests.js";
@@ -78,15 +80,25 @@ export class HeldLists {
     this.#clock = clock;
   }
 
-  /** Lists the files, and returns a summary in their place. If a summary cannot describe them, the response is that for a job. */
-  list(question: Question, isOfSnapshot: boolean, done: (listing: Listing) => void): void {
+  /**
+   * Lists the files, and returns a summary in their place. If a summary cannot describe them, or has a format that one of `members`
+   * cannot read, the response is that for a job.
+   */
+  list(
+    question: Question,
+    { isOfSnapshot, members }: { readonly isOfSnapshot: boolean; readonly members: readonly Member[] },
+    done: (listing: Listing) => void,
+  ): void {
     const lists = isOfSnapshot ? this.#ofSnapshots : this.#ofSingleQueries;
     // The times that earlier scans have seen can skip old text.
     const needsLineage = (question.seekMs ?? question.extent?.sinceMs) !== undefined;
     this.#catalog.list(
       { ...question, detail: "sizes", needsLineage },
       (listing, dividesTails) => this.#hold(lists, { ...listing, question, dividesTails }),
-      (listing) => (listing.files.some(isExplicit) ? this.#catalog.describe(question, done) : done(listing)),
+      (listing) =>
+        listing.files.some(isExplicit) || hasNewerFormats(members, question, listing)
+          ? this.#catalog.describe(question, (described) => done(listingFor(members, question, described)))
+          : done(listing),
     );
   }
 

@@ -30,6 +30,8 @@ interface Listing {
 /** Per listing; enough to name the files that a result is missing. */
 const MAX_CACHED_FILES = 10_000;
 const MAX_CACHED_GLOBS = 100;
+/** Per source and holder. */
+const MAX_CACHED_RIGHTS = 64;
 
 export class LastListings {
   /** By node, which is null for a shared source, then by source, and then by rights. */
@@ -59,7 +61,10 @@ export class LastListings {
     else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
     const sources = this.#holders.get(part.node) ?? new Map<string, Map<string, Listing>>();
     const listings = sources.get(part.source) ?? new Map<string, Listing>();
-    sources.set(part.source, listings.set(rightsKeyOf(part.permitted), { files, globs }));
+    const rights = rightsKeyOf(part.permitted);
+    listings.delete(rights);
+    sources.set(part.source, listings.set(rights, { files, globs }));
+    for (const oldest of [...listings.keys()].slice(0, -MAX_CACHED_RIGHTS)) listings.delete(oldest);
     this.#holders.set(part.node, sources);
   }
 

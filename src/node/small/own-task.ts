@@ -39,6 +39,7 @@ export class OwnTask {
   run(done: (reply: HolderReply) => void): void {
     const { action, isOfSnapshot, questions } = this.#request;
     const { holder, lists } = this.#task;
+    const { members } = this.#ports.driver.view();
     const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void => {
       if (this.#isCanceled) return;
       this.cancel();
@@ -56,7 +57,8 @@ export class OwnTask {
     else
       gather(
         asked,
-        (question, listed: (listing: Listing) => void) => this.#ports.lists.list(question, isOfSnapshot, listed),
+        (question, listed: (listing: Listing) => void) =>
+          this.#ports.lists.list(question, { isOfSnapshot, members }, listed),
         (listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings)),
       );
   }

@@ -14,6 +14,16 @@ function withPreviousFormat(file: FileDescription, lacking: string): FileDescrip
   return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
 }
 
+/** Whether the summaries of a listing have a format that {@link listingFor} would rewrite in a list of files. */
+export const hasNewerFormats = (
+  members: readonly Member[],
+  { format: requested = "" }: DescribeRequest,
+  { lists = [] }: Listing,
+): boolean =>
+  lists.some(({ kinds }) => kinds.some(({ format }) => previousFormatString(format) !== format)) &&
+  previousFormatString(requested) === requested &&
+  clusterScope(members).lacking?.revisedFormats !== undefined;
+
 /** Returns the files in formats that all `members` can read, with a note on each that changed. A requested format stays. */
 export function listingFor(
   members: readonly Member[],

@@ -31,11 +31,13 @@ test("A container's metadata is no log, unless a local command names it", async 
     writeLog(`${container}/${name}`, 100);
   symlinkSync(at(`${container}/config.v2.json`), at("docker/.link"));
   writeLog("docker/hosts", 1);
+  writeLog(`runs/${"ab12".repeat(16)}/checkpoints/save.log`, 4);
   spawnSync("tar", ["-cf", at("docker.tar"), "--exclude=.link", "-C", at("docker"), "."]);
   const { grpc } = await processes.node(["--logs", `all=${at("docker")}`, "--logs", `one=${at(container)}`]);
   const lines = async (...words) => (await runClient(["query", "SELECT count(*) AS n", ...words, "--quiet"])).stdout;
   for (const [input, n] of [
     ["docker", 3],
+    ["runs", 4],
     ["docker/*/*", 2],
     ["docker.tar", 3],
     ["docker/*/config.v2.json", 100],

@@ -59,6 +59,7 @@ let trust: Trust;
 let grpc: GrpcServer;
 let http: StatusServer;
 let job: JobStatus;
+let laterStatus: JobStatus | undefined;
 /** The submitters seen, each with its job limit. */
 const submitters: unknown[] = [];
 
@@ -80,6 +81,7 @@ beforeAll(async () => {
     },
     watch: (_id, show) => {
       show({ ...job, state: "RUNNING" });
+      if (laterStatus !== undefined) setImmediate(show, laterStatus);
       return () => undefined;
     },
     cancel: (_id, done) => done({ ...job, state: "CANCELLED" }),
@@ -103,6 +105,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   job = jobOf("ada", ["web"]);
+  laterStatus = undefined;
 });
 afterAll(async () => {
   await Promise.all([grpc.stop(0), http.stop()]);
@@ -205,6 +208,15 @@ describe("gRPC", () => {
       [ada, undefined],
       [ada, 5],
     ]);
+  });
+
+  test("a job's later statuses are checked too, since a small query can become a job with more sources", async () => {
+    const [small, linked] = [{ ...jobOf("bob", ["web"]), state: "RUNNING" }, jobOf("bob", ["hr", "web"])];
+    [job, laterStatus] = [small, linked];
+    const seen: unknown[] = [];
+    const watch = (client: NodeClient) => client.watch(ID, ({ sources }) => seen.push(sources));
+    expect(await callAs(await credentialOf(file, { roles: ["read"] }), watch)).toMatchObject({ code: "forbidden" });
+    expect(seen).toEqual([["web"]]);
   });
 
   test("a user cannot act as a node, nor a node as a user", async () => {

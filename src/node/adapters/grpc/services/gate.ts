@@ -10,6 +10,7 @@ import {
   type ServerInterceptor,
   status,
 } from "@grpc/grpc-js";
+import type { JobStatus } from "../../../../job/status.js";
 import { readRefusal } from "../../../../planner/read-refusal.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import type { Cancel } from "../../../../ports/clock.js";
@@ -91,6 +92,7 @@ export class Gate {
       });
     }
     const untrack = this.#track(call, permit.submitter?.name);
+    let jobId: string | undefined;
     let stopLookup: Cancel | undefined;
     const end = (): void => {
       untrack();
@@ -107,11 +109,17 @@ export class Gate {
         next({
           onReceiveMessage: (request: object, pass) =>
             withPermit((current) => {
-              stopLookup = this.#authorize(path, request, current, (refused) =>
-                refused === undefined ? pass(request) : call.sendStatus(refused),
-              );
+              // Nodes and the node's own user may read everything.
+              const accesses = current.submitter === undefined ? [] : accessesOf(path, request);
+              const [refused] = accesses.flatMap((access) => this.#refusalFor(access, current) ?? []);
+              jobId ??= accesses.find((access) => access.kind === "job")?.id;
+              if (refused === undefined) pass(request);
+              else call.sendStatus(refused);
             }),
-          onReceiveHalfClose: (pass) => withPermit(() => pass()),
+          onReceiveHalfClose: (pass) =>
+            withPermit((current) => {
+              stopLookup = this.#lookUp(jobId, current, (refused) => (refused ? call.sendStatus(refused) : pass()));
+            }),
           onCancel: end,
         }),
       sendStatus: (sent, next) => {
@@ -132,19 +140,11 @@ export class Gate {
     };
   }
 
-  /** Calls `decide` once, unless the returned lookup of a job is canceled. */
-  #authorize(path: string, request: object, permit: Permit, decide: Decide): Cancel | undefined {
-    const { submitter } = permit;
-    // Nodes and the node's own user may read everything.
-    const accesses = submitter === undefined ? [] : accessesOf(path, request);
-    const [refused] = accesses.flatMap((access) => this.#refusalFor(access, permit) ?? []);
-    const job = permit.allowsAllJobs ? undefined : accesses.find((access) => access.kind === "job");
-    if (refused !== undefined || job === undefined) return void decide(refused);
-    if (!isJobId(job.id)) return void decide(notFound(job.id));
-    return this.#node?.status(job.id, (found, silent) => {
-      if (found === undefined) decide(notFound(job.id, silent));
-      else decide(permit.allowsJob(found) ? undefined : forbiddenJob(permit, job.id));
-    });
+  /** Checks the job that a request names, if any. Calls `decide` once, unless the lookup is canceled. */
+  #lookUp(id: string | undefined, permit: Permit, decide: Decide): Cancel | undefined {
+    if (id === undefined || permit.allowsAllJobs) return void decide();
+    if (!isJobId(id)) return void decide(notFound(id));
+    return this.#node?.status(id, (found, silent) => decide(found ? jobRefusal(permit, found) : notFound(id, silent)));
   }
 
   #refusalFor(access: Access, { submitter, allowsCode }: Permit): Refusal | undefined {
@@ -179,7 +179,13 @@ function forbidden(caller: Caller, path: string): Refusal {
   return denied(`${who} does not have permission to call ${callName(path)}`);
 }
 
-function forbiddenJob({ submitter }: Permit, id: string): Refusal {
+/**
+ * Returns undefined if the caller may see a job with this status. A handler must ask again for each status that it sends, because a
+ * small query can continue as a job that reads more sources through symlinks.
+ */
+export function jobRefusal(permit: Permit, job: JobStatus): Refusal | undefined {
+  if (permit.allowsJob(job)) return undefined;
+  const [{ submitter }, { id }] = [permit, job];
   const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
   return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
 }

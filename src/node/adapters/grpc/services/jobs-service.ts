@@ -1,14 +1,8 @@
 /** The `logmr.v1.Jobs` service: validates requests and maps refusals to gRPC status codes. */
 
 import { randomUUID } from "node:crypto";
-import {
-  type Deadline,
-  type ServerUnaryCall,
-  type ServerWritableStream,
-  type sendUnaryData,
-  status,
-} from "@grpc/grpc-js";
-import type { JobId, NodeId } from "../../../../base/ids.js";
+import { type Deadline, type ServerUnaryCall, type ServerWritableStream, status } from "@grpc/grpc-js";
+import type { JobId } from "../../../../base/ids.js";
 import type { WaitLimits } from "../../../../cluster/job/job-events.js";
 import {
   type GetResultResponse,
@@ -20,7 +14,6 @@ import type { AbsentMember } from "../../../../job/absent-member.js";
 import { type JobRequest, MAX_CODE_BYTES } from "../../../../job/request.js";
 import type { LazyResultTable } from "../../../../job/result.js";
 import { isTerminal, type JobStatus } from "../../../../job/status.js";
-import type { Cancel } from "../../../../ports/clock.js";
 import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
@@ -28,8 +21,8 @@ import { writeAll } from "../../../../wire/frames.js";
 import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { waitingMetadata } from "../../../../wire/waiting-metadata.js";
 import { requestFromWire, statusToWire } from "../../../../wire/wire-jobs.js";
-import type { JobCallback, NodeService, SubmitRefusal, Submitted } from "../../../node-service.js";
-import type { Gate } from "./gate.js";
+import type { FinishedJob, JobCallback, NodeService, SubmitRefusal, Submitted } from "../../../node-service.js";
+import { type Gate, jobRefusal } from "./gate.js";
 import { invalid, isJobId, noResult, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
 const MAX_CLIENT_KEY_BYTES = 256;
@@ -72,38 +65,25 @@ export function jobsService(node: NodeService, gate: Gate): JobCalls {
       node.submit(call.request.clientKey || randomUUID(), request, guarded(call, answer), terms);
     },
     getStatus: (call, callback) =>
-      withJob(call, callback, (id) => {
-        whileOpen(call, node.status.bind(node, id), (found, silent) => answerStatus(id, found, silent, callback));
-      }),
+      askAbout(call, { gate, refuse: callback, ask: node.status.bind(node) }, (found) =>
+        callback(null, { status: statusToWire(found) }),
+      ),
     watchStatus: (call) => {
-      const refuse = (refused: Refusal): unknown => call.emit("error", refused);
-      withJob(call, refuse, (id) => {
-        const watch = new StatusStream(call);
-        whileOpen(call, node.watch.bind(node, id), (found, silent) => {
-          if (found === undefined) refuse(notFound(id, silent));
-          else watch.show(found);
-        });
-      });
+      const [watch, refuse] = [new StatusStream(call), (refused: Refusal): unknown => call.emit("error", refused)];
+      askAbout(call, { gate, refuse, ask: node.watch.bind(node) }, (found) => watch.show(found));
     },
     getResult: (call) => {
       const refuse = (refused: Refusal): unknown => call.emit("error", refused);
-      withJob(call, refuse, (id) => {
-        const { preview, also } = call.request;
-        const fetchResult = preview ? node.preview.bind(node, id) : node.result.bind(node, id);
-        whileOpen(call, fetchResult, (job, silent) => {
-          if (job === undefined) refuse(notFound(id, silent));
-          else if (job.table === undefined) refuse(noResult(job.status));
-          else writeResult(call, job.status, job.table, also);
-        });
+      const ask = call.request.preview ? node.preview.bind(node) : node.result.bind(node);
+      askAbout(call, { gate, refuse, ask }, (job) => {
+        if (job.table === undefined) refuse(noResult(job.status));
+        else writeResult(call, job.status, job.table, call.request.also);
       });
     },
     cancel: (call, callback) =>
-      withJob(call, callback, (id) => {
-        node.cancel(
-          id,
-          guarded(call, (found, silent) => answerStatus(id, found, silent, callback)),
-        );
-      }),
+      askAbout(call, { gate, refuse: callback, ask: node.cancel.bind(node) }, (found: JobStatus) =>
+        callback(null, { status: statusToWire(found) }),
+      ),
     list: (call, callback) => {
       const permit = gate.permit(call);
       const reply = (): void => {
@@ -116,23 +96,30 @@ export function jobsService(node: NodeService, gate: Gate): JobCalls {
   };
 }
 
-/** Calls `proceed` unless the ID is malformed. The gate has already checked that the caller may access the job. */
-function withJob(
-  { request: { jobId } }: JobCall,
-  refuse: (refused: Refusal) => void,
-  proceed: (id: JobId) => void,
-): void {
-  if (isJobId(jobId)) proceed(jobId);
-  else refuse(notFound(jobId));
+interface JobQuestion<Answer> {
+  readonly gate: Gate;
+  /** May return a function that withdraws the question. */
+  readonly ask: (id: JobId, onAnswer: JobCallback<Answer>) => unknown;
+  readonly refuse: (refused: Refusal) => void;
 }
 
-/** Passes the node's answers to `onAnswer`, and withdraws the request when the call ends. */
-function whileOpen<Answer>(
+/** Asks the node about the job of a request, and passes the answers that the caller may see to `show` until the call ends. */
+function askAbout<Answer extends JobStatus | FinishedJob>(
   call: JobCall,
-  request: (onAnswer: JobCallback<Answer>) => Cancel,
-  onAnswer: JobCallback<Answer>,
+  { gate, ask, refuse }: JobQuestion<Answer>,
+  show: (answer: Answer) => void,
 ): void {
-  if (!call.cancelled) call.on("cancelled", request(guarded(call, onAnswer)));
+  const [id, permit] = [call.request.jobId, gate.permit(call)];
+  const onAnswer: JobCallback<Answer> = (answer, silent) => {
+    if (answer === undefined) return refuse(notFound(id, silent));
+    const refused = jobRefusal(permit, "status" in answer ? answer.status : answer);
+    return refused === undefined ? show(answer) : refuse(refused);
+  };
+  if (!isJobId(id)) refuse(notFound(id));
+  else if (!call.cancelled) {
+    const withdraw = ask(id, guarded(call, onAnswer));
+    if (typeof withdraw === "function") call.on("cancelled", () => withdraw());
+  }
 }
 
 function writeResult(
@@ -201,16 +188,6 @@ export function checkSubmit(
     }
     throw error;
   }
-}
-
-function answerStatus(
-  id: JobId,
-  found: JobStatus | undefined,
-  silent: readonly NodeId[] | undefined,
-  callback: sendUnaryData<{ status: ReturnType<typeof statusToWire> | undefined }>,
-): void {
-  if (found === undefined) callback(notFound(id, silent));
-  else callback(null, { status: statusToWire(found) });
 }
 
 /** Streams statuses to a client. A slow client skips intermediate statuses and receives the latest one. */
