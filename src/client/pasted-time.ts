@@ -12,7 +12,7 @@ const LAYOUTS = [
   String.raw`(?:(?:mon|tue|wed|thu|fri|sat|sun) )?(?<month>[a-z]{3}) +(?<day>\d\d?)(?: ${CLOCK}${OFFSET})?(?: (?<year>\d{4}))?`,
   String.raw`(?<day>\d\d?)/(?<month>[a-z]{3})/(?<year>\d{4})(?:[: ]${CLOCK}${OFFSET})?`,
   String.raw`(?<year>\d{4})/(?<month>\d\d)/(?<day>\d\d)(?: ${CLOCK}${OFFSET})?`,
-  String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d) (?=.*,)${CLOCK}${OFFSET}`,
+  String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d)[ T](?=.*,)${CLOCK}${OFFSET}`,
 ];
 
 const partsOf = (text: string): Readonly<Record<string, string | undefined>> | undefined =>
@@ -23,6 +23,12 @@ export function isPastedWithoutZone(text: string): boolean {
   const parts = partsOf(text);
   return parts !== undefined && parts.offset === undefined && pastedTime(text, Date.now()) !== undefined;
 }
+
+/** Whether the text is a date or a timestamp in ISO 8601 that has no offset. */
+export const isIsoWithoutZone = (text: string): boolean => /^\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?$/i.test(text);
+
+/** Whether such a timestamp looks copied from a log, rather than typed: it has seconds after a space, or a fraction. */
+export const isLoggedIso = (text: string): boolean => /^\d{4}-\d\d-\d\d(?: [\d:]{8}|[ T][\d:]{8}\.\d+)$/.test(text);
 
 /** February 29 recurs within this many years. */
 const MAX_YEARS = 8;

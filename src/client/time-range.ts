@@ -1,11 +1,12 @@
 /** Parses `--since`, `--until` and `--tz`, and the library options with the same names. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { orElse } from "../base/or-else.js";
 import { DAY_MS } from "../base/time-units.js";
 import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
 import { CommandError, EXIT } from "./exit-codes.js";
-import { isPastedWithoutZone, pastedTime } from "./pasted-time.js";
+import { isIsoWithoutZone, isLoggedIso, isPastedWithoutZone, pastedTime } from "./pasted-time.js";
 import type { TimeRange } from "./query-client.js";
 
 export interface TimeFlags {
@@ -34,7 +35,8 @@ export function timesOf(flags: TimeFlags, logZone?: string, prefix = "--"): Time
 
 /** Returns the zone in which to parse a time. A timestamp that is copied from a log is in the zone of that log. */
 export function zoneOfTime(text: string, zone: string | undefined, logTz: string | undefined): TimeZone | undefined {
-  const name = logTz !== undefined && isPastedWithoutZone(text) ? zoneNameOf(logTz, "--log-tz") : zone;
+  const isFromLog = isPastedWithoutZone(text) || (zone === undefined && isLoggedIso(text));
+  const name = logTz !== undefined && isFromLog ? zoneNameOf(logTz, "--log-tz") : zone;
   return name === undefined ? undefined : timeZoneNamed(name);
 }
 
@@ -81,6 +83,11 @@ function recentTime(
 
 /** Returns a note if a time such as `21:32` may be read in another zone than that of the user's clock or log. */
 export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() }: TimeFlags): readonly string[] {
+  const iso = [since, until].find((text = "") => isIsoWithoutZone(text) && (tz !== undefined || !isLoggedIso(text)));
+  if (iso !== undefined && logTz !== undefined && logTz !== (tz ?? "UTC") && tz !== "log") {
+    const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
+    return [`"${iso}" is read ${zone}. For the zone of the log, pass --tz ${logTz}.`];
+  }
   const pasted = [since, until].find((text) => text !== undefined && isPastedWithoutZone(text));
   if (pasted !== undefined && logTz === undefined && tz !== "log") {
     const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
@@ -93,6 +100,21 @@ export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() 
   if (time === undefined || tz !== undefined || (logTz === undefined && new Date().getTimezoneOffset() === 0))
     return [];
   return [`"${time}" is read as UTC. For your own time zone, pass --tz ${logTz ?? "local"}.`];
+}
+
+const HALF_YEAR_MS = 183 * DAY_MS;
+
+/** Returns a warning if `until` has no year and shortly precedes `since`, so that the range ends in the next year. */
+export function reversedRangeWarning(flags: TimeFlags): string | undefined {
+  const { until = "", tz, nowMs = Date.now() } = flags;
+  const { sinceMs, untilMs, timeZone } = orElse<TimeRange>(() => timesOf(flags, tz === "log" ? "UTC" : undefined), {});
+  if (sinceMs === undefined || untilMs === undefined || untilMs - sinceMs < HALF_YEAR_MS) return undefined;
+  const earlierMs = pastedTime(until, nowMs, zoneOfTime(until, timeZone, flags.logTz), sinceMs - HALF_YEAR_MS);
+  const [earlierYear, sinceYear, untilYear] = [earlierMs ?? untilMs, sinceMs, untilMs].map((ms) =>
+    new Date(ms).getUTCFullYear(),
+  );
+  if (earlierMs === undefined || earlierMs > sinceMs || earlierYear !== sinceYear) return undefined;
+  return `--until "${until}" is not after --since in ${sinceYear}, so it is read in ${untilYear}. Swap the two times, or add the year.`;
 }
 
 /** Turns `2026-3-8 9:39` into `2026-03-08 09:39`. */

@@ -6,7 +6,7 @@ import { safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
-import { type TimeFlags, timesOf } from "../../client/time-range.js";
+import { reversedRangeWarning, type TimeFlags, timesOf } from "../../client/time-range.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { ForgetResponse } from "../../generated/logmr/v1/cluster.js";
@@ -49,6 +49,13 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
     );
   }
   const { sinceMs, untilMs } = timesOf(flags);
+  if (flags.yes === true && flags.dryRun !== true && reversedRangeWarning(flags) !== undefined) {
+    const problem = `--until "${flags.until}" precedes --since, so the range would end in the next year`;
+    throw new CommandError(
+      EXIT.usage,
+      `${problem}; nothing was removed. Swap the two times, or add the year to --until`,
+    );
+  }
   const wireTime = (ms: number | undefined): bigint | undefined =>
     ms === undefined ? undefined : BigInt(Math.ceil(ms));
   const query = { search, inputs, sinceMs: wireTime(sinceMs), untilMs: wireTime(untilMs) };

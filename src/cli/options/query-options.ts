@@ -6,7 +6,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
 import type { ClientOptions } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
-import { noteOnRecentTimes } from "../../client/time-range.js";
+import { noteOnRecentTimes, reversedRangeWarning } from "../../client/time-range.js";
 import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
 import { checkOutputFile, isParquetName } from "../output/output-file.js";
@@ -103,7 +103,8 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
       `use this time zone for days, displayed times and --since: Europe/Berlin, +02:00, local or log (default: ${defaultZone})`,
     )
     .hook("preAction", (_program, action) => {
-      printNotes(noteOnRecentTimes(action.opts()), action.opts());
+      const reversed = reversedRangeWarning(action.opts());
+      printNotes([...noteOnRecentTimes(action.opts()), ...(reversed === undefined ? [] : [reversed])], action.opts());
     });
 
 export const tableFormatOption = (formats: readonly string[] = OUTPUT_FORMATS): Option =>

@@ -1,17 +1,33 @@
 /** Suggests logmr's spelling for a search that uses the operators of another language, and therefore finds nothing. */
 
-import { parseSearch, regexReadingOf, respelledSearch, type Search, searchTextOf } from "../../engine/front/search.js";
+import { orElse } from "../../base/or-else.js";
+import {
+  alternativeReadingsOf,
+  parseSearch,
+  type RegexReading,
+  regexReadingOf,
+  respelledSearch,
+  type Search,
+  searchTextOf,
+} from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
 import { matchesSample } from "./field-notes.js";
 
-/** Returns at most one note, for a search without matches. */
-export async function respellingNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+/** Each costs up to two queries of a sample. */
+const MAX_ALTERNATIVES = 8;
+
+/** Returns at most one note. A search with matches gets one only for an alternative that has none. */
+export async function respellingNotes(
+  snapshot: Snapshot,
+  search: Search,
+  hasMatches: boolean,
+): Promise<readonly Note[]> {
   try {
-    return (await operatorNotes(snapshot, search)) ?? (await regexNotes(snapshot, search));
+    const notes = hasMatches ? undefined : await operatorNotes(snapshot, search);
+    return notes ?? (await regexNotes(snapshot, search, hasMatches));
   } catch (error) {
-    // The search is not a valid regular expression either.
     if (error instanceof QueryError) return [];
     throw error;
   }
@@ -31,13 +47,22 @@ async function operatorNotes(snapshot: Snapshot, search: Search): Promise<readon
   return [noteOf("operator-as-word", `an operator was searched for as text; did you mean: ${text}`)];
 }
 
+async function regexNotes(snapshot: Snapshot, search: Search, hasMatches: boolean): Promise<readonly Note[]> {
+  const alternatives = alternativeReadingsOf(search.root).slice(0, MAX_ALTERNATIVES);
+  const whole = hasMatches || alternatives.length > 0 ? undefined : regexReadingOf(search);
+  for (const reading of whole === undefined ? alternatives : [whole]) {
+    const root = { kind: "word", text: reading.word } as const;
+    if (hasMatches && (await matchesSample(snapshot, { ...search, root }))) continue;
+    const notes = await notesOnReading(snapshot, reading);
+    if (notes.length > 0) return notes;
+  }
+  return [];
+}
+
 /** A word that is also plausible as text gets a note only if the regular expression has matches. */
-async function regexNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
-  const reading = regexReadingOf(search);
-  if (reading === undefined) return [];
-  const regex = searchTextOf([reading.source], { extendedRegexp: true });
-  if (!reading.isClear && !(await matchesSample(snapshot, parseSearch(regex)))) return [];
-  return [
-    noteOf("operator-as-word", `${reading.word} was searched for as text; for a regular expression, write ${regex}`),
-  ];
+async function notesOnReading(snapshot: Snapshot, { word, source, isClear }: RegexReading): Promise<readonly Note[]> {
+  // The word may not be a valid regular expression either.
+  const regex = orElse(() => searchTextOf([source], { extendedRegexp: true }), undefined);
+  if (regex === undefined || (!isClear && !(await matchesSample(snapshot, parseSearch(regex))))) return [];
+  return [noteOf("operator-as-word", `${word} was searched for as text; for a regular expression, write ${regex}`)];
 }

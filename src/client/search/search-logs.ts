@@ -7,6 +7,7 @@ import {
   fieldTestsOf,
   type LogRecord,
   lineCondition,
+  regexReadingOf,
   respelledSearch,
 } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
@@ -130,8 +131,8 @@ function screenFor(request: SearchRequest): InputScreen | undefined {
   if (sinceMs !== undefined && seeks && fieldTestsOf(search.root).every(({ name }) => name === "level"))
     return { sinceMs };
   // To suggest another spelling, or to recognize a subscript of a field, the search needs the files that do not match this one.
-  const needsAllFiles =
-    hasRange(request) || /\]\S*[:<>]\S/.test(search.text) || respelledSearch(search, () => false) !== undefined;
+  const hasOtherReading = (respelledSearch(search, () => false) ?? regexReadingOf(search)) !== undefined;
+  const needsAllFiles = hasRange(request) || /\]\S*[:<>]\S/.test(search.text) || hasOtherReading;
   const condition = needsAllFiles ? undefined : lineCondition(search);
   return condition === undefined ? undefined : { lineCondition: condition };
 }
@@ -250,7 +251,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const advise = async (): Promise<readonly Note[]> => [
     ...(mayBeEmpty ? await emptyRangeNotes(snapshot, request) : []),
     ...(foundNothing ? await shadowedFieldNotes(snapshot, request.search) : []),
-    ...(foundNothing ? await respellingNotes(snapshot, request.search) : []),
+    ...(await respellingNotes(snapshot, request.search, !foundNothing)),
     ...(foundNothing ? await missingUnitNotes(snapshot, request.search) : []),
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
     ...(await fieldNotes(snapshot, request.search, seekOf(request))),

@@ -30,7 +30,7 @@ export {
 } from "../search/log-record.js";
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";
-export { regexReadingOf } from "../search/regex-reading.js";
+export { alternativeReadingsOf, type RegexReading, regexReadingOf } from "../search/regex-reading.js";
 export { respelledSearch } from "../search/respell-search.js";
 export { NODE, type SearchScope, ZONE } from "../search/search-scope.js";
 export { fieldNamesOf, fieldTestsOf, MAX_PREDICATE_BYTES } from "../search/search-sql.js";

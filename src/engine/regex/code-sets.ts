@@ -64,6 +64,7 @@ export const CLASS_ESCAPES: ReadonlyMap<string, readonly CodeRange[]> = new Map(
 export const NAMED_CLASSES: ReadonlyMap<string, readonly CodeRange[]> = new Map<string, readonly CodeRange[]>([
   ["alnum", [DIGITS[0] ?? UPPER, UPPER, LOWER]],
   ["alpha", [UPPER, LOWER]],
+  ["ascii", [[0x00, 0x7f]]],
   [
     "blank",
     [
@@ -71,8 +72,17 @@ export const NAMED_CLASSES: ReadonlyMap<string, readonly CodeRange[]> = new Map<
       [0x20, 0x20],
     ],
   ],
+  [
+    "cntrl",
+    [
+      [0x00, 0x1f],
+      [0x7f, 0x7f],
+    ],
+  ],
   ["digit", DIGITS],
+  ["graph", [[0x21, 0x7e]]],
   ["lower", [LOWER]],
+  ["print", [[0x20, 0x7e]]],
   [
     "punct",
     [

@@ -1,10 +1,13 @@
 /** Implements the flags of grep by rewriting the text of a search, so that every node and command understands the result. */
 
-import { QueryError } from "../errors/query-error.js";
+import { groupsOf } from "../../base/group-by.js";
+import { orElse } from "../../base/or-else.js";
 import { phraseTerm } from "./edit-search.js";
 import { ignoringCase } from "./ignore-case.js";
 import { type FieldTest, type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
-import { partsOf, regexOfParts } from "./pattern-regex.js";
+import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
+import { posixRegexTerm } from "./posix-regex.js";
+import { nonWordClass } from "./word-boundary.js";
 
 export interface GrepFlags {
   /** `-F` */
@@ -19,39 +22,17 @@ export interface GrepFlags {
   readonly invertMatch?: boolean;
 }
 
-/** `\w` and `\b` know only ASCII, so the class also excludes the ranges of other alphabets, and of Chinese, Japanese and Korean. */
-const NON_WORD = String.raw`[^\w\xaa\xb5\xba\xc0-\xd6\xd8-\xf6\xf8-\x{1fff}\x{3041}-\x{d7a3}]`;
-
-/** A bracket expression, an escape, an interval without a minimum, or a slash. */
-const POSIX_TOKEN = /\[\^?\]?(?:\[:\w+:\]|\\[^\]]|[^\]])*\]|\\.|\{(?=,\d+\})|\//gs;
-
-function re2Token(token: string): string {
-  if (token === "\\<" || token === "\\>") return "\\b";
-  if (token === "{") return "{0";
-  if (token === "/") return "\\/";
-  if (!token.startsWith("[")) return token;
-  // In POSIX, a closing bracket at the start and a backslash at the end are members of the class.
-  const [, start = "", members = ""] = /^(\[\^?)(.*)\]$/s.exec(token) ?? [];
-  return `${start}${members.replace(/^\]|\\.|\\$|\//gs, (found) => (found.length === 1 ? `\\${found}` : found))}]`;
-}
-
-function regexTerm(source: string): string {
-  if (source === "") return '""';
-  const term = `/${source.replace(POSIX_TOKEN, re2Token)}/`;
-  // The parser takes anything else between slashes for a path.
-  if (parseSearch(term).root.kind === "regex") return term;
-  const problem = 'this expression has an unclosed "[" or ends with a backslash; to search for it literally, use -F';
-  throw new QueryError("syntax", source, source.length - 1, problem);
-}
-
 function termsOf(node: SearchNode): readonly (Pattern | FieldTest)[] {
   if ("operands" in node) return node.operands.flatMap(termsOf);
   return node.kind === "not" ? termsOf(node.operand) : [node];
 }
 
-function wordRegex(term: Pattern): string {
-  const source = term.kind === "regex" ? term.text : regexOfParts(partsOf(term), false).replaceAll("/", "\\/");
-  return `/(?:^|${NON_WORD})(?:${source})(?:${NON_WORD}|$)/`;
+const sourceOf = (term: Pattern): string =>
+  term.kind === "regex" ? term.text : regexOfParts(partsOf(term), false).replaceAll("/", "\\/");
+
+function wordRegex(...terms: readonly Pattern[]): string {
+  const words = terms.map((term) => `(?:${sourceOf(term)})`);
+  return `/(?:^|${nonWordClass()})${words.length === 1 ? words[0] : `(?:${words.join("|")})`}(?:${nonWordClass()}|$)/`;
 }
 
 function withWholeWord(text: string, term: Pattern | FieldTest): string {
@@ -63,8 +44,45 @@ function withWholeWord(text: string, term: Pattern | FieldTest): string {
   const { nameSpan, value, asText } = term;
   if (term.operator !== ":" || value.kind !== "word" || value.span?.start !== nameSpan.end) return text;
   const test = text.slice(nameSpan.start, value.span.end);
-  const isNoPart = `NOT /${regexOfParts(partsOf(asText), false).replaceAll("/", "\\/")}/ OR ${wordRegex(asText)}`;
+  const isNoPart = `NOT /${sourceOf(asText)}/ OR ${wordRegex(asText)}`;
   return `${text.slice(0, nameSpan.start)}( ${test} ( ${isNoPart} ) )${text.slice(value.span.end)}`;
+}
+
+/** The boundaries of a word are long, so this many alternatives share them. */
+const WORDS_PER_REGEX = 8;
+
+function withWholeWords(searches: readonly string[]): readonly string[] {
+  const roots = searches.map((text) => ({ text, root: parseSearch(text).root }));
+  const patterns = roots.flatMap(({ root }) => ("text" in root ? root : []));
+  const groups = groupsOf(patterns, (term, index) => `${ignoresCase(term)} ${Math.floor(index / WORDS_PER_REGEX)}`);
+  const others = roots.filter(({ root }) => !("text" in root));
+  return [
+    ...groups.map((terms) => wordRegex(...terms)),
+    ...others.map(({ text, root }) => termsOf(root).reduceRight(withWholeWord, text)),
+  ];
+}
+
+/** Matches nothing, and keeps an earlier slash, bracket or backtick from being closed by a later one. */
+const SEPARATOR = '("`]/." -"`]/.")';
+
+/** Turns the word `/admin` into a phrase, whose slash cannot open a regular expression. */
+function withQuotedPath(text: string, term: Pattern | FieldTest): string {
+  const { kind, text: word, span } = term.kind === "field" ? term.value : term;
+  const isPath = kind === "word" && /^\/[^*]*$/.test(word);
+  return isPath && span !== undefined ? text.slice(0, span.start) + phraseTerm(word) + text.slice(span.end) : text;
+}
+
+/** Joins valid searches so that each keeps its terms. They need no parentheses, because OR binds the least tightly. */
+function anyOf(searches: readonly string[]): string {
+  if (searches.length < 2) return searches.join("");
+  const termsIn = (text: string): readonly (Pattern | FieldTest)[] => termsOf(parseSearch(text).root);
+  const given = searches.map((text) => (text.trim() === "" ? '""' : text));
+  const valuesOf = (texts: readonly string[]): string =>
+    JSON.stringify(texts.flatMap(termsIn).map((term) => (term.kind === "field" ? term.value : term).text));
+  const values = valuesOf(given);
+  const keepsTerms = (text: string): boolean => orElse(() => valuesOf([text]) === values, false);
+  const quoted = given.map((text) => termsIn(text).reduceRight(withQuotedPath, text));
+  return [given, quoted].map((texts) => texts.join(" OR ")).find(keepsTerms) ?? given.join(` OR ${SEPARATOR} OR `);
 }
 
 /**
@@ -72,15 +90,14 @@ function withWholeWord(text: string, term: Pattern | FieldTest): string {
  * is an alternative of its own. Throws a QueryError that points at a mistake.
  */
 export function searchTextOf(alternatives: readonly string[], flags: GrepFlags): string {
-  const termOf = flags.fixedStrings === true ? phraseTerm : flags.extendedRegexp === true ? regexTerm : undefined;
-  const searches =
+  const termOf = flags.fixedStrings === true ? phraseTerm : flags.extendedRegexp === true ? posixRegexTerm : undefined;
+  let searches: readonly string[] =
     termOf === undefined
       ? alternatives.map((text) => text.replace(/^\s+(?=-)/, ""))
       : alternatives.flatMap((text) => text.split("\n")).map(termOf);
-  // They need no parentheses, because OR binds the least tightly.
-  let text = searches.join(" OR ");
-  if (flags.ignoreCase === true) text = ignoringCase(text);
-  if (flags.wordRegexp === true) text = termsOf(parseSearch(text).root).reduceRight(withWholeWord, text);
+  if (flags.ignoreCase === true) searches = searches.map(ignoringCase);
+  if (flags.wordRegexp === true) searches = withWholeWords(searches);
+  const text = anyOf(searches);
   if (flags.invertMatch !== true) return text;
   // The spaces keep the parentheses out of a word such as `handle(`.
   return `NOT ( ${parseSearch(text).terms.length === 0 ? '""' : text} )`;

@@ -1,5 +1,6 @@
 /** Implements `-i` by removing the capitals from a search, so that every node and command understands the result. */
 
+import { BRACKETS, withBothCases } from "./case-folding.js";
 import { type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
 
@@ -53,10 +54,15 @@ const asRegex = (edit: Edit, pattern: Pattern): Edit => ({
 /** A text with a capital that has no single lowercase letter, such as İ, stays as it is. */
 const lowercase = (text: string): string => (text.toLowerCase().length === text.length ? text.toLowerCase() : text);
 
-/** Escapes such as `\S` keep their case. If that leaves a capital, as in `\p{Lu}`, a flag is needed too. */
+/**
+ * Escapes such as `\S` keep their case, and so do brackets, where `[A-z]` is not `[a-z]`. If that leaves a capital, a flag is
+ * needed too.
+ */
 function lowercaseRegex(written: string): string {
-  const text = written
-    .slice(1, -1)
-    .replace(/\\[pP]\{\w+\}|\\.|\(\?P|(\p{Lu})/gu, (found, capital) => (capital ? lowercase(found) : found));
-  return `/${ignoresCase({ kind: "regex", text }) ? "" : "(?i)"}${text}/`;
+  const text = written.slice(1, -1).replace(CASED_TOKEN, (found, capital) => (capital ? lowercase(found) : found));
+  const flag = ignoresCase({ kind: "regex", text }) ? "" : "(?i)";
+  // Nodes of the previous release add the other cases only outside brackets, and only to a regex without capitals.
+  return `/${flag}${withBothCases(text, flag !== "")}/`;
 }
+
+const CASED_TOKEN = new RegExp(String.raw`\\.|\(\?P|${BRACKETS}|(\p{Lu})`, "gu");

@@ -35,9 +35,16 @@ function extended(text: string): string {
 }
 
 /** Returns undefined if no word of the search looks like a regular expression. Negated words do not count. */
-export function regexReadingOf({ root, text }: Search): RegexReading | undefined {
+export function regexReadingOf({ root, text }: Pick<Search, "root" | "text">): RegexReading | undefined {
   const words = wordsOf(root);
   const clear = words.find((word) => CLEAR_SYNTAX.test(word));
   const word = clear ?? words.find((one) => POSSIBLE_SYNTAX.test(one) || one === "|");
   return word === undefined ? undefined : { word, isClear: clear !== undefined, source: extended(text) };
+}
+
+/** Returns the reading of each word below an OR, where the matches of another alternative can hide that it has none. */
+export function alternativeReadingsOf(node: SearchNode): readonly RegexReading[] {
+  if (node.kind === "and") return node.operands.flatMap(alternativeReadingsOf);
+  const words = node.kind === "or" ? wordsOf(node).filter((word) => word !== "|") : [];
+  return words.flatMap((text) => regexReadingOf({ root: { kind: "word", text }, text }) ?? []);
 }

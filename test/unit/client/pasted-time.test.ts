@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { noteOnRecentTimes, timesOf } from "../../../src/client/time-range.js";
+import { noteOnRecentTimes, reversedRangeWarning, timesOf } from "../../../src/client/time-range.js";
 
 const nowMs = Date.parse("2026-03-27T10:00:00Z");
 const iso = (ms) => ms && new Date(ms).toISOString();
@@ -16,6 +16,10 @@ test.each([
   [{ since: "Mon Mar 02 10:00:00.123456 2020" }, "2020-03-02T10:00:00.123Z"],
   [{ since: "2026/03/02 10:00:00" }, "2026-03-02T10:00:00.000Z"],
   [{ since: "2026-03-02 10:00:00,250" }, "2026-03-02T10:00:00.250Z"],
+  [{ since: "2026-03-02 10:00:02,500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
+  [{ since: "2026-03-02 10:00:02.500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
+  [{ since: "2026-03-02T10:00:02.500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
+  [{ since: "2026-03-02 10:00:02", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.000Z"],
 ])("%j starts at %s", (flags, time) => {
   expect(iso(timesOf({ ...flags, nowMs }).sinceMs)).toBe(time);
 });
@@ -38,4 +42,24 @@ test("A note names the zone, unless the timestamp or --log-tz does", () => {
   expect(noteOnRecentTimes({ since: "Feb 30" })).toEqual([]);
   expect(noteOnRecentTimes({ since: "Mar 2 10:00", logTz: "local" })).toEqual([]);
   expect(noteOnRecentTimes({ since: "02/Mar/2026:10:00:00 +0100" })).toEqual([]);
+});
+
+test.each([
+  [{ since: "2026-03-02T10:00" }, "2026-03-02T10:00:00.000Z", "as UTC"],
+  [{ since: "2026-03-02 10:00:02.500", tz: "Europe/Berlin" }, "2026-03-02T09:00:02.500Z", "in the zone Europe/Berlin"],
+])("%j is not in the zone of the log, and a note says so", (given, time, zone) => {
+  const flags = { ...given, logTz: "Asia/Tokyo" };
+  expect(iso(timesOf(flags).sinceMs)).toBe(time);
+  expect(noteOnRecentTimes(flags)).toEqual([expect.stringContaining(`is read ${zone}`)]);
+});
+
+test.each([
+  ["Mar 5 10:00", "Mar 2 10:00", true],
+  ["Mar 5 10:00", "Mar 5 10:00", true],
+  ["2026-03-05", "Mar 2", true],
+  ["Dec 31 23:00", "Jan 1 01:00", false],
+  ["Jan 5", "Dec 20", false],
+  ["Mar 5 10:00", "Mar 2 10:00 2027", false],
+])("From %s until %s is reversed: %s", (since, until, isReversed) => {
+  expect(reversedRangeWarning({ since, until, nowMs }) !== undefined).toBe(isReversed);
 });

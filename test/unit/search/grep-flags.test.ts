@@ -37,6 +37,12 @@ const WORDS = [
   "10.0.0.1",
   "10.0.0.12",
   "user:ada",
+  "Übel",
+  "übel",
+  "ΟΔΟΣ",
+  "οδος",
+  "/admin",
+  "static/",
 ];
 const REGEXES = [
   "bot|caf",
@@ -53,13 +59,23 @@ const REGEXES = [
   "B[a-z]{,2} ",
   "f\\(x\\)",
   "[/.]0",
+  "[ÄÖÜ]bel",
+  "[^Ü ]bel",
+  "[äü-]bel",
+  " [A-Z_]ot",
+  "[[:upper:]]{2}",
+  "[[:upper:]][[:lower:]]el",
+  " [[:alpha:]]{4}$",
+  "f[^[:print:]]|[[:graph:]]{9}$",
+  "[[=a=]][[...]]b",
+  "Σ$",
 ];
 
 const draws = new RandomStream(1, "lines");
 const files = [0, 1, 2].map((index) => {
   const lines = Array.from({ length: [40, 6, 2][index] }, (_, minute) => {
     const words = Array.from({ length: draws.integer(1, 3) }, () => draws.pick(WORDS));
-    return `Mar  2 1${index}:${String(minute).padStart(2, "0")}:00 web app[7]: ${words.join(draws.pick([" ", ",", "-"]))}\n`;
+    return `Mar  2 1${index}:${String(minute).padStart(2, "0")}:00 web app[7]: ${words.join(draws.pick([" ", ",", "-", "،", "。", "・", "।", "ｘ", "の"]))}\n`;
   });
   writeFileSync(join(directory, `${index}.log`), lines.join(""));
   return join(directory, `${index}.log`);
@@ -88,7 +104,7 @@ test.skipIf(!hasGrep)("200 drawn searches find what grep finds (needs GNU grep)"
     const texts = Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(choices));
     const [invertMatch, wordRegexp] = [random.chance(0.4), random.chance(0.4)];
     // Without -i, logmr ignores case in the terms that have no capital.
-    const hasCapitals = texts.map((text) => /[A-Z]/.test(text));
+    const hasCapitals = texts.map((text) => /\p{Lu}|:upper:/u.test(text));
     const ignoreCase = random.chance(0.3) || new Set(hasCapitals).size > 1;
     const mode = random.pick(["", "", "-l", "-c"]);
     const flags = [
@@ -125,10 +141,37 @@ test.each([
   [["app:app"], { wordRegexp: true }, 48],
   [["-app:app"], { wordRegexp: true }, 0],
   [["-app:ap"], { wordRegexp: true }, 48],
+  [["nothing", ""], {}, 48],
+  [[...Array.from({ length: 100 }, (_, index) => `word${index}`), "web"], { wordRegexp: true }, 48],
 ])("%j with %j has %d matches", async (texts, flags, count) => {
   expect(await search(texts, flags, "-c")).toEqual([`${count}`]);
 });
 
 test.each(["[error", "path\\"])("-E refuses %s", (source) => {
   expect(() => searchTextOf([source], { extendedRegexp: true })).toThrow(/use -F/);
+});
+
+test.each([
+  [["/admin", "static/"]],
+  [["/ad*n", "static/"]],
+  [["/admin", '"static/ x"', "/api/"]],
+  [["message:/ad*", "static/"]],
+  [["/admin[", "x]/", "bots"]],
+  [["`bots", "x`:y", "Bot"]],
+])("%j finds the matches of each alternative", async (texts) => {
+  const apart = await Promise.all(texts.map((text) => search([text], {}, "")));
+  expect(apart.flat()).not.toEqual([]);
+  expect(new Set(await search(texts, {}, ""))).toEqual(new Set(apart.flat()));
+});
+
+test.each([
+  [["web", String.raw`bots\|robot`], "write /bots|robot/"],
+  [["web OR [Bb]ots"], "write /[Bb]ots/"],
+  [["nothing", "bots|robot"], "write /bots|robot/"],
+  [["web", "this|that"], undefined],
+])("an alternative of %j in the syntax of grep has the note %s", async (texts, advice) => {
+  const request = { search: parseSearch(searchTextOf(texts, {})) };
+  const { notes } = await searchLogs({ inputs: files, threads: 1 }, request, { onRecords: () => undefined });
+  const found = notes.filter(({ code }) => code === "operator-as-word").map(({ text }) => text);
+  expect(found).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
 });

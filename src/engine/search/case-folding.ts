@@ -1,0 +1,83 @@
+/** Extends `(?i)`, which covers only ASCII, to the letters of other alphabets. */
+
+import { getOrCreate } from "../../base/get-or-create.js";
+import { lazy } from "../../base/lazy.js";
+import { parseClass } from "../regex/parse-class.js";
+import type { CodeRange } from "../regex/pattern.js";
+import { PatternReader } from "../regex/pattern-reader.js";
+
+/** No later code point has a case. */
+const LAST_CASED = 0x1e943;
+/** These have none either: CJK and Hangul. */
+const CASELESS: readonly CodeRange[] = [
+  [0x2e00, 0xa63f],
+  [0xac00, 0xfaff],
+  [0x11900, 0x16dff],
+  [0x16f00, 0x1e8ff],
+];
+
+/** Maps each letter outside ASCII to all letters with the same capital, such as `σ`, `ς` and `Σ`. */
+const casesByLetter = lazy((): ReadonlyMap<number, readonly string[]> => {
+  const byCapital = new Map<string, string[]>();
+  for (let point = 0x80; point <= LAST_CASED; point += 1) {
+    point = CASELESS.find(([first]) => first === point)?.[1] ?? point;
+    const letter = String.fromCodePoint(point);
+    const capital = letter.toUpperCase();
+    if (capital !== letter && [...capital].length === 1) getOrCreate(byCapital, capital, () => []).push(letter);
+  }
+  const groups = Array.from(byCapital, ([capital, letters]) => [...letters, capital]);
+  return new Map(
+    groups.flatMap((cases) => cases.filter((one) => one > "\x7f").map((one) => [pointOf(one), cases] as const)),
+  );
+});
+
+const pointOf = (character: string): number => character.codePointAt(0) ?? 0;
+
+/** Returns a code point as an escape without capitals. */
+export const hexEscape = (point: number): string =>
+  point < 0x100 ? `\\x${point.toString(16).padStart(2, "0")}` : `\\x{${point.toString(16)}}`;
+
+/** A bracket expression in RE2 syntax. */
+export const BRACKETS = String.raw`\[\^?\]?(?:\[:\^?\w+:\]|[^\]\\]|\\.)*\]`;
+
+/** A group with flags, a parenthesis, a bracket expression, an escape, or a character outside ASCII. */
+const TOKEN = new RegExp(
+  String.raw`\(\?([ims]*)(?:-([ims]+))?[:)]|[()]|${BRACKETS}|\\x(?:\{\w+\}|\w\w)|\\.|[^\0-\x7f]`,
+  "gu",
+);
+
+/**
+ * Adds the other cases of each letter outside ASCII, wherever a valid regex ignores case: `é` becomes `[éÉ]`. `isIgnored`
+ * applies until a flag changes it.
+ */
+export function withBothCases(source: string, isIgnored: boolean): string {
+  if (!/[^\0-\x7f]|\\x/.test(source)) return source;
+  const outer: boolean[] = [];
+  let isFolded = isIgnored;
+  return source.replace(TOKEN, (token: string, on: string | undefined, off: string | undefined) => {
+    if (token === ")") isFolded = outer.pop() ?? isIgnored;
+    else if (!token.startsWith("(")) return isFolded ? folded(token) : token;
+    else if (!token.endsWith(")")) outer.push(isFolded);
+    if (on !== undefined) isFolded = (isFolded || on.includes("i")) && off?.includes("i") !== true;
+    return token;
+  });
+}
+
+function folded(token: string): string {
+  const isClass = token.startsWith("[");
+  if (!/[^\0-\x7f]|\\x/.test(token)) return token;
+  if (!isClass && !token.startsWith("\\")) {
+    const cases = casesByLetter().get(pointOf(token));
+    return cases === undefined ? token : `[${cases.join("")}]`;
+  }
+  const start = token.startsWith("[^") ? "[^" : "[";
+  const members = isClass ? token.slice(start.length, -1).replace(/^\^/, "\\^") : token;
+  const ranges = parseClass(new PatternReader(`[${members}]`), false);
+  const has = (point: number): boolean => ranges.some(([first, last]) => first <= point && point <= last);
+  const cases = [...casesByLetter()].flatMap(([point, letters]) => (has(point) ? letters : []));
+  const added = [...new Set(cases)].filter((letter) => !has(pointOf(letter)));
+  if (added.length === 0) return token;
+  // The members are written again, because a letter after a final hyphen would form a range.
+  const written = ranges.map(([first, last]) => hexEscape(first) + (last > first ? `-${hexEscape(last)}` : ""));
+  return `${start}${written.join("")}${added.join("")}]`;
+}
