@@ -168,3 +168,24 @@ function matchesOne(element: Element, character: string): boolean {
       return false;
   }
 }
+
+/**
+ * Returns a regular expression in RE2 syntax for the paths that a glob matches. Here, wildcards also match a leading dot, but none
+ * of the characters in `excluded`.
+ */
+export function globPattern(glob: string, excluded = ""): string {
+  const escaped = (character: string): string => character.replace(/[ -/:-@[-^`{-~]/g, "\\$&");
+  const any = `[^/${escaped(excluded)}]`;
+  const ofElement = (element: Element): string => {
+    if (element.kind === "text") return escaped(element.character);
+    if (element.kind !== "class") return element.kind === "star" ? `${any}*` : any;
+    const ranges = element.ranges.filter(([from, to]) => from <= to).map((range) => range.map(escaped).join("-"));
+    return element.negated ? `[^/${ranges.join("")}]` : `[${ranges.join("") || "\\x00"}]`;
+  };
+  const ofSegment = (segment: Segment, index: number, { length }: readonly Segment[]): string => {
+    if (segment === "any-depth") return index === length - 1 ? ".*" : "(?:.*/)?";
+    return segment.map(ofElement).join("") + (index === length - 1 ? "" : "/");
+  };
+  const alternatives = glob.length <= MAX_GLOB_LENGTH ? expandBraces(glob).map(parseSegments) : [];
+  return `(?:${[escaped(glob), ...alternatives.map((segments) => segments.map(ofSegment).join(""))].join("|")})`;
+}

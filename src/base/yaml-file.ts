@@ -140,9 +140,13 @@ export class YamlFile {
 
   /** `place` is a node or a character offset. */
   mistake(place: Node | number, problem: string, cause?: unknown): YamlError {
+    return new YamlError(this.placeOf(place), problem, cause);
+  }
+
+  /** Returns `FILE:LINE`. */
+  placeOf(place: Node | number): string {
     const offset = typeof place === "number" ? place : (place.range?.[0] ?? 0);
-    const { line } = this.#lines.linePos(offset);
-    return new YamlError(`${this.#path}:${line}`, problem, cause);
+    return `${this.#path}:${this.#lines.linePos(offset).line}`;
   }
 
   #resolve(node: Node): Node {

@@ -10,6 +10,8 @@ export interface AlertRule {
   readonly condition: RuleCondition;
   /** The inputs, as `NAME:glob`. If the SQL names its sources, these are the ones that it names. */
   readonly sources: readonly string[];
+  /** See `JobRequest.format`. It has the definitions of `alerts apply --formats`. */
+  readonly format?: string;
   /** The rule is evaluated at each multiple of this interval since the Unix epoch, called a tick. */
   readonly everyMs: number;
   /** A tick reads the records from `tick - windowMs` up to, but not including, `tick`. */

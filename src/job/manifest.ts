@@ -54,6 +54,8 @@ export interface FileKind
   /** Has only the names of the labels, which is enough for notes. */
   readonly pod?: FilePod;
   readonly hasInvalidUtf8?: boolean;
+  /** The names of the sets of computed fields whose globs match the files. Absent if the request has no such set. */
+  readonly fieldSets?: readonly string[];
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];
 }

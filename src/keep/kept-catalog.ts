@@ -288,7 +288,7 @@ export class KeptCatalog implements SourceCatalog {
 
   #inZone<Request extends DescribeRequest>(request: Request): Request {
     const format = this.#inner.formatFor(request.source, request.format);
-    return { ...request, ...(format !== undefined && { format }) };
+    return format === request.format ? request : { ...request, format };
   }
 
   #ownRequest(request: DescribeRequest): OwnRequest {

@@ -15,6 +15,7 @@ import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/
 import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
 import { isPodColumn } from "../sources/model/pod-columns.js";
+import { computedNamesIn } from "./computed-fields.js";
 import type { QueryState } from "./query-state.js";
 
 /** The part of a query's state that its notes depend on. */
@@ -65,11 +66,9 @@ export function mayReportDoubts({
   return takesExtremeOfTime || ["_time", "_level", "_message"].some((name) => columns.has(name));
 }
 
-export function canonicalNotes(
-  { request, traitsOf, formats }: NotedState,
-  facts: QueryFacts,
-  namesWhere: NamesWhere,
-): readonly Note[] {
+export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere: NamesWhere): readonly Note[] {
+  const { request, traitsOf, formats } = state;
+  const isComputed = (name: string, file: number): boolean => computedNamesIn(state, file).includes(name);
   const hasTimeRange = request.sinceMs !== undefined || request.untilMs !== undefined;
   // Commands such as `search` select these columns from `records()` only to show them, and have notes of their own.
   const uses = (name: string): boolean => !facts.readsRecords && facts.columns.has(name);
@@ -91,7 +90,8 @@ export function canonicalNotes(
     if (has("ambiguous-date", file)) return "ambiguous-date";
     return lacks("_time", format) ? "no-column" : undefined;
   };
-  const lacksLevels = (format: string, file: number): boolean => has("no-level", file) || lacks("_level", format);
+  const lacksLevels = (format: string, file: number): boolean =>
+    (has("no-level", file) || lacks("_level", format)) && !isComputed("_level", file);
   const range = hasTimeRange ? { excludedBy: "--since" } : {};
   return [
     ...MISSING_TIMES.flatMap((cause) =>
@@ -103,19 +103,21 @@ export function canonicalNotes(
     ),
     ...note("no-level", usesLevel, (format, file) => lacksLevels(format, file) && !isLevelOptional(format)),
     ...note("level-optional", usesLevel, (format, file) =>
-      lacksLevels(format, file) ? isLevelOptional(format) : has("details", file),
+      lacksLevels(format, file) ? isLevelOptional(format) : has("details", file) && !isComputed("_level", file),
     ),
-    ...note("two-levels", usesLevel, (_, file) => has("two-levels", file)),
+    ...note("two-levels", usesLevel, (_, file) => has("two-levels", file) && !isComputed("_level", file)),
     ...Object.entries(GUESSED_COLUMNS).flatMap(([column, derived]) =>
       note(
         "column-guessed",
         [column, ...derived].some((name) => facts.columns.has(name)),
-        (_, file) => traitsOf(file).doubts?.includes(guessedDoubt(column)) === true,
+        (_, file) =>
+          traitsOf(file).doubts?.includes(guessedDoubt(column)) === true &&
+          [column, ...derived].some((name) => facts.columns.has(name) && !isComputed(name, file)),
         { column },
       ),
     ),
     ...hiddenTimeNotes(facts.takesExtremeOfTime ? namesWhere((_, file) => has("time-in-text", file)) : []),
-    ...note("message-cut", usesMessage, (_, file) => has("cut", file)),
+    ...note("message-cut", usesMessage, (_, file) => has("cut", file) && !isComputed("_message", file)),
     ...ROW_DOUBTS.flatMap(([doubt, code]) =>
       note(code, usesRows, (format, file) => has(doubt, file) && !isJournal(format)),
     ),

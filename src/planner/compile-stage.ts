@@ -17,6 +17,7 @@ import { hasFeature } from "../job/features.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
+import { allComputedNames, appliedSetsOf, keysOfOtherFiles } from "./computed-fields.js";
 import { embeddedFieldColumns } from "./embedded-search.js";
 import { emptyColumnSearch } from "./empty-columns.js";
 import { withRecordKeys } from "./named-keys.js";
@@ -57,7 +58,10 @@ export function compileStage(state: QueryState): Stage {
 function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan => {
     const formats = distinctFormats(state, from);
-    return withRecordKeys(map, state, formats, nestedColumns(state, from, formats).keys);
+    return withRecordKeys(map, state, formats, [
+      ...nestedColumns(state, from, formats).keys,
+      ...keysOfOtherFiles(state, from),
+    ]);
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;
@@ -136,9 +140,21 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 /** Returns the columns that a query can name in the files of one FROM clause. */
 function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
-  const files = fieldsOfFiles(formats, podColumnsOf(state), !hasFeature(state, "revisedFormats"));
+  const files = fieldsOfFiles(
+    formats,
+    podColumnsOf(state),
+    allComputedNames(state, from),
+    !hasFeature(state, "revisedFormats"),
+  );
   return {
     ...files,
+    computed: appliedSetsOf(state, from).map((applied) => ({
+      ...applied,
+      absenceOf: (column) => {
+        if (nextSearch(state, column) !== undefined) return "unsearched";
+        return applied.set.isTested === true || state.isExcerpt === true ? "null" : "mistake";
+      },
+    })),
     fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],
   };
 }

@@ -97,7 +97,7 @@ export function draftManifest(
     ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request), gaps: gapsOf(inputs) }),
   };
-  const typed = isListed ? withKinds(frozen, kindsOf(found, files)) : frozen;
+  const typed = isListed ? withKinds(frozen, kindsOf(found, files, request.format)) : frozen;
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([

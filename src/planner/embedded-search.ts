@@ -16,6 +16,7 @@ import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql
 import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan } from "../engine/plan.js";
 import { LABEL_PREFIX } from "../job/pods.js";
+import { queriesOf } from "./computed-fields.js";
 import type { Lookup } from "./probe-results.js";
 import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
 
@@ -64,7 +65,7 @@ export function formatsWithEmbeddedField({ state, from, name }: Lookup, values: 
 export function embeddedFieldColumns(state: QueryState, formats: readonly string[]): readonly FieldName[] {
   const found = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name.toLowerCase()));
   const definition = literalOf("string", JSON.stringify([...found].sort()));
-  const queries = [state.request.sql, ...(state.request.also ?? [])].filter((sql) => sql.includes(EMBEDDED_PREFIX));
+  const queries = queriesOf(state.request).filter((sql) => sql.includes(EMBEDDED_PREFIX));
   const names = [...new Set(queries.flatMap(columnNamesOf))].filter(isPrefixed);
   return [
     { name: EMBEDDED_NAMES, type: "string", isHidden: true, definition },

@@ -5,6 +5,7 @@
 
 import { sqlName } from "../base/sql-text.js";
 import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql.js";
+import { queriesOf } from "./computed-fields.js";
 import { probeId, probeRows } from "./probe-results.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 import type { ColumnSearch } from "./unknown-columns.js";
@@ -15,8 +16,11 @@ export function emptyColumnSearch(
   fieldsOf: (from: string | null) => readonly FieldName[],
 ): ColumnSearch | undefined {
   if (hasDeclaredColumns(state.request)) return undefined;
-  const { sql, also = [] } = state.request;
-  const named = new Set([sql, ...also].flatMap(columnNamesOf).map((name) => name.toLowerCase()));
+  const named = new Set(
+    queriesOf(state.request)
+      .flatMap(columnNamesOf)
+      .map((name) => name.toLowerCase()),
+  );
   for (const from of state.filesByFrom?.keys() ?? [null]) {
     const fields = fieldsOf(from);
     const empty = fields.filter(({ name, holds }) => holds === "nothing" && named.has(name.toLowerCase()));

@@ -13,6 +13,8 @@ import {
   VERSIONED_STEPS,
 } from "../job/manifest.js";
 import { isFile, type ManifestEntry } from "../job/manifest-entry.js";
+import { fileName } from "../job/missing-input.js";
+import { matchingSetsOf } from "./computed-fields.js";
 import type { Described } from "./manifest-files.js";
 
 /** Notes name and count only the paths that the kinds have. These limits apply to all kinds together, and to each. */
@@ -31,15 +33,21 @@ export const isEmptyFile = ({
 }: Pick<PlannedFile, "isEmpty" | "scanSize" | "hasEmptyText">): boolean =>
   isEmpty === true || scanSize === 0 || hasEmptyText === true;
 
-/** Returns the kinds in the order of their first files. `files` are the manifest entries of `found`. */
-export function kindsOf(found: readonly Described[], files: readonly ManifestEntry[]): readonly FileKind[] {
+/** Returns the kinds in the order of their first files. `files` are the manifest entries of `found`, and `requested` is the value of `--format`. */
+export function kindsOf(
+  found: readonly Described[],
+  files: readonly ManifestEntry[],
+  requested: string | undefined,
+): readonly FileKind[] {
   const groups = new Map<
     string,
     { readonly traits: Omit<FileKind, "paths" | "listedAs">; readonly paths: Set<string> }
   >();
   for (const [index, file] of files.entries()) {
     const { list, description } = found[index] ?? {};
-    for (const { paths, ...own } of isFile(file) ? [kindOf(file, description?.hasInvalidUtf8)] : (list?.kinds ?? [])) {
+    for (const { paths, ...own } of isFile(file)
+      ? [kindOf(file, description?.hasInvalidUtf8, requested)]
+      : (list?.kinds ?? [])) {
       const traits = { ...own, ...definedOnly({ clauses: file.clauses }) };
       const key = canonicalJson({ ...traits, listedAs: undefined });
       const group = groups.get(key) ?? { traits, paths: new Set() };
@@ -55,13 +63,17 @@ export function kindsOf(found: readonly Described[], files: readonly ManifestEnt
   });
 }
 
-function kindOf(file: ManifestFile, hasInvalidUtf8: boolean | undefined): Omit<FileKind, "listedAs"> {
+function kindOf(
+  file: ManifestFile,
+  hasInvalidUtf8: boolean | undefined,
+  requested: string | undefined,
+): Omit<FileKind, "listedAs"> {
   const { source, path, format, encoding, offsetMinutes, doubts, hasUnlistedKeys, pod } = file;
   return {
     source,
     format,
     paths: [path],
-    ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys }),
+    ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys, fieldSets: matchingSetsOf(requested, fileName(file)) }),
     ...(encoding && VERSIONED_STEPS.some((step) => stepsOf(encoding).includes(step)) && { encoding }),
     ...(isEmptyFile(file) && { isEmpty: true }),
     ...(pod !== undefined && {

@@ -138,7 +138,7 @@ export class ListingCatalog implements SourceCatalog {
       nowMs,
     });
     const files = manifestFiles(found, { spanLevel, formats, seek, dividesTails, nowMs }).filter(isFile);
-    const kinds = kindsOf(found, files);
+    const kinds = kindsOf(found, files, request.format);
     if (JSON.stringify(kinds).length > MAX_KIND_CHARACTERS) return undefined;
 
     const summary: ListingSummary = {

@@ -51,6 +51,7 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
       offsetMinutes: files[file]?.offsetMinutes,
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,
+      fieldSets: files[file]?.fieldSets,
       hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),

@@ -19,6 +19,7 @@ import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { hasFeature } from "../job/features.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
+import { queriesOf } from "./computed-fields.js";
 import { isPrefixed } from "./embedded-search.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
@@ -33,7 +34,6 @@ export function withRecordKeys(
   formats: readonly string[],
   nested: readonly RecordKey[],
 ): MapPlan {
-  const { sql, also = [] } = state.request;
   const names = [...fieldsOfMap(map)].sort();
   const isKeyed = formats.some((format) => keyedSpecOf(format) !== undefined);
   const isInText = (name: string): boolean =>
@@ -46,7 +46,7 @@ export function withRecordKeys(
   );
   const inferred = inferredTypes(formats);
   const foundInText = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name));
-  const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();
+  const written = [...new Set(queriesOf(state.request).flatMap(columnNamesOf))].sort();
   const recordKeys = names.flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
     if (field === undefined && isPrefixed(name)) return [{ name, type: "codes", embedded: "anywhere" }];

@@ -18,6 +18,7 @@ import {
 import type { QueryPlan, RecordKey } from "../engine/plan.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
+import { queriesOf } from "./computed-fields.js";
 import { mayHaveEmbeddedFields } from "./embedded-search.js";
 import { type Lookup, probeRows } from "./probe-results.js";
 import { distinctFormats, type QueryState } from "./query-state.js";
@@ -79,7 +80,7 @@ export interface NestedColumns {
 }
 
 export function nestedColumns(state: QueryState, from: string | null, formats: readonly string[]): NestedColumns {
-  const queries = [state.request.sql, ...(state.request.also ?? [])];
+  const queries = queriesOf(state.request);
   const arrays = (state.results.size === 0 ? [] : [...new Set(queries.flatMap(columnNamesOf))]).flatMap((name) => {
     const [[array] = []] = probeRows({ state, from, name }, "array") ?? [];
     return typeof array === "string" ? { name, array } : [];

@@ -5,16 +5,16 @@ import { columnNamesOf } from "../engine/front/sql.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type FilePod, LABEL_PREFIX, parsePodPath, podValue } from "../job/pods.js";
 import { podField, type QueryPods } from "../sources/model/pod-columns.js";
+import { queriesOf } from "./computed-fields.js";
 import type { QueryParameters, QueryState } from "./query-state.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
 
 /** Returns the label columns that a query names, or undefined if it names neither a label nor `workload`. */
-export function labelColumnsOf({
-  sql,
-  also = [],
-}: Pick<QueryParameters, "sql" | "also">): readonly string[] | undefined {
-  const texts = [sql, ...also].filter((text) => /workload|label\./i.test(text));
+export function labelColumnsOf(
+  request: Pick<QueryParameters, "sql" | "also" | "format">,
+): readonly string[] | undefined {
+  const texts = queriesOf(request).filter((text) => /workload|label\./i.test(text));
   const names = [...new Set(texts.flatMap(columnNamesOf))];
   return texts.length === 0 ? undefined : names.filter((name) => name.toLowerCase().startsWith(LABEL_PREFIX));
 }

@@ -39,6 +39,8 @@ export interface FileTraits {
   readonly pod?: FilePod | undefined;
   /** See `ManifestFile.doubts`. */
   readonly doubts?: readonly string[] | undefined;
+  /** See `FileKind.fieldSets`. Without it, `name` decides. */
+  readonly fieldSets?: readonly string[] | undefined;
 }
 
 export interface QueryState {
@@ -55,6 +57,8 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
   readonly maxListValues?: number | undefined;
+  /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
+  readonly isExcerpt?: boolean;
   /** The features that some member of the cluster lacks. */
   readonly lacking?: LackingFeatures | undefined;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */

@@ -5,7 +5,8 @@ import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
 import { type FormatTraits, parseSuppliedFields, suppliedFields } from "../sources/model/format-fields.js";
-import { scannedFormats } from "./manifest-state.js";
+import { allComputedNames } from "./computed-fields.js";
+import { scannedFormats, stateOf } from "./manifest-state.js";
 
 export interface SnapshotFacts {
   /** The columns that the samples of the logs have, including hidden ones. */
@@ -33,7 +34,8 @@ export interface OpenedSnapshot {
 
 /** The job must have been planned with all features. `ofSameFormats` are the facts of files with the same formats, if known. */
 export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): SnapshotFacts {
-  const { fields, traits } = ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest)));
+  const { fields, traits } =
+    ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest), allComputedNames(stateOf(manifest))));
   const { files, lacking } = manifest;
   return {
     fields: [...fields],

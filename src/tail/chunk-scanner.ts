@@ -3,7 +3,7 @@
 import { sqlName } from "../base/sql-text.js";
 import { type ByteReader, Kernels } from "../engine/front/bytes.js";
 import { answerOf } from "../engine/front/execution.js";
-import { directiveOf, formatFrom, hasUnlistedKeys } from "../engine/front/formats.js";
+import { directiveOf, fieldSetsOf, formatFrom, hasUnlistedKeys } from "../engine/front/formats.js";
 import {
   type LogRecord,
   RECORD_COLUMNS,
@@ -58,6 +58,7 @@ export class ChunkScanner {
   readonly #requested: string | undefined;
   /** The columns for `LogRecord.values`. */
   readonly #columns: readonly string[];
+  readonly #isExcerpt: boolean;
   #format = "plain";
   /** Set once no other chunk of the format can change it. While a name is unknown, any chunk may have that field. */
   #plan: QueryPlan | undefined;
@@ -66,7 +67,14 @@ export class ChunkScanner {
   /** The compiler of the latest chunk's plan. */
   compiler: SearchCompiler | undefined;
 
-  constructor(search: Search, requestedFormat: string | undefined, columns: readonly string[] = []) {
+  /** With `hasAllColumns`, it is an error if a computed field reads a column that a chunk lacks. */
+  constructor(
+    search: Search,
+    requestedFormat: string | undefined,
+    columns: readonly string[] = [],
+    { hasAllColumns = false } = {},
+  ) {
+    this.#isExcerpt = !hasAllColumns;
     this.#columns = columns;
     this.#search = search;
     this.#requested = requestedFormat;
@@ -130,7 +138,10 @@ export class ChunkScanner {
         const stage = compileStage(state);
         if (stage.plan.part === undefined) {
           const mayGainNames = state.traitsOf(0).hasUnlistedKeys || mayHaveEmbeddedFields(state, null);
-          const hasAllNames = compiler.unknownNames.length === 0 && this.#columns.every((name) => present.has(name));
+          // A probe without a match may have been for a column of a computed field.
+          const hasAllInputs = state.results.size === 0 || fieldSetsOf(this.#requested).length === 0;
+          const hasAllNames =
+            hasAllInputs && compiler.unknownNames.length === 0 && this.#columns.every((name) => present.has(name));
           if (hasAllNames || !mayGainNames) this.#plan = stage.plan;
           return stage.plan;
         }
@@ -159,6 +170,7 @@ export class ChunkScanner {
       formats: [this.#format],
       traitsOf: () => traits,
       filesByFrom: undefined,
+      isExcerpt: this.#isExcerpt,
       lookups: new Map(),
       results: new Map(),
     };

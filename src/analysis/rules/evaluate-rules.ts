@@ -9,7 +9,7 @@ import { type Absences, allowingMissing, namingAbsent } from "./allow-missing.js
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { MAX_QUERIES, mayShareScan, observeSql } from "./observe-sql.js";
-import { type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
+import { inFormat, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 import { sharingScans } from "./shared-scans.js";
 import { collectingGaps, withGaps } from "./window-gaps.js";
 
@@ -80,7 +80,7 @@ export async function observeRules(
     for (const rule of some) gapsByRule.set(rule, gaps);
     const absent: Absences = new Map();
     for (const rule of some) absentByRule.set(rule, absent);
-    return collectingGaps(allowingMissing(run, some[0]?.allowMissing, absent), gaps);
+    return collectingGaps(allowingMissing(inFormat(run, some[0]?.format), some[0]?.allowMissing, absent), gaps);
   };
   for (const rule of rules) {
     const { condition } = rule;
@@ -90,7 +90,9 @@ export async function observeRules(
       observers.set(rule, await observePatterns(rule, condition, spanOf(rule), runFor([rule])).catch(failure));
     }
   }
-  const groups = groupBy(rules.filter(isCountRule), (rule) => JSON.stringify([scanKeyOf(rule), rule.allowMissing]));
+  const groups = groupBy(rules.filter(isCountRule), (rule) =>
+    JSON.stringify([scanKeyOf(rule), rule.allowMissing, rule.format]),
+  );
   for (const group of groups.values()) {
     const spans = group.map(spanOf);
     const firstMs = Math.min(...spans.map((span) => span.firstMs));

@@ -17,6 +17,8 @@ import { absenceReason, shortfallOf } from "../shortfall.js";
 export interface RuleRequest extends AnalysisRequest {
   /** What `FROM logs` reads. Empty if the SQL names its sources. */
   readonly inputs: readonly string[];
+  /** See `AlertRule.format`. */
+  readonly format?: string;
   /** Set only for the evidence in a notification. An evaluation must see every record. */
   readonly seek?: Seek;
   /** See `JobRequest.dropsHolders`. */
@@ -34,6 +36,12 @@ export interface RunRuleQuery {
   /** Describes the logs that the queries read. The default is a cluster. */
   readonly scope?: SearchScope | undefined;
 }
+
+/** Returns a function like `run`, which reads the logs in a rule's formats. */
+export const inFormat = (run: RunRuleQuery, format: string | undefined): RunRuleQuery =>
+  format === undefined
+    ? run
+    : Object.assign((request: RuleRequest) => run({ ...request, format }), { scope: run.scope });
 
 export const scopeOf = (run: RunRuleQuery): SearchScope => run.scope ?? { hasNodes: true };
 

@@ -11,6 +11,7 @@ import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { scopeText, withLabel } from "../../cluster/alerts/silences.js";
 import type { Labels } from "../../job/alert-rule.js";
 import { parseDuration } from "../options/durations.js";
+import { loadFormats, requestOf } from "../options/formats-option.js";
 import {
   type ListingColumn,
   type ListingFormat,
@@ -49,6 +50,7 @@ export function alertsCommand(): Command {
     new Command("apply")
       .description("create or replace the rules and receivers of a file")
       .argument("<file>", "the rules, in YAML; - reads standard input")
+      .option("--formats <file>", "store these user-defined formats and computed fields with the rules")
       .action(apply),
     new Command("list").description("show the state of each rule").addOption(listingOutputOption()).action(list),
     new Command("delete")
@@ -92,9 +94,18 @@ async function call<Response>({ node }: Flags, use: (alerts: AlertCalls) => Prom
   return await withNode(node, (client) => client.alerts(use));
 }
 
-async function apply(path: string, flags: Flags): Promise<void> {
+/** `$LOGMR_FORMATS` counts only if it has computed fields, which a rule that passes `alerts test` may depend on. */
+async function ruleFormatOf(formats: string | undefined): Promise<string | undefined> {
+  const own = await loadFormats(formats, false);
+  const isUsed = own !== undefined && (formats !== undefined || own.some(({ computed }) => computed !== undefined));
+  return isUsed ? await requestOf(undefined, own) : undefined;
+}
+
+async function apply(path: string, flags: Flags & { readonly formats?: string }): Promise<void> {
   const yaml = readRulesFile(path);
-  const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml));
+  const format = await ruleFormatOf(flags.formats);
+  if (format !== undefined) await (await import("../../client/remote/rule-formats.js")).checkRuleFormats(flags.node);
+  const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml, format));
   for (const { kind, name, action } of changes) standardOutput().write(`${safeText(`${kind} ${name} ${action}`)}\n`);
   printNotes(notes);
   printNotes(replicationNotes(replication));

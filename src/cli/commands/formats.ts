@@ -24,29 +24,41 @@ export function formatsCommand(): Command {
     .addOption(tableFormatOption())
     .action(async (name: string | undefined, flags: CustomFormatFlags & { readonly output?: OutputFormat }) => {
       const own = flags.ownFormats ?? [];
-      const text = own.find((format) => format.name === name)?.text ?? name;
+      const named = own.find((format) => format.name === name);
+      if (named?.computed !== undefined)
+        return await printTable(formatsTable([named], false), flags.output, standardOutput());
+      const text = named?.text ?? name;
       if (text === undefined && flags.output === undefined && standardOutput().isTTY === true)
         return await printNames(own);
       await printTable(text === undefined ? formatsTable(own) : formatTable(text), flags.output, standardOutput());
     });
 }
 
+const definitionOf = ({ text, computed }: NamedFormat): string =>
+  text === undefined ? `auto, for ${computed?.files?.[0]}` : splitPrefix(text).inner;
+
 /** On a terminal, the fields of all formats would take over a thousand rows. */
 async function printNames(own: readonly NamedFormat[]): Promise<void> {
-  const defined = own.map(({ name, text }) => [name, splitPrefix(text).inner]);
+  const defined = own.map((format) => [format.name, definitionOf(format)]);
   const known = [...FORMATS, ...SAMPLED_FORMATS].map(({ name, description }) => [name, description]);
   await printTable(textTable(["format", "description"], [...defined, ...known]), "table", standardOutput());
   standardOutput().write("\nFor the fields of a format, run: logmr formats NAME\n");
 }
 
 /** Returns a row for each field of each format. A format whose fields depend on the file has a single row. */
-export function formatsTable(own: readonly NamedFormat[] = []): ResultTable {
-  const defined = own.map(({ name, text }) => [name, null, null, splitPrefix(text).inner]);
+export function formatsTable(own: readonly NamedFormat[] = [], listsKnown = true): ResultTable {
+  const defined = own.flatMap((format) => [
+    [format.name, null, null, definitionOf(format)],
+    ...(format.computed?.fields ?? []).map(({ name, sql }) => [format.name, name, null, sql]),
+  ]);
   const fixed = FORMATS.flatMap((format) =>
     format.fields.map((field) => [format.name, field.name, field.type, field.description]),
   );
   const sampled = SAMPLED_FORMATS.map(({ name, description }) => [name, null, null, description]);
-  return textTable(["format", "field", "type", "description"], [...defined, ...fixed, ...sampled]);
+  return textTable(
+    ["format", "field", "type", "description"],
+    listsKnown ? [...defined, ...fixed, ...sampled] : defined,
+  );
 }
 
 /** Returns a row for each field of one format. Throws a `FormatError` for an unknown format. */

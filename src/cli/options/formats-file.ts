@@ -9,6 +9,8 @@ import { nearestName } from "../../engine/front/display.js";
 import {
   CUSTOM_NAME,
   customFormatString,
+  detectionRequest,
+  type FieldSet,
   type FieldSource,
   type FieldValue,
   FormatError,
@@ -19,14 +21,26 @@ import {
   runFieldProgram,
   TIME_UNITS,
 } from "../../engine/front/formats.js";
+import { checkFieldSet } from "../../engine/front/sql.js";
+import { computedField, fieldEntries, globsOf, hasSql, keysRead } from "./computed-entries.js";
+import { sampleValues } from "./computed-samples.js";
 
 export interface NamedFormat {
   readonly name: string;
-  /** The definition, as `formatByName` and nodes accept it. */
-  readonly text: string;
+  /** The definition, as `formatByName` and nodes accept it. Undefined for `format: auto`, which only adds fields. */
+  readonly text: string | undefined;
+  readonly computed?: FieldSet;
 }
 
-/** Throws a YamlError with the file name and line of a mistake. */
+const AUTO = "auto";
+
+interface Sample {
+  readonly line: Node;
+  readonly bytes: Buffer;
+  readonly expected: readonly (readonly [string, Node])[];
+}
+
+/** Throws a YamlError or a QueryError with the file name and line of a mistake. */
 export function parseFormatsFile(path: string, content: string, onWarning?: OnWarning): readonly NamedFormat[] {
   return new FormatsFile(path, content, onWarning).formats();
 }
@@ -41,47 +55,67 @@ class FormatsFile {
   formats(): readonly NamedFormat[] {
     const { contents } = this.#yaml;
     if (contents === null) return [];
-    return this.#yaml
-      .entries(contents, "a mapping from names to formats")
-      .map(([name, node]) => this.#format(name, node));
+    const entries = this.#yaml.entries(contents, "a mapping from names to formats");
+    const read = entries.map(([name, node]) => this.#format(name, node));
+    const detection = detectionRequest(read.flatMap(({ format }) => format.text ?? []));
+    for (const { format, samples } of read) this.#testComputed(format, samples, detection);
+    return read.map(({ format }) => format);
   }
 
-  #format(name: string, node: Node): NamedFormat {
+  #format(name: string, node: Node): { readonly format: NamedFormat; readonly samples: readonly Sample[] } {
     if (!CUSTOM_NAME.test(name))
       throw this.#yaml.mistake(node, `invalid format name "${name}"; use lowercase letters, digits, - and _`);
     const parts = new Map(this.#yaml.entries(node, `"format" and "samples" for ${name}`));
-    const unknown = [...parts].find(([key]) => !["format", "fields", "samples"].includes(key));
+    const unknown = [...parts].find(([key]) => !["format", "files", "fields", "samples"].includes(key));
     if (unknown !== undefined) {
       throw this.#yaml.mistake(
         unknown[1],
-        `unknown key "${unknown[0]}"; a format has "format", "fields" and "samples"`,
+        `unknown key "${unknown[0]}"; a format has "format", "files", "fields" and "samples"`,
       );
     }
     const definition = parts.get("format");
     if (definition === undefined)
       throw this.#yaml.mistake(node, `${name} has no "format", such as re:(?<time>\\S+) (?<message>.*)`);
-    const fields = parts.get("fields");
-    const sources =
-      fields === undefined
-        ? []
-        : this.#yaml.entries(fields, "a mapping from field names to keys").map((entry) => this.#source(entry));
-    const text = customFormatString({ name, sources, inner: this.#yaml.text(definition) });
-    const samples = parts.get("samples");
-    const listed =
-      samples === undefined
-        ? []
-        : this.#yaml.items(samples, '"samples" must be a list, where each item begins with "- line:"');
-    if (listed.length === 0)
-      throw this.#yaml.mistake(samples ?? node, `${name} needs "samples": example lines with their expected values`);
-    this.#testSamples(text, definition, listed);
-    return { name, text };
+    const isAuto = this.#yaml.text(definition) === AUTO;
+    const entries = fieldEntries(this.#yaml, parts.get("fields"));
+    const samples = this.#samples(parts.get("samples"));
+    const files = parts.get("files");
+    if (isAuto) {
+      if (entries.length === 0)
+        throw this.#yaml.mistake(node, `${name} has "format: auto", so it needs "fields" to add`);
+      const fields = entries.map((entry) => computedField(this.#yaml, entry));
+      const computed = { name, fields, files: globsOf(this.#yaml, files), isTested: samples.length > 0 };
+      return { format: { name, text: undefined, computed }, samples };
+    }
+    if (files !== undefined)
+      throw this.#yaml.mistake(
+        files,
+        '"files" needs "format: auto"; any other format applies to the files that it parses',
+      );
+    if (samples.length === 0)
+      throw this.#yaml.mistake(
+        parts.get("samples") ?? node,
+        `${name} needs "samples": example lines with their expected values`,
+      );
+    const sources = entries.filter((entry) => !hasSql(entry)).map((entry) => this.#source(entry));
+    const fields = entries.filter(hasSql).map((entry) => computedField(this.#yaml, entry));
+    const custom = { name, sources, inner: this.#yaml.text(definition) };
+    const text = customFormatString(custom);
+    const resolved = this.#testSamples(text, definition, samples, fields.length === 0);
+    if (fields.length === 0) return { format: { name, text }, samples };
+    const computed = { name, fields, isTested: true };
+    return {
+      format: { name, text: customFormatString({ ...custom, ...keysRead(computed, resolved) }), computed },
+      samples,
+    };
   }
 
   #source([field, node]: readonly [string, Node]): FieldSource {
     if (isScalar(node)) return { field, from: this.#yaml.text(node) };
     const parts = new Map(this.#yaml.entries(node, `the key that becomes ${field}`));
     const from = parts.get("from");
-    if (from === undefined) throw this.#yaml.mistake(node, `${field} needs "from": its key in the log`);
+    if (from === undefined)
+      throw this.#yaml.mistake(node, `${field} needs "from": its key in the log, or "sql": an expression`);
     const unitNode = parts.get("unit");
     // Without its unit, every value of the field would be off by a factor.
     const typo = [...parts].find(([key]) => nearestName(key, ["unit"]) !== undefined);
@@ -104,9 +138,9 @@ class FormatsFile {
     }
   }
 
-  /** The keys of JSON and logfmt are inferred from all samples together. */
-  #testSamples(text: string, definition: Node, samples: readonly Node[]): void {
-    const cases = samples.map((sample) => {
+  #samples(node: Node | undefined): readonly Sample[] {
+    const problem = '"samples" must be a list, where each item begins with "- line:"';
+    return (node === undefined ? [] : this.#yaml.items(node, problem)).map((sample) => {
       const parts = new Map(this.#yaml.entries(sample, `"line" and "expect"`));
       const line = parts.get("line");
       if (line === undefined) throw this.#yaml.mistake(sample, 'a sample needs a "line"');
@@ -115,20 +149,56 @@ class FormatsFile {
       const expected = expect === undefined ? [] : this.#yaml.entries(expect, "a mapping from field names to values");
       return { line, bytes: Buffer.from(this.#yaml.text(line)), expected };
     });
+  }
+
+  /** Returns the format of the samples. The keys of JSON and logfmt are inferred from all of them together. */
+  #testSamples(text: string, definition: Node, cases: readonly Sample[], testsValues: boolean): string {
     const bytes = Buffer.concat(cases.flatMap((one) => [one.bytes, Buffer.from("\n")]));
     const format = this.#resolved(text, definition, bytes);
     for (const { line, bytes: lineBytes, expected } of cases) {
       const names = new Set(expected.map(([name]) => name));
       const row = runFieldProgram(formatByName(format), new Uint8Array(lineBytes), names);
       if (row === undefined) throw this.#yaml.mistake(line, "this line does not match the format");
-      for (const [name, node] of expected) {
+      for (const [name, node] of testsValues ? expected : []) {
         const { type } = formatByName(format).fields.find((field) => field.name === name) ?? fieldNamed(name);
-        const value = valueText(row.values.get(name) ?? null, type);
-        const expectedValue = isScalar(node) && node.value === null ? null : this.#yaml.text(node);
-        if (!isSame(value, expectedValue, type))
-          throw this.#yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(expectedValue)}`);
+        this.#expect(name, valueText(row.values.get(name) ?? null, type), type, node);
       }
     }
+    return format;
+  }
+
+  /** `detection` chooses among all formats of the file. */
+  #testComputed({ text, computed }: NamedFormat, samples: readonly Sample[], detection: string): void {
+    if (computed === undefined) return;
+    checkFieldSet(computed);
+    if (samples.length === 0) return;
+    const names = [
+      ...computed.fields.map(({ name }) => name),
+      ...samples.flatMap(({ expected }) => expected.map(([name]) => name)),
+    ];
+    const columns = [...new Set(names)];
+    const rows = sampleValues(
+      text ?? detection,
+      computed,
+      samples.map(({ bytes }) => bytes),
+      columns,
+    );
+    for (const [index, { line, expected }] of samples.entries()) {
+      const row = rows[index];
+      if (row === undefined && expected.length > 0) throw this.#yaml.mistake(line, "this line does not start a record");
+      for (const [name, node] of expected) {
+        const value = row?.[columns.indexOf(name)] ?? null;
+        const type =
+          typeof value === "number" ? "f64" : /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(`${value}`) ? "timestamp" : "string";
+        this.#expect(name, value === null ? null : String(value), type, node);
+      }
+    }
+  }
+
+  #expect(name: string, value: string | null, type: string, node: Node): void {
+    const expectedValue = isScalar(node) && node.value === null ? null : this.#yaml.text(node);
+    if (!isSame(value, expectedValue, type))
+      throw this.#yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(expectedValue)}`);
   }
 
   #resolved(text: string, definition: Node, bytes: Uint8Array): string {

@@ -30,19 +30,10 @@ export function withCustomFormats(command: Command): Command {
     })
     .hook("preAction", async (_program, action) => {
       const { formats, format } = action.opts<{ formats?: string; format?: string }>();
-      const path = formats ?? process.env.LOGMR_FORMATS;
-      if (path === undefined || path === "") return;
-      const { parseFormatsFile } = await import("./formats-file.js");
-      const own = parseFormatsFile(path, readNamedFile(path, `the formats file ${path}`), (warning) => {
-        if (action.getOptionValue("quiet") !== true) printMessage(safeText(warning));
-      });
+      const own = await loadFormats(formats, action.getOptionValue("quiet") === true);
+      if (own === undefined) return;
       action.setOptionValue("ownFormats", own);
-      if (format !== undefined) {
-        action.setOptionValue("format", await withText(format, own));
-        return;
-      }
-      const { detectionRequest } = await import("../../engine/front/formats.js");
-      action.setOptionValue("format", detectionRequest(own.map(({ text }) => text)));
+      action.setOptionValue("format", await requestOf(format, own));
     })
     .hook("preAction", async (_program, action) => {
       const { format, logTz } = action.opts<{ format?: string; logTz?: string }>();
@@ -53,12 +44,41 @@ export function withCustomFormats(command: Command): Command {
     });
 }
 
+/** Reads the file of `--formats`, or else of `$LOGMR_FORMATS`. Returns undefined if there is neither. */
+export async function loadFormats(
+  named: string | undefined,
+  isQuiet: boolean,
+): Promise<readonly NamedFormat[] | undefined> {
+  const path = named ?? process.env.LOGMR_FORMATS;
+  if (path === undefined || path === "") return undefined;
+  const { parseFormatsFile } = await import("./formats-file.js");
+  return parseFormatsFile(path, readNamedFile(path, `the formats file ${path}`), (warning) => {
+    if (!isQuiet) printMessage(safeText(warning));
+  });
+}
+
+/** Returns the value of `--format` that has the definitions of a formats file. */
+export async function requestOf(format: string | undefined, own: readonly NamedFormat[]): Promise<string> {
+  const { detectionRequest, withFieldSets } = await import("../../engine/front/formats.js");
+  const sets = own.flatMap(({ computed }) => computed ?? []);
+  const isChosen = own.some(({ name, text }) => name === format && text === undefined);
+  const requested =
+    format === undefined || isChosen
+      ? detectionRequest(own.flatMap(({ text }) => text ?? []))
+      : await withText(format, own);
+  // `--format NAME` applies an entry with `format: auto` to all files, as it does any other entry.
+  const added = sets.flatMap((set) =>
+    set.files === undefined ? [] : set.name === format ? { ...set, files: ["*"] } : set,
+  );
+  return withFieldSets(requested, [...sets.filter(({ files }) => files === undefined), ...added]);
+}
+
 /** Replaces a user-defined name, as in `shop` or `compose:shop`, with its definition. */
 async function withText(requested: string, own: readonly NamedFormat[]): Promise<string> {
   const { parseSpec, withPrefix } = await import("../../engine/front/formats.js");
   const { prefixes, base } = parseSpec(requested);
   const named = own.find(({ name }) => base.kind === "named" && name === base.name);
-  return named === undefined
+  return named?.text === undefined
     ? requested
     : prefixes.reduceRight((inner, prefix) => withPrefix(prefix, inner), named.text);
 }

@@ -16,7 +16,7 @@ import { EXIT } from "../../client/exit-codes.js";
 import { missingText } from "../../client/missing-text.js";
 import { type NotesLength, noteLines, rankNotes } from "../../client/note-lines.js";
 import type { FirstUnparsedLine, QueryResult, UnparsedLines } from "../../client/query-client.js";
-import { parseSpec, printSpec } from "../../engine/front/format-spec.js";
+import { parseSpec, printSpec, withoutFieldSets } from "../../engine/front/format-spec.js";
 import { coverageText } from "../../job/coverage-text.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
@@ -145,8 +145,9 @@ function showCommand(patterns: readonly string[], firstPath: string | undefined,
   return `To see them, ${files.includes(STDIN) ? "pipe the same input to" : "run"}: ${command}`;
 }
 
-/** Returns the value of `--format` without what `--log-tz` added to it. */
-function givenFormat({ format }: ReadFlags): string | undefined {
+/** Returns the value of `--format` without computed fields and what `--log-tz` added. */
+function givenFormat(flags: ReadFlags): string | undefined {
+  const format = withoutFieldSets(flags.format);
   if (format === undefined) return undefined;
   const { prefixes, base } = parseSpec(format);
   if (base.kind === "detect" && base.custom.length === 0) return undefined;

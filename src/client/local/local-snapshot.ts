@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
+import { allComputedNames } from "../../planner/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
@@ -75,7 +76,17 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     return running.finally(() => observer?.onIdle?.());
   };
   const formats = [...new Set(logs.flatMap((log) => (log.isEmpty ? [] : log.format)))];
-  const { fields, traits } = parseSuppliedFields(suppliedFields(formats).filter((name) => name !== "_node"));
+  const computed = allComputedNames({
+    request: definedOnly({ format }),
+    formats: logs.map((log) => log.format),
+    filesByFrom: undefined,
+    traitsOf: (file) => ({
+      name: logs[file]?.path ?? "",
+      isEmpty: logs[file]?.isEmpty ?? true,
+      hasUnlistedKeys: false,
+    }),
+  });
+  const { fields, traits } = parseSuppliedFields(suppliedFields(formats, computed).filter((name) => name !== "_node"));
   const firstLog = logs.find(({ isEmpty }) => !isEmpty);
   return {
     names,

@@ -26,8 +26,10 @@ export class AlertCalls {
     this.#call = call;
   }
 
-  apply(file: string, yaml: string): Promise<ApplyRulesResponse> {
-    return this.#call((options, done) => this.#client.applyRules({ file, yaml }, new Metadata(), options, done));
+  apply(file: string, yaml: string, format?: string): Promise<ApplyRulesResponse> {
+    return this.#call((options, done) =>
+      this.#client.applyRules({ file, yaml, format }, new Metadata(), options, done),
+    );
   }
 
   list(): Promise<readonly ListedRule[]> {

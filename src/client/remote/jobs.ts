@@ -14,6 +14,7 @@ import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client
 import { bindInputs } from "./bind-inputs.js";
 import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
+import { refuseOlderFields } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { watchForBlock } from "./watch-for-block.js";
 import { watchPreviews } from "./watch-previews.js";
@@ -38,6 +39,7 @@ export async function jobRequestOf(
   const { title, continues, series, timeZone } = query;
   const also = query.also ?? [];
   const bound = await bindInputs(query.sql, options.inputs);
+  await refuseOlderFields(client, format);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
     const joined = tablesOfQuery(bound.sql).filter((from) => from.includes(":"));

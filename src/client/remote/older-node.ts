@@ -19,6 +19,18 @@ export async function refuseOutdatedPlanner(client: RoamingClient, members: read
   throw new CommandError(EXIT.failed, `${problem}; ${safeText(remedyFor(outdated))}`);
 }
 
+/** Throws if a value of `--format` has computed fields, and the node would report them as an invalid format. */
+export async function refuseOlderFields(client: RoamingClient, format: string | undefined): Promise<void> {
+  if (format === undefined || checkedClients.has(client)) return;
+  if ((await import("../../engine/front/format-spec.js")).fieldSetsOf(format).length === 0) return;
+  const { self, members } = await client.cluster();
+  if (!members.some((member) => member.id === self && isCurrent(member)))
+    throw await olderNodeError(client, "compute fields");
+  checkedClients.add(client);
+}
+
+const checkedClients = new WeakSet<RoamingClient>();
+
 /** Names the versions of the node and of this client. `action` completes "which cannot …". */
 export async function olderNodeError(client: RoamingClient, action: string): Promise<CommandError> {
   const cluster = await client.cluster().catch(() => undefined);

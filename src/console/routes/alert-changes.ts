@@ -4,6 +4,8 @@ import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { changeSilence } from "../../client/remote/change-silence.js";
 import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
+import { checkRuleFormats } from "../../client/remote/rule-formats.js";
+import { fieldSetsOf } from "../../engine/front/format-spec.js";
 import { failureOf, HttpError } from "../../service/failure.js";
 import { integer, required, text, textsByName } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
@@ -46,7 +48,10 @@ const saveRoute = jsonRoute({
       throw new HttpError({ status: 409, code: "conflict", message });
     }
     if (current !== undefined) findRule(await visibleRules(scope), rule.name);
-    const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml));
+    // The rule was written for the fields that the console shows.
+    const format = fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format;
+    if (format !== undefined) await checkRuleFormats(nodeOf(scope));
+    const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml, format));
     return { notes: [...notes, ...replicationNotes(replication)] };
   },
 });

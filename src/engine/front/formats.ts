@@ -13,6 +13,7 @@ export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/so
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export { embeddedKeysOf, hasFreeText, mayEmbed, withEmbeddedKeys } from "../formats/definitions/embedded-keys.js";
+export { filesPatternOf, matchesFile } from "../formats/definitions/field-set-files.js";
 export {
   type FieldSpec,
   FORMATS,
@@ -61,6 +62,14 @@ export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";
 export { isFrameWithHeader } from "../formats/lines/repeated-headers.js";
 export { SAMPLED_LINES } from "../formats/lines/sample-lines.js";
+export {
+  type ComputedField,
+  CUSTOM_FORMAT,
+  FIELD_NAME,
+  type FieldSet,
+  isReservedName,
+} from "../formats/model/computed-fields.js";
+export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../formats/model/field-set-prefix.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";

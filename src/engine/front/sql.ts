@@ -11,6 +11,7 @@ export { fieldsOfMap } from "../operators/expressions.js";
 export { planSteps } from "../plan-text.js";
 export { call } from "../sql/canonical.js";
 export {
+  type AppliedFields,
   type CompileOptions,
   CUSTOM_COUNTRIES,
   type FieldsOfFiles,
@@ -31,11 +32,14 @@ export {
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { memberOf, parentName, splitsOf } from "../sql/json-values.js";
+export { definitionQuery } from "../sql/parsing/parse-definition.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
+export { computedNamesOf } from "../sql/selects/computed-columns.js";
 export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
+export { checkFieldSet } from "../sql/tree/check-field-set.js";
 export {
   type Edit,
   edited,

@@ -10,7 +10,9 @@ import { RECORD_OFFSET, RECORD_TIME, RECORD_ZONE, withCanonicalFields } from "..
 import { readsSingleQuotes, recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
+import { CUSTOM_FORMAT } from "../formats/model/computed-fields.js";
 import { isRequired, neededNames, neededOptional, outputsOf } from "../formats/model/field-dependencies.js";
+import { customNameOf } from "../formats/model/field-set-prefix.js";
 import { type Format, mayBeEmpty } from "../formats/model/format.js";
 import { keysOf, normalizedName, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
@@ -76,6 +78,8 @@ export class FieldColumns {
     this.#context.columns.set("_file", this.#file);
     this.#context.columns.set("_node", this.#node);
     this.#context.columns.set(RECORD_ZONE, this.#nodeZone);
+    if (names.has(CUSTOM_FORMAT))
+      this.#context.columns.set(CUSTOM_FORMAT, batch.constant("string", encoder.encode(customNameOf(format.name))));
     for (const name of this.#podFields) this.#context.columns.set(name, batch.constant("string", null));
     const isNested = format.required.some(({ kind }) => kind === "enter");
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;

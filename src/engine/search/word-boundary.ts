@@ -1,6 +1,5 @@
 /** The characters that end a word for `-w`. `\w` and `\b` know only ASCII. */
 
-import { lazy } from "../../base/lazy.js";
 import { hexEscape } from "./case-folding.js";
 
 /**
@@ -29,7 +28,10 @@ function member(digits: string): string {
   return point > 0xff && /[\p{P}\p{S}\p{No}]/u.test(character) ? character : hexEscape(point);
 }
 
+let members: string | undefined;
+
 /** A character class in RE2 syntax, without capitals or slashes. */
-export const nonWordClass = lazy(
-  (): string => `[${NON_WORD_RANGES.join(" ").replace(/(\w+) ?/g, (_, digits) => member(digits))}]`,
-);
+export function nonWordClass(): string {
+  members ??= NON_WORD_RANGES.join(" ").replace(/(\w+) ?/g, (_, digits) => member(digits));
+  return `[${members}]`;
+}

@@ -2,7 +2,8 @@
 
 import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
-import { innerName } from "../plan.js";
+import type { FieldSet } from "../formats/model/computed-fields.js";
+import { type Expression, innerName } from "../plan.js";
 import type { FieldName } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
@@ -15,7 +16,16 @@ export const TOO_MANY_ROWS: readonly (readonly Value[])[] = [[]];
 export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] => (hasNull ? [[], []] : TOO_MANY_ROWS);
 
 /** The options that depend on the input files. */
-export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog">;
+export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog" | "computed">;
+
+/** The computed fields of some files. */
+export interface AppliedFields {
+  readonly set: FieldSet;
+  /** Selects the rows of those files. Undefined if the query reads no others. */
+  readonly condition: Expression | undefined;
+  /** Says what it means that an expression names an unknown column. A scan may still find an `unsearched` one. */
+  absenceOf(column: string): "unsearched" | "null" | "mistake";
+}
 
 export interface CompileOptions extends FeatureScope {
   /** The value of `now()`, in milliseconds since the Unix epoch. */
@@ -31,6 +41,8 @@ export interface CompileOptions extends FeatureScope {
   readonly timeZone?: string;
   /** The union of the fields of the files' formats. `*` omits hidden ones. */
   readonly fields: readonly FieldName[];
+  /** In the order in which they replace each other. */
+  readonly computed?: readonly AppliedFields[];
   /** The columns for each FROM string, if the query has several. */
   readonly fieldsOf?: ReadonlyMap<string | null, FieldsOfFiles>;
   /** Whether unknown names are NULL columns. Set when there are no rows to infer columns from. */

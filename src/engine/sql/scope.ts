@@ -25,6 +25,10 @@ export interface FieldName {
   readonly form?: TimeForm;
   /** For a column of an inlined subquery, the expression that defines it. */
   readonly definition?: Expression;
+  /** Set for a computed field of a custom format. */
+  readonly isComputed?: boolean;
+  /** Why a computed field has no `definition`. Reading the column throws it. */
+  readonly problem?: Error;
   /** Set for a column of a subquery, inside which the planner cannot search for keys. */
   readonly isSelected?: boolean;
   /** In a JOIN, the name of the column's table. */
@@ -37,8 +41,21 @@ export interface FieldName {
 }
 
 /** Returns the expression that reads a column of a relation. */
-export const definitionOf = ({ name, type, holds, definition }: FieldName): Expression =>
-  definition ?? { kind: "field", type, name, ...(holds && { holds }) };
+export function definitionOf({ name, type, holds, definition, problem }: FieldName): Expression {
+  if (problem !== undefined) throw problem;
+  return definition ?? { kind: "field", type, name, ...(holds && { holds }) };
+}
+
+/** Returns the computed field that a bound name refers to. The binder copies a definition, but not its operands. */
+export const computedFieldOf = (fields: FieldNames, expression: Expression): FieldName | undefined =>
+  expression.kind === "call"
+    ? fields
+        .all()
+        .find(
+          ({ isComputed, definition }) =>
+            isComputed && definition?.kind === "call" && definition.arguments === expression.arguments,
+        )
+    : undefined;
 
 /** Looks up fields by exact name, or else by the first case-insensitive match. */
 export class FieldNames {

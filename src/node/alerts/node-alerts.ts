@@ -28,6 +28,7 @@ import {
 import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import type { RuleSet } from "../../job/alert-rule.js";
+import { isCurrent, remedyFor } from "../../job/releases.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
@@ -110,7 +111,7 @@ export class NodeAlerts {
   }
 
   async apply(
-    request: { readonly file: string; readonly yaml: string },
+    request: { readonly file: string; readonly yaml: string; readonly format?: string | undefined },
     permit: Permit,
   ): Outcome<{ readonly changes: readonly Change[]; readonly notes: readonly string[] }> {
     const { table } = this.#driver;
@@ -123,7 +124,19 @@ export class NodeAlerts {
     } catch (error) {
       return { code: "invalid-argument", message: messageOf(error) };
     }
-    const offered = sourceNames(this.#options.node().view());
+    const view = this.#options.node().view();
+    const { format } = request;
+    const older = view.members.filter((member) => member.state !== "left" && !isCurrent(member));
+    if (format !== undefined && older.length > 0) {
+      const message = `an older node would evaluate these rules without their formats; ${remedyFor(older)}`;
+      return { code: "invalid-argument", message };
+    }
+    if (format !== undefined) set = { ...set, rules: set.rules.map((rule) => ({ ...rule, format })) };
+    for (const { name } of format === undefined ? set.rules : []) {
+      if (table.get("rule", name)?.value?.rule.format !== undefined)
+        warnings.push(`${name} no longer uses custom formats; to keep them, apply it again with --formats`);
+    }
+    const offered = sourceNames(view);
     const notes = set.rules.flatMap((rule) =>
       sourcesOfRule(rule)
         .filter((source) => !offered.includes(source))

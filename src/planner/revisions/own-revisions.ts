@@ -39,6 +39,7 @@ const FORMAT_MARKERS: readonly string[] = [
   "single-quotes",
   "_otherlayout",
   "epochcolumn",
+  "computed-fields",
 ];
 
 /** Every name that can have a revision. */

@@ -1,7 +1,7 @@
 /** The logs that a node serves. Implements the `SourceCatalog` port by passing each request to the catalog of its source. */
 
 import { addCacheSizes, type CacheSizes } from "../../base/cache.js";
-import { requestInZone } from "../../engine/front/formats.js";
+import { requestInZone, withoutFieldSets } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Log } from "../../ports/log.js";
@@ -109,9 +109,9 @@ export class NodeCatalog implements SourceCatalog {
     return this.#sources.find(({ name }) => name === source)?.logZone;
   }
 
-  /** Adds the source's time zone to the requested format. */
+  /** Adds the source's time zone to the requested format, and removes the computed fields, which only a plan needs. */
   formatFor(source: string, requested: string | undefined): string | undefined {
-    return requestInZone(requested, this.logZoneOf(source));
+    return requestInZone(withoutFieldSets(requested), this.logZoneOf(source));
   }
 
   /** Returns the logs of a directory or journal that cannot be opened, or undefined if that check fails. */
@@ -131,8 +131,8 @@ export class NodeCatalog implements SourceCatalog {
     this.#call(request, done);
   }
 
-  #call(request: CatalogRequest, done: (listing: Listing) => void): void {
-    const format = this.formatFor(request.source, request.format);
+  #call({ format: requested, ...request }: CatalogRequest, done: (listing: Listing) => void): void {
+    const format = this.formatFor(request.source, requested);
     callCatalog(this.#catalogOf(request.source), { ...request, ...(format !== undefined && { format }) }, done);
   }
 

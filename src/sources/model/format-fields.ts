@@ -33,8 +33,13 @@ export interface TextOfFormat {
  *
  * With `isPrevious`, the result is that of the previous release, so that both versions compile the same plan.
  */
-export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, isPrevious = false): FieldsOfFiles {
-  const names = suppliedFields(formats, isPrevious);
+export function fieldsOfFiles(
+  formats: readonly string[],
+  pods?: QueryPods,
+  computed: readonly string[] = [],
+  isPrevious = false,
+): FieldsOfFiles {
+  const names = suppliedFields(formats, computed, isPrevious);
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
   return {
@@ -86,9 +91,13 @@ export const isAccessFormat = (format: string, isPrevious = false): boolean =>
 
 /**
  * Returns the names of the formats' fields, including hidden ones, but without canonical columns that have no source. The
- * markers above follow if they apply.
+ * names of the `computed` fields follow, and then the markers above that apply.
  */
-export function suppliedFields(given: readonly string[], isPrevious = false): readonly string[] {
+export function suppliedFields(
+  given: readonly string[],
+  computed: readonly string[] = [],
+  isPrevious = false,
+): readonly string[] {
   const formats = orAllFormats(given, isPrevious);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
     formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
@@ -96,7 +105,7 @@ export function suppliedFields(given: readonly string[], isPrevious = false): re
   const fields = fieldsOfFormats(formats, isPrevious);
   const isAccessLog = (format: string): boolean => isAccessFormat(format, isPrevious);
   return [
-    ...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)),
+    ...new Set([...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)), ...computed]),
     ...(fields.some(shadowsCanonical) ? [HAS_SHADOWING_KEY] : []),
     ...(formats.some(isInferred) ? [HAS_STRUCTURED_LOG] : []),
     ...(haveAccessFields(fields) && !formats.some(isAccessLog) ? [HAS_NO_ACCESS_LOG] : []),

@@ -51,7 +51,7 @@ export function readsJson(format: string | undefined): boolean {
   if (isDetected(format)) return true;
   const { prefixes, base } = parseSpec(format ?? "");
   const name = base.kind === "records" ? base.records.kind : base.kind === "named" ? base.name : undefined;
-  return name === "json" && prefixes.every(({ kind }) => kind === "zone");
+  return name === "json" && prefixes.every(({ kind }) => kind === "zone" || kind === "computed");
 }
 
 /** Whether {@link sampleText} finds neither an encoding nor an archive. Throws an {@link InputError} for an unsupported type. */

@@ -2,7 +2,13 @@
 
 import { isContainerMetadata } from "../../base/container-metadata.js";
 import { nameList } from "../../base/name-list.js";
-import { type FormatSample, hasVerbatimLines, isDetected, withDeclaredColumns } from "../../engine/front/formats.js";
+import {
+  type FormatSample,
+  hasVerbatimLines,
+  isDetected,
+  withDeclaredColumns,
+  withoutFieldSets,
+} from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
@@ -88,7 +94,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
       const sampled = detectIn(sample, format, findsDoubts);
       // A table has columns even without rows, and its first row need not be its oldest.
       if (columns !== undefined) {
-        if (!isDetected(format) && format !== "json") return sampled;
+        if (!isDetected(format) && withoutFieldSets(format) !== "json") return sampled;
         return { ...sampled, format: withDeclaredColumns(sampled.format, columns, sampled.isEmpty), isEmpty: false };
       }
       return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };

@@ -1,13 +1,14 @@
 /** Decides which string fields consist of text from their record, so that a substring index covers their values. */
 
 import { isPodField } from "../../../job/pods.js";
+import { CUSTOM_FORMAT } from "../model/computed-fields.js";
 import { inputsOf, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Derivation, Format } from "../model/format.js";
 import { resolveField } from "../model/synonyms.js";
 import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "./canonical-fields.js";
 
 /** The values that do not come from the record. */
-const SUPPLIED: ReadonlySet<string> = new Set(["_file", "_node", RECORD_ZONE, RECORD_OFFSET]);
+const SUPPLIED: ReadonlySet<string> = new Set(["_file", "_node", CUSTOM_FORMAT, RECORD_ZONE, RECORD_OFFSET]);
 
 /** The derivations that only select a part of their input, or decode its escapes. */
 const SELECTING: ReadonlySet<Derivation["kind"]> = new Set([

@@ -11,14 +11,16 @@ import { withPrefix } from "../model/spec-syntax.js";
 export interface CustomFormat {
   readonly name: string;
   readonly sources: readonly FieldSource[];
+  /** The keys that its computed fields read. Detection requires one of them. */
+  readonly reads?: readonly string[];
   /** Any other format. */
   readonly inner: string;
 }
 
 export const CUSTOM_NAME = /^[a-z][a-z0-9_-]*$/;
 
-export const customFormatString = ({ name, sources, inner }: CustomFormat): string =>
-  withPrefix({ kind: "custom", name, sources }, inner);
+export const customFormatString = ({ inner, ...custom }: CustomFormat): string =>
+  withPrefix({ kind: "custom", ...custom }, inner);
 
 export const customFormat = (name: string, sources: readonly FieldSource[], inner: Format): Format => ({
   ...sources.reduce(addField, inner),

@@ -121,6 +121,8 @@ function buildFormat(spec: FormatSpec): Format {
       return zonedFormat(prefix.zone, inner);
     case "custom":
       return customFormat(prefix.name, prefix.sources, inner);
+    case "computed":
+      return inner;
     case "pairs":
       if (inner.takesPairs === true && FORMATS.includes(inner)) return pairsFormat(prefix.keys, inner);
       throw new FormatError("bad-text", `pairs(…) must precede a format such as combined, not "${inner.name}"`);

@@ -4,6 +4,7 @@ import { formatByName, linesInside } from "../definitions/formats.js";
 import { splitZone, withZone } from "../definitions/modifiers.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { SAMPLED_LINES } from "../lines/sample-lines.js";
+import { withoutFieldSets } from "../model/field-set-prefix.js";
 import { FormatError } from "../model/format-error.js";
 import { parseSpec, printBase, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 
@@ -20,8 +21,10 @@ export function detectionAmong(requested: string): readonly string[] | undefined
 }
 
 /** Whether a value of `--format` leaves the choice to detection. */
-export const isDetected = (text: string | undefined): boolean =>
-  text === undefined || detectionAmong(splitZone(text).format) !== undefined;
+export function isDetected(requested: string | undefined): boolean {
+  const text = withoutFieldSets(requested);
+  return text === undefined || detectionAmong(splitZone(text).format) !== undefined;
+}
 
 /** Adds a zone for timestamps that have none to a value of `--format`, unless that already has one. */
 export function requestInZone(requested: string | undefined, zone: string | undefined): string | undefined {
@@ -49,11 +52,14 @@ export function preferCustom(
   resolve: Resolve,
 ): Choice {
   const sampled = lines.filter((line) => line.length > 0).slice(0, SAMPLED_LINES);
-  let [best, limit] = ["", Math.max(1, sampled.length / 2)];
+  let [best, limit, bestKeys] = ["", Math.max(1, sampled.length / 2), 0];
   for (const text of own) {
     const resolved = resolvedCustom(text, lines, resolve);
-    const parsed = resolved === undefined ? 0 : sampled.filter((line) => isRow(resolved, line)).length;
-    if (resolved !== undefined && (best === "" ? parsed >= limit : parsed > limit)) [best, limit] = [resolved, parsed];
+    const keys = resolved === undefined ? undefined : countReadKeys(text, resolved);
+    if (resolved === undefined || keys === 0) continue;
+    const parsed = sampled.filter((line) => isRow(resolved, line)).length;
+    const winsTie = best === "" || (keys ?? 0) > bestKeys;
+    if (parsed > limit || (parsed === limit && winsTie)) [best, limit, bestKeys] = [resolved, parsed, keys ?? 0];
   }
   if (best !== "" && (formatByName(found.format).isPlain === true || limit * CUSTOM_LEAD >= found.parsed)) {
     return { format: best, reason: () => `reads ${limit} of the first ${sampled.length} lines` };
@@ -62,6 +68,14 @@ export function preferCustom(
   if (prefix === undefined || prefix.kind === "custom" || prefix.kind === "pairs") return found;
   const { format, reason } = preferCustom(own, linesInside(prefix, lines), { ...found, format: inner }, resolve);
   return { format: withPrefix(prefix, format), reason };
+}
+
+/** Counts the keys that a file has among those that a format's computed fields read. Returns undefined if they read none. */
+function countReadKeys(text: string, resolved: string): number | undefined {
+  const [prefix] = parseSpec(text).prefixes;
+  if (prefix?.kind !== "custom" || prefix.reads === undefined) return undefined;
+  const { fields } = formatByName(resolved);
+  return prefix.reads.filter((key) => fields.some(({ name }) => name === key)).length;
 }
 
 const isRow = (format: string, line: Uint8Array): boolean => runFieldProgram(formatByName(format), line) !== undefined;

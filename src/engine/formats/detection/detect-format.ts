@@ -24,6 +24,7 @@ import {
   withoutComments,
 } from "../lines/sample-lines.js";
 import { type Cleanup, cleanupOf, isPairCleanup } from "../model/cleanup.js";
+import { withoutFieldSets } from "../model/field-set-prefix.js";
 import { FormatError } from "../model/format-error.js";
 import type { Prefix } from "../model/format-spec.js";
 import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
@@ -89,10 +90,11 @@ function neededCleanup(format: string, sample: FormatSample, found: readonly Cle
  * format. Throws a {@link FormatError} if the format is unknown or does not fit the file.
  */
 export function resolveFormat(
-  requested: string | undefined,
+  given: string | undefined,
   sample: FormatSample,
 ): Pick<DetectedFormat, "format" | "reason"> {
   clearSampleCaches();
+  const requested = withoutFieldSets(given);
   const { zone, format: text } = splitZone(requested ?? "");
   const custom = requested === undefined ? [] : detectionAmong(text);
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;

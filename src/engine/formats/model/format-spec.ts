@@ -7,6 +7,7 @@
 import type { FormatSegment } from "../../../job/format-segments.js";
 import type { GuessedType } from "../../plan.js";
 import type { Cleanup } from "./cleanup.js";
+import type { FieldSet } from "./computed-fields.js";
 import type { RecordSpec } from "./record-spec.js";
 
 export interface FormatSpec {
@@ -24,8 +25,15 @@ export type Prefix =
   | { readonly kind: "zone"; readonly zone: string }
   /** `cisco`: a message code such as `%ASA-4-106023` supplies `_level`. */
   | { readonly kind: "cisco" }
-  /** `own:worker?time=ts,ms`: the name and the field mappings of a user-defined format. */
-  | { readonly kind: "custom"; readonly name: string; readonly sources: readonly FieldSource[] }
+  /** `own:worker?time=ts,ms`: the name and the field mappings of a user-defined format. `reads` are the keys of its computed fields. */
+  | {
+      readonly kind: "custom";
+      readonly name: string;
+      readonly sources: readonly FieldSource[];
+      readonly reads?: readonly string[];
+    }
+  /** `own:computed-fields?…`: only a request has it. See computed-fields.ts. */
+  | { readonly kind: "computed"; readonly sets: readonly FieldSet[] }
   /** `pairs(rt#,upstream)`: the keys that follow the fields of an access log. */
   | { readonly kind: "pairs"; readonly keys: string }
   /** `embedded([["invoice","i64"]])`: the fields inside the text that a query names. */

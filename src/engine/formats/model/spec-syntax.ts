@@ -6,6 +6,7 @@ import { getOrCreate } from "../../../base/get-or-create.js";
 import { orElse } from "../../../base/or-else.js";
 import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
 import { CLEANUPS } from "./cleanup.js";
+import { COMPUTED_MARK, decodeFieldSets, encodeFieldSets } from "./computed-fields.js";
 import { FormatError } from "./format-error.js";
 import {
   type BaseSpec,
@@ -62,6 +63,8 @@ function parseUncached(text: string): FormatSpec {
 const syntaxError = (message: string): FormatError => new FormatError("bad-text", message);
 
 function parsePrefix(text: string): Prefix {
+  const sets = text.startsWith(COMPUTED_MARK) ? decodeFieldSets(text.slice(COMPUTED_MARK.length)) : undefined;
+  if (sets !== undefined) return { kind: "computed", sets };
   if (/^own:/i.test(text)) return parseCustom(text.startsWith("own:") ? text : text.toLowerCase());
   const [, call, argument = ""] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
   if (call === "tz") return { kind: "zone", zone: argument };
@@ -84,6 +87,9 @@ function parsePrefix(text: string): Prefix {
   return cleanup === undefined ? { kind: "wrapper", name, ...(month && { month }) } : { kind: "cleanup", cleanup };
 }
 
+/** Separates the mappings of a custom format from the keys that its computed fields read. */
+const READS = "&reads,";
+
 function parseCustom(text: string): Prefix {
   const [, name = "", parameters = ""] = /^own:([^?]*)\??(.*)$/s.exec(text) ?? [];
   const parseSource = (parameter: string): FieldSource => {
@@ -96,7 +102,9 @@ function parseCustom(text: string): Prefix {
     }
     throw syntaxError(`"${text}" names no field in "${parameter}"`);
   };
-  return { kind: "custom", name, sources: parameters.split("&").filter(Boolean).map(parseSource) };
+  const [mapped = "", read] = parameters.split(READS);
+  const reads = orElse(() => read?.split(",").map(decodeURIComponent), undefined);
+  return { kind: "custom", name, sources: mapped.split("&").filter(Boolean).map(parseSource), ...(reads && { reads }) };
 }
 
 function parseBase(text: string): BaseSpec {
@@ -166,8 +174,11 @@ export function printPrefix(prefix: Prefix): string {
       const parameters = prefix.sources.map(
         ({ field, from, unit }) => `${field}=${encodeURIComponent(from)}${unit === undefined ? "" : `,${unit}`}`,
       );
-      return `own:${prefix.name}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
+      const text = parameters.join("&") + (prefix.reads ? READS + prefix.reads.map(encodeURIComponent).join() : "");
+      return `own:${prefix.name}${text === "" ? "" : `?${text}`}`;
     }
+    case "computed":
+      return COMPUTED_MARK + encodeFieldSets(prefix.sets);
     case "pairs":
       return `pairs(${prefix.keys})`;
     case "journal":

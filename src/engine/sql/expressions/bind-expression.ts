@@ -244,7 +244,8 @@ export class ExpressionBinder implements Binder {
     const spellings = field === undefined ? [] : fields.escapedSpellings(node.name).filter((other) => other !== field);
     if (field !== undefined && spellings.length > 0) return this.#firstOf([field, ...spellings], node);
     if (field !== undefined) {
-      const { name, type, holds, definition, form } = field;
+      const { name, type, holds, definition, form, problem } = field;
+      if (problem !== undefined) throw problem;
       if (definition !== undefined) return this.#withPosition(withForm({ ...definition }, form), node);
       const column = { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } as const;
       return this.#withPosition(withForm(column, form), node);

@@ -3,6 +3,7 @@
 import { LEVELS, levelOfText } from "../../formats/model/levels.js";
 import type { Operand } from "../coerce.js";
 import { isLiteral } from "../literals.js";
+import { computedFieldOf } from "../scope.js";
 import type { Binder } from "./binder.js";
 
 /**
@@ -10,7 +11,11 @@ import type { Binder } from "./binder.js";
  * level if the comparison `isOrdered`. In alphabetical order, `error` is less than `warn`.
  */
 export function refuseLevelLiterals(binder: Binder, operands: readonly Operand[], isOrdered: boolean): void {
-  const hasLevel = operands.some(({ expression }) => expression.kind === "field" && expression.name === "_level");
+  const hasLevel = operands.some(
+    ({ expression }) =>
+      (expression.kind === "field" ? expression : computedFieldOf(binder.context.fields, expression))?.name ===
+      "_level",
+  );
   if (!hasLevel || binder.context.fields.get("_level")?.isHidden !== true) return;
   for (const { expression, start } of operands) {
     const text = isLiteral(expression) ? String(expression.value) : "";

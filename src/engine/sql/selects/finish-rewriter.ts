@@ -5,6 +5,7 @@ import { isPodField, POD_FIELD_PREFIX } from "../../../job/pods.js";
 import { type AggregateCall, type CallExpression, type Expression, isInnerName, withFields } from "../../plan.js";
 import { call, connected, flattened, negated } from "../canonical.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
+import { computedFieldOf } from "../scope.js";
 
 /**
  * A key or negated key that is an AND or OR: the canonical JSON of its operands, and the reference that replaces it.
@@ -65,16 +66,27 @@ export class FinishRewriter {
         const connective = this.#connective(expression.function, expression, clause);
         if (connective !== undefined) return connective;
       }
-      return { ...expression, arguments: expression.arguments.map((argument) => this.rewrite(argument, clause)) };
+      return this.#overArguments(expression, clause);
     }
     const name = expression.kind === "field" ? expression.name : expression.kind;
     if (isPodField(name) && this.#keys.has(FILE_KEY))
       return this.rewrite(valuePerFile(this.#binder, expression), clause);
-    throw this.#binder.failure(
-      "grouping",
-      this.#binder.positionOf(expression),
-      `the column "${name.replace(POD_FIELD_PREFIX, "")}" in ${clause} must be in GROUP BY or inside an aggregate`,
-    );
+    throw this.#ungrouped(expression, name.replace(POD_FIELD_PREFIX, ""), clause);
+  }
+
+  /** An error names a computed field, and not a column inside its definition. */
+  #overArguments(expression: CallExpression, clause: string): Expression {
+    try {
+      return { ...expression, arguments: expression.arguments.map((argument) => this.rewrite(argument, clause)) };
+    } catch (error) {
+      const computed = computedFieldOf(this.#binder.context.fields, expression);
+      throw computed === undefined ? error : this.#ungrouped(expression, computed.name, clause);
+    }
+  }
+
+  #ungrouped(expression: Expression, name: string, clause: string): Error {
+    const problem = `the column "${name}" in ${clause} must be in GROUP BY or inside an aggregate`;
+    return this.#binder.failure("grouping", this.#binder.positionOf(expression), problem);
   }
 
   /**

@@ -25,6 +25,7 @@ import { literalOf } from "../literals.js";
 import type { SyntaxLogs, SyntaxQuery } from "../parsing/syntax.js";
 import { definitionOf, type FieldName, FieldNames } from "../scope.js";
 import { timeRange } from "../time-range.js";
+import { withComputedColumns } from "./computed-columns.js";
 import { fuseStages } from "./fuse-stages.js";
 
 /** The two phases of a query. */
@@ -132,13 +133,11 @@ export function withSelectedTime(rows: Relation, { orderBy }: SyntaxQuery): Rela
 /** Returns the relation of the log lines within the requested time range. */
 export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOptions): Relation {
   const { from, readsUnparsed } = logs;
-  const { fields: own, areFieldsOpen = false, hasTime = true } = options.fieldsOf?.get(from) ?? options;
+  const { fields: own, areFieldsOpen = false, hasTime = true, computed = [] } = options.fieldsOf?.get(from) ?? options;
   const fields = sql.endsWith(PREFER_CANONICAL) ? own.map(canonicalColumn) : own;
   const columns = readsUnparsed
     ? [...fields.filter(({ name }) => isCommon(name)), ...UNPARSED_COLUMNS]
-    : logs.readsAll === true
-      ? fields.map(recordColumn)
-      : fields;
+    : withComputedColumns(logs.readsAll === true ? fields.map(recordColumn) : fields, computed, options);
   return {
     columns,
     areColumnsOpen: areFieldsOpen,

@@ -38,6 +38,8 @@ export interface ApplyRulesRequest {
   file: string;
   /** The contents of the file, at most 1 MiB. */
   yaml: string;
+  /** How the rules read logs, as in a job. It carries custom formats and computed fields. By default, formats are detected. */
+  format?: string | undefined;
 }
 
 export interface ApplyRulesResponse {
@@ -224,7 +226,7 @@ export const RuleReplication: MessageFns<RuleReplication> = {
 };
 
 function createBaseApplyRulesRequest(): ApplyRulesRequest {
-  return { file: "", yaml: "" };
+  return { file: "", yaml: "", format: undefined };
 }
 
 export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
@@ -234,6 +236,9 @@ export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
     }
     if (message.yaml !== "") {
       writer.uint32(18).string(message.yaml);
+    }
+    if (message.format !== undefined) {
+      writer.uint32(26).string(message.format);
     }
     return writer;
   },
@@ -265,6 +270,14 @@ export const ApplyRulesRequest: MessageFns<ApplyRulesRequest> = {
             }
 
             message.yaml = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.format = reader.string();
             continue;
           }
         }

@@ -1,7 +1,7 @@
 /** Collects the evidence for each firing alert once, within a deadline, so that slow queries cannot delay a notification. */
 
 import { collectEvidence, type Evidence } from "../../../analysis/rules/alert-evidence.js";
-import type { RunRuleQuery } from "../../../analysis/rules/rule-query.js";
+import { inFormat, type RunRuleQuery } from "../../../analysis/rules/rule-query.js";
 import { Cache } from "../../../base/cache.js";
 import { messageOf } from "../../../base/message-of.js";
 import type { AlertRule } from "../../../job/alert-rule.js";
@@ -48,7 +48,11 @@ export class EvidenceCache {
     const runInTime: RunRuleQuery = (request) =>
       this.#slots.run(() => (isLate ? Promise.reject(new Error("timed out")) : run(request)));
     const collect = async (): Promise<void> => {
-      for await (const more of collectEvidence(rule, event, Object.assign(runInTime, { scope: run.scope })))
+      for await (const more of collectEvidence(
+        rule,
+        event,
+        inFormat(Object.assign(runInTime, { scope: run.scope }), rule.format),
+      ))
         evidence = { ...evidence, ...more };
     };
     let cancel = (): void => undefined;

@@ -1,0 +1,185 @@
+/**
+ * Adds computed fields to the columns of logs. Each is an expression over the format's fields, like a column of an inlined
+ * subquery, so scans, caches and indexes see an ordinary plan.
+ */
+
+import { QueryError } from "../../errors/query-error.js";
+import type { Expression } from "../../plan.js";
+import { call } from "../canonical.js";
+import type { AppliedFields, CompileOptions } from "../compile-options.js";
+import { CUSTOM_COUNTRIES } from "../compile-options.js";
+import { ExpansionBudget } from "../expansion-budget.js";
+import { ExpressionBinder } from "../expressions/bind-expression.js";
+import { isNull, literalOf } from "../literals.js";
+import { definitionError, definitionQuery, parseDefinition } from "../parsing/parse-definition.js";
+import { definitionOf, type FieldName, FieldNames } from "../scope.js";
+import { passedContentOf } from "../text-values.js";
+import { formOf } from "../time-forms.js";
+import { checkFieldSet, fieldPlace, type ParsedField } from "../tree/check-field-set.js";
+
+/** The canonical columns that can be computed, each as a function of the expression's `value` and of the column's `guess`. */
+const CANONICAL: ReadonlyMap<string, string> = new Map([
+  ["_client", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
+  ["_user", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
+  ["_level", "to_level(CAST(value AS VARCHAR))"],
+  ["_message", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
+  ["_pattern", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
+]);
+
+/** The canonical columns that follow from a computed field, unless they have definitions of their own. */
+const IMPLIED: readonly (readonly [from: string, name: string, sql: string])[] = [
+  ["level", "_level", "value"],
+  ["severity", "_level", "value"],
+  ["message", "_message", "value"],
+  ["_message", "_pattern", "pattern_of(value)"],
+];
+
+/** Returns the names that a set defines or implies, with canonical ones in lowercase. */
+export function computedNamesOf({ fields }: AppliedFields["set"]): readonly string[] {
+  const names = fields.map(({ name }) => (CANONICAL.has(name.toLowerCase()) ? name.toLowerCase() : name));
+  for (const [from, name] of IMPLIED) if (names.includes(from) && !names.includes(name)) names.push(name);
+  return names;
+}
+
+const SQL_TYPES = { i64: "BIGINT", f64: "DOUBLE", bool: "BOOLEAN", string: "VARCHAR", timestamp: "TIMESTAMP" };
+const NOTHING = { type: "string", holds: "nothing", definition: literalOf("string", null) } as const;
+
+/** A column without its name. */
+type Value = Omit<FieldName, "name">;
+
+/** Later sets can read the fields of earlier ones, and replace them. Throws a QueryError for an invalid definition. */
+export const withComputedColumns = (
+  columns: readonly FieldName[],
+  sets: readonly AppliedFields[],
+  options: CompileOptions,
+): readonly FieldName[] => sets.reduce((base, applied) => new SetBinder(base, applied, options).columns(), columns);
+
+/** Replaces the column of the same name, or else appends one. */
+function withColumn(columns: readonly FieldName[], column: FieldName): readonly FieldName[] {
+  const at = columns.findIndex(({ name }) => name.toLowerCase() === column.name.toLowerCase());
+  const exact = columns.findIndex(({ name }) => name === column.name);
+  return at < 0 ? [...columns, column] : columns.with(exact < 0 ? at : exact, column);
+}
+
+class SetBinder {
+  readonly #base: readonly FieldName[];
+  readonly #guesses: FieldNames;
+  readonly #applied: AppliedFields;
+  readonly #options: CompileOptions;
+
+  constructor(base: readonly FieldName[], applied: AppliedFields, options: CompileOptions) {
+    this.#base = base;
+    this.#guesses = new FieldNames(base);
+    this.#applied = applied;
+    this.#options = options;
+  }
+
+  columns(): readonly FieldName[] {
+    const computed = new Map<string, FieldName>();
+    const add = (written: string, bind: () => Value): void => {
+      const column = this.#columnOf(written, bind);
+      computed.set(column.name, column);
+    };
+    for (const field of checkFieldSet(this.#applied.set))
+      add(field.name, () => this.#bindField(field, [...computed.values()].reduce(withColumn, this.#base)));
+    for (const [from, name, sql] of IMPLIED) {
+      const value = computed.get(from);
+      if (value !== undefined && !computed.has(name)) add(name, () => this.#combine(sql, { value }));
+    }
+    const names = computedNamesOf(this.#applied.set);
+    const written = names.flatMap((name) => computed.get(name) ?? []);
+    return written.map((column) => this.#forItsFiles(column)).reduce(withColumn, this.#base);
+  }
+
+  /** A mistake fails only the queries that read the field. */
+  #columnOf(written: string, bind: () => Value): FieldName {
+    const canonical = CANONICAL.get(written.toLowerCase());
+    const name = canonical === undefined ? written : written.toLowerCase();
+    const traits = { name, isComputed: true, ...(canonical !== undefined && { isHidden: true }) };
+    try {
+      const value = bind();
+      const guess = this.#guesses.get(name) ?? NOTHING;
+      const column = { ...(canonical === undefined ? value : this.#combine(canonical, { value, guess })), ...traits };
+      return name === "_client"
+        ? { ...column, definition: call("without_port", "string", definitionOf(column)) }
+        : column;
+    } catch (error) {
+      if (!(error instanceof QueryError)) throw error;
+      return { ...traits, type: "string", problem: error };
+    }
+  }
+
+  #bindField(field: ParsedField, columns: readonly FieldName[]): Value {
+    try {
+      return this.#bind(field.sql, columns);
+    } catch (error) {
+      // The error of an input already has its place.
+      if (!(error instanceof QueryError) || columns.some(({ problem }) => problem === error)) throw error;
+      const { column: name } = error;
+      const absence = name === undefined ? "mistake" : this.#applied.absenceOf(name);
+      if (name === undefined || absence !== "null" || columns.some((column) => column.name === name))
+        throw definitionError(error, fieldPlace(field), absence === "unsearched");
+      return this.#bindField(field, [...columns, { name, isHidden: true, ...NOTHING }]);
+    }
+  }
+
+  /** The other files keep their own column of that name, or a key or a field inside their text. */
+  #forItsFiles(value: FieldName): FieldName {
+    const { condition } = this.#applied;
+    const { name, type, isHidden, problem } = value;
+    if (condition === undefined || problem !== undefined) return value;
+    const applies = { type: "bool", definition: condition } as const;
+    const own = this.#guesses.get(name) ?? this.#guesses.synonym(name);
+    if (own?.problem !== undefined) return own;
+    const other = own ?? { type: "string", definition: { kind: "field", type: "string", name } };
+    const choose = (first: string, second: string): Value =>
+      this.#combine(`CASE WHEN applies THEN ${first} ELSE ${second} END`, { applies, value, other });
+    const isNumeric = [type, other.type].every((one) => one === "i64" || one === "f64");
+    const chosen =
+      type === other.type || isNumeric || value.holds === "nothing"
+        ? choose("value", "other")
+        : (own === undefined || own.holds !== undefined) && type !== "interval" && own?.holds !== "codes"
+          ? choose("value", `TRY_CAST(other AS ${SQL_TYPES[type]})`)
+          : choose("CAST(value AS VARCHAR)", "CAST(other AS VARCHAR)");
+    return { ...chosen, name, isComputed: true, ...(isHidden === true && { isHidden }) };
+  }
+
+  /** Binds SQL over some values. */
+  #combine(sql: string, values: Readonly<Record<string, Value | FieldName>>): Value {
+    const columns = Object.entries(values).map(([name, value]) => {
+      const definition = definitionOf({ name, ...value });
+      return { ...value, name, definition };
+    });
+    return this.#bind(sql, columns);
+  }
+
+  /** Calendar functions use UTC, so that a field has the same value in every query. */
+  #bind(sql: string, columns: readonly FieldName[]): Value {
+    const { lookups, lacking, onFallback } = this.#options;
+    const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
+    const text = definitionQuery(sql);
+    const refuse = (): never => {
+      throw new Error("Assertion failed: a computed field has no subqueries or windows");
+    };
+    const binder = new ExpressionBinder({
+      ...{ sql: text, nowMs: 0, zone: undefined, budget: new ExpansionBudget(text), lacking, onFallback },
+      ...{ fields: new FieldNames(columns), qualifiers: new Set(), aliases: new Map(), aggregates: [], windows: [] },
+      ...{ windowNamed: refuse, subqueries: { value: refuse, list: refuse, exists: refuse } },
+      ...{ countries: countries?.toString(), mayBeColumn: undefined, onAlias: undefined },
+    });
+    const scope = {
+      clause: "a computed field",
+      aggregates: false,
+      windows: false,
+      aliases: "last",
+      within: [],
+    } as const;
+    return describedValue(binder.bind(parseDefinition(sql).expression, scope));
+  }
+}
+
+function describedValue(definition: Expression): Value {
+  if (definition.type === "string" && isNull(definition)) return NOTHING;
+  const [holds, form] = [passedContentOf(definition), formOf(definition, [])];
+  return { type: definition.type, definition, ...(holds && { holds }), ...(form !== "moment" && { form }) };
+}
