@@ -58,6 +58,7 @@ export const NOTE_IMPORTANCE = {
   "no-such-label": "warning",
   "no-such-zone": "warning",
   "unleveled-records": "warning",
+  "missed-column": "warning",
   "range-skips-table": "warning",
   "range-limits-join": "warning",
   "sampled-columns": "warning",

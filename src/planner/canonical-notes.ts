@@ -16,6 +16,7 @@ import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
 import { isPodColumn } from "../sources/model/pod-columns.js";
 import { computedNamesIn } from "./computed-fields.js";
+import { missedColumnNotes, missedColumnsIn } from "./missed-column-notes.js";
 import type { QueryState } from "./query-state.js";
 
 /** The part of a query's state that its notes depend on. */
@@ -63,7 +64,7 @@ export function mayReportDoubts({
 }: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
   if (sinceMs !== undefined || untilMs !== undefined) return true;
   const { columns, takesExtremeOfTime } = queryFactsOf(sql);
-  return takesExtremeOfTime || ["_time", "_level", "_message"].some((name) => columns.has(name));
+  return takesExtremeOfTime || ["_time", "_level", "_message", "_client", "_user"].some((name) => columns.has(name));
 }
 
 export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere: NamesWhere): readonly Note[] {
@@ -92,6 +93,8 @@ export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere:
   };
   const lacksLevels = (format: string, file: number): boolean =>
     (has("no-level", file) || lacks("_level", format)) && !isComputed("_level", file);
+  const missesLevel = (file: number): boolean =>
+    missedColumnsIn(state, facts, file).some(({ column }) => column === "_level");
   const range = hasTimeRange ? { excludedBy: "--since" } : {};
   return [
     ...MISSING_TIMES.flatMap((cause) =>
@@ -101,7 +104,12 @@ export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere:
     ...TIME_DOUBTS.flatMap(([doubt, code]) =>
       note(code, usesTime && !(doubt === "year" && namesMonth(request.format)), (_, file) => has(doubt, file)),
     ),
-    ...note("no-level", usesLevel, (format, file) => lacksLevels(format, file) && !isLevelOptional(format)),
+    ...missedColumnNotes(state, facts, namesWhere),
+    ...note(
+      "no-level",
+      usesLevel,
+      (format, file) => lacksLevels(format, file) && !isLevelOptional(format) && !missesLevel(file),
+    ),
     ...note("level-optional", usesLevel, (format, file) =>
       lacksLevels(format, file) ? isLevelOptional(format) : has("details", file) && !isComputed("_level", file),
     ),

@@ -83,6 +83,10 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   const zoned = find("zone-suggested");
   const undated = find("no-time", "partial-time");
   const unleveled = /level/i.test(text) ? find("no-level") : undefined;
+  const missed = find("missed-column");
+  const isMissed = missed?.parameters.columns
+    ?.split(", ")
+    .some((name) => text.toLowerCase().includes(name.replace("_level", "level")));
   const unlabeled = find("pod-labels-unknown");
   const absentLabel = find("no-such-label")?.parameters.name;
   const note = [
@@ -90,6 +94,9 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
     absentLabel === undefined ? [] : `no pod has the label "${absentLabel}"`,
     undated === undefined ? [] : `records in ${noteFileList(undated)} have no timestamp, so the rule ignores them`,
     unleveled === undefined ? [] : `records in ${noteFileList(unleveled)} have no level`,
+    missed === undefined || !isMissed
+      ? []
+      : `records in ${noteFileList(missed)} have no ${missed.parameters.columns}; define it with alerts apply --formats`,
     zoned === undefined
       ? []
       : `the timestamps in ${noteFileList(zoned)} are read as UTC, but seem to be in ${zoned.parameters.offset}; set the node setting log-tz`,

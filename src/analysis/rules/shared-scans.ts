@@ -25,8 +25,11 @@ export function sharingScans(run: RunRuleQuery): RunRuleQuery {
   };
   const share = async (request: RuleRequest): Promise<RuleResult> => {
     if (request.also !== undefined || request.inputs.length === 0) return await run(request);
-    // A job notes missing levels only if its first query reads them.
-    const key = JSON.stringify({ ...request, sql: /_level/i.test(request.sql) });
+    // A job notes missing levels or clients only if its first query reads them.
+    const key = JSON.stringify({
+      ...request,
+      sql: [/_level/i, /_client/i, /_user/i].map((name) => name.test(request.sql)),
+    });
     const batch = batches.get(key) ?? open(key, request);
     const index = batch.queries.push(request.sql) - 1;
     if (batch.queries.length < MAX_QUERIES_PER_SCAN) batches.set(key, batch);

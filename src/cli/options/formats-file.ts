@@ -21,7 +21,7 @@ import {
   runFieldProgram,
   TIME_UNITS,
 } from "../../engine/front/formats.js";
-import { checkFieldSet } from "../../engine/front/sql.js";
+import { checkFunctions } from "../../engine/front/sql.js";
 import { computedField, fieldEntries, globsOf, hasSql, keysRead } from "./computed-entries.js";
 import { sampleValues } from "./computed-samples.js";
 
@@ -92,13 +92,13 @@ class FormatsFile {
         files,
         '"files" needs "format: auto"; any other format applies to the files that it parses',
       );
+    const sources = entries.filter((entry) => !hasSql(entry)).map((entry) => this.#source(entry));
+    const fields = entries.filter(hasSql).map((entry) => computedField(this.#yaml, entry));
     if (samples.length === 0)
       throw this.#yaml.mistake(
         parts.get("samples") ?? node,
         `${name} needs "samples": example lines with their expected values`,
       );
-    const sources = entries.filter((entry) => !hasSql(entry)).map((entry) => this.#source(entry));
-    const fields = entries.filter(hasSql).map((entry) => computedField(this.#yaml, entry));
     const custom = { name, sources, inner: this.#yaml.text(definition) };
     const text = customFormatString(custom);
     const resolved = this.#testSamples(text, definition, samples, fields.length === 0);
@@ -170,7 +170,7 @@ class FormatsFile {
   /** `detection` chooses among all formats of the file. */
   #testComputed({ text, computed }: NamedFormat, samples: readonly Sample[], detection: string): void {
     if (computed === undefined) return;
-    checkFieldSet(computed);
+    checkFunctions(computed);
     if (samples.length === 0) return;
     const names = [
       ...computed.fields.map(({ name }) => name),

@@ -9,6 +9,8 @@ import { readNamedFile } from "./read-named-file.js";
 
 export interface CustomFormatFlags {
   readonly ownFormats?: readonly NamedFormat[];
+  /** The flags that became `format`, if it has computed fields, whose definitions are too long for a suggested command. */
+  readonly formatFlags?: Readonly<Record<string, string | undefined>>;
 }
 
 export function withCustomFormats(command: Command): Command {
@@ -29,10 +31,12 @@ export function withCustomFormats(command: Command): Command {
       (await import("../../sources/decoding/age-identity.js")).useAgeIdentityFile(ageIdentity);
     })
     .hook("preAction", async (_program, action) => {
-      const { formats, format } = action.opts<{ formats?: string; format?: string }>();
+      const { formats, format, logTz } = action.opts<{ formats?: string; format?: string; logTz?: string }>();
       const own = await loadFormats(formats, action.getOptionValue("quiet") === true);
       if (own === undefined) return;
       action.setOptionValue("ownFormats", own);
+      if (own.some(({ computed }) => computed !== undefined))
+        action.setOptionValue("formatFlags", { format, formats, "log-tz": logTz });
       action.setOptionValue("format", await requestOf(format, own));
     })
     .hook("preAction", async (_program, action) => {

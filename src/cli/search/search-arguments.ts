@@ -16,6 +16,7 @@ import {
 import { platform } from "../../runtime/platform.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
+import type { CustomFormatFlags } from "../options/formats-option.js";
 import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
 import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
@@ -218,9 +219,9 @@ async function namesInput(name: string, node: string | undefined): Promise<boole
 /** Returns the shell words with which a suggested command reads the same logs. */
 export function inputWords(
   inputs: readonly string[],
-  { node, format, seek }: Pick<SearchFlags, "node" | "format" | "seek">,
+  { node, format, formatFlags, seek }: Pick<SearchFlags, "node" | "format" | "seek"> & CustomFormatFlags,
 ): readonly string[] {
-  const flags = Object.entries({ node, format }).flatMap(([name, value]) =>
+  const flags = Object.entries({ node, format, ...formatFlags }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
   const paths = inputs.map((input) => (/^-./.test(input) ? `./${input}` : displayName(input)));

@@ -16,6 +16,7 @@ import { readRange } from "../../sources/files/read-at.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { withReader } from "../../sources/reading/open-reader.js";
 import { SAMPLE_BYTES, sampleOf } from "../../sources/reading/sample.js";
+import { withComputedExamples } from "../computed-examples.js";
 import type { DetectedFile } from "../query-client.js";
 import { runLocalQuery } from "./local-query.js";
 
@@ -29,8 +30,14 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const [format = input.format] = formats;
     const sample = readSample(input);
     const reason = resolveFormat(given, sample).reason();
-    const columns = fieldExamples(formatByName(format), sampleLines(sample));
-    const canonical = canonicalOrigins(formatByName(format));
+    const { columns, canonical } = await withComputedExamples(
+      {
+        columns: fieldExamples(formatByName(format), sampleLines(sample)),
+        canonical: canonicalOrigins(formatByName(format)),
+      },
+      { name: input.path, format, requested: given },
+      (sql) => runLocalQuery({ ...query, sql, files: [input.path], inputs: [input] }),
+    );
     const parsed = lines - unparsed;
     const isMixed = formatByName(format).others !== undefined;
     const hasOtherSampleCounts = lines > 0 && (isMixed || lines > SAMPLED_LINES);

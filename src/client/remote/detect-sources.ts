@@ -8,6 +8,7 @@ import {
   shortName,
 } from "../../engine/front/formats.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
+import { withComputedExamples } from "../computed-examples.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
 import { sourceOfInput } from "./bind-inputs.js";
 import { runJob } from "./jobs.js";
@@ -34,14 +35,19 @@ export async function detectSources(client: RoamingClient, options: ClientOption
       const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;
       const { table, status } = await run(file, `${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
       const sample = table.rows.map(([line]) => Buffer.from(String(line)));
+      const format = copies[0]?.format ?? "plain";
+      const columns = await withComputedExamples(
+        { columns: fieldExamples(formatByName(format), sample), canonical: canonicalOrigins(formatByName(format)) },
+        { name: file, format, requested: options.format },
+        (sql) => run(file, sql),
+      );
       detected.push({
         file,
         format: [...new Set(copies.map(({ format }) => shortName(format)))].join(", "),
         lines,
         parsed: lines - unparsed,
         reason: `detected by ${nameList(copies.flatMap(({ holders }) => holders).sort())}`,
-        columns: fieldExamples(formatByName(copies[0]?.format ?? "plain"), sample),
-        canonical: canonicalOrigins(formatByName(copies[0]?.format ?? "plain")),
+        ...columns,
         leftOut: undefined,
         hasOtherSampleCounts: false,
         notes: status.typedNotes,

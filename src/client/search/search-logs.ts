@@ -104,7 +104,7 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
     memoryBytes,
     seekMs,
     needsNoKeys,
-    findsDoubts: false,
+    findsDoubts: fieldTestsOf(request.search.root).some(({ name }) => /^_(?:client|user)$/i.test(name)),
     mayRepeatUse: true,
     screen: screenFor(request),
   };

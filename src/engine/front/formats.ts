@@ -28,6 +28,14 @@ export { detectionRequest, isDetected, requestInZone } from "../formats/detectio
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
+export {
+  DEFINABLE_COLUMNS,
+  type DefinableColumn,
+  MISSED_COLUMN_BYTES,
+  type MissedColumn,
+  missedColumnDoubts,
+  missedColumnsOf,
+} from "../formats/doubts/missed-columns.js";
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { SlidingCensus } from "../formats/doubts/sliding-census.js";

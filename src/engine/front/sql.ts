@@ -37,7 +37,7 @@ export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
-export { computedNamesOf } from "../sql/selects/computed-columns.js";
+export { checkFunctions, computedNamesOf } from "../sql/selects/computed-columns.js";
 export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
 export { checkFieldSet } from "../sql/tree/check-field-set.js";
 export {

@@ -262,7 +262,7 @@ export interface KernelExports {
   findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
-  findClients(text: number, live: number, words: number, out: number, rows: number): void;
+  findClients(text: number, live: number, words: number, readsPairs: number, out: number, rows: number): void;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;

@@ -100,7 +100,10 @@ export function suppliedFields(
 ): readonly string[] {
   const formats = orAllFormats(given, isPrevious);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
-    formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
+    formats.some(
+      (format) =>
+        canonicalOrigins(isPrevious ? { ...formatByName(format), isPrevious } : formatByName(format))[name].length > 0,
+    );
   const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
   const fields = fieldsOfFormats(formats, isPrevious);
   const isAccessLog = (format: string): boolean => isAccessFormat(format, isPrevious);

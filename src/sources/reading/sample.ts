@@ -9,6 +9,7 @@ import {
   findingBlanks,
   hasOtherEncoding,
   isInferred,
+  missedColumnDoubts,
   parseSpec,
   resolveFormat,
   suggestedOffset,
@@ -45,7 +46,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
     (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));
   const offsetMinutes = suggestedOffset(format, sample);
   const doubts = [
-    ...(findsDoubts ? doubtsOf(format, sample) : []),
+    ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
     ...arrayDoubts(format, bytes),
     ...(format === requested ? [] : templateDoubts(format, sample)),
     ...blankDoubtsOf(format, blanks),

@@ -8,6 +8,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
+import { isDeepStrictEqual } from "node:util";
 import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { definedOnly } from "../../base/defined-only.js";
@@ -18,6 +19,9 @@ import {
   type Census,
   type FormatSample,
   findingBlanks,
+  MISSED_COLUMN_BYTES,
+  missedColumnDoubts,
+  missedColumnsOf,
   SampleCensus,
   suggestedOffset,
   wholeCharactersOf,
@@ -103,6 +107,8 @@ function update(
   const hasSameColumns = (): boolean =>
     isUtf8(sample.bytes.subarray(headBytes)) &&
     arrayDoubts(format, sample.bytes).every((doubt) => doubts?.includes(doubt)) &&
+    (headBytes > MISSED_COLUMN_BYTES ||
+      isDeepStrictEqual(missedColumnsOf(missedColumnDoubts(format, sample.bytes)), missedColumnsOf(doubts))) &&
     isOrdinaryAppend();
   const hasSameEncoding =
     lasting.hasInvalidUtf8 ||

@@ -89,6 +89,10 @@ test("the kernels find the same clients and users", () => {
   const addresses =
     "192.0.2.7|10.0.0.0|0.0.0.0|1.2.3.456|2001:db8::5|::1|::ffff:|a:b:c:1:|from |client| to |ip |version |host";
   expectReferenceValues(linesOf(MONOLOG, [...addresses.split("|"), ..."   .:/-[(=@_a1+~"]), "monolog", ["_client"]);
+  const lookups = "192.0.2.7|192.0.2.7|::1|a.b |reply |/h |is |is |60 |IN |A |-> |x";
+  expectReferenceValues(linesOf(MONOLOG, [...lookups.split("|"), " ", " "]), "monolog", ["_client"]);
+  const pairs = "192.0.2.7|192.0.2.8|192.0.2.7,|,192.0.2.9|2001:db8::5|:25|]:25|->|->1|read tcp |write udp6 | I=[| => ";
+  expectReferenceValues(linesOf(MONOLOG, [...pairs.split("|"), ..." [],;."]), "monolog", ["_client"]);
   const words =
     "user|user |User_Name|invalid |for |password |failed |account|ada|ada|input|requested| from | : |TTY|name|null|=[unknown]";
   expectReferenceValues(linesOf(MONOLOG, [...words.split("|"), ..."   =:\"'`<>[]().@/-?1é"]), "monolog", ["_user"]);

@@ -33,6 +33,29 @@ const MESSAGES: readonly (readonly [message: string, client: string | null, user
   [`{TCP} ${A}:50100 -> 203.0.113.53:443`, A, null],
   [`203.0.113.53 (host.example.org[${A}]): session ended`, A, null],
   [`read tcp 203.0.113.53:443->${A}:50100: reset`, null, null],
+  [`forward: proto TCP (SYN), ${A}:50100->203.0.113.53:22, len 60`, A, null],
+  ["[2001:db8::5]:50100->[2001:db8::1]:22 dropped", "2001:db8::5", null],
+  [`1abc-01 <= ada@example.org H=(helo) [${A}]:50100 I=[203.0.113.53]:25 P=esmtp`, A, null],
+  [`H=mail.example.org [${A}] I=[203.0.113.53]:25 rejected RCPT`, A, null],
+  [`1abc-01 => ada@example.org H=mx.example.org [${A}] I=[203.0.113.53]`, null, null],
+  [`5,,,1000,em0,match,block,in,4,0x0,,64,1,0,DF,6,tcp,60,${A},203.0.113.53,50100,22,0,S`, A, null],
+  ["5,,,1000,em0,match,block,in,6,0x00,0x0,64,udp,17,40,2001:db8::5,2001:db8::1,546,547,40", "2001:db8::5", null],
+  [`servers 203.0.113.1,${A},203.0.113.53`, null, null],
+  [`query[A] shop.example.org from ${A}`, A, null],
+  [`12 ${A}/5353 reply shop.example.org is 203.0.113.53`, A, null],
+  ...[
+    `cached shop.example.org is ${A}`,
+    `/etc/hosts printer is ${A}`,
+    `reply ${A} is shop.example.org`,
+    `shop.example.org has IPv6 address 2001:db8::5`,
+    `answer shop.example.org. 300 IN A ${A}`,
+    `Resolved db.internal -> ${A}`,
+  ].map((message) => [message, null, null] as const),
+  [`the caller is ${A}`, A, null],
+  [`Authentication request for "mary jones" has been denied (IP: "${A}").`, A, "mary jones"],
+  ["Failed sign-in attempt for 'ada'", null, "ada"],
+  ['Authentication request for "https://example.org" was sent', null, null],
+  ['Sync request for "movies" has been denied', null, null],
   [`route 12 ${A} 203.0.113.53`, null, null],
   [`Failed password for invalid user admin from ${A} port 22 ssh2`, A, "admin"],
   ["Accepted publickey for ada from 2001:db8::5 port 22", "2001:db8::5", "ada"],
@@ -161,4 +184,51 @@ test.each([false, true])("a report ranks them, unless it is anonymous: %s", asyn
     { rows: [{ label: "ada", hits: 2, share: 0.5 }], distinct: 2 },
   ];
   expect(report.panels.filter(({ id }) => id === "clients" || id === "users")).toMatchObject(isAnonymous ? [] : ranked);
+});
+
+test("an OCSF record has a level, a client and a user", async () => {
+  const lines = [1, 2, 3, 4, 5, 99].map((id) =>
+    JSON.stringify({
+      time: 1_772_446_530_000,
+      class_uid: 6003,
+      severity_id: id,
+      src_endpoint: { ip: A },
+      dst_endpoint: { ip: "203.0.113.53" },
+      actor: { user: { name: "ada" } },
+    }),
+  );
+  expect(await rowsOf("SELECT _level, _client, _user", ...lines)).toEqual(
+    ["info", "info", "warn", "error", "fatal", null].map((level) => [level, A, "ada"]),
+  );
+});
+
+const missedNotes = async (sql: string, lines: readonly string[]) =>
+  (await run(sql, lines)).notes.filter(({ code }) => code === "missed-column" || code === "no-level");
+const timed = (...messages: readonly string[]): readonly string[] =>
+  messages.map((text) => `2026-03-02 10:15:30 ${text}`);
+const json = (...records: readonly object[]): readonly string[] =>
+  records.map((record) => JSON.stringify({ time: "2026-03-02T10:15:30Z", msg: "done", ...record }));
+
+test.each([
+  ["_client", timed(`pass ${A} 5 203.0.113.53 80`, "pass 192.0.2.8 6 203.0.113.53 80"), "regexp_extract"],
+  ["_client", json({ caller: { where: A } }), String.raw`"\"caller.where\""`],
+  ["_user", timed("LOGIN ada ok", "LOGIN bob ok"), "regexp_extract"],
+  ["_user", json({ performed_by: "ada" }), '"performed_by"'],
+  ["_level", timed("job 1 is slow, sev=low", "job 2 is lost, sev=high"), "regexp_extract"],
+  ["_level", json({ criticality: "high" }), '"criticality"'],
+])("one note shows how to define %s for %j", async (column, lines, sql) => {
+  const notes = await missedNotes(`SELECT ${column}`, lines);
+  expect(notes.map(({ text }) => text)).toEqual([expect.stringContaining(`${column}: { sql: `)]);
+  expect(notes[0]?.parameters.example).toContain(sql);
+  expect(await missedNotes("SELECT _time", lines)).toEqual([]);
+});
+
+test.each([
+  [timed(`listening on ${A}:80`, "listening on 192.0.2.8:80")],
+  [timed(`reply a.example.org is ${A}`, "reply b.example.org is 192.0.2.8")],
+  [timed("login failed", "login succeeded")],
+  [timed(`pass ${A} 5 203.0.113.53 80`, "pass 192.0.2.8 6 203.0.113.53 80", `blocked client ${A}`)],
+  [json({ server_ip: A, user_agent: "curl", is_user: "true" })],
+])("no note asks to define the client or the user for %j", async (lines) => {
+  expect(await missedNotes("SELECT _client, _user", lines)).toEqual([]);
 });

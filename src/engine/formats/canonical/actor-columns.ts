@@ -1,7 +1,8 @@
 /** Adds `_client` and `_user`. Each comes from the first of: a column or key with a usual name, the message, and its header. */
 
 import { lazy } from "../../../base/lazy.js";
-import { CLIENT_KEYS, USER_KEYS, USER_PATTERNS, VAGUE_CLIENT_KEYS } from "../model/actor-words.js";
+import { CLIENT_KEYS, QUOTED_USER, USER_KEYS, USER_PATTERNS, VAGUE_CLIENT_KEYS } from "../model/actor-words.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { normalizedName, RECORD_TEXT, type Source } from "../model/pick.js";
 import { isXml } from "./embedded-columns.js";
@@ -38,6 +39,11 @@ const XML_KEYS: Readonly<Record<Actor, string>> = {
   user: "TargetUserName SubjectUserName UserName User AccountName",
 };
 
+const OCSF_KEYS: Readonly<Record<Actor, string>> = {
+  client: "src_endpoint.ip",
+  user: "actor.user.name actor.user.email_addr user.email_addr actor.user.uid user.uid",
+};
+
 const normalizedKeys = lazy(() => ({
   client: listOf(KEYS.client.join(" ")).map(normalizedName),
   user: listOf(KEYS.user.join(" ")).map(normalizedName),
@@ -66,7 +72,11 @@ function derivationsOf(
   };
   const pick = (sources: readonly Source[], as: "text" | "message" = "text"): string =>
     add((field) => ({ kind: "pick", as, sources, field }));
-  const search = (from: string): string => add((field) => ({ kind, from, field }));
+  const search = (from: string): string =>
+    add((field) => {
+      const step = { kind, from, field } as const;
+      return kind === "user" ? step : corrected<Derivation>({ ...step, readsPairs: true as const }, [step]);
+    });
   const firstAddress = (from: string): string => add((field) => ({ kind: "address", from, field }));
   const checked = (from: string): string => (kind === "client" ? search(firstAddress(from)) : from);
   const texts = format.fields.filter(({ type }) => type === "string").map(({ name }) => name);
@@ -99,15 +109,33 @@ function derivationsOf(
         .map(checked),
     );
   }
-  if (message.length > 0 || isText || keys?.isAudit === true) {
-    const from = message.length === 0 ? whole : pick(message, isText ? "text" : "message");
+  const keyCount = found.length;
+  const hasText = message.length > 0 || isText || keys?.isAudit === true;
+  const text = !hasText ? undefined : message.length === 0 ? whole : pick(message, isText ? "text" : "message");
+  if (text !== undefined) {
     for (const pattern of kind === "user" ? USER_PATTERNS : [])
-      found.push(add((field) => ({ kind: "match", from, pattern, field })));
-    found.push(search(from));
+      found.push(add((field) => ({ kind: "match", from: text, pattern, field })));
+    found.push(search(text));
   }
   // An address in a host or in the name of a thread is that of the machine.
   const hasHeader =
     isText && message.length > 0 && syntax !== "xml" && !texts.includes("host") && !texts.includes("thread");
   if (hasHeader) found.push(search(whole));
-  return [...steps, { kind: "pick", as: "text", sources: found.map((field) => ({ field })), field: `_${kind}` }];
+  const released = steps.length;
+  const added = keys === undefined ? [] : [checked(pick(listOf(OCSF_KEYS[kind]).map((key) => ({ key }))))];
+  if (kind === "user" && text !== undefined)
+    added.push(add((field) => ({ kind: "match", from: text, pattern: QUOTED_USER, field })));
+  const addedSources = added.map((field) => corrected<Source>({ field }));
+  // A key takes precedence over the message.
+  const sources: readonly Source[] = found.map((field) => ({ field }));
+  const ofKeys = addedSources.splice(0, Number(keys !== undefined));
+  return [
+    ...steps.map((step, index) => (index < released ? step : corrected(step))),
+    {
+      kind: "pick",
+      as: "text",
+      sources: [...sources.toSpliced(keyCount, 0, ...ofKeys), ...addedSources],
+      field: `_${kind}`,
+    },
+  ];
 }

@@ -12,6 +12,7 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
+import { corrected, previousSteps } from "../model/corrected-steps.js";
 import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import {
@@ -131,6 +132,8 @@ const eventSources = (role: Role, sampled: SampledKeys): readonly KeySource[] =>
     .flatMap((profile) => sourcesOfProfile(profile, role))
     .map((source) => ({ ...source, lacksAlias: true }));
 
+const OCSF_LEVEL = corrected<Source>({ key: "severity_id", when: ["class_uid"], scale: "ocsf" });
+
 const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
@@ -221,6 +224,7 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "time" && sampled?.isAudit === true ? [{ field: AUDIT_TIME }] : []),
       ...(role === "time" && sampled?.hasAll(INSTANT_KEYS) === true ? [{ field: INSTANT }] : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
+      ...(role === "level" && sampled !== undefined ? [OCSF_LEVEL] : []),
       ...(sampled === undefined ? [] : eventSources(role, sampled)),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
       ...(role === "level" && sampled !== undefined && (sampled.isCloudfront || hasFractions(sampled, "status"))
@@ -278,7 +282,11 @@ function originsOf(format: Format): CanonicalOrigins {
   };
   const others = format.others?.supply === "records" ? [] : (format.others?.formats ?? []);
   const { time, level, message } = byRole((role) => [
-    ...new Set(sources[role].filter((source) => isSampled(source, role, sampled)).map(nameOf)),
+    ...new Set(
+      (format.isPrevious === true ? previousSteps(sources[role]) : sources[role])
+        .filter((source) => isSampled(source, role, sampled))
+        .map(nameOf),
+    ),
     ...(format.others?.columns.test(`_${role}`) &&
     others.some((other) => canonicalOrigins(other)[`_${role}`].length > 0)
       ? ["the record's own format"]

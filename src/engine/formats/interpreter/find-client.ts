@@ -50,6 +50,53 @@ const BEFORE_HANDLE = /([\w.-]*) [@#]?(?:0x[\da-f]+|\d+):? [([]?$/;
 /** The source of a connection, as in `192.0.2.7:50100 -> 192.0.2.1:443`, and ProFTPD's `(host[192.0.2.7])`. */
 const AFTER_ORIGIN = /^(?:\]?:\d{1,5} -> |\]\))/;
 
+/** A host name, and then words that lead to its address, as in `a.example is`, `a.example has address` and `a.example. 60 IN A`. */
+const AFTER_NAME =
+  /(?:^| )[\w.-]*\.[A-Za-z][\w.-]* (?:\d+ )?(?:(?:is|has|address|IPv6|IN|A|AAAA|resolved|resolves|as|->|=>|=) ){1,3}$/;
+/** The sources of dnsmasq's answers, which are followed by `NAME is ADDRESS` or, for a reverse lookup, by `ADDRESS is NAME`. */
+const ANSWER = "(?:^| )(?:reply|cached|config|DHCP|/[^ ]*) ";
+const [BEFORE_ANSWER, BEFORE_REVERSE] = [new RegExp(`${ANSWER}[^ ]+ is $`), new RegExp(`${ANSWER}$`)];
+
+/** Whether an address in [start, end) is the result of a DNS lookup, or the subject of a reverse one. */
+function isLookedUp(line: string, start: number, end: number): boolean {
+  const before = line.slice(0, start);
+  if (!before.endsWith(" ")) return false;
+  const words = before.split(" ").slice(-7).join(" ");
+  return (
+    AFTER_NAME.test(words) || BEFORE_ANSWER.test(words) || (BEFORE_REVERSE.test(words) && line.startsWith(" is ", end))
+  );
+}
+
+/** Go's errors name the local end first. */
+const BEFORE_LOCAL_END = /(?:read|write) (?:tcp|udp)[46]? \[?$/;
+/** Exim marks its deliveries, whose `H=` is the receiving server. */
+const DELIVERY = / (?:=>|->|\*\*|==) /;
+
+/** Whether an address starts `a:1->b:2`, precedes Exim's `I=[…]`, or is the first of two adjacent values such as `,a,b`. */
+function isFirstOfPair(line: string, start: number, end: number, isFirst: boolean): boolean {
+  const [before, after] = [line.slice(0, start), line.slice(end, end + 16)];
+  if (/^\]?:\d{1,5}->[\d[]/.test(after)) return !BEFORE_LOCAL_END.test(before.slice(-12));
+  if (/^\](?::\d{1,5})? I=\[/.test(after)) return !DELIVERY.test(before);
+  return isFirst && /^[,|;\t]/.test(after) && before.at(-1) === after[0] && addressAt(line, end + 1) !== undefined;
+}
+
+/** Returns the addresses of a line that no word or position rules out as a client. */
+export function possibleClients(line: string): readonly string[] {
+  const found: string[] = [];
+  for (let start = 0; start < line.length; start += 1) {
+    const address = /[\d:a-f]/i.test(line.charAt(start)) ? addressAt(line, start) : undefined;
+    if (address === undefined) continue;
+    const end = start + address.length;
+    const isOther = introductionOf(line, start) === WORD.target || isLookedUp(line, start, end);
+    if (!isOther && !address.endsWith(".0") && !SUFFIX.test(line.slice(end, end + 2))) found.push(address);
+    start = end;
+  }
+  return found.length === 0 || hasOtherTopic(line) ? [] : found;
+}
+
+const hasOtherTopic = (line: string): boolean =>
+  line.split(/[^\w./-]/).some((word) => (rolesOf(word) & WORD.topic) !== 0);
+
 /** Returns the role that the position of an address in [start, end) implies, or 0. */
 function roleOfPosition(line: string, start: number, end: number): number {
   const word = BEFORE_HANDLE.exec(line.slice(Math.max(0, start - MAX_WORD_BYTES), start))?.[1] ?? "";
@@ -59,20 +106,22 @@ function roleOfPosition(line: string, start: number, end: number): number {
 
 /**
  * Returns the first address after a word such as `client`, or else after one such as `from`, or else the only address that may be
- * a client's. An IPv4-mapped address becomes IPv4.
+ * a client's. An IPv4-mapped address becomes IPv4. Without `readsPairs`, the result is that of the previous release.
  */
-export function findClient(message: string): string | null {
+export function findClient(message: string, readsPairs = true): string | null {
   const [line = ""] = message.split("\n", 1);
   const unintroduced = new Set<string>();
   let hasSuffix = false;
   let source: string | undefined;
   let origin: { readonly address: string; readonly isChange: boolean } | undefined;
-  for (let start = 0; start < line.length; start += 1) {
+  for (let start = 0, count = 0; start < line.length; start += 1) {
     const address = addressAt(line, start);
     if (address === undefined) continue;
-    const role = introductionOf(line, start);
-    const implied = role === 0 ? roleOfPosition(line, start, start + address.length) : 0;
-    start += address.length;
+    const end = start + address.length;
+    const role = introductionOf(line, start) || (readsPairs && isLookedUp(line, start, end) ? WORD.target : 0);
+    const implied = role === 0 ? roleOfPosition(line, start, end) : 0;
+    if (role === 0 && readsPairs && isFirstOfPair(line, start, end, count === 0)) source ??= address;
+    [start, count] = [end, count + 1];
     if (role === WORD.client || implied === WORD.client) return address;
     if (implied === WORD.origin) source ??= address;
     if (role === WORD.origin) origin ??= { address, isChange: line.startsWith(" to ", start) };
@@ -80,6 +129,6 @@ export function findClient(message: string): string | null {
     if (role === 0 && (address.length === line.length || !address.endsWith(".0"))) unintroduced.add(address);
   }
   if (origin?.isChange === false) return origin.address;
-  if (line.split(/[^\w./-]/).some((word) => (rolesOf(word) & WORD.topic) !== 0)) return null;
+  if (hasOtherTopic(line)) return null;
   return origin?.address ?? source ?? (unintroduced.size === 1 && !hasSuffix ? [...unintroduced].join() : null);
 }

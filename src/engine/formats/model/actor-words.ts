@@ -114,6 +114,9 @@ export const USER_PATTERNS = [
   String.raw`(?:(?:\[\d+\] )?rsync (?:on|to) \S+ from |\()([\w.-]+)@\S+(?: \(|\) \[)`,
 ];
 
+/** A name in quotes after a phrase about a sign-in, as in `Authentication request for "ada"`. */
+export const QUOTED_USER = String.raw`[^\n]*?(?i:authentication|log[ -]?(?:in|on)|sign[ -]?in) (?:(?:request|attempt|failed|failure|denied|rejected|refused|succeeded|successful) ){0,2}(?:for|as|of|by) ["']([^"'/\n]+)["']`;
+
 const plainWord = (word: string): string =>
   word.replace(/[_.-]/g, "").replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
 

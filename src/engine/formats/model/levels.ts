@@ -12,6 +12,7 @@ export type Level = (typeof LEVELS)[number];
  *   0 to 2 are not levels: they are fatal in syslog, but harmless on most other scales.
  * - `names`: numbers are not levels.
  * - `windows`, `entry-type`: the `StandardEventLevel` and the `EventLogEntryType` of Windows.
+ * - `ocsf`: the `severity_id` of OCSF, from Informational and Low to Critical and Fatal.
  * - `status`: an HTTP status code.
  */
 export type LevelScale =
@@ -22,6 +23,7 @@ export type LevelScale =
   | "otlp"
   | "google"
   | "nextcloud"
+  | "ocsf"
   | "windows"
   | "entry-type"
   | "status";
@@ -139,6 +141,13 @@ const SCALES: Readonly<Record<LevelScale, Ranges>> = {
     [3, "error"],
     [4, "fatal"],
     [5, null],
+  ],
+  ocsf: [
+    [1, "info"],
+    [3, "warn"],
+    [4, "error"],
+    [5, "fatal"],
+    [7, null],
   ],
   windows: [
     [0, "info"],

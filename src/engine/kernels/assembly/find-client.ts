@@ -1,7 +1,7 @@
 /** Finds the address of the client in a message. formats/interpreter/find-client.ts defines the rules. */
 
 import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine } from "./actor-words";
-import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, isDigit, isLetter, QUOTE, SPACE, textEnd, textStart } from "./field-text";
+import { APOSTROPHE, byteAt, COLON, COMMA, DOT, EQUALS, isDigit, isLetter, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
 import { isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const DASH: u32 = 0x2d;
@@ -11,10 +11,10 @@ const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
 
 /** Writes the client of each live row, or NULL. `words` is the table of actor-words.ts. */
-export function findClients(text: Vector, live: usize, words: usize, out: Vector, rows: u32): void {
+export function findClients(text: Vector, live: usize, words: usize, readsPairs: u32, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     useFirstLine(text, live, row, words);
-    const span = findClient();
+    const span = findClient(readsPairs != 0);
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
@@ -133,6 +133,106 @@ function isSource(end: usize): bool {
   return byteAt(colon) == COLON && at > colon + 1 && at + 4 <= textEnd && load<u32>(at) == 0x203e2d20; // " -> "
 }
 
+/** Returns up to 8 bytes of the text as a little-endian number, or 0 if they are not all inside it. */
+function packed(start: usize, length: usize): u64 {
+  if (length == 0 || length > 8 || start < textStart || start + length > textEnd) return 0;
+  return length == 8 ? load<u64>(start) : load<u64>(start) & lowBytes(u32(length));
+}
+
+/** Returns the start of the word that ends with the space before `at`. */
+function wordBefore(at: usize): usize {
+  let start = at - 1;
+  while (start > textStart && byteAt(start - 1) != SPACE) start--;
+  return start;
+}
+
+/** Whether the word before `at` names a source of dnsmasq's answers. */
+function followsAnswerSource(at: usize): bool {
+  if (at <= textStart) return false;
+  const start = wordBefore(at);
+  const word = packed(start, at - 1 - start);
+  // reply cached config DHCP
+  return byteAt(start) == SLASH || word == 0x796c706572 || word == 0x646568636163 || word == 0x6769666e6f63 || word == 0x50434844;
+}
+
+function isLinkWord(word: u64): bool {
+  return (
+    word == 0x7369 || word == 0x736168 || word == 0x73736572646461 || word == 0x36765049 || // is has address IPv6
+    word == 0x4e49 || word == 0x41 || word == 0x41414141 || word == 0x7361 || // IN A AAAA as
+    word == 0x6465766c6f736572 || word == 0x7365766c6f736572 || // resolved resolves
+    word == 0x3e2d || word == 0x3e3d || word == 0x3d // -> => =
+  );
+}
+
+function isHostName(start: usize, end: usize): bool {
+  let hasDomain = false;
+  for (let at = start; at < end; at++) {
+    if (!isInWord(byteAt(at))) return false;
+    if (byteAt(at) == DOT && isLetter(byteAt(at + 1))) hasDomain = true;
+  }
+  return hasDomain;
+}
+
+function isLookedUp(start: usize, end: usize): bool {
+  if (byteAt(start - 1) != SPACE) return false;
+  if (packed(end, 4) == 0x20736920 && followsAnswerSource(start)) return true; // " is "
+  if (packed(start - 4, 4) == 0x20736920) {
+    const name = wordBefore(start - 3);
+    if (name < start - 4 && followsAnswerSource(name)) return true;
+  }
+  let at = start;
+  for (let links = 0; links < 3 && at > textStart; links++) {
+    const word = wordBefore(at);
+    if (!isLinkWord(packed(word, at - 1 - word))) break;
+    at = word;
+  }
+  if (at == start || at == textStart) return false;
+  let name = wordBefore(at);
+  let digit = name;
+  while (isDigit(byteAt(digit))) digit++;
+  if (digit > name && digit == at - 1 && name > textStart) {
+    at = name;
+    name = wordBefore(at);
+  }
+  return isHostName(name, at - 1);
+}
+
+/** Whether `read tcp ` or the like precedes an address. */
+function isLocalEnd(start: usize): bool {
+  let at = start - usize(byteAt(start - 1) == 0x5b);
+  if (byteAt(--at) != SPACE) return false;
+  if (byteAt(at - 1) == 0x34 || byteAt(at - 1) == 0x36) at--;
+  const protocol = packed(at - 4, 4);
+  // " tcp" " udp", then "read" "write"
+  return (protocol == 0x70637420 || protocol == 0x70647520) && (packed(at - 8, 4) == 0x64616572 || packed(at - 9, 5) == 0x6574697277);
+}
+
+function isDelivery(end: usize): bool {
+  for (let at = textStart; at + 4 <= end; at++) {
+    const mark = load<u32>(at);
+    if (mark == 0x203e3d20 || mark == 0x203e2d20 || mark == 0x202a2a20 || mark == 0x203d3d20) return true; // => -> ** ==
+  }
+  return false;
+}
+
+function isAddressAt(start: usize): bool {
+  let end = endOfV4(start);
+  if (end == 0) end = endOfV6(start);
+  return end != 0 && !(byteAt(end) == DOT && isIdentifierAt(end + 1));
+}
+
+function isFirstOfPair(start: usize, end: usize, isFirst: bool): bool {
+  const after = byteAt(end);
+  const colon = end + usize(after == 0x5d);
+  let at = colon + 1;
+  while (at < colon + 6 && isDigit(byteAt(at))) at++;
+  const hasPort = byteAt(colon) == COLON && at > colon + 1;
+  if (hasPort && packed(at, 2) == 0x3e2d && (isDigit(byteAt(at + 2)) || byteAt(at + 2) == 0x5b)) return !isLocalEnd(start); // ->
+  if (colon > end && packed(hasPort ? at : colon, 4) == 0x5b3d4920) return !isDelivery(start); // " I=["
+  const isDelimiter = after == COMMA || after == 0x7c || after == 0x3b || after == TAB; // | ;
+  return isFirst && isDelimiter && byteAt(start - 1) == after && isAddressAt(end + 1);
+}
+
 function hasOtherTopic(): bool {
   for (let at = textStart; at < textEnd; at++) {
     const word = at;
@@ -143,7 +243,8 @@ function hasOtherTopic(): bool {
 }
 
 /** Returns a span, or 0. */
-function findClient(): u64 {
+function findClient(readsPairs: bool): u64 {
+  let isFirst = true;
   let source: u64 = 0;
   let origin: u64 = 0;
   let isChange = false;
@@ -159,10 +260,12 @@ function findClient(): u64 {
     if (end == 0 || (byteAt(end) == DOT && isIdentifierAt(end + 1))) continue;
     mark = end;
     const length = u32(end - start);
-    const role = introductionOf(start);
+    let role = introductionOf(start);
+    if (role == 0 && readsPairs && isLookedUp(start, end)) role = TARGET;
     const mayImply = role == 0;
     if (role == CLIENT || (mayImply && followsHandle(start))) return spanOf(start, length);
-    if (mayImply && source == 0 && isSource(end)) source = spanOf(start, length);
+    if (mayImply && source == 0 && (isSource(end) || (readsPairs && isFirstOfPair(start, end, isFirst)))) source = spanOf(start, length);
+    isFirst = false;
     if (role == ORIGIN && origin == 0) {
       origin = spanOf(start, length);
       isChange = end + 4 <= textEnd && load<u32>(end) == 0x206f7420; // " to "

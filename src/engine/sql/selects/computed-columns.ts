@@ -4,7 +4,7 @@
  */
 
 import { QueryError } from "../../errors/query-error.js";
-import type { Expression } from "../../plan.js";
+import { type Expression, withFields } from "../../plan.js";
 import { call } from "../canonical.js";
 import type { AppliedFields, CompileOptions } from "../compile-options.js";
 import { CUSTOM_COUNTRIES } from "../compile-options.js";
@@ -53,6 +53,16 @@ export const withComputedColumns = (
   sets: readonly AppliedFields[],
   options: CompileOptions,
 ): readonly FieldName[] => sets.reduce((base, applied) => new SetBinder(base, applied, options).columns(), columns);
+
+/** Throws a QueryError for the mistakes in a set that show without any columns, such as an unknown function. */
+export function checkFunctions(set: AppliedFields["set"]): void {
+  const columns = withComputedColumns([], [{ set, condition: undefined, absenceOf: () => "null" }], {
+    nowMs: 0,
+    fields: [],
+  });
+  for (const { problem } of columns)
+    if (problem instanceof QueryError && problem.code === "unknown-function") throw problem;
+}
 
 /** Replaces the column of the same name, or else appends one. */
 function withColumn(columns: readonly FieldName[], column: FieldName): readonly FieldName[] {
@@ -124,10 +134,14 @@ class SetBinder {
   }
 
   /** The other files keep their own column of that name, or a key or a field inside their text. */
-  #forItsFiles(value: FieldName): FieldName {
+  #forItsFiles(column: FieldName): FieldName {
     const { condition } = this.#applied;
-    const { name, type, isHidden, problem } = value;
-    if (condition === undefined || problem !== undefined) return value;
+    const { name, type, isHidden, problem } = column;
+    if (condition === undefined || problem !== undefined) return column;
+    // CASE evaluates both branches, and a conversion must neither count nor fail on the values of other files.
+    const masked = (field: Expression): Expression =>
+      call("case", field.type, condition, field, literalOf(field.type, null));
+    const value = { ...column, definition: withFields(definitionOf(column), masked) };
     const applies = { type: "bool", definition: condition } as const;
     const own = this.#guesses.get(name) ?? this.#guesses.synonym(name);
     if (own?.problem !== undefined) return own;
