@@ -7,6 +7,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../base/message-of.js";
+import { withoutFieldSets } from "../engine/front/format-spec.js";
 import type { KeeperHealth } from "../generated/logmr/v1/cluster.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { storedGlobOf } from "../job/stored-view.js";
@@ -287,7 +288,7 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   #inZone<Request extends DescribeRequest>(request: Request): Request {
-    const format = this.#inner.formatFor(request.source, request.format);
+    const format = this.#inner.formatFor(request.source, withoutFieldSets(request.format));
     return format === request.format ? request : { ...request, format };
   }
 

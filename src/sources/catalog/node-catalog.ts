@@ -109,9 +109,9 @@ export class NodeCatalog implements SourceCatalog {
     return this.#sources.find(({ name }) => name === source)?.logZone;
   }
 
-  /** Adds the source's time zone to the requested format, and removes the computed fields, which only a plan needs. */
+  /** Adds the source's time zone to the requested format. */
   formatFor(source: string, requested: string | undefined): string | undefined {
-    return requestInZone(withoutFieldSets(requested), this.logZoneOf(source));
+    return requestInZone(requested, this.logZoneOf(source));
   }
 
   /** Returns the logs of a directory or journal that cannot be opened, or undefined if that check fails. */
@@ -132,7 +132,8 @@ export class NodeCatalog implements SourceCatalog {
   }
 
   #call({ format: requested, ...request }: CatalogRequest, done: (listing: Listing) => void): void {
-    const format = this.formatFor(request.source, requested);
+    // Only a plan needs the computed fields, and cached descriptions must not depend on them.
+    const format = this.formatFor(request.source, withoutFieldSets(requested));
     callCatalog(this.#catalogOf(request.source), { ...request, ...(format !== undefined && { format }) }, done);
   }
 

@@ -94,6 +94,25 @@ describe.skipIf(RELEASED === undefined)(
       expect(own).toMatchObject({ ...previous, "release:0.7": 1 });
     });
 
+    test("a query, a search and a rule with computed fields are refused, with the remedy", async () => {
+      const [formats, rules] = ["own.yaml", "rules.yaml"].map((name) => join(processes.directory, name));
+      writeFileSync(formats, "own: { format: auto, fields: { _user: { sql: day } } }");
+      writeFileSync(rules, "rules: [{ name: a, search: '_user:1', sources: [s], above: 0 }]");
+      const commands = [
+        ["query", "SELECT count(_user)", "s:"],
+        ["search", "-c", "_user:2", "s:"],
+        ["alerts", "apply", rules],
+      ];
+      for (const { grpc } of [current, old]) {
+        for (const words of commands) {
+          const { code, stderr } = await runClient([...words, "--formats", formats, "--node", grpc]);
+          expect(code, stderr).not.toBe(0);
+          expect(stderr).toMatch(/upgrade|Run the same version/);
+          console.log(words[0], code, stderr);
+        }
+      }
+    });
+
     test("a search through either node sees the elements of arrays", async () => {
       for (const { grpc } of [current, old])
         expect((await runClient(["search", "-c", "tags:a", "s:", "--node", grpc])).stdout).toBe("6\n");

@@ -1,7 +1,8 @@
 /** For a user who is limited to one namespace, the others do not exist. `limited-guards.ts` has the cases. */
 
-import { readFileSync, rmSync, truncateSync } from "node:fs";
+import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Client as GrpcClient, type ServiceError } from "@grpc/grpc-js";
 import { loadFileDescriptorSetFromBuffer, type ServiceDefinition } from "@grpc/proto-loader";
@@ -137,6 +138,23 @@ test("A user with all sources sees the other namespace, also through the symlink
 
 describe("The command", () => {
   testGuards(COMMAND_GUARDS, async (name, words) => outputOf(await asLimited(...name.split(" "), ...words)));
+
+  test("query with computed fields", async () => {
+    const path = join(cluster.processes.directory, "own.yaml");
+    const fields = { _user: { sql: "_file || _raw" } };
+    writeFileSync(
+      path,
+      JSON.stringify({
+        all: { format: "auto", fields },
+        other: { format: "auto", files: "*_tre*/**", fields: { x: { sql: "nope" } } },
+      }),
+    );
+    expect((await asWide("query", "SELECT _user FROM 'pods:**'", "--formats", path)).stdout).toMatch(HIDDEN);
+    expectOnlyOwn(
+      outputOf(await asLimited("query", "SELECT _user, * FROM 'pods:**'", "--formats", path)),
+      /shop_docker paid/,
+    );
+  });
 
   test("tail", async () => {
     const tail = new TailProcess(["-e", "paid", "-n", "1000", "pods:", "links:", "web:"], undefined, cluster.limited);

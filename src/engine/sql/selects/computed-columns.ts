@@ -27,11 +27,11 @@ const CANONICAL: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The canonical columns that follow from a computed field, unless they have definitions of their own. */
-const IMPLIED: readonly (readonly [from: string, name: string, sql: string])[] = [
-  ["level", "_level", "value"],
-  ["severity", "_level", "value"],
-  ["message", "_message", "value"],
-  ["_message", "_pattern", "pattern_of(value)"],
+const IMPLIED: readonly (readonly [from: string, name: string])[] = [
+  ["level", "_level"],
+  ["severity", "_level"],
+  ["message", "_message"],
+  ["_message", "_pattern"],
 ];
 
 /** Returns the names that a set defines or implies, with canonical ones in lowercase. */
@@ -92,9 +92,12 @@ class SetBinder {
     };
     for (const field of checkFieldSet(this.#applied.set))
       add(field.name, () => this.#bindField(field, [...computed.values()].reduce(withColumn, this.#base)));
-    for (const [from, name, sql] of IMPLIED) {
-      const value = computed.get(from);
-      if (value !== undefined && !computed.has(name)) add(name, () => this.#combine(sql, { value }));
+    for (const [from, name] of IMPLIED) {
+      const source = computed.get(from);
+      if (source === undefined || computed.has(name)) continue;
+      add(name, () =>
+        describedValue(name === "_pattern" ? call("pattern_of", "string", definitionOf(source)) : definitionOf(source)),
+      );
     }
     const names = computedNamesOf(this.#applied.set);
     const written = names.flatMap((name) => computed.get(name) ?? []);
