@@ -108,7 +108,6 @@ describe.skipIf(RELEASED === undefined)(
           const { code, stderr } = await runClient([...words, "--formats", formats, "--node", grpc]);
           expect(code, stderr).not.toBe(0);
           expect(stderr).toMatch(/upgrade|Run the same version/);
-          console.log(words[0], code, stderr);
         }
       }
     });

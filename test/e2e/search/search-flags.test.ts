@@ -97,3 +97,8 @@ test.each([
 ])("-i turns %s into %s", (text, expected) => {
   expect(ignoringCase(text)).toBe(expected);
 });
+
+test("forget --yes refuses a range whose ends are swapped, before it contacts a node", async () => {
+  const { code, stderr } = await runClient(["forget", "x", "web:", "--since", "Mar 5", "--until", "Mar 2", "--yes"]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("nothing was removed")]);
+});

@@ -201,3 +201,10 @@ export function levelOfText(text: string, scale: LevelScale): Level | null {
   if (/^(?:Fatal|Parse|\w+ fatal) error$/.test(word)) return word === "Fatal error" ? "fatal" : "error";
   return BY_NAME.get(NAME.exec(word.toLowerCase())?.[1] ?? "") ?? null;
 }
+
+/** The numbers that syslog, pino and Monolog write. */
+const USUAL_NUMBERS = "3 4 5 6 7 10 20 30 40 50 60 100 200 250 300 400 500 550 600";
+
+/** Returns the lowercase names and the usual numbers of a level. */
+export const spellingsOf = (level: Level): readonly string[] =>
+  [...BY_NAME.keys(), ...wordsOf(USUAL_NUMBERS)].filter((text) => levelOfText(text, "common") === level);

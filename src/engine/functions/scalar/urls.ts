@@ -1,6 +1,5 @@
 /** Functions on URLs as they appear in logs: absolute (`https://host/path?query`), or a path with a query string. */
 
-import { levelOfText } from "../../formats/model/levels.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 
@@ -114,14 +113,5 @@ export const URLS: readonly ScalarFunction[] = [
       ),
       inKernels: true,
     },
-  ),
-  documented(
-    [
-      "to_level(text)",
-      "The value of `_level` for the name or number of a level, or NULL.",
-      "to_level('WARNING')",
-      "warn",
-    ],
-    strictFunction("to_level", ["string"], "string", (text) => levelOfText(String(text), "common")),
   ),
 ];

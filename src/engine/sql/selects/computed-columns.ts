@@ -4,6 +4,7 @@
  */
 
 import { QueryError } from "../../errors/query-error.js";
+import { LEVELS, type Level, spellingsOf } from "../../formats/model/levels.js";
 import { type Expression, withFields } from "../../plan.js";
 import { call } from "../canonical.js";
 import type { AppliedFields, CompileOptions } from "../compile-options.js";
@@ -17,11 +18,14 @@ import { passedContentOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { checkFieldSet, fieldPlace, type ParsedField } from "../tree/check-field-set.js";
 
+const levelBranch = (level: Level): string =>
+  `WHEN lower(trim(CAST(value AS VARCHAR))) IN ('${spellingsOf(level).join("', '")}') THEN '${level}'`;
+
 /** The canonical columns that can be computed, each as a function of the expression's `value` and of the column's `guess`. */
 const CANONICAL: ReadonlyMap<string, string> = new Map([
   ["_client", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
   ["_user", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
-  ["_level", "to_level(CAST(value AS VARCHAR))"],
+  ["_level", `CASE ${LEVELS.map(levelBranch).join(" ")} END`],
   ["_message", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
   ["_pattern", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
 ]);
