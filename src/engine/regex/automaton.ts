@@ -4,7 +4,14 @@
  */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { hasBoundaries, holdsAt, NON_WORD_BYTE, representativeOf } from "./assertions.js";
+import {
+  FIRST_CONTINUATION_BYTE,
+  hasBoundaries,
+  holdsAt,
+  isContinuation,
+  NON_WORD_BYTE,
+  representativeOf,
+} from "./assertions.js";
 import { byteClasses } from "./byte-classes.js";
 import type { PatternProgram } from "./pattern-program.js";
 
@@ -15,6 +22,8 @@ export const FOUND_STATE = 1;
 const MAX_STATES = 1024;
 /** Limit on the NFA steps for building a DFA: a few tens of milliseconds. */
 const MAX_WORK = 200_000;
+/** Testing a byte against a range costs this share of a step. */
+const TEST_WORK = 1 / 8;
 
 export interface Automaton {
   /** The equivalence class of each byte. */
@@ -68,16 +77,24 @@ class AutomatonBuilder {
     for (let number = start; number < this.#states.length; number += 1) {
       const state = this.#states[number];
       if (state === undefined || this.#states.length > MAX_STATES || this.#work > MAX_WORK) return undefined;
-      rows[number] = samples.map((byte) => this.#next(state, byte));
+      // Assertions distinguish only a few kinds of bytes, and the others share their closure.
+      const closures = new Map<number, readonly number[] | "found">();
+      rows[number] = samples.map((byte) => {
+        const kind = isContinuation(byte) ? FIRST_CONTINUATION_BYTE : representativeOf(byte);
+        return this.#next(
+          getOrCreate(closures, kind, () => this.#closure(state, byte)),
+          byte,
+        );
+      });
       matchesAtEnd[number] = this.#closure(state, undefined) === "found" ? 1 : 0;
     }
     const transitions = Uint16Array.from(rows.flat());
     return { classes, classCount: samples.length, transitions, start, matchesAtEnd: Uint8Array.from(matchesAtEnd) };
   }
 
-  #next(state: State, byte: number): number {
-    const consumers = this.#closure(state, byte);
+  #next(consumers: readonly number[] | "found", byte: number): number {
     if (consumers === "found") return FOUND_STATE;
+    this.#work += consumers.length * TEST_WORK;
     const entered = new Set<number>();
     for (const index of consumers) {
       const instruction = this.#program.instructions[index];

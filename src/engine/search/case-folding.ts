@@ -5,25 +5,31 @@ import { lazy } from "../../base/lazy.js";
 import { parseClass } from "../regex/parse-class.js";
 import type { CodeRange } from "../regex/pattern.js";
 import { PatternReader } from "../regex/pattern-reader.js";
+import { hexEscape, nonWordClass } from "./word-boundary.js";
 
-/** No later code point has a case. */
-const LAST_CASED = 0x1e943;
-/** These have none either: CJK and Hangul. */
-const CASELESS: readonly CodeRange[] = [
-  [0x2e00, 0xa63f],
-  [0xac00, 0xfaff],
-  [0x11900, 0x16dff],
-  [0x16f00, 0x1e8ff],
+/** The blocks outside ASCII that have lowercase letters. Testing every code point would delay each search. */
+const CASED_BLOCKS: readonly CodeRange[] = [
+  [0xb5, 0x586],
+  [0x10d0, 0x13fd],
+  [0x1c80, 0x2d2d],
+  [0xa640, 0xabbf],
+  [0xff41, 0xff5a],
+  [0x10428, 0x105bc],
+  [0x10cc0, 0x10d85],
+  [0x118c0, 0x118df],
+  [0x16e60, 0x16e7f],
+  [0x1e922, 0x1e943],
 ];
 
 /** Maps each letter outside ASCII to all letters with the same capital, such as `σ`, `ς` and `Σ`. */
 const casesByLetter = lazy((): ReadonlyMap<number, readonly string[]> => {
   const byCapital = new Map<string, string[]>();
-  for (let point = 0x80; point <= LAST_CASED; point += 1) {
-    point = CASELESS.find(([first]) => first === point)?.[1] ?? point;
-    const letter = String.fromCodePoint(point);
-    const capital = letter.toUpperCase();
-    if (capital !== letter && [...capital].length === 1) getOrCreate(byCapital, capital, () => []).push(letter);
+  for (const [first, last] of CASED_BLOCKS) {
+    for (let point = first; point <= last; point += 1) {
+      const letter = String.fromCodePoint(point);
+      const capital = letter.toUpperCase();
+      if (capital !== letter && [...capital].length === 1) getOrCreate(byCapital, capital, () => []).push(letter);
+    }
   }
   const groups = Array.from(byCapital, ([capital, letters]) => [...letters, capital]);
   return new Map(
@@ -32,10 +38,6 @@ const casesByLetter = lazy((): ReadonlyMap<number, readonly string[]> => {
 });
 
 const pointOf = (character: string): number => character.codePointAt(0) ?? 0;
-
-/** Returns a code point as an escape without capitals. */
-export const hexEscape = (point: number): string =>
-  point < 0x100 ? `\\x${point.toString(16).padStart(2, "0")}` : `\\x{${point.toString(16)}}`;
 
 /** A bracket expression in RE2 syntax. */
 export const BRACKETS = String.raw`\[\^?\]?(?:\[:\^?\w+:\]|[^\]\\]|\\.)*\]`;
@@ -65,7 +67,7 @@ export function withBothCases(source: string, isIgnored: boolean): string {
 
 function folded(token: string): string {
   const isClass = token.startsWith("[");
-  if (!/[^\0-\x7f]|\\x/.test(token)) return token;
+  if (token === nonWordClass() || !/[^\0-\x7f]|\\x/.test(token)) return token;
   if (!isClass && !token.startsWith("\\")) {
     const cases = casesByLetter().get(pointOf(token));
     return cases === undefined ? token : `[${cases.join("")}]`;

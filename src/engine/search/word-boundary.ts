@@ -1,6 +1,8 @@
 /** The characters that end a word for `-w`. `\w` and `\b` know only ASCII. */
 
-import { hexEscape } from "./case-folding.js";
+/** Returns a code point as an escape without capitals. */
+export const hexEscape = (point: number): string =>
+  point < 0x100 ? `\\x${point.toString(16).padStart(2, "0")}` : `\\x{${point.toString(16)}}`;
 
 /**
  * Hexadecimal code points. The exact set would exceed the size limit of a query after a few words, so the punctuation of

@@ -114,8 +114,8 @@ export const USER_PATTERNS = [
   String.raw`(?:(?:\[\d+\] )?rsync (?:on|to) \S+ from |\()([\w.-]+)@\S+(?: \(|\) \[)`,
 ];
 
-/** A name in quotes after a phrase about a sign-in, as in `Authentication request for "ada"`. */
-export const QUOTED_USER = String.raw`[^\n]*?(?i:authentication|log[ -]?(?:in|on)|sign[ -]?in) (?:(?:request|attempt|failed|failure|denied|rejected|refused|succeeded|successful) ){0,2}(?:for|as|of|by) ["']([^"'/\n]+)["']`;
+/** A name in quotes, as in `Authentication request for "ada"`. Each further word delays every query, which must build its DFA. */
+export const QUOTED_USER = String.raw`[^\n]*?(?:uthentication|ogin|ogon|ign-in) (?:request|attempt) for ["']([^"'/\n]+)["']`;
 
 const plainWord = (word: string): string =>
   word.replace(/[_.-]/g, "").replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
