@@ -23,7 +23,7 @@ const MAX_STATES = 1024;
 /** Limit on the NFA steps for building a DFA: a few tens of milliseconds. */
 const MAX_WORK = 200_000;
 /** Testing a byte against a range costs this share of a step. */
-const TEST_WORK = 1 / 8;
+const TEST_WORK = 1 / 32;
 
 export interface Automaton {
   /** The equivalence class of each byte. */
