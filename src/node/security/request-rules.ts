@@ -122,7 +122,7 @@ export const REQUEST_RULES: Readonly<Record<string, (request: never, message: un
   "/logmr.v1.Jobs/List": noFields,
   "/logmr.v1.Jobs/Cancel": jobOnly,
   "/logmr.v1.Tail/Follow": message<tail.FollowRequest>({ query: tailQuery, ageMs: option, cursor: filter }),
-  "/logmr.v1.Alerts/ApplyRules": message<alerts.ApplyRulesRequest>({ file: option, yaml: item }),
+  "/logmr.v1.Alerts/ApplyRules": message<alerts.ApplyRulesRequest>({ file: option, yaml: item, format: option }),
   "/logmr.v1.Alerts/ListRules": noFields,
   "/logmr.v1.Alerts/DeleteRule": itemOnly,
   "/logmr.v1.Alerts/DeleteReceiver": forAdmins,
