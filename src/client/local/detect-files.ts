@@ -35,7 +35,8 @@ export async function detectFiles(files: readonly string[], given: string | unde
         columns: fieldExamples(formatByName(format), sampleLines(sample)),
         canonical: canonicalOrigins(formatByName(format)),
       },
-      { name: input.path, format, requested: given },
+      // Standard input cannot be read again for the examples.
+      { name: input.path, format, requested: input.head === undefined ? given : undefined },
       (sql) => runLocalQuery({ ...query, sql, files: [input.path], inputs: [input] }),
     );
     const parsed = lines - unparsed;

@@ -7,6 +7,7 @@ import { scanShape } from "../../executor/local-pool.js";
 import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
 import { selectAccessLogs } from "../../planner/access-logs.js";
+import { queriesOf } from "../../planner/computed-fields.js";
 import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
 import { LocalPlanner } from "../../planner/local/local-planner.js";
 import { inspectQuery } from "../../planner/local/query-inputs.js";
@@ -32,7 +33,7 @@ export async function explainLocalQuery(options: LocalQueryOptions): Promise<Res
   const inspected = await inspectQuery(options, { format: options.format, extent: extentOf(options), estimates: true });
   const { inputs: found, sources: ofEach } = inspected;
   const inputs = options.accessLogsOnly ? selectAccessLogs(found).logs : found;
-  const lookups = await readLookups([options.sql], tablesOfQuery(options.sql), inspected);
+  const lookups = await readLookups(queriesOf(options), tablesOfQuery(options.sql), inspected);
   const planner = new LocalPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {
     lookups,
     sources: ofEach,

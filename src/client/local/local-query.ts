@@ -11,6 +11,7 @@ import type { Note } from "../../job/note.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { mayReportDoubts } from "../../planner/canonical-notes.js";
+import { queriesOf } from "../../planner/computed-fields.js";
 import { joinedTables } from "../../planner/joined-tables.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
@@ -132,7 +133,7 @@ export async function readLookups(
 }
 
 async function startAttempt(options: LocalQueryOptions, threads: number): Promise<Attempt> {
-  const { sql, also = [], format } = options;
+  const { sql, format } = options;
   const nowMs = processClock.wallMs();
   const { missing = new MissingInputs(options.allowIncomplete ?? false) } = options;
   const sampling = { format, threads, extent: extentOf(options), findsDoubts: mayReportDoubts(options) };
@@ -143,7 +144,7 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
-  const lookups = await readLookups([sql, ...also], tablesOfQuery(sql), inspected);
+  const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected);
   return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };
 }
 

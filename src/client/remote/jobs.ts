@@ -52,6 +52,11 @@ export async function jobRequestOf(
   }
   // A job can scan a joined source itself, unless it has several queries, or several inputs for FROM logs.
   const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options.waitMs) : undefined;
+  // A computed field may need the country database.
+  const queries =
+    format !== undefined && /country/i.test(format)
+      ? (await import("../../planner/computed-fields.js")).queriesOf({ sql: bound.sql, also, format })
+      : [bound.sql, ...also];
   return {
     ...bound,
     ...definedOnly({ format, durability, expectHolders, priority, title, continues, series, timeZone }),
@@ -64,7 +69,7 @@ export async function jobRequestOf(
     ...(options.dropsHolders === true ? { dropsHolders: true } : {}),
     ...(options.repeats === true ? { repeats: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
-    ...(await lookupsOf([bound.sql, ...also], readTable)),
+    ...(await lookupsOf(queries, readTable)),
     allowIncomplete: options.allowIncomplete ?? false,
     deadlineMs: options.deadlineMs ?? DEFAULT_DEADLINE_MS,
     maxResultBytes: options.maxResultBytes ?? DEFAULT_MAX_RESULT_BYTES,

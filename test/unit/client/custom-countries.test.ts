@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { useCountriesOf } from "../../../src/client/local/own-countries.js";
+import { withFieldSets } from "../../../src/engine/front/formats.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { mmdbFile } from "../../support/mmdb-file.js";
 
@@ -25,4 +26,7 @@ test("every query of a scan uses the custom database", async () => {
   const also = ["SELECT country(remote_addr), count(*) FROM logs GROUP BY 1"];
   const result = await runLocalQuery({ sql: "SELECT count(*) FROM logs", also, files: [log], threads: 1 });
   expect(result.also.map(({ table }) => [...table.rows])).toEqual([[["AT", 1n]]]);
+  const fields = [{ name: "origin", sql: "country(remote_addr)", place: "own.yaml:1" }];
+  const format = withFieldSets("combined", [{ name: "own", fields, files: ["*"] }]);
+  expect([...(await runLocalQuery({ sql: "SELECT origin", format, files: [log] })).table.rows]).toEqual([["AT"]]);
 });
