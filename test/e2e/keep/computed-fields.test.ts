@@ -107,3 +107,10 @@ test("tail tests them in new lines", async () => {
   await tail.until(() => tail.records.length > 0);
   expect(tail.records).toMatchObject([{ file: "web:door0.log", level: "error", raw: door("flo", 1).trim() }]);
 });
+
+test("without a definition, a note names the files that seem to have clients", async () => {
+  const path = join(cluster.logs("b"), "gate.txt");
+  writeFileSync(path, `${time} pass 203.0.113.9 443 192.0.2.7 50100\n${time} drop 203.0.113.9 22 192.0.2.9 50101\n`);
+  const { stderr } = await cluster.run("a", ["query", "SELECT count(_client)", "web:gate.txt"]);
+  expect(stderr).toMatch(/_client is NULL in the first records of .*gate.txt.*files: "gate.txt"/);
+});
