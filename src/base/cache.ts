@@ -1,7 +1,9 @@
 /**
  * The one in-memory cache. Each has a name and a limit in bytes, and drops its least recently used entries. Caches that own
- * descriptors or files have their own code.
+ * descriptors or files have their own code. `logmr cache clear` empties it; see `derived-state.ts`.
  */
+
+import { type DerivedState, derivedStates, registerDerived } from "./derived-state.js";
 
 export interface CacheOptions<Key, Value> {
   /** The label of its metric. Caches of one name are added up. */
@@ -11,6 +13,8 @@ export interface CacheOptions<Key, Value> {
   readonly bytesOf: (value: Value, key: Key) => number;
   /** Called for each entry that is dropped to make room. */
   readonly onEvicted?: (key: Key, value: Value) => void;
+  /** Exempts it from `logmr cache clear`, because running queries need its entries and no later query reuses them. */
+  readonly servesRunningQueries?: boolean;
 }
 
 /** Estimated bytes by the name of the cache. */
@@ -19,10 +23,7 @@ export type CacheSizes = Readonly<Record<string, number>>;
 /** The cost of an entry itself. */
 export const ENTRY_BYTES = 80;
 
-const caches = new Set<WeakRef<{ readonly name: string; readonly bytes: number }>>();
-let pruneAtCount = 256;
-
-export class Cache<Key, Value> {
+export class Cache<Key, Value> implements DerivedState {
   readonly name: string;
   readonly #options: CacheOptions<Key, Value>;
   /** Least recently used first. */
@@ -32,9 +33,7 @@ export class Cache<Key, Value> {
   constructor(options: CacheOptions<Key, Value>) {
     this.name = options.name;
     this.#options = options;
-    if (caches.add(new WeakRef(this)).size < pruneAtCount) return;
-    for (const reference of caches) if (reference.deref() === undefined) caches.delete(reference);
-    pruneAtCount = Math.max(pruneAtCount, 2 * caches.size);
+    registerDerived(this);
   }
 
   get bytes(): number {
@@ -85,6 +84,10 @@ export class Cache<Key, Value> {
     this.#bytes = 0;
   }
 
+  resetDerived(): void {
+    if (!this.#options.servesRunningQueries) this.clear();
+  }
+
   /** Least recently used first. The loop may delete entries, but must not call `get` or `set`. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
     for (const [key, { value }] of this.#entries) yield [key, value];
@@ -94,7 +97,9 @@ export class Cache<Key, Value> {
 /** Returns the sizes of this thread's caches. */
 export const cacheSizes = (): CacheSizes =>
   addCacheSizes(
-    [...caches].flatMap((reference) => reference.deref() ?? []).map(({ name, bytes }) => ({ [name]: bytes })),
+    derivedStates()
+      .filter((owner) => owner instanceof Cache)
+      .map(({ name, bytes }) => ({ [name]: bytes })),
   );
 
 export function addCacheSizes(parts: readonly CacheSizes[]): CacheSizes {

@@ -207,7 +207,7 @@ async function assemble(
   const stopping = new AbortController();
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
   const tails = { feeds, trust, stopping: stopping.signal };
-  const clearCache = cacheClearer(driver, store, kept, trust, log);
+  const clearCache = cacheClearer(driver, { store, kept, files }, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse });
   const calls = { tails, alerts, clearCache, forget, health };

@@ -68,7 +68,11 @@ export class HeldLists {
   #listCount = 0;
 
   constructor(catalog: ListingCatalog, stored: ListingStore, self: NodeId, clock: Clock) {
-    const common = { name: "held-lists", bytesOf: ({ files }: HeldList): number => (1 + files.length) * FILE_BYTES };
+    const common = {
+      name: "held-lists",
+      bytesOf: ({ files }: HeldList): number => (1 + files.length) * FILE_BYTES,
+      servesRunningQueries: true,
+    };
     const onEvicted = (key: string, list: HeldList, idleMs: number): void => {
       if (idleMs < IN_USE_MS) this.#save(key, list);
     };

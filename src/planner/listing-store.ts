@@ -30,6 +30,7 @@ export class ListingStore {
     name: "listings",
     maxBytes: MAX_MEMORY_BYTES,
     bytesOf: ({ length }) => length,
+    servesRunningQueries: true,
   });
 
   constructor(store: Pick<Store, "getVertex" | "hasVertex" | "putVertex">) {

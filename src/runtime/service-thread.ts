@@ -2,12 +2,16 @@
 
 import { parentPort, type TransferListItem, Worker, type WorkerOptions } from "node:worker_threads";
 import { assert } from "../base/assert.js";
+import { type DerivedState, registerDerived, resetDerivedState } from "../base/derived-state.js";
 import { messageOf } from "../base/message-of.js";
 import { builtFile } from "../base/package-root.js";
 import type { Log } from "../ports/log.js";
 
 /** The functions that a thread passes to {@link serveCalls}. Their arguments and results must be cloneable. */
 export type Operations<Served> = { readonly [Name in keyof Served]: (request: never) => Promise<unknown> };
+
+/** The operation that {@link serveCalls} adds to those of every thread. */
+const RESET_DERIVED = "resetDerived";
 
 interface Call {
   readonly callNumber: number;
@@ -23,6 +27,8 @@ export interface ServiceOptions<Message> {
   workerOptions(): WorkerOptions;
   /** If set, a thread that has crashed starts again after this time. Otherwise, its next use starts it. */
   readonly restartMs?: number;
+  /** Set if the thread does not run {@link serveCalls}, and ends after one task. */
+  readonly isOneShot?: boolean;
   onStart?(): void;
   onExit?(): void;
   /** Receives the messages that are not replies. */
@@ -31,7 +37,9 @@ export interface ServiceOptions<Message> {
   onCall?(operation: string, request: unknown): Promise<unknown>;
 }
 
-export class ServiceThread<Served extends Operations<Served> = Record<never, never>, Message = never> {
+export class ServiceThread<Served extends Operations<Served> = Record<never, never>, Message = never>
+  implements DerivedState
+{
   readonly #options: ServiceOptions<Message>;
   #running: { readonly worker: Worker; readonly calls: Map<number, (result: never) => void> } | undefined;
   #restart: NodeJS.Timeout | undefined;
@@ -39,6 +47,7 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
 
   constructor(options: ServiceOptions<Message>) {
     this.#options = options;
+    registerDerived(this);
   }
 
   get isRunning(): boolean {
@@ -96,6 +105,11 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
     return new Promise((resolve) => this.#running?.calls.set(callNumber, resolve));
   }
 
+  /** A thread that exits meanwhile has lost its state too. */
+  async resetDerived(): Promise<void> {
+    if (this.isRunning && !this.#options.isOneShot) await this.call(RESET_DERIVED as never, undefined as never);
+  }
+
   async stop(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
@@ -132,7 +146,9 @@ export function serveCalls<Served extends Operations<Served>>(served: Served | P
     }
     const { callNumber, operation, request } = message;
     try {
-      port.postMessage({ callNumber, result: await (await served)[operation as keyof Served](request as never) });
+      const result =
+        operation === RESET_DERIVED ? resetDerivedState() : (await served)[operation as keyof Served](request as never);
+      port.postMessage({ callNumber, result: await result });
     } catch (error) {
       port.postMessage({ callNumber, result: new Error(messageOf(error)) });
     }

@@ -17,7 +17,12 @@ const versionsFor = (
   maxBytes: number,
 ): { readonly keepMs: number; readonly entries: Cache<string, Entry> } => ({
   keepMs,
-  entries: new Cache({ name: "stream-ids", maxBytes, bytesOf: (_, version) => 80 + version.length }),
+  entries: new Cache({
+    name: "stream-ids",
+    maxBytes,
+    bytesOf: (_, version) => 80 + version.length,
+    servesRunningQueries: true,
+  }),
 });
 
 const keyOf = (source: string, { path, generation }: Version): string => [source, path, generation].join("\0");

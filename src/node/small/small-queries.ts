@@ -28,7 +28,13 @@ import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.j
 import { lastStatus, type QueryEnd, type RunningQuery, runningStatus } from "./small-status.js";
 
 /** If a job comes too late for its snapshot, its client hands the snapshot over again. */
-const HANDOVERS = { name: "handovers", idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfManifest };
+const HANDOVERS = {
+  name: "handovers",
+  idleMs: 30_000,
+  maxBytes: 8 * 2 ** 20,
+  bytesOf: sizeOfManifest,
+  servesRunningQueries: true,
+};
 
 const OVERLOADED = { code: "full", message: "this node has too many queries; try again in a few seconds" } as const;
 

@@ -65,6 +65,7 @@ export class DirectoryCatalog implements SourceCatalog {
     name: "described-versions",
     maxBytes: MAX_VERSION_BYTES,
     bytesOf: (identity, version) => identity.length + version.length,
+    servesRunningQueries: true,
   });
   readonly #idleTimer: NodeJS.Timeout;
 

@@ -1,5 +1,7 @@
 /** The logs that a node serves. Implements the `SourceCatalog` port by passing each request to the catalog of its source. */
 
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
 import { addCacheSizes, type CacheSizes } from "../../base/cache.js";
 import { requestInZone, withoutFieldSets } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
@@ -16,7 +18,9 @@ import type {
 import type { SourceScope } from "../files/confined-directory.js";
 import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
+import { nodeIndexDirectory } from "../index/index-directories.js";
 import { callCatalog } from "../model/listing.js";
+import { GENERATIONS_FILE, SHARED_GENERATIONS_FILE } from "../table/file-generations.js";
 import type { UnreadableLog } from "../table/unreadable-logs.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
 import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
@@ -31,6 +35,7 @@ export class NodeCatalog implements SourceCatalog {
   #sources: readonly DeclaredSource[] = [];
   /** The other sources, by name. */
   #served = new Map<string, { readonly location: string; readonly catalog: ServedSource }>();
+  #indexer: BackgroundIndexer | undefined;
 
   /** `linkTargets` are the `--follow-links` directories. */
   constructor(sources: readonly DeclaredSource[], linkTargets: readonly string[], context: NodeContext) {
@@ -63,7 +68,19 @@ export class NodeCatalog implements SourceCatalog {
     const scopes = (): readonly SourceScope[] => this.#sources.flatMap(({ name }) => this.scopeOf(name, "all") ?? []);
     const indexer = new BackgroundIndexer(() => ({ scopes: scopes(), dataDir: this.#context.dataDir, maxBytes }), log);
     this.#directories.onNewArchive = () => indexer.wake();
+    this.#indexer = indexer;
     return indexer;
+  }
+
+  /** Deletes the saved generations of the files, even if no thread has loaded them. Rejects with a system error. */
+  async clearGenerations(): Promise<void> {
+    for (const name of [GENERATIONS_FILE, SHARED_GENERATIONS_FILE])
+      await rm(join(this.#context.dataDir, name), { force: true });
+  }
+
+  /** Deletes the indexes of compressed files, which are then built again. Rejects with a system error. */
+  async clearIndexes(): Promise<void> {
+    await this.#indexer?.restart(() => rm(nodeIndexDirectory(this.#context.dataDir), { recursive: true, force: true }));
   }
 
   /** Watches the private directories for text that vanishes, except the `kept` ones, whose keepers do that. */

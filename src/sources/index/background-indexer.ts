@@ -24,6 +24,7 @@ export class BackgroundIndexer {
     this.#thread = new ServiceThread({
       name: "indexer",
       log,
+      isOneShot: true,
       workerOptions: () => ({ workerData: nextPass() }),
       onMessage: (report) => this.#finish(report),
       onExit: () => {
@@ -39,6 +40,12 @@ export class BackgroundIndexer {
   wake(): void {
     if (!this.#isDue && !this.#thread.isRunning) this.#schedule(this.#pauseMs);
     this.#isDue = true;
+  }
+
+  /** Ends the current pass, which may rely on the indexes that `remove` deletes, and starts another one soon. */
+  async restart(remove: () => Promise<void>): Promise<void> {
+    await this.#thread.stop();
+    await remove().finally(() => this.#schedule(SOON_MS));
   }
 
   async close(): Promise<void> {

@@ -5,6 +5,7 @@
 
 import { statfsSync } from "node:fs";
 import { formatByteSize } from "../../base/byte-size.js";
+import { type DerivedState, registerDerived } from "../../base/derived-state.js";
 import { diskSpaceOf } from "../../base/disk-space.js";
 import { messageOf } from "../../base/message-of.js";
 import { DAY_MS } from "../../base/time-units.js";
@@ -31,7 +32,7 @@ export interface CopiedEntries {
   readonly note: string | undefined;
 }
 
-export class JournalCopies {
+export class JournalCopies implements DerivedState {
   readonly #directory: string;
   readonly #storage: CopyStorage;
   /** Least recently used first, with the number of reads in progress. */
@@ -54,6 +55,12 @@ export class JournalCopies {
         this.#writing(() => spool.append(lines, timeMs));
       },
     };
+    registerDerived(this);
+  }
+
+  /** The files stay for running jobs, until the sweep discards them. */
+  resetDerived(): void {
+    this.#copies.clear();
   }
 
   /** Returns files that have at least the current entries in the extent that are `after` a cursor. Throws an {@link InputError}. */

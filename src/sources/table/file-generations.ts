@@ -4,6 +4,7 @@
  */
 
 import { readSync, rmSync } from "node:fs";
+import { type DerivedState, registerDerived } from "../../base/derived-state.js";
 import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
@@ -25,7 +26,7 @@ interface Observation extends FileTimes {
   readonly generation: string;
 }
 
-export class FileGenerations {
+export class FileGenerations implements DerivedState {
   readonly #statePath: string;
   /** By absolute path. */
   #files: Map<string, Observation>;
@@ -34,6 +35,13 @@ export class FileGenerations {
   constructor(statePath: string) {
     this.#statePath = statePath;
     this.#files = load(this.#statePath);
+    registerDerived(this);
+  }
+
+  /** A file that has grown gets a new generation, so nothing that a running job still caches for the old one is used. */
+  resetDerived(): void {
+    this.#files.clear();
+    this.#discardSaved();
   }
 
   /** Returns the generation of a file that has not changed since it was last seen. */

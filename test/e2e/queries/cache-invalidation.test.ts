@@ -1,6 +1,15 @@
 /** A node's cache never returns data that was removed from a log, and survives appends. */
 
-import { appendFileSync, mkdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
@@ -103,6 +112,25 @@ describe("On one node", () => {
     expect(await secrets(node, "web:grown.log")).toBe(2);
     expect(await scannedBytes(node)).toBeLessThan(LOG.length / 2);
     expect(await secrets(node, "web:edited.log")).toBe(0);
+  });
+
+  test("cache clear resets the times and the columns that the node has seen, and deletes the indexes", async () => {
+    const record = (time: string, key = "cart"): string => `${JSON.stringify({ time, [key]: 7, msg: "done" })}\n`;
+    const [old, recent] = ["2024-10-10T13:00:00Z", new Date().toISOString().replace(/\.\d+/, "")];
+    const textWith = (line: string): string => record(old).repeat(1_000) + line + record(old).repeat(20_000);
+    const path = writeLog("web/app.json", textWith(record(old, "card")));
+    const query = async (sql: string, ...flags: readonly string[]): Promise<string> =>
+      (await runClient(["query", sql, ...flags, "--node", node.grpc])).stdout;
+    const answers = async (): Promise<readonly string[]> => [
+      await query("SELECT count(*) AS n FROM 'web:app.json'", "--since", "1h"),
+      Object.keys(JSON.parse(await query("SELECT * FROM 'web:app.json' LIMIT 1"))).join(),
+    ];
+    expect(await answers()).toEqual(['{"n":0}\n', "time,cart,msg,card"]);
+    overwrite(path, textWith(record(recent)) + record(old));
+    const index = writeLog("data/index/left-over");
+    expect(await runClient(["cache", "clear", "--results", "--node", node.grpc])).toMatchObject({ code: 0 });
+    expect(await answers()).toEqual(['{"n":1}\n', "time,cart,msg"]);
+    expect(existsSync(index)).toBe(false);
   });
 });
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { Cache, cacheSizes, ENTRY_BYTES } from "../../../src/base/cache.js";
+import { resetDerivedState } from "../../../src/base/derived-state.js";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 
 const newCache = (name: string, maxBytes: number): Cache<number, string> =>
@@ -31,4 +32,14 @@ test("The sizes of caches with one name are added up", () => {
   const caches = [newCache("twice", 1000), newCache("twice", 1000)];
   for (const cache of caches) cache.set(1, "abc");
   expect(cacheSizes().twice).toBe(caches.length * (ENTRY_BYTES + 3));
+});
+
+test("Resetting the derived state empties every cache, except those of running queries", async () => {
+  const caches = [false, true].map(
+    (servesRunningQueries) =>
+      new Cache<string, number>({ name: "reset", maxBytes: 1000, bytesOf: () => 1, servesRunningQueries }),
+  );
+  for (const cache of caches) cache.set("key", 1);
+  await resetDerivedState();
+  expect(caches.map(({ size }) => size)).toEqual([0, 1]);
 });

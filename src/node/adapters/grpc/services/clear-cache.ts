@@ -1,6 +1,7 @@
 /** Implements `Cluster/ClearCache`: clears this node's cache and forwards the request to every other member. */
 
 import { Metadata, status } from "@grpc/grpc-js";
+import { resetDerivedState } from "../../../../base/derived-state.js";
 import { messageOf } from "../../../../base/message-of.js";
 import { isRetired, type Member } from "../../../../cluster/member.js";
 import {
@@ -19,10 +20,16 @@ const FORWARD_TIMEOUT_MS = 20_000;
 
 export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResponse>;
 
+/** The caches in the data directory. Those in memory register themselves; see `base/derived-state.ts`. */
+interface StoredCaches {
+  readonly store: { clearVertices(): void; eraseAtNextStart(): void };
+  readonly kept: { clearColumns(): Promise<void> };
+  readonly files: { clearGenerations(): Promise<void>; clearIndexes(): Promise<void> };
+}
+
 export function cacheClearer(
   node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
-  store: { clearVertices(): void; eraseAtNextStart(): void },
-  kept: { clearColumns(): Promise<void> },
+  { store, kept, files }: StoredCaches,
   trust: Trust | undefined,
   log: Log,
 ): ClearCaches {
@@ -31,7 +38,8 @@ export function cacheClearer(
     store.clearVertices();
     node.clearCacheHints();
     if (results) store.eraseAtNextStart();
-    await kept.clearColumns();
+    await Promise.all([kept.clearColumns(), files.clearGenerations(), results && files.clearIndexes()]);
+    await resetDerivedState();
     log.info({ results }, "Cache cleared");
   };
   return async ({ results, thisNodeOnly }) => {
