@@ -49,6 +49,7 @@ export {
   columnsInLines,
   hasUnlistedKeys,
   keyedSpecOf,
+  mayChangeTypes,
   withAllKeys,
   withColumns,
 } from "../formats/inference/record-keys.js";

@@ -19,7 +19,17 @@ const MAX_BYTES = 4 * 1024 * 1024;
 /** Reading a larger directory costs little compared with examining its files. */
 const MAX_CACHED_ENTRIES = 32;
 
-const localDevices = new Cache<number, boolean>({ name: "local-devices", maxBytes: 64 * 1024, bytesOf: () => 0 });
+/**
+ * Linux gives the number of an unmounted device to the next mount, so examining a directory checks its type again after `recheck`.
+ * Queries examine each directory of a source at least once per minute.
+ */
+const DEVICE_MS = { recheck: 1_000, expiry: 2 * 60_000 };
+
+const localDevices = new Cache<number, { readonly isLocal: boolean; readonly atMs: number }>({
+  name: "local-devices",
+  maxBytes: 64 * 1024,
+  bytesOf: () => 0,
+});
 const cache = new Cache<string, { readonly state: string; readonly entries: readonly Dirent[] }>({
   name: "directory-entries",
   maxBytes: MAX_BYTES,
@@ -31,8 +41,11 @@ export function isLocalFileSystem(path: string): boolean {
   return orElse(() => process.platform === "linux" && LOCAL_TYPES.has(statfsSync(path).type), false);
 }
 
-/** False unless a directory on the device has been examined. */
-export const isLocalDevice = (device: number): boolean => localDevices.get(device) === true;
+/** False unless a directory on the device has been examined recently. */
+export function isLocalDevice(device: number): boolean {
+  const known = localDevices.get(device);
+  return known?.isLocal === true && performance.now() - known.atMs < DEVICE_MS.expiry;
+}
 
 /** Whether any change to a file or directory after the Unix time `atMs` is certain to give it other times. */
 export function isSettled(
@@ -56,7 +69,9 @@ export function directoryState(path: string): DirectoryState {
   try {
     const nowMs = Date.now();
     const { dev, ino, mtimeMs, ctimeMs } = exactStat(path);
-    if (!localDevices.has(dev)) localDevices.set(dev, isLocalFileSystem(path));
+    const atMs = performance.now();
+    if (atMs - (localDevices.get(dev)?.atMs ?? Number.NEGATIVE_INFINITY) >= DEVICE_MS.recheck)
+      localDevices.set(dev, { isLocal: isLocalFileSystem(path), atMs });
     const isLocal = isLocalDevice(dev);
     return {
       state: isSettled({ dev, mtimeMs, ctimeMs }, nowMs) ? `${dev} ${ino} ${mtimeMs} ${ctimeMs}` : undefined,

@@ -3,6 +3,7 @@
  * searched once, and after an append only the new part is searched.
  */
 
+import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { HEAD_BYTES } from "../files/file-version.js";
@@ -15,11 +16,15 @@ export interface WholeLines {
   readonly key: string;
   readonly bytes: number;
   readonly read: ReadAt;
+  readonly mtimeMs: number;
 }
 
 interface Entry {
   readonly head: Uint8Array;
   readonly bytes: number;
+  readonly mtimeMs: number;
+  /** The checksum of the page that ends at `bytes`. */
+  readonly endCrc32: number;
   readonly directives: readonly DirectiveLine[];
 }
 
@@ -38,13 +43,26 @@ export class DirectiveCache {
     if (directive === undefined || file.bytes === 0) return format;
     const head = readRange(file.read, 0, Math.min(file.bytes, HEAD_BYTES));
     const known = this.#files.get(file.key);
-    const hasOnlyGrown = known !== undefined && known.bytes <= file.bytes && head.equals(known.head);
+    const hasOnlyGrown =
+      known !== undefined &&
+      (known.bytes === file.bytes ? known.mtimeMs === file.mtimeMs : known.bytes < file.bytes) &&
+      head.equals(known.head) &&
+      endCrc32Of(file, known.bytes) === known.endCrc32;
     const cached = hasOnlyGrown ? known : { bytes: 0, directives: [] };
     const directives = [...cached.directives, ...findDirectives(boundedReader(file), directive, cached.bytes)];
-    this.#files.set(file.key, { head, bytes: file.bytes, directives });
+    this.#files.set(file.key, {
+      head,
+      bytes: file.bytes,
+      mtimeMs: file.mtimeMs,
+      endCrc32: endCrc32Of(file, file.bytes),
+      directives,
+    });
     return formatFrom(format, directives);
   }
 }
+
+const endCrc32Of = ({ read }: WholeLines, end: number): number =>
+  crc32(readRange(read, Math.max(0, end - HEAD_BYTES), Math.min(end, HEAD_BYTES)));
 
 const boundedReader = (file: WholeLines): Pick<WholeLines, "read"> => ({
   read: (target, position) => file.read(target.subarray(0, Math.max(0, file.bytes - position)), position),

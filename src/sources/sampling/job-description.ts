@@ -26,7 +26,12 @@ export function descriptionOf(
   return withReader({ path, locator, size: scanSize }, (read) => {
     // Finding the last newline of an encoded file would require decoding all of it, so such a file is never sealed.
     const sealedSize = encoding === undefined ? endOfLastLine(read, scanSize) : 0;
-    const lines = { key: `${version?.inode} ${locator.within?.start}`, bytes: sealedSize, read };
+    const lines = {
+      key: `${version?.inode} ${locator.within?.start}`,
+      bytes: sealedSize,
+      read,
+      mtimeMs: input.mtimeMs,
+    };
     return {
       ...sampledDescription({ ...input, isFullySampled: sampled.isFullySampled }),
       ...definedOnly({ firstMs: input.firstMs }),

@@ -7,6 +7,7 @@ import {
   columnsInLines,
   keyedSpecOf,
   MAX_COLUMNS,
+  mayChangeTypes,
   splitLines,
   withAllKeys,
   withColumns,
@@ -41,8 +42,16 @@ type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 /** The ranges that the previous sample of a file searched. While the file only grows, the next sample searches only new lines. */
 export class SearchedLines {
   /** For each block, the lines that have added nothing to `format`. */
-  readonly blocks = new Map<number, { readonly format: string; readonly start: number; readonly end: number }>();
+  readonly blocks = new Map<number, SearchedBlock>();
   whole: SearchedFile | undefined;
+}
+
+interface SearchedBlock {
+  readonly format: string;
+  readonly start: number;
+  readonly end: number;
+  /** Reveals an edit in place. */
+  readonly crc32: number;
 }
 
 /** A file that was read whole. `extended` is `format` plus the keys before offset `end`, which is a record boundary. */
@@ -80,31 +89,40 @@ function readKeys(
     const start = isSequential ? 0 : Math.floor((block * (size - BLOCK_BYTES)) / (blocks - 1));
     // Detection has already found the keys of this block.
     if (!isSequential && start + length < SAMPLE_BYTES) continue;
-    blockBuffer ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    blockBuffer ??= Buffer.allocUnsafeSlow(2 * BLOCK_BYTES);
     const known = isSequential ? undefined : searched?.blocks.get(block);
     if (known?.format === sampled && known.start <= start && start < known.end && known.end <= start + length) {
-      const added = readInto(read, known.end, blockBuffer.subarray(0, start + length - known.end));
-      const end = added.lastIndexOf(NEWLINE) + 1;
-      searched?.blocks.set(block, { ...known, end: known.end + end });
-      if (withKeysIn(added.subarray(0, end), sampled) === sampled) continue;
+      const both = readInto(read, known.start, blockBuffer.subarray(0, start + length - known.start));
+      const [knownBytes, end] = [known.end - known.start, both.lastIndexOf(NEWLINE) + 1];
+      const isIntact = crc32(both.subarray(0, knownBytes)) === known.crc32;
+      if (isIntact && withKeysIn(both.subarray(knownBytes, end), sampled) === sampled) {
+        searched?.blocks.set(block, searchedBlock(sampled, start, both.subarray(start - known.start)));
+        continue;
+      }
     }
-    const text = isSequential ? readRange(read, start, length) : readInto(read, start, blockBuffer);
+    const text = isSequential ? readRange(read, start, length) : readInto(read, start, blockBuffer.subarray(0, length));
     if (text.length === size || (size === undefined && text.length < length))
       return { format: withKeysOfFile(text, format, searched), isFullySampled: true };
     const lines = text.subarray(start === 0 ? 0 : text.indexOf(NEWLINE) + 1, text.lastIndexOf(NEWLINE) + 1);
     const before = sampled;
     sampled = withKeysIn(lines, before);
     if (sampled !== before || lines.length === 0) searched?.blocks.delete(block);
-    else searched?.blocks.set(block, { format: sampled, start, end: start + text.lastIndexOf(NEWLINE) + 1 });
+    else searched?.blocks.set(block, searchedBlock(sampled, start, text));
   }
   return { format: sampled, isFullySampled: false };
 }
 
-/** Searches only the new lines, unless they have a key that `format` lacks. The type of such a key depends on all of its values. */
+function searchedBlock(format: string, start: number, text: Buffer): SearchedBlock {
+  const lines = text.subarray(0, text.lastIndexOf(NEWLINE) + 1);
+  return { format, start, end: start + lines.length, crc32: crc32(lines) };
+}
+
+/** Searches only the new lines, unless they may have a key that `format` lacks. The type of such a key depends on all of its values. */
 function withKeysOfFile(text: Uint8Array, format: string, searched: SearchedLines | undefined): string {
   const known = searched?.whole;
   const isAppendedTo = known?.format === format && crc32(text.subarray(0, known.end)) === known.crc32;
-  const added = isAppendedTo ? withAllKeys(format, splitLines(text.subarray(known.end))) : undefined;
+  const lines = isAppendedTo ? splitLines(text.subarray(known.end)) : [];
+  const added = isAppendedTo && !mayChangeTypes(format, known.extended, lines) ? withAllKeys(format, lines) : undefined;
   const { extended, hasPartialLine } =
     known !== undefined && added?.extended === format
       ? { ...added, extended: known.extended }

@@ -18,6 +18,7 @@ import { fileLocator } from "../reading/open-reader.js";
 import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
 import type { KnownSeeks } from "./known-seeks.js";
+import { isUnwritten, type PaddedEnd, paddedEndOf } from "./padded-end.js";
 import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
 import { type TextState, textStateOf } from "./text-state.js";
 
@@ -28,6 +29,8 @@ const BYTES = { row: 900, census: 8_000, description: 300, digest: 60 };
 /** The sample of keys depends on the number of files, so a file can have any number of descriptions. */
 const MAX_DESCRIPTIONS = 4;
 const SWEEP_BATCH = 256;
+/** The longest time for which a file that has grown is presumed to have no edit in its sample. */
+const MAX_PRESUMED_MS = 60_000;
 
 type Version = Pick<FileStat, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
 export type RowRequest = Omit<FileRequest, "descriptor" | "excludesPartialLine">;
@@ -41,6 +44,7 @@ export interface DescribedRow {
   readonly prefix?: string | undefined;
   /** Absent unless the file is long, and the table reads it itself. */
   readonly seeks?: KnownSeeks | undefined;
+  readonly paddedEnd?: PaddedEnd | undefined;
 }
 
 interface Row {
@@ -53,6 +57,8 @@ interface Row {
   readonly text: TextState | undefined;
   /** The size at which `text` was last found to be undefined. That is examined again when the file has doubled. */
   readonly slowBytes: number;
+  /** The Unix time since which `text` has been presumed. */
+  readonly presumedAtMs: number | undefined;
   /** By {@link variantOf}, oldest first. */
   readonly described: readonly (readonly [string, DescribedRow])[];
   isUsed: boolean;
@@ -72,11 +78,20 @@ function bytesOf({ location, text, described }: Row): number {
   return bytes;
 }
 
-/** Whether a row still describes a file. An unterminated last line starts to count once the file is idle. */
-function isCurrent({ version, text, ...row }: Row, now: Version, wallMs: number): boolean {
+const isOverdue = ({ presumedAtMs }: Pick<Row, "presumedAtMs">, wallMs: number): boolean =>
+  presumedAtMs !== undefined && Math.abs(wallMs - presumedAtMs) > MAX_PRESUMED_MS;
+
+/**
+ * Whether a row still describes a file. An unterminated last line starts to count once the file is idle. For a padded file, the
+ * result is false without a `descriptor`.
+ */
+function isCurrent({ version, text, ...row }: Row, now: Version, wallMs: number, descriptor?: number): boolean {
   const isSame = now.size === version.size && now.mtimeMs === version.mtimeMs && now.ctimeMs === version.ctimeMs;
   const hasSameEnd = text?.sealedSize === now.size || row.excludesPartialLine === isBeingWritten(now.mtimeMs, wallMs);
-  return row.isSettled && isSame && hasSameEnd;
+  if (!row.isSettled || !isSame || !hasSameEnd || isOverdue(row, wallMs)) return false;
+  return row.described.every(
+    ([, { paddedEnd }]) => paddedEnd === undefined || (descriptor !== undefined && isUnwritten(descriptor, paddedEnd)),
+  );
 }
 
 export class FileRows {
@@ -88,17 +103,26 @@ export class FileRows {
   }
 
   /** Returns the description of a file that has not changed since it was last read. */
-  known(file: Version, request: RowRequest): DescribedRow | undefined {
+  known(file: Version, request: RowRequest, descriptor?: number): DescribedRow | undefined {
     const row = this.#rows.get(keyOf(file, request));
-    if (row === undefined || !isCurrent(row, file, request.wallMs)) return undefined;
+    if (row === undefined || !isCurrent(row, file, request.wallMs, descriptor)) return undefined;
     row.isUsed = true;
     const wanted = variantOf(request);
     return row.described.find(([variant]) => variant === wanted)?.[1];
   }
 
-  /** Brings the row of an open file up to date. `statAtMs` is a Unix time before `file` was taken. Throws if it cannot be read. */
-  async refresh(descriptor: number, file: Version, statAtMs: number, asked: RowRequest): Promise<DescribedRow> {
-    const known = this.known(file, asked);
+  /**
+   * Brings the row of an open file up to date. `statAtMs` is a Unix time before `file` was taken. For `mayCheckSample`, see
+   * `TextRequest.checksSample`. Throws if the file cannot be read.
+   */
+  async refresh(
+    descriptor: number,
+    file: Version,
+    statAtMs: number,
+    asked: RowRequest,
+    mayCheckSample: () => boolean,
+  ): Promise<DescribedRow> {
+    const known = this.known(file, asked, descriptor);
     if (known !== undefined) return known;
     const { dev, ino, size, mtimeMs, ctimeMs, birthtimeMs } = file;
     const version = { dev, ino, size, mtimeMs, ctimeMs, birthtimeMs };
@@ -106,19 +130,25 @@ export class FileRows {
     const { path, location, excludesPartialLine } = request;
     const key = keyOf(file, request);
     const before = this.#rows.get(key);
-    const same = before !== undefined && isCurrent(before, file, request.wallMs) ? before : undefined;
+    // Without a description, nothing shows whether the file is padded.
+    const same = before?.described.length && isCurrent(before, file, request.wallMs, descriptor) ? before : undefined;
+    const checksSample = (): boolean => (before !== undefined && isOverdue(before, request.wallMs)) || mayCheckSample();
     // The census of the old row moves on, so that row must not outlive a failure.
     this.#rows.delete(key);
     const staysSlow = before !== undefined && size > before.version.size && size < 2 * before.slowBytes;
     let text: TextState | undefined;
     try {
-      text = same !== undefined || staysSlow ? before?.text : textStateOf({ ...request, stats: file }, before?.text);
+      text =
+        same !== undefined || staysSlow
+          ? before?.text
+          : textStateOf({ ...request, stats: file, checksSample }, before?.text);
     } catch (error) {
       if (!(error instanceof FormatError)) throw error;
       return { files: [formatProblem(path, error)], end: { size, mtimeMs, endCrc32: 0 } };
     }
     const slowBytes = staysSlow ? before.slowBytes : text === undefined ? size : 0;
-    const state = { version, location, text, slowBytes, excludesPartialLine, isUsed: true };
+    const presumedAtMs = text?.isPresumed ? (before?.presumedAtMs ?? request.wallMs) : undefined;
+    const state = { version, location, text, slowBytes, presumedAtMs, excludesPartialLine, isUsed: true };
     const row = {
       ...state,
       isSettled: same !== undefined || isSettled(file, statAtMs),
@@ -145,7 +175,7 @@ export class FileRows {
       keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
     const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
     const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
-    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix, seeks };
+    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix, seeks, paddedEnd: paddedEndOf(descriptor, file) };
   }
 
   async #digestsOf(descriptor: number, fileBytes: number): Promise<readonly Digest[]> {
@@ -161,9 +191,10 @@ export class FileRows {
     );
     // The file may have grown before the inspector read it.
     const [first] = files;
-    const { size, mtimeMs } =
-      first instanceof InputError || first?.path !== request.path || first.problem ? version : first;
-    return { files, end: { size, mtimeMs, endCrc32: endCrc32Of(request.descriptor, size) } };
+    const own = first instanceof InputError || first?.path !== request.path || first.problem ? undefined : first;
+    const { size, mtimeMs } = own ?? version;
+    const paddedEnd = own && paddedEndOf(request.descriptor, own);
+    return { files, end: { size, mtimeMs, endCrc32: endCrc32Of(request.descriptor, size) }, paddedEnd };
   }
 
   /** Drops the rows that have not been used since the last sweep, and whose files are no longer where they were. */

@@ -2,6 +2,7 @@
 
 import { closeSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
+import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import type { IndexNeedles } from "../../job/needles.js";
@@ -43,6 +44,9 @@ type Additions = Partial<FileDescription>;
 /** Returns what to add to the description of a file, or a function that finds it while the file is open. */
 type Examiner = (file: FileDescription, row: DescribedRow) => Additions | ((locator: Locator) => Additions);
 
+/** A listing reads the whole sample of this many grown files. The others are checked once per minute. */
+const MAX_CHECKED_SAMPLES = 4;
+
 export class TableSource implements Source<DirectoryFile> {
   /** Descriptors of the most recently modified files that the caller does not hold yet, by identity. Those get rotated. */
   readonly opened = new Map<string, number>();
@@ -53,6 +57,7 @@ export class TableSource implements Source<DirectoryFile> {
   #newestPaths: ReadonlySet<string> = new Set();
   readonly #rotatedLogs = new Set<string>();
   #isDirect = false;
+  #checkedSamples = 0;
 
   constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations) {
     this.#directory = new ConfinedDirectory(request);
@@ -107,7 +112,7 @@ export class TableSource implements Source<DirectoryFile> {
       const generation = this.#needsGeneration
         ? this.#generations.generationOf(location, descriptor, stats)
         : undefined;
-      const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request);
+      const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request, this.#mayCheckSample);
       return this.#filesOf(path, stats, row, generation, (found) => {
         const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
         const additions = found.path === path ? examiner(found, row) : {};
@@ -124,14 +129,21 @@ export class TableSource implements Source<DirectoryFile> {
     }
   }
 
+  /** A sample of keys decides the columns of the result, and reads more than the check does. */
+  readonly #mayCheckSample = (): boolean => {
+    this.#checkedSamples += 1;
+    return this.#checkedSamples <= MAX_CHECKED_SAMPLES || this.#request.samplesKeys === true;
+  };
+
   #filesOf(
     path: string,
     stat: Omit<FileStat, "isRegular" | "isSymlink">,
-    { files, end, prefix }: DescribedRow,
-    lineage: string | undefined,
+    { files, end, prefix, paddedEnd }: DescribedRow,
+    inodeLineage: string | undefined,
     additionsTo: (file: FileDescription) => Partial<FileDescription>,
   ): Described {
     const { detail, needsLineage } = this.#request;
+    const lineage = inodeLineage && paddedEnd ? digestOf(inodeLineage, JSON.stringify(paddedEnd)) : inodeLineage;
     const [identity, version] = [identityOf(stat), versionWith(stat, 0, 0)];
     return files.map((found) => {
       if (found instanceof InputError) return found;

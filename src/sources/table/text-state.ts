@@ -1,4 +1,4 @@
-/** What the file table knows about the text of a plain file. After an append, it reads only the new lines and two pages. */
+/** What the file table knows about the text of a plain file. After an append, it needs only the new lines and two pages. */
 
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
@@ -38,6 +38,8 @@ export interface TextState {
   readonly searched?: SearchedLines;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
+  /** Whether the file has grown since its whole sample was read, so that an edit in place may have gone unnoticed. */
+  readonly isPresumed: boolean;
 }
 
 export interface TextRequest {
@@ -47,10 +49,12 @@ export interface TextRequest {
   /** The value of `--format`. */
   readonly format: string | undefined;
   readonly excludesPartialLine: boolean;
+  /** Called for a file that seems to have only grown. Returns whether to read its whole sample regardless. */
+  readonly checksSample: () => boolean;
 }
 
 /** Allocating a buffer costs more than filling it. */
-const scratch = Buffer.allocUnsafeSlow(3 * MAX_TAIL_BYTES);
+const scratch = Buffer.allocUnsafeSlow(3 * MAX_TAIL_BYTES + SAMPLE_BYTES);
 
 /** Reads ranges of a file, which are valid until the next instance is created. Throws if the file has shrunk. */
 class Text {
@@ -109,9 +113,12 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const page = hasGrown && scanSize >= before.scanSize ? text.range(0, HEAD_BYTES) : undefined;
   let census: SlidingCensus | undefined;
   if (before && page && crc32(page) === before.headCrc32 && crc32(text.pageBefore(before.size)) === before.endCrc32) {
-    census = before.census ?? new SlidingCensus(before.sampled.format);
+    const isPresumed = !request.checksSample();
+    census = (isPresumed && before.census) || new SlidingCensus(before.sampled.format);
+    const hasSameHead = isPresumed || crc32(text.range(0, SAMPLE_BYTES)) === before.known.headCrc32;
     const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs };
-    if (hasSameFormat(before, census, text, edges, scanSize)) return { ...before, ...sizes, census };
+    if (hasSameHead && hasSameFormat(before, census, text, edges, scanSize))
+      return { ...before, ...sizes, census, isPresumed };
   }
   // Detection may keep parts of its sample.
   const head = Buffer.from(text.range(0, Math.min(size, SAMPLE_BYTES)));
@@ -127,6 +134,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     ...sizes,
     sampled,
     known,
+    isPresumed: false,
     ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new SearchedLines() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     headCrc32: crc32(head.subarray(0, HEAD_BYTES)),

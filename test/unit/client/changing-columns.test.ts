@@ -61,7 +61,7 @@ describe("the directives of a growing file", () => {
       reads.push(position);
       return bytes.copy(target, 0, position);
     };
-    return { key: "7", bytes: bytes.length, read };
+    return { key: "7", bytes: bytes.length, read, mtimeMs: 0 };
   }
 
   test("are searched for only in its new lines", () => {
@@ -71,9 +71,16 @@ describe("the directives of a growing file", () => {
     reads.length = 0;
     const changed = `changing:[[0,"${first}"],[${offset},"w3c:sc-bytes c-ip sc-status"]]`;
     expect(known.formatOf(wholeLines(TEXT, reads), first)).toBe(changed);
-    // The first read checks that the file still starts with the same bytes.
-    expect(Math.min(...reads.slice(1))).toBe(offset);
+    // The other reads are of the first page, and of the pages before the former and the new end.
+    expect(Math.min(...reads.slice(2, -1))).toBe(offset);
     expect(known.formatOf(wholeLines(TEXT, reads), first)).toBe(changed);
+  });
+
+  test("are discarded when the file is edited in place", () => {
+    const known = new DirectiveCache();
+    known.formatOf(wholeLines(TEXT, []), first);
+    const edited = TEXT.replace("#Fields: sc-bytes", "#Fields: cs-bytes");
+    expect(known.formatOf({ ...wholeLines(edited, []), mtimeMs: 1 }, first)).toContain("cs-bytes");
   });
 
   test("are discarded when the file is replaced", () => {

@@ -9,6 +9,7 @@ import { identityOf } from "../../../src/sources/files/file-identity.js";
 import { endCrc32Of, hasMark, markOf } from "../../../src/sources/files/file-mark.js";
 import { isBeingWritten } from "../../../src/sources/model/quiet-time.js";
 import { KEY_SAMPLE_BYTES } from "../../../src/sources/sampling/sample-keys.js";
+import { FileRows } from "../../../src/sources/table/file-rows.js";
 import { FileTable } from "../../../src/sources/table/file-table.js";
 import { directReads, type SlowReads } from "../../../src/sources/table/slow-reads.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
@@ -114,7 +115,8 @@ function changeOneFile(random: SeededRandom, write: ReturnType<typeof logWriter>
   else if (kind > 8) fs.appendFileSync(path, write(pick(random, [1, 2, 8, 40, 400])));
 }
 
-test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+// Seed 21 has a line with two levels among others that start like it, and seed 62 a request among lines of text.
+test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => index + 1), 21, 62])])(
   "The table describes a changing directory as reading it from scratch does (seed %d)",
   async (seed) => {
     const random = new SeededRandom(seed);
@@ -179,12 +181,86 @@ describe.runIf(process.platform === "linux")("Listing the logs of pods", () => {
     expect(await costOfListing("versions")).toEqual({ stats: DIRECTORY_STATS + PODS, opens: 0, readBytes: 0 });
   });
 
-  test("reads two pages and the new lines of each file that has grown", async () => {
+  test("reads two pages and the new lines of each file that has grown, and the samples of four", async () => {
     append(5);
     const { stats, opens, readBytes } = await costOfListing();
     expect({ stats, opens }).toEqual({ stats: DIRECTORY_STATS + 2 * PODS, opens: PODS });
-    expect(readBytes).toBeLessThan(PODS * 11 * 1024);
+    expect(readBytes).toBeLessThan((PODS * 11 + 4 * (128 + 3 * 16)) * 1024);
   });
+
+  test("finds an edit in place that an append has followed, in each file after a minute", async () => {
+    for (const n of writers.keys()) {
+      const text = fs.readFileSync(pathOf(n)).fill("\xff", 50_000, 50_003, "latin1");
+      fs.writeFileSync(pathOf(n), text, { flag: "r+" });
+    }
+    append(5);
+    await costOfListing();
+    const wallMs = Date.now() + 10_000;
+    const watched = await list("sizes", wallMs, pinned);
+    table = new FileTable(root, "other.json", slow);
+    expect(watched).toEqual(await list("sizes", wallMs, pinned));
+  });
+});
+
+const record = (n: number, more = ""): string => `time=${LINES.text(n).slice(0, 24)} level=info msg=done${more}\n`;
+const records = (first: number, count: number, more = ""): string =>
+  Array.from({ length: count }, (_, n) => record(first + n, more)).join("");
+
+/** Returns the format of the only file, after checking that a new table has the same description. */
+async function agreedFormat(detail: DescribeRequest["detail"] = "sizes"): Promise<string | undefined> {
+  settle();
+  const wallMs = Date.now() - 59_500;
+  const files = (await list(detail, wallMs)).map(({ generation: _, identity: __, ...file }) => file);
+  expect(files).toEqual(await describeAfresh(detail, wallMs));
+  return files[0]?.format;
+}
+
+test.each([
+  { place: "the head", before: 1000, keys: false },
+  { place: "the rest of a small file", before: 3000, keys: true },
+  { place: "the last block of a large file", before: 79_500, after: 400, keys: true },
+])("An edit in $place that an append follows changes the columns", async ({ before, after = 3000, keys }) => {
+  const path = join(logs, "app.log");
+  const textWith = (key: string): string => records(0, before) + record(before, key) + records(before + 1, after);
+  samplesKeys = keys;
+  const [plain, keyed] = ["x".repeat(9), " secret=1"];
+  fs.writeFileSync(path, textWith(plain));
+  for (const [step, key] of [plain, plain, keyed, keyed, plain].entries()) {
+    fs.writeFileSync(path, textWith(key), { flag: "r+" });
+    fs.appendFileSync(path, record(before + after + step + 1));
+    expect((await agreedFormat())?.includes("secret")).toBe(key === keyed);
+  }
+});
+
+test("The type of a rare key does not depend on the keys that contain its name", async () => {
+  const path = join(logs, "app.log");
+  const rare = (n: number, value: string): string => record(n, ` api=${value}`);
+  samplesKeys = true;
+  fs.writeFileSync(path, record(0, " rest_api=up") + records(1, 3000) + rare(3001, "1.9") + rare(3002, "1.10"));
+  for (const step of [0, 1, 2]) {
+    expect(await agreedFormat()).toContain('["api","decimals"]');
+    fs.appendFileSync(path, records(4000 + 700 * step, 700, " rest_api=up"));
+  }
+});
+
+test.each([
+  { padding: "a little", size: 64 * 1024, lengths: [10, 10, 10] },
+  { padding: "megabytes of", size: 3 * 1024 * 1024, lengths: [0, 10, 10] },
+])("Lines that overwrite $padding padding are found although the times are the same", async ({ size, lengths }) => {
+  const path = join(logs, "app.log");
+  fs.writeFileSync(path, Buffer.alloc(size));
+  const [stats, nowMs] = [fs.statSync(path), Date.now()];
+  const rows = new FileRows(slow);
+  const descriptor = fs.openSync(path, "r+");
+  let written = 0;
+  for (const length of lengths) {
+    written += fs.writeSync(descriptor, records(written, length), written);
+    const request = { path: "app.log", location: path, detail: "sizes", format: undefined, keySampleBytes: 0 } as const;
+    expect(rows.known(stats, { ...request, wallMs: nowMs })).toBeUndefined();
+    const { files } = await rows.refresh(descriptor, stats, nowMs + 60_000, { ...request, wallMs: nowMs }, () => false);
+    expect(files).toMatchObject([{ sealedSize: written }]);
+  }
+  fs.closeSync(descriptor);
 });
 
 test("Only files that must be decoded or searched go to the inspector, once while they are unchanged", async () => {

@@ -120,13 +120,16 @@ function rowOf(format: Format, record: LogRecord): Row | undefined {
   return { record, line: record.first, header, time, containerTime, level, message };
 }
 
-/** Of many records, returns one for each kind of start, such as `0-0-0 0:0:0 [a]`. Parsing all would slow down queries. */
+/**
+ * Of many records, returns one for each kind of start, such as `0-0-0 0:0:0 [a]`. Parsing all would slow down queries. The names
+ * of levels are part of the kind, so that a line with two of them counts wherever it is in the sample.
+ */
 function oneOfEachKind(records: readonly LogRecord[]): readonly LogRecord[] {
   if (records.length <= FEW_RECORDS) return records;
   const kindOf = ({ first }: LogRecord): string =>
     latin1Of(first.subarray(0, 48))
       .replace(/\d+/g, "0")
-      .replace(/[a-z]+/g, "a");
+      .replace(/[a-z]+/g, "a") + String(latin1Of(first.subarray(0, HEADER_BYTES)).match(UPPERCASE_LEVELS));
   return [...new Map(records.map((record) => [kindOf(record), record])).values()];
 }
 

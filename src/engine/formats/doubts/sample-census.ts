@@ -10,6 +10,7 @@ import { hasMessageCode } from "../canonical/message-codes.js";
 import { directiveOf } from "../definitions/changing-format.js";
 import { formatByName } from "../definitions/formats.js";
 import { edgeTimeMs } from "../inference/file-times.js";
+import { headerOf, requestsOf } from "../inference/infer-plain.js";
 import { columnsInLines, keyedSpecOf } from "../inference/record-keys.js";
 import { isInferred } from "../inference/unify-types.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
@@ -172,6 +173,7 @@ export class SampleCensus {
       isOpen ? shapeOf(latin1Of(message.subarray(0, 32)), SHAPE_SYMBOLS.parsed) : "",
       zonesIn(line),
       hasMessageCode(line),
+      this.#format.isPlain === true && requestsOf([headerOf(line)]).hasRequests,
       this.#format.derivations.some(({ kind }) => kind === "level-within") &&
         hasSecondLevel({ level: startOf(level), header: startOf(line), message: startOf(message) }),
     ].join();

@@ -125,7 +125,7 @@ export function inferTimed({ sampled, referenceMs }: SampleLines): string | unde
   return time && plainFormatString({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
 }
 
-const headerOf = (line: Uint8Array): string => classifyLine(line).header.slice(0, 2 * MAX_REACH);
+export const headerOf = (line: Uint8Array): string => classifyLine(line).header.slice(0, 2 * MAX_REACH);
 
 /** Returns the headers of the lines that may start a record. If no line does, returns those of all lines. */
 function startsOf(lines: readonly Uint8Array[]): readonly string[] {
@@ -140,10 +140,14 @@ function startsOf(lines: readonly Uint8Array[]): readonly string[] {
 
 const HAS_RAILS_STATUS = new RegExp(STATUS_OF_RAILS);
 
-const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
-  ...levelNameOf(lines, hasTime),
+export const requestsOf = (lines: readonly string[]): Pick<PlainSpec, "hasRequests"> => ({
   ...(lines.some((line) => HAS_STATUS.test(line)) && { hasRequests: true }),
   ...(lines.some((line) => HAS_RAILS_STATUS.test(line)) && { hasRequests: "rails" }),
+});
+
+const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
+  ...levelNameOf(lines, hasTime),
+  ...requestsOf(lines),
 });
 
 const LEADING_LEVEL = new RegExp(String.raw`^\[${levelPattern("warn", "fatal", "warning")}\] `, "i");

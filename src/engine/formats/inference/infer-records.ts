@@ -53,16 +53,24 @@ export function inferColumns(
 /** The number of values of one key that are examined to tell identifiers from measurements. */
 const SAMPLED_VALUES = 200;
 
+/** Returns the text that a line must contain to have a key with this last name. Longer keys and values can contain it too. */
+export const textOfKey = (kind: Kind, name: string): string => (kind === "json" ? `"${name}"` : `${name}=`);
+
 /** Returns a function that samples the tokens of a key. It parses each line at most once. */
 function tokenSampler(kind: Kind, lines: readonly string[]): (key: string) => readonly RecordToken[] {
   const parsed = new Map<string, ReadonlyMap<string, RecordToken> | undefined>();
   return (key) => {
-    const name = (JSON.parse(key) as readonly string[]).at(-1) ?? "";
-    const candidates = lines.filter((line) => line.includes(kind === "json" ? `"${name}"` : `${name}=`));
-    return spread(candidates, SAMPLED_VALUES).flatMap((line) => {
-      if (!parsed.has(line)) parsed.set(line, TOKENIZERS[kind](line));
-      return parsed.get(line)?.get(key) ?? [];
-    });
+    const text = textOfKey(kind, (JSON.parse(key) as readonly string[]).at(-1) ?? "");
+    const tokensIn = (some: readonly string[]): readonly RecordToken[] =>
+      some.flatMap((line) => {
+        if (!parsed.has(line)) parsed.set(line, TOKENIZERS[kind](line));
+        return parsed.get(line)?.get(key) ?? [];
+      });
+    const candidates = lines.filter((line) => line.includes(text));
+    const sampled = spread(candidates, SAMPLED_VALUES);
+    const tokens = tokensIn(sampled);
+    // Lines with `rest_api=` must not crowd out the few with `api=`.
+    return tokens.length === sampled.length ? tokens : spread(tokensIn(candidates), SAMPLED_VALUES);
   };
 }
 

@@ -15,7 +15,7 @@ import { pathsOf } from "../model/pick.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
 import { parseSpec } from "../model/spec-syntax.js";
 import { resolveField } from "../model/synonyms.js";
-import { inferColumns, MAX_COLUMNS } from "./infer-records.js";
+import { inferColumns, MAX_COLUMNS, textOfKey } from "./infer-records.js";
 
 type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
 
@@ -60,6 +60,16 @@ export function withAllKeys(
   const { lines, hasPartialLine } = innermostLines(format, outer);
   const columns = kind === undefined ? [] : inferColumns(kind, lines.map(latin1Of), 2 * MAX_COLUMNS);
   return { extended: withColumns(format, columns), hasPartialLine };
+}
+
+/** Whether more lines can change the type of a column that `extended` adds to `format`, even if they lack its key. */
+export function mayChangeTypes(format: string, extended: string, outer: readonly Uint8Array[]): boolean {
+  const spec = keyedSpecOf(extended);
+  const added = spec?.columns.slice(keyedSpecOf(format)?.columns.length) ?? [];
+  if (spec === undefined || added.length === 0) return false;
+  const texts = added.map(({ path }) => latin1Of(new TextEncoder().encode(textOfKey(spec.kind, path.at(-1) ?? ""))));
+  const lines = innermostLines(format, outer).lines.map(latin1Of);
+  return lines.some((line) => texts.some((text) => line.includes(text)));
 }
 
 /** Every search plans and scans with the same few of these. */
