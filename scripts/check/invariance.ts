@@ -1,6 +1,6 @@
 /**
- * Checks that the same records give the same answers, however they are stored. DuckDB is the oracle. For each difference, prints
- * a command to replay it and exits with code 1.
+ * Checks that the same records give the same answers, however they are stored. DuckDB is the oracle. It also checks that a
+ * restart changes no answer. For each difference, prints a command to replay it and exits with code 1.
  *
  *     npm run tool -- invariance --comparisons 5000 --seed 7
  */
@@ -9,7 +9,7 @@ import { shellWord } from "../../src/base/shell-word.js";
 import { DuckDb, installDuckDb } from "../../test/differential/duckdb.js";
 import { drawChecks } from "../../test/differential/invariance/checks.js";
 import { Oracle } from "../../test/differential/invariance/oracle.js";
-import { type Case, type Comparison, runRound, STAGES } from "../../test/differential/invariance/round.js";
+import { type Case, type Comparison, runRound, STAGES, stagesUpTo } from "../../test/differential/invariance/round.js";
 import { drawScenario } from "../../test/differential/invariance/scenario.js";
 import { type Shrunk, shrink, simplified } from "../../test/differential/invariance/shrink.js";
 import { missingJournalTools } from "../../test/support/logs/journal-writer.js";
@@ -59,7 +59,7 @@ let shrinks = wholeNumber("--shrink", values.shrink, 0);
 function caseOf(number: number, endSeconds: number): Case {
   const scenario = drawScenario(seed, number, endSeconds * 1000);
   const checks = drawChecks(seed, number, scenario).filter((check) => check.number === (onlyCheck ?? check.number));
-  return simplified({ ...scenario, number, checks }, given);
+  return simplified({ ...scenario, seed, number, checks }, given);
 }
 
 function report({ failure, simplifications }: Shrunk, endSeconds: number): void {
@@ -67,7 +67,7 @@ function report({ failure, simplifications }: Shrunk, endSeconds: number): void 
   const names = [...given, ...simplifications].join();
   const flags = [
     `--seed ${seed} --only ${subject.number} --end ${endSeconds} --shrink 0`,
-    `--stages ${stages.slice(0, stages.indexOf(stage) + 1).join()}`,
+    `--stages ${stagesUpTo(stage, stages).join()}`,
     // Unless shrinking has shown otherwise, the failure may need what the other checks have cached.
     ...(subject.checks.length === 1 ? [`--check ${check.number}`] : []),
     ...(names === "" ? [] : [`--simplify ${names}`]),

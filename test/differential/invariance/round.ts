@@ -18,18 +18,26 @@ import { type Check, runsOnNodes } from "./checks.js";
 import { NodePair } from "./node-pair.js";
 import type { Judgment, Oracle } from "./oracle.js";
 import { isRight, withPreviousRelease } from "./previous-release.js";
+import { RESTART_STAGES, runRestarts } from "./restarts.js";
 import { LAST_STEP, type Scenario, STEPS } from "./scenario.js";
 import { StoredLog } from "./stored-log.js";
 
 export interface Case extends Scenario {
+  readonly seed: number;
   readonly number: number;
   readonly checks: readonly Check[];
 }
 
 /** See docs/internals/testing.md#invariance. */
 const NODE_STAGES = ["cold", "grown", "regrown", "deleted", "columns", "down", "retired"] as const;
-export const STAGES = ["local", ...NODE_STAGES] as const;
+export const STAGES = ["local", ...NODE_STAGES, ...RESTART_STAGES] as const;
 export type Stage = (typeof STAGES)[number];
+
+/** Returns those of the `stages` on which the result at `last` can depend. */
+export function stagesUpTo(last: Stage, stages: readonly Stage[]): readonly Stage[] {
+  if (RESTART_STAGES.some((stage) => stage === last)) return [last];
+  return stages.filter((stage) => STAGES.indexOf(stage) <= STAGES.indexOf(last));
+}
 
 export interface Comparison extends Judgment {
   readonly subject: Case;
@@ -239,5 +247,6 @@ export async function runRound(cases: readonly Case[], options: RoundOptions): P
   // Rules get their own cluster. Otherwise they would tick throughout the other checks, and take most of the CPU time.
   const others = await runOnNodes(cases, false, options);
   const rules = await runOnNodes(cases, true, options);
-  return { ...others, comparisons: [...local, ...others.comparisons, ...rules.comparisons] };
+  const restarts = (await runRestarts(cases, options.stages, options.build)).map((one) => ({ ...one, notes: [] }));
+  return { ...others, comparisons: [...local, ...others.comparisons, ...rules.comparisons, ...restarts] };
 }

@@ -1,6 +1,6 @@
 /** Simplifies a failing scenario. The candidates of one attempt share a round, because starting nodes is the main cost. */
 
-import { type Case, type Comparison, type RoundOptions, runRound, STAGES } from "./round.js";
+import { type Case, type Comparison, type RoundOptions, runRound, stagesUpTo } from "./round.js";
 import { isLineFormat, type Storage } from "./scenario.js";
 import { KEY_NAMES } from "./unusual-records.js";
 
@@ -59,7 +59,7 @@ export interface Shrunk {
 /** Returns the simplest variant found whose check fails in the same way at the same stage. */
 export async function shrink(failure: Comparison, options: RoundOptions): Promise<Shrunk> {
   const original = { ...failure.subject, checks: [failure.check] };
-  const stages = options.stages.filter((stage) => STAGES.indexOf(stage) <= STAGES.indexOf(failure.stage));
+  const stages = stagesUpTo(failure.stage, options.stages);
   const stillFailing = async (candidates: readonly (readonly string[])[]): Promise<readonly Shrunk[]> => {
     const cases = candidates.map((names) => simplified(original, names));
     const { comparisons } = await runRound(cases, { ...options, stages, saveIn: undefined, previous: undefined });

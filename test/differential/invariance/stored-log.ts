@@ -91,7 +91,7 @@ const csvOf = (pairs: readonly Pair[]): string =>
 const messageOf = (record: LogRecord, storage: Storage): string =>
   `${record.event} was handled ${logfmtOf(valuesOf(record, storage))}`;
 
-function lineOf(record: LogRecord, format: Format, storage: Storage): string {
+export function lineOf(record: LogRecord, format: Format, storage: Storage): string {
   const pairs = [...headOf(record, storage), ...valuesOf(record, storage)];
   if (format === "xml") return xmlOf(spellingOf(record, storage).element, present(pairs), storage.xml);
   const text =
@@ -101,6 +101,12 @@ function lineOf(record: LogRecord, format: Format, storage: Storage): string {
   const time = new Date(record.timeMs).toISOString();
   if (storage.wrapper === "docker") return `${JSON.stringify({ log: `${text}\n`, stream: "stdout", time })}\n`;
   return storage.wrapper === "cri" ? `${time} stdout F ${text}\n` : `${text}\n`;
+}
+
+/** Returns what precedes the first record of a file. */
+export function headerOf(first: LogRecord, storage: Storage): string {
+  const names = [...headOf(first, storage), ...valuesOf(first, storage)].map(([name]): Pair => [name, name]);
+  return storage.format === "csv" ? `${csvOf(names)}\n` : storage.format === "xml" ? xmlHeader(storage.xml) : "";
 }
 
 function parquetOf(records: readonly LogRecord[], storage: Storage): Buffer {
@@ -178,10 +184,11 @@ export class StoredLog {
     if (storage.rotation !== "none" && existsSync(path)) rotate(path, storage.rotation === "gzip" ? ".gz" : "");
     const format = step === LAST_STEP ? storage.laterFormat : storage.format;
     const [first] = records as [LogRecord];
-    const names = [...headOf(first, storage), ...valuesOf(first, storage)].map(([name]): Pair => [name, name]);
-    const header = format === "csv" ? `${csvOf(names)}\n` : format === "xml" ? xmlHeader(storage.xml) : "";
     const text = records.map((record) => lineOf(record, format, storage)).join("");
-    appendFileSync(path, (existsSync(path) ? "" : header) + (text.endsWith("\n") ? text : `${text}\n`));
+    appendFileSync(
+      path,
+      (existsSync(path) ? "" : headerOf(first, storage)) + (text.endsWith("\n") ? text : `${text}\n`),
+    );
   }
 }
 
