@@ -3,18 +3,21 @@
 import { uncompressedPath } from "../../base/rotated-names.js";
 import { fingerprintAt } from "../../sources/follow/fingerprint.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
-import { type Compared, isLive, isNamedAfter, mayBePruned, type Subject } from "../sameness/evidence.js";
+import { type Compared, isLive, isNamedAfter, isPrefix, mayBePruned, type Subject } from "../sameness/evidence.js";
 import { startHashOf, startKeys, startsLike } from "../sameness/nominate.js";
 import { type Verdict, verdictOn } from "../sameness/verdict.js";
+import { union } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodedFile } from "./decoded-file.js";
 import { DecodingReader } from "./decoding-reader.js";
-import { forgottenIn, takeOwnForgotten } from "./edited-text.js";
+import { type Origins, type TakenText, takenBy, takeOwnForgotten } from "./edited-text.js";
 import { type Examined, examineFile } from "./examine-file.js";
 import type { FileReader } from "./file-reader.js";
+import { isSameLog } from "./merged-logs.js";
+import { timesOf } from "./new-version.js";
 import { PlainReader } from "./plain-reader.js";
-import type { Candidate, StreamMatcher } from "./stream-matcher.js";
+import { type Candidate, hasProcessId, isRotationOf, type Predecessor, type StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** Rotation ends the original this soon after it has finished a copy, and at the latest this long after it began. */
@@ -40,7 +43,7 @@ export interface AdmissionParts {
   onBound(
     file: TrackedFile,
     outcome: Verdict & {
-      readonly predecessors: readonly StreamCopy[];
+      readonly predecessors: readonly Predecessor[];
       readonly former: FileReader | undefined;
       readonly compared: readonly Compared[];
     },
@@ -89,13 +92,14 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
   const decoded = new DecodedFile(text, coding);
   try {
     const { compared, size } = yield* matcher.compare(subject, nominees, () => decoded.next(stat.size));
-    const verdict = verdictOn(subject, compared);
+    const verdict = verdictFor(file, head, subject, compared, matcher);
     const { continues } = verdict;
     // A file that has a witness takes precedence over one that merely has the stream's path.
     if (continues?.mayBeRerun && parts.rotatedAfter(file).some(({ log }) => isNamedAfter(continues.stream, log)))
       return "blocked";
-    const omitted = continues === undefined ? yield* forgottenIn(file, coding, matcher, nowMs) : undefined;
-    if (omitted === "unfinished") return "outdated";
+    const origins = originsOf(file, examined, { ...verdict, compared, size }, parts);
+    const taken = yield* takenBy(file, coding, origins, parts);
+    if (taken === "unfinished") return "outdated";
     const isComplete = continues?.outcome === "shorter" || size === continues?.sharedBytes;
     const isStale = file.fingerprint !== fingerprint || (continues !== undefined && isComplete && !file.hasStat(stat));
     const position = subject.isDecoded ? fingerprint : fingerprintAt(text, continues?.sharedBytes ?? 0);
@@ -119,17 +123,18 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     );
     if (isAhead && nowMs - file.changedAtMs < CATCH_UP_MS && nowMs - file.seenAtMs < COPY_MS.max) return "outdated";
     const former = file.role.kind === "new" ? file.role.former : undefined;
-    const predecessors = continues === undefined ? matcher.predecessorsOf(file) : [];
+    const predecessors = origins.predecessors.map((one) => ({ ...one, range: taken?.replaced.get(one.copy) }));
     // A log that is off needs a stream only if the segments have some of its text, which must not count twice.
-    if (context.isOff(file.log) && (continues ?? former ?? verdict.repeats[0] ?? predecessors[0]) === undefined) {
+    if (
+      context.isOff(file.log) &&
+      (continues ?? former ?? verdict.repeats[0] ?? predecessors[0] ?? taken?.merged[0]) === undefined
+    ) {
       file.role = { kind: "omitted", hasOwnLines: true };
       return undefined;
     }
     file.fingerprint = position;
     const reader = bind(file, examined, verdict, parts);
-    const skipped = takeOwnForgotten(omitted, file, context.table);
-    if (skipped !== undefined) reader.copy.update({ omitted: skipped });
-    if (file.replaced?.erasedCopy !== undefined) reader.copy.update({ erasedCopy: file.replaced.erasedCopy });
+    recordTaken(file, reader.copy, taken, parts);
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
     parts.onBound(file, {
@@ -141,6 +146,77 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     return undefined;
   } finally {
     decoded.close();
+  }
+}
+
+/** The rotated copy of a temporary file must not continue its stream, which has another rule and any forgotten lines. */
+function verdictFor(
+  file: TrackedFile,
+  head: Buffer,
+  subject: Subject,
+  compared: readonly Compared[],
+  matcher: StreamMatcher,
+): Verdict {
+  const verdict = verdictOn(subject, compared);
+  const { stream, state } = verdict.continues ?? {};
+  if (stream === undefined || state === "own" || !file.isRotated) return verdict;
+  if (isSameLog(stream.log, file.log) && !hasProcessId(stream.log)) return verdict;
+  const mayBeEdit = matcher.mayReplace(file, head).some(({ copy }) => copy.stream.id !== stream.id);
+  return mayBeEdit ? verdictOn(subject, compared, false) : verdict;
+}
+
+/** `size` is that of the file's text, if the comparison has reached its end. */
+function originsOf(
+  file: TrackedFile,
+  { head, coding }: Examined,
+  {
+    continues,
+    repeats,
+    compared,
+    size,
+  }: Verdict & { readonly compared: readonly Compared[]; readonly size: number | undefined },
+  { context, matcher }: AdmissionParts,
+): Origins {
+  const isExtended = ({ stream, state, outcome, sharedBytes }: Compared): boolean =>
+    state !== "own" &&
+    outcome === "whole" &&
+    sharedBytes !== size &&
+    (stream.id === continues?.stream.id
+      ? !file.isRotated
+      : repeats.some((one) => one.stream === stream.id && !one.isDoubtful));
+  const extended = compared.filter(isExtended).map(({ stream }) => context.table.open(stream));
+  // A merged log continues its rotated file, and an archive that was half written continues itself.
+  const mayReplace =
+    continues === undefined || (continues.state === "own" ? coding.compression !== undefined : extended.length > 0);
+  // A rotated file with the text of a log is its copy. The runs of a job are alike, so only timestamps can outweigh a continuation.
+  const isOther = ({ copy }: Predecessor): boolean =>
+    copy.stream.id !== continues?.stream.id &&
+    (continues === undefined || timesOf(copy) !== undefined) &&
+    !(
+      isRotationOf(copy.stream.path, file.log) &&
+      compared.some((one) => one.stream.id === copy.stream.id && isPrefix(one))
+    );
+  const predecessors = mayReplace ? matcher.mayReplace(file, head).filter(isOther) : [];
+  return { predecessors, extended, isContinued: continues !== undefined };
+}
+
+function recordTaken(
+  file: TrackedFile,
+  copy: StreamCopy,
+  taken: TakenText | undefined,
+  { context, matcher }: AdmissionParts,
+): void {
+  const skipped = takeOwnForgotten(taken?.omitted, file, context.table);
+  if (skipped !== undefined) copy.update({ omitted: union([...skipped, ...matcher.forgottenInOriginalsOf(copy)]) });
+  if (file.replaced?.erasedCopy !== undefined) copy.update({ erasedCopy: file.replaced.erasedCopy });
+  for (const {
+    copy: {
+      stream: { id },
+    },
+    range,
+  } of taken?.merged ?? []) {
+    const mergedInto = { ...range, stream: copy.stream.id, bytes: taken?.bytes ?? 0 };
+    if (id !== copy.stream.id) context.table.find(id)?.update({ mergedInto });
   }
 }
 

@@ -1,15 +1,20 @@
-/** Keeps the forgotten lines of a log out of the stream of its edited version. */
+/** Finds what a file has taken from other logs, and keeps their forgotten lines out of its stream. */
 
 import type { ByteRange } from "../../job/tree.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
 import { alignVersions } from "../sameness/align-versions.js";
-import { type ComparedText, rewrittenRange } from "../sameness/rewritten-range.js";
-import { FRAME_BYTES } from "../segments/segment-format.js";
-import { coverageOf, subtract, union } from "../segments/stream-ranges.js";
+import { movedForgotten, type SourceLog } from "../sameness/moved-forgotten.js";
+import type { ComparedText } from "../sameness/rewritten-range.js";
+import { areCopies } from "../sameness/verdict.js";
+import { FRAME_BYTES, type Stream } from "../segments/segment-format.js";
+import { bytesOf, coverageOf, subtract, union } from "../segments/stream-ranges.js";
+import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { type Coding, DecodedFile } from "./decoded-file.js";
-import type { StreamMatcher } from "./stream-matcher.js";
+import { type MergedLog, mergeCandidates, mergedLogs } from "./merged-logs.js";
+import { NewVersion, timesOf } from "./new-version.js";
+import type { Predecessor, StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** A file that has changed within `idle` may be half written. It is awaited longer if it is known to be an `edit`. */
@@ -52,29 +57,105 @@ export function takeOwnForgotten(
   return own.length === 0 ? found : union([...own, ...(found ?? [])]);
 }
 
-/**
- * Returns the ranges of an open file's text that must not be kept, or undefined if it is not an edit of a log with forgotten
- * lines. It yields after each read. `nowMs` is monotonic.
- */
-export async function* forgottenIn(
+/** The streams that a file may have lines of. */
+export interface Origins {
+  readonly predecessors: readonly Predecessor[];
+  /** The streams with whose whole text it starts, and that it is longer than. */
+  readonly extended: readonly StreamCopy[];
+  /** Whether it continues a stream. */
+  readonly isContinued: boolean;
+}
+
+export interface TakenText {
+  /** The ranges that must not be kept. Undefined if it has no lines of a log with forgotten ones. */
+  readonly omitted: readonly ByteRange[] | undefined;
+  readonly merged: readonly MergedLog[];
+  /** The ranges of its predecessors that it has in place of them. */
+  readonly replaced: ReadonlyMap<StreamCopy, Stream["rewritten"]>;
+  /** The size of its text. */
+  readonly bytes: number;
+}
+
+/** Returns what an open file has taken from its origins. It yields after each read. */
+export async function* takenBy(
   file: TrackedFile,
   coding: Coding,
-  matcher: StreamMatcher,
-  nowMs: number,
-): AsyncGenerator<void, readonly ByteRange[] | "unfinished" | undefined> {
+  { predecessors, extended, isContinued }: Origins,
+  { matcher, context: { table, clock } }: { readonly matcher: StreamMatcher; readonly context: CopierContext },
+): AsyncGenerator<void, TakenText | "unfinished" | undefined> {
+  const forgottenIn = (copy: StreamCopy): readonly ByteRange[] =>
+    union([...holesOf(copy), ...matcher.forgottenInOriginalsOf(copy)]);
   // The replaced file may have been moved aside under any name.
-  for (const copy of new Set([...matcher.predecessorsOf(file).toReversed(), ...[file.replaced?.copy ?? []].flat()])) {
-    const [forgotten, format] = [union([...holesOf(copy), ...matcher.forgottenInOriginalsOf(copy)]), copy.recordFormat];
-    if (forgotten.length === 0 || file.text === undefined) continue;
-    const [old, next] = [matcher.textOf(copy), await comparedText(file.text, file.stat.size, coding)];
-    const range = await rewrittenRange(old, next, format);
-    const isWritten =
-      nowMs - file.changedAtMs < WRITING_MS.idle && nowMs - file.seenAtMs < WRITING_MS[range ? "edit" : "unknown"];
-    if (isWritten && (range?.end ?? next.size) < old.size) return "unfinished";
-    if (range === undefined) continue;
-    // The new version may start with forgotten lines.
-    const start = forgotten.find((hole) => !old.isWhole && hole.end === range.start)?.start ?? range.start;
-    return yield* alignVersions(old, next, { forgotten, start, format });
+  const aside = file.replaced?.copy;
+  const isListed = aside === undefined || predecessors.some(({ copy }) => copy === aside);
+  const all = [...predecessors.toReversed(), ...(isListed ? [] : [{ copy: aside, needsLines: false }])];
+  const mayMerge = coding.form === undefined;
+  const wanted = all.filter(({ copy }) => mayMerge || forgottenIn(copy).length > 0);
+  if (file.text === undefined || wanted.length + (mayMerge ? extended.length : 0) === 0) return undefined;
+  const version = new NewVersion(await comparedText(file.text, file.stat.size, coding));
+  const isWritten = (isEdit: boolean): boolean =>
+    clock.nowMs() - file.changedAtMs < WRITING_MS.idle &&
+    clock.nowMs() - file.seenAtMs < WRITING_MS[isEdit ? "edit" : "unknown"];
+  const replaced: Replaced[] = [];
+  for (const { copy, needsLines } of wanted) {
+    const [text, holes] = [matcher.textOf(copy), forgottenIn(copy)];
+    if (holes.length === 0 && (await version.overlaps(copy)) === false) continue;
+    const range = yield* version.rangeOf(copy, text, needsLines);
+    if (holes.length > 0 && isWritten(range !== undefined) && (range?.end ?? version.text.size) < text.size)
+      return "unfinished";
+    if (range !== undefined) replaced.push({ copy, text, holes, times: timesOf(copy), range });
   }
-  return undefined;
+  const known = [...new Set([...replaced.map(({ copy }) => copy), ...extended])];
+  const withNeighbors = !isContinued && replaced.some(({ text }) => text.size < version.text.size);
+  const candidates =
+    known.length === 0 || !mayMerge ? [] : await mergeCandidates(version, known, { table, withNeighbors });
+  if (candidates.length > 0 && isWritten(false) && clock.wallMs() - file.stat.mtimeMs < WRITING_MS.idle)
+    return "unfinished";
+  // No review hides a file that was moved aside, or rotated before the log was removed.
+  const unhidden = known.filter((copy) => copy === aside && !isListed && mayMerge);
+  const hidden = known.filter((copy) => !unhidden.includes(copy));
+  const merged = yield* mergedLogs(version, hidden, [...unhidden, ...candidates], matcher);
+  // The file also starts with the backups and the earlier versions of a log that it replaces.
+  const precedes = (copy: StreamCopy, { copy: old, times }: Replaced): boolean =>
+    copy !== old && !areCopies(copy.stream, old.stream) && (timesOf(copy)?.[0] ?? 0) < (times?.[0] ?? 1);
+  const prefixes = extended.filter((copy) => replaced.every((one) => precedes(copy, one)));
+  const others = [...prefixes, ...merged.flatMap(({ copy }) => (unhidden.includes(copy) ? [] : copy))].map((copy) => ({
+    copy,
+    text: matcher.textOf(copy),
+    holes: forgottenIn(copy),
+    times: timesOf(copy),
+  }));
+  const omitted = replaced.length + merged.length === 0 ? undefined : yield* omittedIn(version.text, replaced, others);
+  return {
+    omitted,
+    merged,
+    replaced: new Map(replaced.map(({ copy, range }) => [copy, range])),
+    bytes: version.text.size,
+  };
+}
+
+type Origin = SourceLog & { readonly copy: StreamCopy };
+type Replaced = Origin & { readonly range: NonNullable<Stream["rewritten"]> };
+
+async function* omittedIn(
+  next: ComparedText,
+  replaced: readonly Replaced[],
+  others: readonly Origin[],
+): AsyncGenerator<void, readonly ByteRange[] | undefined> {
+  const hasHoles = ({ holes }: Origin): boolean => holes.length > 0;
+  const edited = replaced.find(hasHoles) ?? replaced[0];
+  // Those with the same times are other versions of the same log.
+  const isApart = ({ times }: Origin): boolean =>
+    times !== undefined && edited?.times !== undefined && (times[1] <= edited.times[0] || edited.times[1] <= times[0]);
+  const logs = [...others, ...replaced.filter((one) => one === edited || isApart(one))];
+  const format = logs.find(hasHoles)?.copy.recordFormat;
+  if (format === undefined) return undefined;
+  const { isRearranged, proven, suspected } = yield* movedForgotten(logs, next, format);
+  if (edited === undefined || isRearranged || logs.length > 1) return suspected;
+  const { text, holes: forgotten, range } = edited;
+  // The new version may start with forgotten lines.
+  const start = forgotten.find((hole) => !text.isWhole && hole.end === range.start)?.start ?? range.start;
+  const aligned = yield* alignVersions(text, next, { forgotten, start, format });
+  // An edit may have moved nothing but forgotten lines.
+  return bytesOf(proven) >= bytesOf(forgotten) ? proven : union([...aligned, ...proven]);
 }

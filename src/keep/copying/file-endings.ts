@@ -57,13 +57,15 @@ export class FileEndings {
     return this.#context.clock.nowMs() - Math.max(changedAtMs, missingSinceMs) >= LINGER_MS;
   }
 
-  /** Closes a file that can no longer be read. */
-  lose(file: TrackedFile, how: "truncated" | "removed"): void {
+  /** Closes a file that can no longer be read. `path` is where it was truncated. */
+  lose(file: TrackedFile, how: "truncated" | "removed", path = file.path): void {
     file.isSettled ||= this.#context.isOff((file.copy?.stream ?? file).log);
     const hadText = file.role.kind !== "omitted" && file.stat.size !== 0;
     // Lines that are written between the copy and the truncation are nowhere, whichever file turns up.
-    if (how === "truncated" && !file.isSettled) this.#context.table.gaps.push(this.#gapOf(file, how));
-    else if (hadText && !file.isSettled)
+    if (how === "truncated" && !file.isSettled) {
+      for (const name of new Set([file.path, path]))
+        this.#context.table.gaps.push({ ...this.#gapOf(file, how), path: name });
+    } else if (hadText && !file.isSettled)
       file.loss = this.#gapOf(file, decodingErrorOf(file) === undefined ? how : "unreadable");
     if (file.loss !== undefined && file.fingerprint.headBytes === 0) this.#unopened.add(file);
     file.isSettled = true;

@@ -19,8 +19,8 @@ const MAX_OPEN_FILES = 2048;
 
 export interface FileEvents {
   onFound(file: TrackedFile): void;
-  /** The file's inode now has another text. */
-  onReplaced(file: TrackedFile, how: "truncated" | "removed"): void;
+  /** The file's inode now has another text, at `path`. */
+  onReplaced(file: TrackedFile, how: "truncated" | "removed", path: string | undefined): void;
   /** The file has a new path. All other files have their new state. */
   onRenamed(file: TrackedFile): void;
 }
@@ -90,13 +90,19 @@ export class FileTracker {
       if (change.kind === "added") this.#track(reused ? this.#refreshed(change.entry) : change.entry, nowMs);
       if (change.kind === "renamed") {
         change.file.path = change.entry.path;
+        // A file with a rotated name may become the current log.
+        change.file.isSettled &&= change.file.isRotated;
         renamed.push(change.file);
       }
       if (change.kind !== "truncated" && change.kind !== "replaced") continue;
       if (change.kind === "truncated") this.#quick?.noteTruncated(change.file);
       change.file.missingSinceMs ??= nowMs;
       this.#byIdentity.delete(change.file.identity);
-      this.#events.onReplaced(change.file, change.kind === "truncated" ? "truncated" : "removed");
+      this.#events.onReplaced(
+        change.file,
+        change.kind === "truncated" ? "truncated" : "removed",
+        listed.get(change.file.identity)?.path,
+      );
     }
     for (const file of renamed) this.#events.onRenamed(file);
     this.polledWallMs = wallMs;

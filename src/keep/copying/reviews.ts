@@ -11,14 +11,22 @@ import { FRAME_BYTES } from "../segments/segment-format.js";
 import { lookupKey } from "../segments/stream-pack.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
+import { NewVersion } from "./new-version.js";
 import { PostponedReviews } from "./postponed-reviews.js";
-import { type Candidate, HEAD_BYTES, ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
+import {
+  type Candidate,
+  HEAD_BYTES,
+  isRotationOf,
+  type Predecessor,
+  ROTATION_MS,
+  type StreamMatcher,
+} from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 export interface Review {
   readonly file: TrackedFile | undefined;
   /** The streams that it may be a new version of. */
-  readonly predecessors: readonly StreamCopy[];
+  readonly predecessors: readonly Predecessor[];
   /** The size of the text that has been compared, or Infinity if more text cannot change the result. */
   comparedBytes: number;
   reviewedBytes: number;
@@ -70,8 +78,16 @@ export class Reviews {
     }
   }
 
+  /** Whether some of its text has yet to be compared with a stream that it may replace. */
+  mayBeEdit(copy: StreamCopy): boolean {
+    const review = this.open.get(copy);
+    return review !== undefined && review.predecessors.length > 0 && review.reviewedBytes < sizeOf(copy, review);
+  }
+
   mayFindRepeat(copy: StreamCopy): boolean {
-    return Number.isFinite(this.open.get(copy)?.comparedBytes) || this.postponed.waiting.has(copy);
+    return (
+      Number.isFinite(this.open.get(copy)?.comparedBytes) || this.mayBeEdit(copy) || this.postponed.waiting.has(copy)
+    );
   }
 
   /** Whether the stream has grown enough. Doubling keeps the cost linear while no query waits. */
@@ -98,18 +114,32 @@ export class Reviews {
     if (size > review.comparedBytes) yield* this.#compare(copy, review, { size, read });
     const { log } = copy.stream;
     // Another file may have continued a predecessor meanwhile.
-    const replaced = review.predecessors.filter(({ stream }) =>
-      /^(?:|~|\.bak|\.orig)$/.test(stream.path.replace(review.file?.replaced?.place ?? log, "")),
+    const replaced = review.predecessors.filter(
+      ({
+        copy: {
+          stream: { id },
+        },
+      }) => {
+        const { path = "", isGone = false } = this.#context.table.find(id)?.stream ?? {};
+        const place = review.file?.replaced?.place ?? review.file?.log ?? log;
+        return (
+          (isGone && isRotationOf(path, place)) ||
+          [place, log].some((name) => /^(?:|~|\.bak|\.orig)$/.test(path.replace(name, "")))
+        );
+      },
     );
     review.firstBytes ??= size;
-    const unread = await this.#matcher.markEdits(
+    const { edited, unread } = yield* this.#matcher.markEdits(
       replaced,
-      { size, read },
+      new NewVersion({ size, read }),
       copy.stream.repeats ?? [],
       size === review.firstBytes && !review.isLate,
     );
     this.postponed.add(copy, review, unread);
-    const isNewVersion = replaced.some(({ stream }) => stream.rewritten);
+    // Queries tell a new version from a copy of the old one by the name of its log.
+    const rotated = edited.find(({ path }) => isRotationOf(path, log));
+    if (rotated !== undefined) copy.update({ log: rotated.log });
+    const isNewVersion = replaced.some((one) => this.#context.table.find(one.copy.stream.id)?.stream.rewritten);
     // If the new version is lost before it is copied, its gap must cover the hidden lines.
     if (isNewVersion && review.file !== undefined && copy.keptBytes < size)
       review.file.readAtMs = this.#context.horizonMs(log);

@@ -16,7 +16,7 @@ import { HeldLines } from "./held-lines.js";
 import { PlainReader } from "./plain-reader.js";
 import { Reviews } from "./reviews.js";
 import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
-import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
+import { HEAD_BYTES, isRotationOf, StreamMatcher } from "./stream-matcher.js";
 import { type Takeover, Takeovers } from "./takeovers.js";
 import type { TrackedFile } from "./tracked-file.js";
 
@@ -70,10 +70,10 @@ export class SourceCopier implements Copier {
         this.changes.found.set(file, nextChange());
         this.#takeovers.arrivals.add(file);
       },
-      onReplaced: (file, how) => {
+      onReplaced: (file, how, path) => {
         this.changes.replaced.set(file, nextChange());
         if (how === "truncated") this.#matcher.truncated.add(file);
-        this.#endings.lose(file, how);
+        this.#endings.lose(file, how, path);
       },
       onRenamed: (file) => this.#takeovers.arrivals.add(file),
     });
@@ -92,15 +92,19 @@ export class SourceCopier implements Copier {
     for (const saved of context.state.files) {
       const file = resumedFile(saved, context);
       if (file !== undefined) this.tracker.add(file);
-      if (file?.copy !== undefined && saved.isUnderReview)
-        this.#reviews.add(file.copy, { file, predecessors: [], comparedBytes: 0, isLate: true });
+      if (file?.copy === undefined || !saved.isUnderReview) continue;
+      const earlier = file.isListed ? this.#matcher.endedAt(file.log) : [];
+      const predecessors = earlier.flatMap((copy) =>
+        copy.stream.mtimeMs < (file.copy?.stream.mtimeMs ?? 0) ? { copy, needsLines: true } : [],
+      );
+      this.#reviews.add(file.copy, { file, predecessors, comparedBytes: 0, isLate: true });
     }
     // The last process may have ended before it recognized an edit.
     const ended = new Set([...this.tracker.files].flatMap(({ isListed, path }) => (isListed ? [] : path)));
     for (const file of [...this.tracker.files].filter(({ isListed }) => isListed)) {
       if (file.path !== file.log && ended.has(file.path)) this.#takeovers.arrivals.add(file);
       if (!ended.has(file.log)) continue;
-      const predecessors = this.#matcher.predecessorsOf(file).filter((copy) => copy !== file.copy);
+      const predecessors = this.#matcher.predecessorsOf(file).filter(({ copy }) => copy !== file.copy);
       if (file.copy !== undefined) this.#reviews.add(file.copy, { file, predecessors, comparedBytes: 0, isLate: true });
     }
     this.reconcile();
@@ -176,7 +180,7 @@ export class SourceCopier implements Copier {
     this.#reviews.postponed.probe();
     await this.tracker.poll(isQuick);
     for await (const takeover of this.#takeovers.decide()) this.#onTakeover(takeover);
-    for (const draft of this.#takeovers.withdrawRemovedDrafts()) this.#endComparisons(draft);
+    this.#withdrawRemovedDrafts();
     this.#hasNoWork =
       isQuick && this.#tasks.size === 0 && [...this.tracker.files].every(({ isPostponed }) => isPostponed);
     if (this.#hasNoWork) return false;
@@ -203,6 +207,7 @@ export class SourceCopier implements Copier {
     // An edit is committed at once and hides the old version, so the last record of the new one must not wait.
     if (!round.isUrgent && this.context.table.hasUncommittedEdit) return await this.copy({ ...round, isUrgent: true });
     await this.#endings.review(true, round.isPaused);
+    this.#withdrawRemovedDrafts();
     const files = [...this.tracker.files];
     if (this.#reviews.open.size === 0 && !files.some(({ isPending }) => isPending)) {
       for (const id of this.#matcher.orphaned) this.context.table.find(id)?.update({ isGone: true });
@@ -292,7 +297,8 @@ export class SourceCopier implements Copier {
   }
 
   async #admitSome(file: TrackedFile): Promise<boolean> {
-    if (!this.#tasks.has(file) && isCompressedPath(file.path) && this.#mustWait(file)) return false;
+    const isNew = !this.#tasks.has(file);
+    if (isNew && ((isCompressedPath(file.path) && this.#mustWait(file)) || this.#followsEdit(file))) return false;
     const delay = await this.#advance(file, () => admit(file, this.#admission));
     if (delay === "waiting" || delay === "outdated") this.#stalled.set(file, delay);
     return delay === undefined;
@@ -307,6 +313,13 @@ export class SourceCopier implements Copier {
         (key) => "text" in key && key.path === original && key.isPending && this.isUndecided(key),
       )
     );
+  }
+
+  /** Likewise for the rotated copy of a new version that is still being compared with its log. */
+  #followsEdit(file: TrackedFile): boolean {
+    const isOriginal = (key: TrackedFile | StreamCopy): boolean =>
+      "text" in key && key !== file && !key.isListed && key.isPending && isRotationOf(key.log, file.log);
+    return file.isRotated && [...this.#tasks.keys()].some(isOriginal);
   }
 
   async #advance(
@@ -343,6 +356,11 @@ export class SourceCopier implements Copier {
     return file.stat.mtimeMs < horizonMs(log) || (file.stat.mtimeMs < state.sinceMs && !importsOldText(log));
   }
 
+  #withdrawRemovedDrafts(): void {
+    for (const draft of this.#takeovers.withdrawRemovedDrafts((copy) => this.#reviews.mayBeEdit(copy)))
+      this.#endComparisons(draft);
+  }
+
   /** Any comparison may involve a stream that has been withdrawn. */
   #endComparisons(withdrawn: StreamCopy | undefined): void {
     for (const key of this.#tasks.keys()) this.#abandon(key);
@@ -354,7 +372,7 @@ export class SourceCopier implements Copier {
     if (startsOver)
       for (const change of [this.changes.found, this.changes.tookOver]) change.set(file, this.#nextChange());
     else if (former !== undefined) {
-      const predecessors = this.#matcher.predecessorsOf(file).filter((copy) => copy !== former);
+      const predecessors = this.#matcher.predecessorsOf(file).filter(({ copy }) => copy !== former);
       this.#reviews.add(former, { file, predecessors, comparedBytes: 0 });
     }
   }

@@ -2,19 +2,20 @@
 
 import { basename, dirname } from "node:path";
 import { crc32 } from "node:zlib";
-import { isRotatedPath } from "../../base/rotated-names.js";
+import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
 import { type Compared, type Nominee, type Subject, withKnownEnd } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { startKeys, startsLike } from "../sameness/nominate.js";
-import { type ComparedText, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
+import type { ComparedText, OldText } from "../sameness/rewritten-range.js";
 import { requirementOf } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
 import { intersect } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
+import { type NewVersion, timesOf } from "./new-version.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** A file that appears within this time of another's end may be its rotated copy, or its new version. */
@@ -24,10 +25,46 @@ export const HEAD_BYTES = 128 * 1024;
 /** The nearest and newest are compared, each with a frame in memory. */
 const MAX_NOMINEES = 32;
 const MANY_STREAMS = 256;
+/** Of the logs that have ended under one name, this many of the newest may be replaced. */
+const MAX_ENDED = 3;
+/** A file whose name has changed this long after its last write was prepared elsewhere. */
+const PREPARED_MS = 1_000;
+
+/** Whether queries read any of its text. */
+export function isVisible({ withdrawn, rewritten, fingerprint, end }: Stream): boolean {
+  if (withdrawn !== undefined) return false;
+  if (rewritten === undefined || rewritten.cause === "repeat") return true;
+  return rewritten.start > 0 || rewritten.end < (fingerprint?.offset ?? end ?? 0);
+}
+
+/** Returns the name of the log from which rotation makes this path, if it does. logrotate's `renamecopy` uses `.tmp`. */
+function originalNameOf(path: string): string | undefined {
+  return path.endsWith(".tmp")
+    ? basename(path, ".tmp")
+    : isRotatedPath(path)
+      ? basename(unrotatedPath(path))
+      : undefined;
+}
+
+/** As in `app.log.4711`, which looks like a rotated name. Rotation does not count that far, and a date is longer. */
+export const hasProcessId = (path: string): boolean => /[._-][1-9]\d{3,6}$/.test(path);
+
+/** Whether rotation gives the name `rotated` to a log at `path`, in its directory or below. */
+export const isRotationOf = (path: string, rotated: string): boolean =>
+  originalNameOf(rotated) === basename(path) && (dirname(path) === "." || rotated.startsWith(`${dirname(path)}/`));
 
 export interface Candidate extends Nominee {
   /** The files that have or had its text. */
   readonly files: readonly TrackedFile[];
+}
+
+/** A stream that a file may be a new version of. */
+export interface Predecessor {
+  readonly copy: StreamCopy;
+  /** Only the name links them, so they must share lines with timestamps. */
+  readonly needsLines: boolean;
+  /** What the file was found to replace when it was admitted. The stream of an archive lacks the forgotten lines that may show it. */
+  readonly range?: Stream["rewritten"];
 }
 
 export type Unread = Pick<Compared, "stream" | "unreadableAt">;
@@ -143,7 +180,7 @@ export class StreamMatcher {
   }
 
   /** Returns the streams whose place the file has taken. An editor first renames the old file to a backup. */
-  predecessorsOf(file: TrackedFile): readonly StreamCopy[] {
+  predecessorsOf(file: TrackedFile): readonly Predecessor[] {
     const log = file.replaced?.place ?? file.log;
     const copies = new Set<StreamCopy>();
     for (const other of this.#files) {
@@ -156,7 +193,46 @@ export class StreamMatcher {
       const mayBeEdit = !isRotatedPath(path) || file.replaced?.copy === copy;
       if (isBackup || (isReplaced && (mayBeEdit || copy.sealedFrames().some(({ times }) => times)))) copies.add(copy);
     }
-    return [...copies];
+    return [...copies].map((copy) => ({ copy, needsLines: false }));
+  }
+
+  /** Returns the latest streams whose files ended under a name, or under the name that it has after rotation. */
+  endedAt(name: string): readonly StreamCopy[] {
+    const original = originalNameOf(name);
+    const hasEnded = (stream: Stream): boolean =>
+      stream.isGone &&
+      (original === undefined
+        ? stream.path === name
+        : stream.path.endsWith(original) && isRotationOf(stream.path, name)) &&
+      stream.format?.encoding === undefined &&
+      isVisible(stream);
+    return this.#table
+      .filter(hasEnded)
+      .toSorted((one, other) => one.mtimeMs - other.mtimeMs)
+      .slice(-MAX_ENDED)
+      .map((stream) => this.#table.open(stream));
+  }
+
+  /**
+   * Like {@link predecessorsOf}, but adds the logs that were removed long before the file appeared, or that an edit has replaced
+   * just before it was rotated. `head` is the start of the file's text, which must reach back into their times.
+   */
+  mayReplace(file: TrackedFile, head: Buffer): readonly Predecessor[] {
+    const [lines, recent] = [head.subarray(0, head.lastIndexOf("\n") + 1), this.predecessorsOf(file)];
+    const ended = this.endedAt(file.replaced?.place ?? file.log).flatMap((copy) => {
+      if (recent.some((one) => one.copy === copy)) return [];
+      const [known, needsLines] = [timesOf(copy), this.#needsLines(file, copy)];
+      const mayFit =
+        known === undefined ? !needsLines : (copy.boundsOf(lines, 0)?.[0] ?? Number.NEGATIVE_INFINITY) < known[1];
+      return mayFit ? { copy, needsLines } : [];
+    });
+    return [...ended, ...recent];
+  }
+
+  #needsLines(file: TrackedFile, copy: StreamCopy): boolean {
+    if (file.replaced?.copy === copy || copy.stream.forgotten !== undefined) return false;
+    const wasPrepared = !isRotatedPath(file.log) && file.stat.ctimeMs - file.stat.mtimeMs > PREPARED_MS;
+    return !wasPrepared && ![...this.#files].some((other) => other.copy === copy);
   }
 
   /** Returns the ranges that were forgotten in the streams that this one repeats. It has them if it was kept before that was known. */
@@ -180,28 +256,43 @@ export class StreamMatcher {
     return { size: old.keptBytes, read, isWhole: file !== undefined, forgotten: old.stream.forgotten };
   }
 
-  /** Hides the lines of the `predecessors` of which `text` is a new version. Returns the frames that could not be read. */
-  async markEdits(
-    predecessors: readonly StreamCopy[],
-    text: ComparedText,
+  /**
+   * Hides the lines of the `predecessors` of which a text is a new version, and yields after each read. Returns those streams,
+   * and the frames that could not be read.
+   */
+  async *markEdits(
+    predecessors: readonly Predecessor[],
+    version: NewVersion,
     repeats: readonly Repeat[],
     isFirstLook: boolean,
-  ): Promise<readonly Unread[]> {
+  ): AsyncGenerator<void, { readonly edited: readonly Stream[]; readonly unread: readonly Unread[] }> {
+    const edited: Stream[] = [];
     const unread = new Map<string, Unread>();
-    for (const { stream } of predecessors) {
+    for (const {
+      copy: { stream },
+      needsLines,
+      range,
+    } of predecessors) {
+      const copy = this.#table.find(stream.id);
+      if (copy === undefined) continue;
+      const oldText = this.textOf(copy, (unreadableAt) => unread.set(stream.id, { stream, unreadableAt }));
+      const rewritten = (yield* version.rangeOf(copy, oldText, needsLines)) ?? range;
+      // A commit may have closed the stream meanwhile.
       const old = this.#table.find(stream.id);
-      if (old === undefined) continue;
-      const oldText = this.textOf(old, (unreadableAt) => unread.set(stream.id, { stream, unreadableAt }));
-      const rewritten = await rewrittenRange(oldText, text, old.recordFormat);
       // A file that only grows into a similar text is being written by a job.
-      if (rewritten?.cause === "doubt" && !isFirstLook) continue;
+      if (old === undefined || rewritten === undefined || (rewritten.cause === "doubt" && !isFirstLook)) continue;
       const equalBytes = repeats.find((repeat) => repeat.stream === stream.id && !repeat.isDoubtful)?.bytes ?? 0;
       // After a crash, only a part of the new version may be left.
-      const { cause, end = 0 } = old.stream.rewritten ?? {};
-      if (rewritten !== undefined && rewritten.end > Math.max(equalBytes, cause === "repeat" ? 0 : end))
-        old.update({ rewritten });
+      const known = old.stream.rewritten?.cause === "repeat" ? undefined : old.stream.rewritten;
+      const isWider =
+        known === undefined ||
+        rewritten.end > known.end ||
+        (rewritten.end === known.end && rewritten.start < known.start);
+      if (!isWider || rewritten.end <= equalBytes) continue;
+      old.update({ rewritten });
+      edited.push(old.stream);
     }
-    return [...unread.values()];
+    return { edited, unread: [...unread.values()] };
   }
 
   #stateOf(

@@ -17,7 +17,8 @@ import type { StreamCopy } from "../streams/stream-copy.js";
 import { comparedText } from "./edited-text.js";
 import { examineFile } from "./examine-file.js";
 import type { FileTracker } from "./file-tracker.js";
-import { ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
+import { NewVersion, timesOf } from "./new-version.js";
+import { hasProcessId, isRotationOf, ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** A temporary file is written within this time of its creation, whereas a log grows until it is rotated. */
@@ -37,10 +38,13 @@ interface Replacement {
   readonly log: string;
   /** The path at which the file has replaced `old`. */
   readonly place: string;
-  readonly old: TrackedFile | undefined;
+  readonly old: StreamCopy | undefined;
   /** The streams of earlier attempts at the edit, which must be erased too. */
   readonly drafts: readonly StreamCopy[];
 }
+
+/** A file, or the stream of one that is no longer tracked. */
+type Version = Pick<TrackedFile, "copy"> & Partial<Pick<TrackedFile, "text" | "stat">>;
 
 const logOf = (file: TrackedFile): string => (file.copy?.stream ?? file).log;
 
@@ -59,10 +63,9 @@ function provenForgotten(copy: StreamCopy): readonly ByteRange[] {
   return union([forgotten.first, forgotten.last, ...intersect(forgottenRanges(copy.stream, frames), stored)]);
 }
 
-/** Whether `draft` has forgotten records of `copy`, and both have the same ranges otherwise. `copy` starts with the text of `draft`. */
+/** Whether both have the same ranges, apart from the forgotten records of `copy`. `copy` starts with the text of `draft`. */
 function addsOnlyForgotten(draft: StreamCopy, copy: StreamCopy): boolean {
   const [own, forgotten] = [coverageOf(draft.sealedFrames()), provenForgotten(copy)];
-  if (intersect(own, forgotten).length === 0) return false;
   const kept = intersect(coverageOf(copy.sealedFrames()), [{ start: 0, end: draft.keptBytes }]);
   return subtract(subtract(own, forgotten), kept).length === 0 && subtract(kept, own).length === 0;
 }
@@ -88,10 +91,11 @@ export class Takeovers {
   /** Call it after each poll, before any text is read. */
   async *decide(): AsyncGenerator<Takeover> {
     const byName = this.arrivals.size === 0 ? undefined : this.#filesByName();
+    const missing = byName === undefined ? [] : [...this.#tracker.files].filter(({ isListed }) => !isListed);
     for (const file of this.arrivals) {
       this.arrivals.delete(file);
       const others = (name: string): readonly TrackedFile[] => byName?.get(name)?.filter((one) => one !== file) ?? [];
-      const takeover = await this.#decideOn(file, others).catch((error: unknown) =>
+      const takeover = await this.#decideOn(file, others, missing).catch((error: unknown) =>
         this.#tracker.reportProblem(`"${file.path}" cannot be read: ${messageOf(error)}`),
       );
       if (takeover !== undefined) yield takeover;
@@ -101,31 +105,51 @@ export class Takeovers {
 
   /**
    * After `cat tmp > app.log; rm tmp`, the stream of `tmp` has the records that were forgotten in the log. This withdraws such
-   * streams once the log has all their other text, and yields them. Call it after each poll.
+   * streams once the log has all their other text, and yields them. It does the same for a temporary file that has replaced a log,
+   * and was rotated and compressed before the next poll. Call it after each poll.
    */
-  *withdrawRemovedDrafts(): Generator<StreamCopy> {
+  *withdrawRemovedDrafts(isUnderReview: (copy: StreamCopy) => boolean): Generator<StreamCopy> {
     const { table, clock } = this.#context;
-    for (const { copy } of this.#tracker.files) {
-      // Only the new version of a log with forgotten records has this key.
-      if (copy?.stream.omitted === undefined) continue;
-      for (const { stream, bytes, isDoubtful } of copy.stream.repeats ?? []) {
+    for (const { copy, log } of this.#tracker.files) {
+      // Only the new version of a log with forgotten records has the key `omitted`.
+      if (copy?.stream.repeats === undefined || (copy.stream.omitted === undefined && !isRotatedPath(log))) continue;
+      for (const { stream, bytes, isDoubtful } of copy.stream.repeats) {
         const draft = isDoubtful || copy.keptBytes < bytes ? undefined : table.find(stream);
         if (!draft?.stream.isGone || draft.keptBytes > bytes || draft.stream.log === copy.stream.log) continue;
         const files = [...this.#tracker.files].filter((file) => file.copy === draft);
         if (this.#examined.has(draft) || files.some(({ isListed, reader }) => isListed || reader?.hasUnread)) continue;
+        if (isUnderReview(copy)) continue;
         this.#examined.add(draft);
-        if (!addsOnlyForgotten(draft, copy)) continue;
+        const hasForgotten = intersect(coverageOf(draft.sealedFrames()), provenForgotten(copy)).length > 0;
+        if (!addsOnlyForgotten(draft, copy) || !(hasForgotten || this.#wasRotatedTo(draft, log))) continue;
         for (const file of files) this.#tracker.delete(file);
         draft.discardUncommitted();
-        this.#withdraw(draft, { origin: undefined, omitted: undefined, withdrawn: "forgotten" });
+        this.#withdraw(draft, {
+          origin: undefined,
+          omitted: undefined,
+          withdrawn: hasForgotten ? "forgotten" : "replaced",
+        });
         const temporary = draft.stream.log;
-        if (draft.sealedFrames().length > 0) {
+        if (hasForgotten && draft.sealedFrames().length > 0) {
           copy.update({ erasedCopy: { path: temporary, atMs: clock.wallMs() } });
           this.#context.onTemporaryCopy({ log: copy.stream.log, temporary, hasForgotten: true });
         }
         yield draft;
       }
     }
+  }
+
+  /** Whether a draft of a log has ended as the rotated file at `path`. */
+  #wasRotatedTo(draft: StreamCopy, path: string): boolean {
+    const [{ table }, { log, mtimeMs }, own] = [this.#context, draft.stream, timesOf(draft)];
+    const isEdited = ({ isGone, rewritten }: Stream): boolean =>
+      isGone && rewritten !== undefined && rewritten.cause !== "repeat";
+    return table
+      .filter((old) => isEdited(old) && old.log !== log && old.mtimeMs <= mtimeMs && isRotationOf(old.path, path))
+      .map((old) => timesOf(table.open(old)))
+      .some((times) =>
+        own === undefined ? times === undefined : times !== undefined && own[0] < times[1] && times[1] <= own[1],
+      );
   }
 
   /** Groups the files by their log, and those that are gone also by their last path. */
@@ -138,21 +162,39 @@ export class Takeovers {
     return groups;
   }
 
-  async #decideOn(file: TrackedFile, others: (name: string) => readonly TrackedFile[]): Promise<Takeover | undefined> {
+  async #decideOn(
+    file: TrackedFile,
+    others: (name: string) => readonly TrackedFile[],
+    missing: readonly TrackedFile[],
+  ): Promise<Takeover | undefined> {
     const { path, log: first, isRotated } = file;
     const [isRenamed, family] = [first !== path, unrotatedPath(path)];
-    if (isRenamed && isRotated && family === unrotatedPath(first) && !extendsName(first, path)) return undefined;
+    if (isRenamed && isRotated && family === unrotatedPath(first) && !extendsName(first, path) && !hasProcessId(first))
+      return undefined;
     const replaced = others(path).toReversed();
     // The log may have been rotated before the keeper saw that it was replaced.
-    const rotated = isRenamed && isRotated ? others(family).filter(({ isListed }) => !isListed) : [];
+    const isOriginal = (old: TrackedFile): boolean => isRotationOf(old.path, path) || (isRotated && old.log === family);
+    const rotated = isRenamed ? missing.filter(isOriginal) : [];
     for (const old of [...replaced, ...rotated]) {
-      const place = replaced.includes(old) ? path : family;
+      const place = replaced.includes(old) ? path : isRotationOf(old.path, path) ? old.path : family;
       // A renamed log has the rule of its first name.
       const log = this.#context.globOf(logOf(old)) === this.#context.globOf(place) ? place : logOf(old);
       if (log === first || old.log === first) continue;
       const isTemporary = isRenamed && old.log === path && this.#looksTemporary(file, old, others(first));
-      if (isTemporary || (await this.#isNewVersion(file, old, others(first).length === 0)))
-        return this.#takeOver(file, { log, place, old, drafts: await this.#earlierDrafts(file, old) });
+      if (isTemporary || (await this.#isNewVersion(file, old, place, others(first).length === 0)))
+        return this.#takeOver(file, { log, place, old: old.copy, drafts: await this.#earlierDrafts(file, old.copy) });
+    }
+    // The log may have been removed long before.
+    for (const old of isRenamed ? this.#matcher.endedAt(path).toReversed() : []) {
+      const place = old.stream.path;
+      const log = this.#context.globOf(old.stream.log) === this.#context.globOf(place) ? place : old.stream.log;
+      if (
+        log === first ||
+        old.stream.log === first ||
+        !(await this.#isNewVersion(file, { copy: old }, place, others(first).length === 0))
+      )
+        continue;
+      return this.#takeOver(file, { log, place, old, drafts: await this.#earlierDrafts(file, old) });
     }
     const wasUnkept = isRenamed && replaced.length === 0 && this.#unkeptPaths.has(path);
     return wasUnkept && this.#looksTemporary(file, undefined, others(first))
@@ -171,44 +213,62 @@ export class Takeovers {
   }
 
   /** The file `isAlone` if no other has had its first name. */
-  async #isNewVersion(file: TrackedFile, old: TrackedFile, isAlone: boolean): Promise<boolean> {
+  async #isNewVersion(file: TrackedFile, old: Version, place: string, isAlone: boolean): Promise<boolean> {
     let isUnreadable = false;
     const oldText = await this.#textOf(old, () => {
       isUnreadable = true;
     });
     const text = oldText && this.#tracker.open(file) ? await this.#textOf(file) : undefined;
     if (oldText === undefined || text === undefined) return false;
-    const range = await rewrittenRange(oldText, text, (old.copy ?? file.copy)?.recordFormat ?? "plain");
+    const range = await this.#replacedRange(old.copy ?? file.copy, oldText, text, old.copy !== undefined);
     if (range !== undefined && range.cause === undefined) return true;
     // The runs of a job are alike too, so only its times tell a temporary file from them.
     const isYoung = this.#context.clock.wallMs() - file.stat.birthtimeMs < ROTATION_MS;
-    return (range !== undefined || isUnreadable) && !file.isRotated && (isYoung || (isAlone && isWrittenAtOnce(file)));
+    return (
+      (range !== undefined || isUnreadable) && !isRotatedPath(place) && (isYoung || (isAlone && isWrittenAtOnce(file)))
+    );
+  }
+
+  /** `copy` has the format of both texts. If it `isOld`, it also has the times of the old one, so lines are found in any order. */
+  async #replacedRange(
+    copy: StreamCopy | undefined,
+    old: OldText,
+    text: OldText,
+    isOld: boolean,
+  ): Promise<Stream["rewritten"]> {
+    const edited = await rewrittenRange(old, text, copy?.recordFormat ?? "plain");
+    if (edited !== undefined || copy === undefined || !isOld) return edited;
+    const steps = new NewVersion(text).rangeOf(copy, old);
+    for (let step = await steps.next(); ; step = await steps.next()) {
+      if (step.done) return step.value;
+      await this.#context.clock.pause();
+    }
   }
 
   /** With `onUnreadable`, the segments stand in for a file that is gone. */
-  async #textOf({ text, stat, copy }: TrackedFile, onUnreadable?: () => void): Promise<OldText | undefined> {
+  async #textOf({ text, stat, copy }: Version, onUnreadable?: () => void): Promise<OldText | undefined> {
     if (onUnreadable !== undefined && copy !== undefined) return this.#matcher.textOf(copy, onUnreadable);
-    const examined = text && (await examineFile(text, stat.size, { isFresh: false, isKeptVerbatim: () => false }));
-    return text && typeof examined === "object" ? await comparedText(text, stat.size, examined.coding) : undefined;
+    if (text === undefined || stat === undefined) return undefined;
+    const examined = await examineFile(text, stat.size, { isFresh: false, isKeptVerbatim: () => false });
+    return typeof examined === "object" ? await comparedText(text, stat.size, examined.coding) : undefined;
   }
 
-  #hasForgotten(old: TrackedFile | undefined): boolean {
-    const copy = old?.copy;
+  #hasForgotten(copy: StreamCopy | undefined): boolean {
     return copy !== undefined && (copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(copy)[0]) !== undefined;
   }
 
   /** Returns the other versions of a log with forgotten records that were written to the same temporary name, and are gone. */
-  async #earlierDrafts(file: TrackedFile, old: TrackedFile): Promise<readonly StreamCopy[]> {
-    if (old.copy === undefined || !this.#hasForgotten(old)) return [];
+  async #earlierDrafts(file: TrackedFile, old: StreamCopy | undefined): Promise<readonly StreamCopy[]> {
+    if (old === undefined || !this.#hasForgotten(old)) return [];
     const { table } = this.#context;
     const inUse = new Set([...this.#tracker.files].flatMap(({ isListed, copy }) => (isListed && copy) || []));
     const isDraft = ({ log, path, withdrawn }: Stream): boolean =>
       log === file.log && path === log && withdrawn === undefined;
     const drafts: StreamCopy[] = [];
     for (const copy of table.filter(isDraft, [lookupKey("log", file.log)]).map((stream) => table.open(stream))) {
-      if (inUse.has(copy) || copy === old.copy) continue;
-      const [oldText, text] = [this.#matcher.textOf(old.copy), this.#matcher.textOf(copy)];
-      const range = await rewrittenRange(oldText, text, old.copy.recordFormat);
+      if (inUse.has(copy) || copy === old) continue;
+      const [oldText, text] = [this.#matcher.textOf(old), this.#matcher.textOf(copy)];
+      const range = await rewrittenRange(oldText, text, old.recordFormat);
       // Without timestamps, it may be a job's run. It is erased only if queries hide it already.
       if (range !== undefined && (range.cause === undefined || copy.stream.rewritten !== undefined)) drafts.push(copy);
     }
@@ -226,7 +286,7 @@ export class Takeovers {
     const isStored = all.some((copy) => copy.sealedFrames().length > 0);
     const isOff = this.#context.isOff(log);
     const erasedCopy = isStored && hasForgotten ? { path: temporary, atMs: clock.wallMs() } : undefined;
-    [file.log, file.replaced] = [log, { place, copy: old?.copy, erasedCopy }];
+    [file.log, file.replaced] = [log, { place, copy: old, erasedCopy }];
     if (isStored && (isOff || hasForgotten)) this.#context.onTemporaryCopy({ log, temporary, hasForgotten });
     if (isStored && isOff && !hasForgotten) {
       for (const copy of copies) copy.update({ log, path: file.path, copiedAs: temporary });

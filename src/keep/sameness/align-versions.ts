@@ -7,7 +7,7 @@ import { countBefore } from "../../base/binary-search.js";
 import type { ByteRange } from "../../job/tree.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
 import { type Line, LineWindow } from "./line-window.js";
-import type { ComparedText, OldText } from "./rewritten-range.js";
+import { type ComparedText, isInTimeOrder, type OldText } from "./rewritten-range.js";
 
 const MAX_LOOKAHEAD_LINES = 16;
 
@@ -27,6 +27,7 @@ export async function* alignVersions(
   }: { readonly forgotten: readonly ByteRange[]; readonly start: number; readonly format: string },
 ): AsyncGenerator<void, readonly ByteRange[]> {
   const timeOf: TimeOf = ({ text }) => edgeTimeOf(format, Buffer.from(text, "latin1"), 0, "first");
+  const isOrdered = await isInTimeOrder(old, format);
   const [before, after] = [new LineWindow(old, start, old.isWhole ? [] : forgotten), new LineWindow(next)];
   const found: { start: number; end: number }[] = [];
   /** The former size of the lines that have been assigned to the current hole. */
@@ -39,7 +40,7 @@ export async function* alignVersions(
     const range = own && forgotten[countBefore(forgotten, ({ end }) => end <= own.start)];
     if (own === undefined || line === undefined || range === undefined) return found;
     const growth = growths[0] === growths[1] ? (growths[0] ?? 0) : 0;
-    const place = { growth, before, after, own, line, timeOf };
+    const place = { growth, before, after, own, line, timeOf, isOrdered };
     const lastMs = old.forgotten?.last.times?.[1];
     const step = own.text !== "" ? stepAt(place) : fillsHole(place, filledBytes, lastMs) ? "filled" : "deleted";
     filledBytes = step === "filled" ? filledBytes + line.text.length - growth : 0;
@@ -58,6 +59,8 @@ interface Place extends Readonly<Record<"before" | "after", LineWindow>>, Readon
   /** How many bytes the edit seems to add to every line. */
   readonly growth: number;
   readonly timeOf: TimeOf;
+  /** Whether the old text is in time order. */
+  readonly isOrdered: boolean;
 }
 
 function stepAt({ before, after, own, line, timeOf }: Place): "paired" | "deleted" | "inserted" {
@@ -86,7 +89,7 @@ function hasOnlyHoles(before: LineWindow, after: LineWindow): boolean {
 
 /** `lastMs` is the time of the last forgotten record. */
 function fillsHole(
-  { before, after, own, line, timeOf, growth }: Place,
+  { before, after, own, line, timeOf, growth, isOrdered }: Place,
   filledBytes: number,
   lastMs: number | undefined,
 ): boolean {
@@ -98,7 +101,8 @@ function fillsHole(
   if (following !== undefined && after.count(following) === 1) return restBytes > -filledBytes / 2;
   if (before.count(line) === 1 && after.count(line) === 1) return false;
   const [lineMs, limitMs] = [timeOf(line), following === undefined ? lastMs : timeOf(following)];
-  if (lineMs !== undefined && limitMs !== undefined && lineMs !== limitMs) return lineMs < limitMs;
+  if (lineMs !== undefined && limitMs !== undefined && lineMs !== limitMs)
+    return isOrdered ? lineMs < limitMs : restBytes >= line.text.length / 2;
   if (restBytes < line.text.length / 2) return false;
   // The edit may have deleted the forgotten lines, and changed the following one.
   const isChanged = following !== undefined && expected !== undefined && before.count(expected) === 0;

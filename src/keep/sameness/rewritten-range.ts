@@ -11,7 +11,7 @@ const SAMPLE_LINES = 32;
 /** A line is searched this far around the place that its time suggests. */
 const WINDOW_BYTES = 1024 * 1024;
 /** Without timestamps, this many different lines must be the same. */
-const MIN_UNTIMED_LINES = 8;
+export const MIN_UNTIMED_LINES = 8;
 
 export interface ComparedText {
   readonly size: number;
@@ -92,6 +92,35 @@ export async function rewrittenRange(old: OldText, next: ComparedText, format: s
   const nextLastMs = lastTimeOf(await linesAround(next, lastMs + 1, timeOf), untilLast) ?? lastMs;
   const around = nextLastMs < lastMs ? await linesAround(old, nextLastMs + 1, timeOf) : [];
   return { start, end: around.find((line) => (timeOf(line) ?? 0) > nextLastMs)?.offset ?? old.size };
+}
+
+async function edgeTimesOf(text: ComparedText, bytes: number, format: string): Promise<readonly number[]> {
+  const head = await linesOf(text, 0, bytes);
+  const tail = (await lastLinesOf(text, bytes)).filter(({ offset }) => offset > (head.at(-1)?.offset ?? -1));
+  return [...head, ...tail].flatMap((line) => edgeTimeOf(format, Buffer.from(line.text, "latin1"), 0, "first") ?? []);
+}
+
+const isAscending = (times: readonly number[]): boolean =>
+  times.every((time, index) => time >= (times[index - 1] ?? time));
+
+/** Whether the lines at both ends of a text are in the order of their times. */
+export const isInTimeOrder = async (text: ComparedText, format: string): Promise<boolean> =>
+  isAscending(await edgeTimesOf(text, SAMPLE_BYTES, format));
+
+/**
+ * Whether `next` has all the times at both ends of `old`, although one of them is out of time order, which {@link rewrittenRange}
+ * relies on. A sorted text counts only if `old` has forgotten lines, because otherwise the lines are better evidence.
+ */
+export async function isEditOfUnordered(old: OldText, next: ComparedText, format: string): Promise<boolean> {
+  const times = await edgeTimesOf(old, SAMPLE_BYTES, format);
+  const forgotten = [old.forgotten?.first, old.forgotten?.last].flatMap((outline) =>
+    outline !== undefined && (outline.end <= SAMPLE_BYTES || outline.end === old.size) ? (outline.times ?? []) : [],
+  );
+  if (isAscending(times) && forgotten.length === 0) return false;
+  const found = await edgeTimesOf(next, WINDOW_BYTES / 4, format);
+  const [known, own] = [new Set([...times, ...forgotten]), new Set(found)];
+  const isUnordered = !isAscending(times) || !isAscending(found);
+  return isUnordered && known.size > 1 && [...known].every((time) => own.has(time));
 }
 
 /** The runs of a program can start alike, so the new text must also have the last lines of the old one. */

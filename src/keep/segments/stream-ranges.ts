@@ -31,6 +31,9 @@ export const union = (ranges: readonly ByteRange[]): ByteRange[] =>
       .sort((one, other) => one.offset - other.offset),
   );
 
+export const bytesOf = (ranges: readonly ByteRange[]): number =>
+  ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+
 export function intersect(left: readonly ByteRange[], right: readonly ByteRange[]): ByteRange[] {
   const ranges: ByteRange[] = [];
   for (let [one, other] = [0, 0]; ; ) {

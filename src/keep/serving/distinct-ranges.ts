@@ -62,6 +62,7 @@ export class DistinctRanges {
     const known = this.#ranges.get(stream.id);
     if (known !== undefined || offered === undefined) return known ?? [];
     let ranges = subtract([offered], editOf(stream));
+    if (stream.mergedInto && this.#mergerOf(stream) !== undefined) ranges = subtract(ranges, [stream.mergedInto]);
     for (const [id, end] of this.#copiesOf(stream.id)) {
       // The copy may have been kept before it was recognized.
       ranges = subtract(ranges, intersect(this.#known.forgottenOf(id), [{ start: 0, end }]));
@@ -98,6 +99,8 @@ export class DistinctRanges {
           `"${log}" was replaced by similar text without timestamps, so only the new version is shown. ${advice}`,
         );
       }
+      const merger = this.#mergerOf(one.stream);
+      if (one.fileBytes > 0 && merger?.fileBytes === 0) noteCopy(one, merger);
       for (const repeat of repeats) {
         const [finding, other] = [this.#findingOf(one.stream.id, repeat), this.#read.get(repeat.stream)];
         if (finding === "doubtful") noteCopy(one, other);
@@ -114,6 +117,15 @@ export class DistinctRanges {
       bySamples.set(key, one);
     }
     return [...notes];
+  }
+
+  /** Returns the stream into which another was merged, if the query reads its copy of those lines. */
+  #mergerOf({ mergedInto }: Stream): ReadStream | undefined {
+    const merger = mergedInto && this.#read.get(mergedInto.stream);
+    if (mergedInto === undefined || merger === undefined || merger.stream.withdrawn !== undefined) return undefined;
+    const { fileBytes, offered, stream } = merger;
+    const keptBytes = offered === undefined ? 0 : (stream.fingerprint?.offset ?? stream.end ?? offered.end);
+    return Math.max(fileBytes, keptBytes) >= mergedInto.bytes ? merger : undefined;
   }
 
   /** Whether a stream repeats another, also through the streams that were kept again from its own file. */

@@ -147,12 +147,14 @@ class KeeperSimulation {
   #addLog(id: string): void {
     const [team, name] = LOGS[id] ?? [id, "app"];
     const parts = { disk: this.#node.disk, ledger: this.#ledger, script: this.#script };
-    this.#logs.set(id, new LogHistory({ id, team, name }, { ...parts, random: new RandomStream(this.#seed, id) }));
+    const log = new LogHistory({ id, team, name }, { ...parts, random: new RandomStream(this.#seed, id) });
+    this.#logs.set(id, Object.assign(log, { allowsUnseenEdits: true }));
   }
 
   /** Every history ends with a stand-in's answer, the removal of all files, and a restart. */
   async #finish(): Promise<void> {
     const node = this.#node;
+    for (const log of this.#logs.values()) log.allowsUnseenEdits = false;
     const drafts = [...this.#logs.values()].flatMap((log) => log.callsOf("replace") ?? []);
     for (const calls of drafts) Array.from(calls);
     if (drafts.length > 0) await this.#settle();
@@ -195,6 +197,7 @@ class KeeperSimulation {
     };
     node.disk.onCall = () => void (this.#happens("race", raceRate) && call());
     while (call()) {
+      for (const log of this.#logs.values()) await node.run(log.takePause());
       if (this.#happens("poll", pollRate)) await node.run(200);
       if (finishQuery === undefined || !this.#happens("answer", 0.2)) continue;
       await finishQuery();

@@ -27,6 +27,8 @@ interface LogFile {
   entries: Entry[];
   /** The size of its text. */
   bytes: number;
+  /** Whether it was sorted or merged, so that it need not start with a banner and its oldest records. */
+  isRearranged?: boolean;
 }
 
 const STYLES = ["timed", "timed", "timed", "untimed", "untimed", "rerun", "preallocated", "array"];
@@ -49,6 +51,10 @@ const OPERATIONS = [
   "replicate",
 ];
 const textOf = (entries: readonly Entry[]): Buffer => Buffer.from(entries.map(({ line }) => `${line}\n`).join(""));
+const isKnown = ({ entries }: LogFile): boolean =>
+  entries.every(({ fate }) => fate === "safe" || fate === "off" || fate === "forgotten");
+/** Longer than the keeper tracks a removed file. */
+const ABSENCE_MS = 15_000;
 
 export class LogHistory {
   readonly team: string;
@@ -60,6 +66,11 @@ export class LogHistory {
   allowsDrafts = true;
   /** Whether a keeper sees each operation before the next one. */
   isWatched = true;
+  /** Whether a log may be absent before an edit replaces it, or be rotated at once. The caller must then use {@link takePause}. */
+  allowsUnseenEdits = false;
+  #pauseMs = 0;
+  /** The rotated file that the draft has the records of. */
+  #merged: LogFile | undefined;
   readonly #id: string;
   readonly #name: string;
   readonly #script: Script;
@@ -103,6 +114,13 @@ export class LogHistory {
     return [this.#random.pick(OPERATIONS), "write"].find((name) => this.callsOf(name) !== undefined) ?? "rotate";
   }
 
+  /** Returns how long the operation waits before its next call. */
+  takePause(): number {
+    const pauseMs = this.#pauseMs;
+    this.#pauseMs = 0;
+    return pauseMs;
+  }
+
   /** Returns undefined if the operation is not possible now. Nothing happens until the result is iterated. */
   callsOf(operation: string): Calls | undefined {
     this.#hasUnseenEdit &&= !this.isWatched;
@@ -122,11 +140,11 @@ export class LogHistory {
     const isSafe = live.entries.every(({ fate }) => fate === "safe");
     if (operation === "delete") return this.#delete(live);
     if (operation === "edit" && isSafe && this.#isEditable(live)) return this.#edit(live);
-    const isKnown = (fate: Entry["fate"]): boolean => fate === "safe" || fate === "off" || fate === "forgotten";
-    const mayDraft = this.allowsDrafts && live.entries.every(({ fate }) => isKnown(fate)) && this.#isEditable(live);
+    const mayDraft = this.allowsDrafts && isKnown(live) && this.#isEditable(live);
     if (operation === "draft" && mayDraft) return this.#writeDraft(live);
     if (operation === "backup" && isTimed) return this.#backUp(live);
-    if (operation === "replicate" && isTimed && isSafe && this.#replica === undefined) return this.#replicate(live);
+    if (operation === "replicate" && isTimed && isSafe && !live.isRearranged && this.#replica === undefined)
+      return this.#replicate(live);
     return operation === "rotate" ? this.#rotate(live) : undefined;
   }
 
@@ -207,10 +225,12 @@ export class LogHistory {
     yield this.#disk.write(path, offset, bytes.subarray(0, 10));
   }
 
-  *#rotate(file: LogFile): Calls {
+  /** Unless the file `wasSeen`, no keeper can report the lines that a truncation destroys. */
+  *#rotate(file: LogFile, wasSeen = true): Calls {
     // Unless it is seen in between, a file that is truncated and gets the same text again has not changed.
-    const modes =
-      this.style === "rerun" && !this.isWatched ? ["create"] : ["create", "kubelet", "renamecopy", "copytruncate"];
+    // Without timestamps, neither does anything link a copy with a file that was never seen (docs/keeping.md#limits).
+    const isRenamed = (this.style === "rerun" && !this.isWatched) || (this.style === "untimed" && !wasSeen);
+    const modes = isRenamed ? ["create"] : ["create", "kubelet", "renamecopy", "copytruncate"];
     const mode = this.#script.text("mode", "create", () => this.#random.pick(modes));
     const directory = mode !== "kubelet" && this.#happens("olddir", 0.4) ? "old/" : "";
     const compresses = this.#happens("compress", 0.5);
@@ -228,7 +248,7 @@ export class LogHistory {
     if (mode === "copytruncate") {
       this.#ledger.alarms.allowGap(this.team, disk.wallMs());
       yield* this.#put(file.path, 0, disk.read(from));
-      const late = hasLateLines && this.allowsLoss && this.style !== "array" ? this.#newRecords(false) : [];
+      const late = hasLateLines && wasSeen && this.allowsLoss && this.style !== "array" ? this.#newRecords(false) : [];
       for (const entry of late)
         [entry.fate, entry.removedMs] = [entry.fate === "off" ? "off" : "exposed", disk.wallMs()];
       // The copy is shorter than the log, also if it is restored under another name.
@@ -273,7 +293,7 @@ export class LogHistory {
     if (file.entries.some(({ isInDamagedFile }) => isInDamagedFile))
       this.#ledger.alarms.allowGap(this.team, this.#disk.wallMs());
     if (file === this.#live) this.#live = undefined;
-    this.#deleted.push(file);
+    if (!file.isRearranged) this.#deleted.push(file);
     yield this.#disk.remove(file.path);
   }
 
@@ -298,22 +318,65 @@ export class LogHistory {
     const path = this.#happens("in-place", 0.5) ? file.path : `${this.team}/.sed`;
     if (path === file.path) this.#ledger.alarms.allowGap(this.team, this.#disk.wallMs());
     yield this.#disk.write(path, 0, textOf(file.entries));
-    if (path !== file.path) yield this.#disk.rename(path, file.path);
+    if (path !== file.path) yield* this.#moveOver(path, file);
   }
 
   *#writeDraft(file: LogFile): Calls {
     const parts = { script: this.#script, random: this.#random, ledger: this.#ledger };
     this.#count += 1;
-    const log = { id: `${this.#id}${this.#count}`, path: file.path, isTimed: this.style === "timed" };
-    this.#draft = new Draft(log, file.entries, { ...parts, wallMs: this.#disk.wallMs() });
+    const [last, isTimed] = [this.#rotated[0], this.style === "timed"];
+    // A banner that follows a record continues it, and is forgotten with it.
+    const mayMove = isTimed && this.bannerLines === 0;
+    const mayMerge = mayMove && last?.path.includes(`/${this.#name}.log.`) === true && isKnown(last);
+    this.#merged = mayMerge && this.#happens("merge", 0.4) ? last : undefined;
+    const log = { id: `${this.#id}${this.#count}`, path: file.path, isTimed, mayMove };
+    const files = this.#merged === undefined ? [file.entries] : [this.#merged.entries, file.entries];
+    this.#draft = new Draft(log, files, { ...parts, wallMs: this.#disk.wallMs() });
     yield* this.#put(this.#draft.path, 0, textOf(this.#draft.entries));
   }
 
   *#replace(file: LogFile, draft: Draft): Calls {
-    [this.#draft, this.#hasUnseenEdit] = [undefined, !this.isWatched];
+    const merged = this.#merged;
+    [this.#draft, this.#merged, this.#hasUnseenEdit] = [undefined, undefined, !this.isWatched];
+    const wasAbsent = yield* this.#awaitAbsence(file);
     file.entries = draft.replace((line) => this.#record(line));
     file.bytes = textOf(file.entries).length;
+    file.isRearranged ||= draft.isRearranged;
+    // An exact copy under another name is a log of its own, unless the keeper sees the rename.
+    if (merged === undefined && (wasAbsent || !draft.isChanged)) return yield this.#disk.rename(draft.path, file.path);
+    if (merged === undefined) return yield* this.#moveOver(draft.path, file);
+    // Two files have these lines for a moment.
+    const copies = merged.entries.map(({ line }) =>
+      Object.assign(this.#record(line), { fate: "optional", isDraft: true }),
+    );
     yield this.#disk.rename(draft.path, file.path);
+    for (const copy of copies) copy.fate = "erased";
+    this.#rotated.shift();
+    yield this.#disk.remove(merged.path);
+  }
+
+  /** Without a stream of the log, a keeper gives a temporary file its rule only if it sees the rename (docs/keeping.md#limits). */
+  get #mayGoUnseen(): boolean {
+    return this.allowsUnseenEdits && this.isWatched && this.team !== this.#ledger.offTeam;
+  }
+
+  /** May remove a log long before its new version gets its name. Returns whether it has. */
+  *#awaitAbsence({ path, entries }: LogFile): Generator<void, boolean> {
+    if (!this.#mayGoUnseen || !this.#happens("absent", 0.25)) return false;
+    for (const entry of entries) entry.removedMs = this.#disk.wallMs();
+    this.#pauseMs = ABSENCE_MS;
+    yield this.#disk.remove(path);
+    for (const entry of entries) entry.removedMs = undefined;
+    return true;
+  }
+
+  /** Renames a new version over its log, which may be rotated before the keeper has seen that. */
+  *#moveOver(path: string, file: LogFile): Calls {
+    yield this.#disk.rename(path, file.path);
+    if (!this.#mayGoUnseen || !this.#happens("rotate", 0.25)) return;
+    // The keeper may find the temporary file truncated.
+    this.#ledger.alarms.allowGap(path.slice(0, path.indexOf("/")), this.#disk.wallMs());
+    yield* this.#rotate(file, false);
   }
 
   /** Brings back a deleted file, or an earlier state of it, which its program may continue. */
