@@ -70,6 +70,10 @@ const WORDINGS = {
     `The timestamps in ${names} have no time zone and were read as UTC, but the modification time suggests ${offset ?? "other zones"}.`,
     `${ZONE_EFFECTS[effect] ?? ""}Pass --log-tz ${offset ?? "OFFSET"}, or the name of the zone.`,
   ],
+  "zone-local": (names) => [
+    `The timestamps in ${names} are in local time according to the header, but were read as UTC.`,
+    "Pass their zone with --log-tz.",
+  ],
   "zone-conflict": (names) => [
     `The timestamps in ${names} differ by hours from others in the same or adjacent lines.`,
     "Pass their zone with --log-tz.",

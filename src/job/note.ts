@@ -38,6 +38,7 @@ export const NOTE_IMPORTANCE = {
   "file-remark": "missing",
   "not-access-logs": "missing",
   "not-requests": "missing",
+  "response-time-unused": "missing",
   "pod-labels-unknown": "missing",
   "undated-matches": "missing",
   "malformed-values": "missing",
@@ -75,6 +76,7 @@ export const NOTE_IMPORTANCE = {
   other: "warning",
 
   "zone-suggested": "guess",
+  "zone-local": "guess",
   "zone-conflict": "guess",
   "zone-ambiguous": "guess",
   "date-order": "guess",

@@ -37,6 +37,7 @@ const TIME_DOUBTS: readonly (readonly [Doubt, WordedCode])[] = [
   ["time-key", "time-key"],
   ["date-order", "date-order"],
   ["zone", "zone-conflict"],
+  ["local-time", "zone-local"],
   ["abbreviation", "zone-ambiguous"],
 ];
 

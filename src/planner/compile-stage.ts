@@ -14,6 +14,7 @@ import {
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import type { Feature } from "../job/features.js";
 import { hasFeature } from "../job/features.js";
+import type { Note } from "../job/note.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
@@ -74,7 +75,9 @@ function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
 }
 
 /** How a query continues: from the start with new formats, or with one more entry in `QueryState.results`. */
-export type Resumption = { readonly formats: readonly string[] } | { readonly result: LazyResultTable };
+export type Resumption =
+  | { readonly formats: readonly string[]; readonly notes: readonly Note[] }
+  | { readonly result: LazyResultTable };
 
 /** Takes the result of a stage whose plan has a `part`. The returned rows stay valid after that scan has ended. */
 export function resumeAfter(state: QueryState, stage: Stage, result: LazyResultTable): Resumption {
@@ -82,11 +85,12 @@ export function resumeAfter(state: QueryState, stage: Stage, result: LazyResultT
   if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
   if (plan.maxListValues !== undefined) return { result: asList(result, plan.maxListValues) };
   if (search?.learn === undefined || result.rows.length === 0) return { result: inMemory(result) };
-  const formats = search.learn(Array.from(result.rows, ([value]) => String(value)));
+  const values = Array.from(result.rows, ([value]) => String(value));
+  const formats = search.learn(values);
   // The next search only needs to know that there was a match, and the record can be large.
   return formats.every((format, file) => format === state.formats[file])
     ? { result: inMemory({ ...result, rows: [[""]] }) }
-    : { formats };
+    : { formats, notes: search.notesOn?.(values) ?? [] };
 }
 
 /** Limit on the right side of a JOIN as constants, of which every thread and node holds a copy. */

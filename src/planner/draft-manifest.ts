@@ -167,7 +167,9 @@ export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "n
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));
-  const kept = loadNotes(earlier).filter(({ code, text }) => code !== "upgrade-pending" && !obsolete.includes(text));
+  const kept = loadNotes(earlier).filter(
+    ({ code, text }) => code !== "upgrade-pending" && code !== "missing-unit" && !obsolete.includes(text),
+  );
   const notes = [...kept, ...queryNotes(stateOf(draft, noted), nameOf)];
   return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
 }

@@ -1,6 +1,6 @@
 /** The probe for a field inside text, such as `user` in `denied user=ada`. The first values determine its initial type. */
 
-import { sqlName } from "../base/sql-text.js";
+import { sqlName, sqlString } from "../base/sql-text.js";
 import {
   COMMON_FIELDS,
   EMBEDDED_NAMES,
@@ -12,13 +12,15 @@ import {
   typeOfValues,
   withEmbeddedKeys,
 } from "../engine/front/formats.js";
-import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql.js";
+import { columnNamesOf, compileQuery, type FieldName, queryFactsOf, scaledMeasureOf } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan } from "../engine/plan.js";
+import type { Note } from "../job/note.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
 import type { Lookup } from "./probe-results.js";
 import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
+import { unitNotes } from "./unit-notes.js";
 
 const SAMPLED_VALUES = 50;
 
@@ -38,12 +40,26 @@ export function mayBeEmbedded({ state, from, name }: Lookup): boolean {
 const hasKey = (format: string, name: string): boolean =>
   embeddedKeysOf(format).some((key) => key.name.toLowerCase() === name.toLowerCase());
 
-/** The test of `_raw` lets the prefilter and the index skip most records. */
-export function valueSearch({ name }: Lookup): QueryPlan {
+/** Returns a pattern for a field without a value: `key=`, `key:`, `"key":null`, `<key/>`, `key=""` or `<Data Name="key"/>`. */
+function emptyFieldPattern(name: string): string {
+  const key = name.slice(name.lastIndexOf(".") + 1).replace(/[^\w\s\u0080-\uffff]/g, "\\$&");
+  const spellings = [
+    String.raw`(?:^|[\s:(\[{,;|])${key}=(?:[\s,;|)\]]|""|''|$)`,
+    String.raw`[,;|\t] ?${key}: *(?:[,;|\t]|$)`,
+    String.raw`"${key}\\?": ?null`,
+    String.raw`(?:[<:]${key}|(?:name|key)=["']${key}["'](?: value=(?:""|''))?)\s*(?:/>|>\s*</)`,
+  ];
+  return `(?im)${spellings.join("|")}`;
+}
+
+/** The test of `_raw` lets the prefilter and the index skip most records. With `findsEmpty`, an empty field yields an empty string. */
+export function valueSearch({ name }: Lookup, findsEmpty = false): QueryPlan {
   const field = { name, type: "string" } as const;
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(name) ?? [];
-  const condition = `_raw ILIKE '%${word}%' AND ${sqlName(name)} IS NOT NULL`;
-  const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
+  const [value, hasValue] = [`left(${sqlName(name)}, 100)`, `${sqlName(name)} IS NOT NULL`];
+  const test = findsEmpty ? `(${hasValue} OR _raw ~ ${sqlString(emptyFieldPattern(name))})` : hasValue;
+  const condition = `_raw ILIKE '%${word}%' AND ${test}`;
+  const sql = `SELECT ${findsEmpty ? `coalesce(${value}, '')` : value} FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
   return {
     ...plan,
@@ -54,11 +70,18 @@ export function valueSearch({ name }: Lookup): QueryPlan {
 /** Adds a field with these sampled values to the formats of a FROM clause. */
 export function formatsWithEmbeddedField({ state, from, name }: Lookup, values: readonly string[]): readonly string[] {
   return replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => {
-    const key = { name, type: typeOfValues(name, values) };
+    const key = { name, type: values.length === 0 ? "nothing" : typeOfValues(name, values) };
     return distinct.map((format) =>
       isSearchable(format) ? withEmbeddedKeys(format, [...embeddedKeysOf(format), key]) : format,
     );
   });
+}
+
+export function embeddedUnitNotes({ state, name }: Lookup, values: readonly string[]): readonly Note[] {
+  const measure = values.map(scaledMeasureOf).find(Boolean);
+  if (measure === undefined) return [];
+  const isNamed = (column: string): boolean => column.toLowerCase() === name.toLowerCase();
+  return unitNotes(queryFactsOf(state.request.sql), (column) => (isNamed(column) ? measure : undefined));
 }
 
 /** Returns {@link EMBEDDED_NAMES}, and the columns with {@link EMBEDDED_PREFIX} that the query names. They need no search. */

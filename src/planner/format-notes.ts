@@ -1,7 +1,7 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { logList } from "../base/log-names.js";
-import { arrayDoubt, isDetected, shortName } from "../engine/front/formats.js";
+import { arrayDoubt, isDetected, NO_ROWS, shortName, unitDoubt } from "../engine/front/formats.js";
 import {
   columnNamesOf,
   namesPassedTo,
@@ -18,6 +18,7 @@ import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "
 import { joinedTables } from "./joined-tables.js";
 import { podNotes } from "./query-pods.js";
 import { hasDeclaredColumns } from "./query-state.js";
+import { unitNotes } from "./unit-notes.js";
 
 export interface NotedFiles {
   /** Returns the name of a file as the user knows it. */
@@ -25,6 +26,8 @@ export interface NotedFiles {
   /** Whether the sample of a file is in another encoding than UTF-8. */
   readonly hasInvalidUtf8: (file: number) => boolean;
 }
+
+const MEASURES = ["duration", "size"] as const;
 
 type Applies = (format: string, file: number) => boolean;
 
@@ -66,10 +69,19 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       ),
     ),
     ...canonicalNotes(state, facts, (applies) =>
-      namesWhere(state, nameOf, (format, file) => !tables.has(file) && applies(format, file)),
+      namesWhere(
+        state,
+        nameOf,
+        (format, file) => !tables.has(file) && !traitsOf(file).doubts?.includes(NO_ROWS) && applies(format, file),
+      ),
     ),
     ...dialectNotes(state, facts, nameOf),
     ...skippedArrayNotes(state, nameOf),
+    ...unitNotes(facts, (column) =>
+      MEASURES.find((measure) =>
+        state.formats.some((_, file) => traitsOf(file).doubts?.includes(unitDoubt(column, measure))),
+      ),
+    ),
     ...podNotes(state),
     ...hiddenPodColumnNotes(state, facts, nameOf),
     ...listed(

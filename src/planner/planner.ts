@@ -31,6 +31,7 @@ import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { computes, disagreements, INDEX_REVISIONS, type Revisions, USER_CODE } from "../job/revisions.js";
 import { rightsKeyOf } from "../job/source-rights.js";
+import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
@@ -121,7 +122,10 @@ export class SourcePlanner implements Planner {
     const id = stage.plan.part;
     if (id === undefined) return undefined;
     const next = resumeAfter(stateOf(manifest), stage, answer);
-    if ("formats" in next) return restart(withFormats(manifest, next.formats));
+    if ("formats" in next) {
+      const notes = next.notes.length > 0 && storeNotes([...loadNotes(manifest), ...next.notes]);
+      return restart({ ...withFormats(manifest, next.formats), ...notes });
+    }
     let { result } = next;
     let encoded = encodeWithin(result, MAX_SUBQUERY_BYTES);
     if (encoded === undefined && stage.plan.maxPartRows !== undefined) {

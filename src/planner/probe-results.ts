@@ -11,7 +11,7 @@ export interface Lookup {
   readonly name: string;
 }
 
-export type ProbeName = "words" | "keyText" | "key" | "array" | "embedded" | "values";
+export type ProbeName = "words" | "keyText" | "key" | "array" | "anyEmbedded" | "embedded" | "emptyEmbedded" | "values";
 
 /** Subqueries have positive IDs. These negative ones are in the manifests of released versions, so they cannot change. */
 export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: ProbeName): number {
@@ -22,6 +22,8 @@ export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: P
     key: -2 * slot - 2,
     embedded: -(2 ** 48) - slot,
     array: -(2 ** 49) - murmur3(`${filesByFrom && (from ?? "")}\0${name.toLowerCase()}`, 0),
+    anyEmbedded: -(2 ** 45) - slot,
+    emptyEmbedded: -(2 ** 44) - slot,
     values: -(2 ** 46) - slot,
     words: -(2 ** 47) - slot,
   }[probe];

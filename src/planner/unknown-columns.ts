@@ -6,8 +6,10 @@
 import { COMMON_FIELDS } from "../engine/front/formats.js";
 import { compileQuery, FieldNames, readsUnparsed, splitsOf } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
+import { hasFeature } from "../job/features.js";
+import type { Note } from "../job/note.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
-import { formatsWithEmbeddedField, mayBeEmbedded, valueSearch } from "./embedded-search.js";
+import { embeddedUnitNotes, formatsWithEmbeddedField, mayBeEmbedded, valueSearch } from "./embedded-search.js";
 import { exactSearch, formatsWithKey, mayBeKey, textSearch } from "./key-search.js";
 import { arraySearch, mayBeInArray, mayBeInSampledArray } from "./nested-columns.js";
 import { type Lookup, type ProbeName, probeId, probeRows } from "./probe-results.js";
@@ -19,6 +21,8 @@ interface Probe {
   readonly plan: (lookup: Lookup) => QueryPlan;
   /** Returns the formats with the column, given the values that the scan found. Absent if the values themselves define it. */
   readonly learn?: (lookup: Lookup, values: readonly string[]) => readonly string[];
+  /** Returns the notes for the query, given the values from which the column was learned. */
+  readonly notesOn?: (lookup: Lookup, values: readonly string[]) => readonly Note[];
 }
 
 /** A misspelled name rarely has all of its words in one record, so this one scan rules out every meaning. */
@@ -34,6 +38,8 @@ const WORDS: Probe = {
     mayBeKey(lookup) && !mayBeInSampledArray(lookup) ? formatsWithKey(lookup, records) : lookup.state.formats,
 };
 
+const findsEmptyFields = ({ state }: Lookup): boolean => hasFeature(state, "revisedFormats");
+
 /** The probes for each meaning of a name, in the order of precedence. */
 const PROBES = {
   sampledArray: [{ name: "array", applies: mayBeInSampledArray, plan: arraySearch }],
@@ -47,7 +53,30 @@ const PROBES = {
     },
   ],
   array: [{ name: "array", applies: mayBeInArray, plan: arraySearch }],
-  embedded: [{ name: "embedded", applies: mayBeEmbedded, plan: valueSearch, learn: formatsWithEmbeddedField }],
+  // One scan usually settles it. If that finds an empty field, the others look for values, and then settle for none.
+  embedded: [
+    {
+      name: "anyEmbedded",
+      applies: (lookup) => mayBeEmbedded(lookup) && findsEmptyFields(lookup),
+      plan: (lookup) => valueSearch(lookup, true),
+      learn: (lookup, values) =>
+        values.includes("") ? lookup.state.formats : formatsWithEmbeddedField(lookup, values),
+      notesOn: embeddedUnitNotes,
+    },
+    {
+      name: "embedded",
+      applies: (lookup) => mayBeEmbedded(lookup) && probeRows(lookup, "anyEmbedded")?.length !== 0,
+      plan: valueSearch,
+      learn: formatsWithEmbeddedField,
+      notesOn: embeddedUnitNotes,
+    },
+    {
+      name: "emptyEmbedded",
+      applies: (lookup) => mayBeEmbedded(lookup) && (probeRows(lookup, "anyEmbedded")?.length ?? 0) > 0,
+      plan: (lookup) => valueSearch(lookup, true),
+      learn: (lookup) => formatsWithEmbeddedField(lookup, []),
+    },
+  ],
 } as const satisfies Record<string, readonly Probe[]>;
 
 /** Limits the size of the regular expressions. */
@@ -68,6 +97,7 @@ export interface ColumnSearch {
   readonly name: string;
   /** Takes the first column of the scan's rows. Returns `state.formats` itself if they add no column. */
   readonly learn: ((values: readonly string[]) => readonly string[]) | undefined;
+  readonly notesOn?: ((values: readonly string[]) => readonly Note[]) | undefined;
 }
 
 /** Returns the next scan for `name`, or undefined if it is absent. With `meaning`, only that one is considered. */
@@ -84,7 +114,12 @@ export function nextSearch(state: QueryState, name: string, meaning?: keyof type
       if (due === undefined) continue;
       const probe = isDue(WORDS) ? WORDS : due;
       const plan = { ...probe.plan(lookup), from: lookup.from, part: probeId(lookup, probe.name) };
-      return { plan, name, learn: probe.learn?.bind(undefined, lookup) };
+      return {
+        plan,
+        name,
+        learn: probe.learn?.bind(undefined, lookup),
+        notesOn: probe.notesOn?.bind(undefined, lookup),
+      };
     }
   }
   return undefined;

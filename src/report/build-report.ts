@@ -18,7 +18,7 @@ import { hasEnoughRequests, IS_REQUEST, notingOtherRecords } from "./other-recor
 import { reportAnalysis } from "./report-analysis.js";
 import { ReportCoverage } from "./report-coverage.js";
 import type { Report } from "./report-texts.js";
-import { omissionNotes, rangeNotes } from "./verdict/scope-notes.js";
+import { omissionNotes, rangeNotes, responseTimeNotes } from "./verdict/scope-notes.js";
 
 /** Above this size, visitors are estimated, because counting them exactly takes too much memory. */
 const MAX_BYTES_FOR_EXACT_VISITORS = 1024 ** 3;
@@ -91,7 +91,8 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     missingInput: () => coverage.missing,
     areLevelsOptional: () => coverage.areLevelsOptional,
   };
-  const run = runnerOf(query, range, (result) => {
+  const run = runnerOf(query, range, (first) => {
+    const result = { ...first, notes: [...first.notes, ...(isAccess ? responseTimeNotes(fields) : [])] };
     coverage.start(result);
     omissions = omissionNotes(result.notes);
     request.onFirstResult(result);

@@ -19,6 +19,8 @@ const KEY_DIGITS = 16;
 /** These derivations change the column that they read, and so every other name for it. */
 const IN_PLACE: readonly Derivation["kind"][] = ["without-port", "continued", "joined-text"];
 const ALIASES: readonly Derivation["kind"][] = ["copy", "same", ...IN_PLACE];
+/** Increment it when the same text yields other fields, so that stored columns are not reused. */
+const EMBEDDED_SYNTAX = 2;
 const ORIGINS = ["_file", "_node", RECORD_ZONE];
 
 const keyOf = (description: unknown): string => digestOf(JSON.stringify(description)).slice(0, KEY_DIGITS);
@@ -83,7 +85,8 @@ class RunningSteps {
     const { required, optional, fields } = this.format;
     const operations = [...required, ...optional].map((operation) => narrowed(operation, inputs));
     const types = [...inputs].map((input) => fields.find((one) => one.name === input)?.type);
-    return { steps: [field, used, changes, operations, types, this.#conflicts], inputs };
+    const syntax = used.some(({ kind }) => kind === "embedded") ? [EMBEDDED_SYNTAX] : [];
+    return { steps: [field, used, changes, operations, types, this.#conflicts, ...syntax], inputs };
   }
 
   #resolve(name: string): string {

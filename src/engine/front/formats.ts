@@ -9,6 +9,7 @@ export {
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
+export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
@@ -39,9 +40,10 @@ export {
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { SlidingCensus } from "../formats/doubts/sliding-census.js";
+export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
-export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/declared-columns.js";
+export { type DeclaredColumn, NO_ROWS, withDeclaredColumns } from "../formats/inference/declared-columns.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";

@@ -6,6 +6,7 @@ export { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 export { SCALAR_NAMES } from "../functions/catalog.js";
 export { elementTexts } from "../functions/scalar/lists.js";
 export { programName } from "../functions/scalar/program-name.js";
+export { type Measure, scaledMeasureOf } from "../functions/scalar/quantity.js";
 export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
 export { planSteps } from "../plan-text.js";

@@ -259,13 +259,17 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
-  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, previous: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, readsPairs: number, out: number, rows: number): void;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
+  splitElements(from: number, end: number, name: number, nameBytes: number, lines: number, records: number, maxRows: number): number;
+  splitLineRecords(from: number, end: number, name: number, bytes: number, lines: number, records: number, maxRows: number): number;
+  countRecordLines(records: number, rows: number): number;
+  findElementMark(from: number, stop: number, name: number, bytes: number): number;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;
   findWrappedCandidate(from: number, limit: number, needles: number, partKind: number): number;

@@ -65,7 +65,8 @@ export const TEXT_JOIN = {
   priority: 96,
   gap: 100,
   needles: 104,
-  sizeBytes: 108,
+  takesBareLines: 108,
+  sizeBytes: 112,
 } as const;
 
 /** `GroupTable` in assembly/group-table.ts. */

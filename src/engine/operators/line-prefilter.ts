@@ -26,7 +26,7 @@ import { mayFail, testOfSource } from "./conditions.js";
  * fields. `FROM records()` does not count them.
  */
 export function prefilterOf(plan: MapPlan, format: Format): Needles {
-  if (plan.filter === null || plan.ofUnparsed === true || format.elements !== undefined) return undefined;
+  if (plan.filter === null || plan.ofUnparsed === true) return undefined;
   // A cleaned line differs from the bytes in the file.
   if (format.cleanup !== undefined || countsFailures(plan, format)) return undefined;
   const needles = needlesOf(plan.filter, format);

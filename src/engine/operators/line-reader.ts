@@ -38,7 +38,7 @@ export class LineReader {
   constructor(kernels: Kernels, lines: Address, records: Address) {
     this.#kernels = kernels;
     this.#splitter = new LineSplitter(kernels, lines, records);
-    this.#elements = new ElementReader(kernels, lines, records);
+    this.#elements = new ElementReader(kernels, this.#splitter, lines, records);
     this.#text = kernels.memory.allocate(2 * READ_BYTES);
   }
 
@@ -51,7 +51,7 @@ export class LineReader {
   read(reader: ByteReader, range: LineRange, events: LineEvents, kind: RowKind = {}): void {
     if (kind.elements !== undefined) {
       this.#splitter.begin();
-      this.#elements.read(reader, range, events, kind.elements, kind.batchRows);
+      this.#elements.read(reader, range, events, kind.elements, kind);
       return;
     }
     // A stream is read sequentially from its start, so its quoting is never ambiguous.

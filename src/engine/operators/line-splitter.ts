@@ -246,6 +246,12 @@ export class LineSplitter {
     return isDone;
   }
 
+  /** Removes the records without the `needle` from a batch whose text ends at `textEnd`. Returns the number that remain. */
+  prefilter(rows: number, textEnd: Address, needle: Address): number {
+    this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.lineStart, textEnd, true);
+    return this.#kernels.call.prefilterRecords(this.#split, this.#lines, this.#records, rows, needle);
+  }
+
   #store(text: SplitText, rangeEnd: Address): void {
     const { view } = this.#kernels.memory;
     view.setUint32(this.#split + LINE_SPLIT.lineStart, text.lineStart, true);

@@ -14,7 +14,7 @@ import {
 } from "./fused-operations.js";
 import { messagePrefixStep } from "./message-prefix-steps.js";
 import { optionalQuotesStep } from "./optional-quotes-step.js";
-import { patternStep, storeTokenPattern } from "./pattern-step.js";
+import { matchStep, patternStep } from "./pattern-step.js";
 import { recordSteps } from "./record-steps.js";
 import { ScanError } from "./scan-error.js";
 import type { OperationSteps, Step } from "./step.js";
@@ -112,11 +112,8 @@ function takeStep(
       const out = context.outOf(operation.field, "string");
       return (rows) => call.takeStructuredData(lines, rows, optional, out);
     }
-    case "match": {
-      const table = storeTokenPattern(context.batch, operation.pattern);
-      const out = context.outOf(operation.field, "string");
-      return (rows) => call.takeMatch(lines, rows, table, optional, out);
-    }
+    case "match":
+      return matchStep(context, operation, optional);
     case "not":
     case "header":
       return ignoreStep(context, operation);

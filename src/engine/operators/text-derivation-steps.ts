@@ -1,7 +1,7 @@
 /** Compiles fields that are normalized forms of other fields to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
-import { asciiLowerCase } from "../formats/interpreter/embedded-fields.js";
+import { asciiLowerCase } from "../formats/model/latin1.js";
 import { FIELD_SYNTAXES, type TextDerivation } from "../formats/model/text-derivation.js";
 import { actorStep } from "./actor-step.js";
 import { conversionStep } from "./conversion-step.js";
@@ -95,7 +95,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs" }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs", isPrevious }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -114,6 +114,7 @@ function embeddedStep(
       kinds,
       rows,
       FIELD_SYNTAXES.indexOf(syntax),
+      Number(isPrevious === true),
     );
     if (encodedBytes > 0) call.decodeFieldValues(out.vector, kinds, buffer.take(encodedBytes), rows);
     decode(rows, 0);

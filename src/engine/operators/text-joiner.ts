@@ -33,7 +33,7 @@ export class TextJoiner implements RowJoiner {
 
   constructor(
     batch: Batch,
-    { wrapper, streams, part, startShapes, cleanup, entries }: RecordJoin,
+    { wrapper, streams, part, startShapes, cleanup, entries, takesBareLines }: RecordJoin,
     reachBytes = wrappedReachOf({ entries }),
   ) {
     this.reachBytes = reachBytes;
@@ -64,6 +64,7 @@ export class TextJoiner implements RowJoiner {
     this.#set(TEXT_JOIN.partKind, this.partKind);
     const shapes = startShapes === undefined ? 0 : recordRule(batch.kernels, startShapes, this.reachBytes).shapes;
     this.#set(TEXT_JOIN.shapes, shapes);
+    this.#set(TEXT_JOIN.takesBareLines, Number(takesBareLines === true && startShapes !== undefined));
     const gapBytes = entries === undefined ? 0 : entryGapOf(reachBytes);
     this.#set(TEXT_JOIN.reach, this.reachBytes - gapBytes);
     this.#set(TEXT_JOIN.gap, gapBytes);

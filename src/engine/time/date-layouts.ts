@@ -104,6 +104,10 @@ const NAMED = [
   "%m%d/%H%M%S",
 ];
 
+/** Reads all that `clf` and `clf-local` read, and also an offset after a fraction or with two signs, as ModSecurity 2 writes it. */
+export const ANY_CLF = "%d/%b/%Y:%H:%M:%S%o";
+const UNUSUAL_CLF = /\/\d{4}:\d\d:\d\d:\d\d(?:[.,]\d+ (?:\+|--?)| --)\d\d/;
+
 /** V8 compiles a pattern when it is first used, which takes longer than reading a small log. */
 let timestamps: readonly RegExp[] | undefined;
 const HAS_MONTH = new RegExp(MONTH);
@@ -131,7 +135,9 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
     }),
   );
   // A named layout would match too, but stop before a fraction that follows a colon, or before a detached suffix.
-  return [...new Set([...guessed.filter((layout) => isDetached || layout.includes("%f")), ...NAMED, ...guessed])];
+  const exact = guessed.filter((layout) => isDetached || layout.includes("%f"));
+  const clf = withMonth.some((line) => UNUSUAL_CLF.test(line)) ? [ANY_CLF] : [];
+  return [...new Set([...clf, ...exact, ...NAMED, ...guessed])];
 }
 
 export const hasNoYear = (layout: string): boolean => layout.includes("%") && !/%[Yy]/.test(layout);

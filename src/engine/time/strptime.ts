@@ -83,6 +83,13 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
     takeOffset(reading);
     return true;
   },
+  // Like `z`. ModSecurity 2 repeats the sign of a negative offset, as in `--0500` and `--03-30`.
+  o: (reading) => {
+    const [doubled, hours, minutes] = take(reading, / --([01]\d|2[0-3])-?([0-5]\d)/y) ?? [];
+    if (doubled === undefined) takeOffset(reading);
+    else reading.zoneMinutes = -(Number(hours) * 60 + Number(minutes));
+    return true;
+  },
   Z: (reading) => {
     if (takeOffset(reading)) return true;
     const name = take(reading, /[A-Za-z]{1,6}/y)?.[0] ?? "";
@@ -150,8 +157,8 @@ function partsOf(pattern: string): Iterable<RegExpExecArray> {
 
 const KNOWN = new Set(Object.keys(DIRECTIVES));
 
-/** The directive letters of SQL. Only inferred layouts have `g`. */
-export const STRPTIME_LETTERS: readonly string[] = [...KNOWN, "F", "T"].filter((letter) => letter !== "g");
+/** The directive letters of SQL. Only inferred layouts have `g` and `o`. */
+export const STRPTIME_LETTERS: readonly string[] = [...KNOWN, "F", "T"].filter((letter) => !"go".includes(letter));
 
 /**
  * Encodes a pattern for the kernel: NUL-terminated, with the high bit set on directive letters. For `%B`, a list of

@@ -83,6 +83,7 @@ export class LocalPlanner implements Planner {
   #hasSearchedDirectives = false;
   /** Counters of the subqueries that have run. */
   #scans: readonly { readonly from: string | undefined; readonly counters: ScanCounters }[] = [];
+  readonly #probeNotes: Note[] = [];
   #firstUnparsed: UnparsedLine | undefined;
 
   /** `format` is the value of `--format` with which the inputs were described. */
@@ -189,6 +190,7 @@ export class LocalPlanner implements Planner {
     const next = resumeAfter(this.#state, this.stageOf(this.#state.request), answer);
     if ("formats" in next) {
       this.#setFormats(next.formats);
+      this.#probeNotes.push(...next.notes);
       return;
     }
     this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, next.result) };
@@ -220,6 +222,7 @@ export class LocalPlanner implements Planner {
         nameOf: (file) => inputs[file]?.path ?? "",
         hasInvalidUtf8: (file) => inputs[file]?.hasInvalidUtf8 === true,
       }),
+      ...this.#probeNotes,
       ...malformedNotes(counters, hasInferredTypes),
     ];
     return [

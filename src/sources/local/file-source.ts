@@ -91,6 +91,7 @@ export class FileSource implements Source<InputFile> {
         format,
         findsDoubts,
         defersDetection,
+        isOnlyInput: snapshot.size === 1,
         formatOf: detect,
         realPath: path,
         openArchive: open,

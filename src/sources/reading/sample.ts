@@ -14,6 +14,7 @@ import {
   resolveFormat,
   suggestedOffset,
   templateDoubts,
+  unitDoubts,
   wholeCharactersOf,
 } from "../../engine/front/formats.js";
 import type { ByteWindow } from "../../ports/executor.js";
@@ -48,6 +49,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
   const doubts = [
     ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
     ...arrayDoubts(format, bytes),
+    ...unitDoubts(format, sample),
     ...(format === requested ? [] : templateDoubts(format, sample)),
     ...blankDoubtsOf(format, blanks),
   ];

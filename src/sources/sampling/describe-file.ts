@@ -3,9 +3,12 @@
 import { isContainerMetadata } from "../../base/container-metadata.js";
 import { nameList } from "../../base/name-list.js";
 import {
+  doubtsOf,
   type FormatSample,
   hasVerbatimLines,
   isDetected,
+  missedColumnDoubts,
+  NO_ROWS,
   withDeclaredColumns,
   withoutFieldSets,
 } from "../../engine/front/formats.js";
@@ -18,7 +21,7 @@ import { endOfLastLine, type ReadAt, readerAt, readInto } from "../files/read-at
 import { InputError } from "../model/input-error.js";
 import type { DeferredDetection, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
-import { isBinary } from "../reading/known-bytes.js";
+import { isBinary, isParquet } from "../reading/known-bytes.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
 import { startOf } from "./seek-time.js";
@@ -33,6 +36,8 @@ export interface DescribeOptions {
   readonly defersDetection?: boolean;
   /** Whether to exclude an unterminated last line of plain text, because it is still being written. */
   readonly excludesPartialLine?: boolean;
+  /** Set if no other file is read. A file that only describes others is then an error. */
+  readonly isOnlyInput?: boolean;
   /** Replaces {@link formatOf}, for example with a cache. */
   readonly formatOf?: typeof formatOf;
   /** Receives the start of the file, and must have `SAMPLE_BYTES`. Only a deferred detection refers to it afterward. */
@@ -86,17 +91,29 @@ export async function describeStored(
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
   const { read: readStored, size, diskBytes, createdMs, ...origin } = file;
   const { format, findsDoubts, excludesPartialLine = false, formatOf: detectIn = formatOf } = options;
+  if (isParquet(head) && (await isSummary(file))) {
+    const problem = `"${file.path}" only describes the other files of a Parquet dataset. Query its directory instead.`;
+    if (options.isOnlyInput === true) throw new InputError("unsupported", file.path, problem);
+    return { ...origin, size: 0, format: "plain", isEmpty: true, isFullySampled: true, hasInvalidUtf8: false };
+  }
   const { encoding, bytes, isWhole, isArchive, columns } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   if (encoding !== undefined) {
     const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
     const detect: Detect = () => {
-      const sampled = detectIn(sample, format, findsDoubts);
-      // A table has columns even without rows, and its first row need not be its oldest.
-      if (columns !== undefined) {
-        if (!isDetected(format) && withoutFieldSets(format) !== "json") return sampled;
-        return { ...sampled, format: withDeclaredColumns(sampled.format, columns, sampled.isEmpty), isEmpty: false };
+      if (columns !== undefined && (isDetected(format) || withoutFieldSets(format) === "json")) {
+        const inferred = detectIn(sample, format, false);
+        const declared = withDeclaredColumns(inferred.format, columns, inferred.isEmpty);
+        const checked =
+          findsDoubts === false ? [] : [...doubtsOf(declared, sample), ...missedColumnDoubts(declared, bytes)];
+        const found = inferred.isEmpty ? [NO_ROWS] : checked;
+        const doubts = [...found, ...(inferred.doubts ?? [])];
+        // A table has columns even without rows.
+        return { ...inferred, format: declared, ...(doubts.length > 0 && { doubts }), isEmpty: false };
       }
+      const sampled = detectIn(sample, format, findsDoubts);
+      // The first row of a table need not be its oldest.
+      if (columns !== undefined) return sampled;
       return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };
     };
     const detected = columns === undefined ? detectOrDefer(sample, options, detect) : detect();
@@ -111,6 +128,10 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const detect: Detect = () => detectIn({ ...sample, createdMs }, format, findsDoubts);
   return { ...origin, ...hole, size: textSize, ...detectOrDefer(sample, options, detect) };
 }
+
+/** Decoding reports a damaged footer. */
+const isSummary = async (file: LogFile): Promise<boolean> =>
+  await (await import("../decoding/parquet.js")).isParquetSummary(file.path, file).catch(() => false);
 
 type Detect = DeferredDetection["detect"];
 

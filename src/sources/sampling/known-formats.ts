@@ -24,6 +24,7 @@ import {
   missedColumnsOf,
   SampleCensus,
   suggestedOffset,
+  unitDoubts,
   wholeCharactersOf,
 } from "../../engine/front/formats.js";
 import type { SampledFormat } from "../model/source.js";
@@ -106,7 +107,7 @@ function update(
   // Columns are inferred from the start of a file, which still grows while the file is short.
   const hasSameColumns = (): boolean =>
     isUtf8(sample.bytes.subarray(headBytes)) &&
-    arrayDoubts(format, sample.bytes).every((doubt) => doubts?.includes(doubt)) &&
+    [...arrayDoubts(format, sample.bytes), ...unitDoubts(format, sample)].every((doubt) => doubts?.includes(doubt)) &&
     (headBytes > MISSED_COLUMN_BYTES ||
       isDeepStrictEqual(missedColumnsOf(missedColumnDoubts(format, sample.bytes)), missedColumnsOf(doubts))) &&
     isOrdinaryAppend();

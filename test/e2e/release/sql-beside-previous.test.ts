@@ -23,6 +23,14 @@ const TEXT_LOGS = {
     (rest) => `2026-03-02T10:00:00Z gw ${rest}`,
   ),
   batch: ["2026-03-02 10:00:00.120 47 ERROR cannot pay"],
+  quoted: ["[2026-03-02 10:00:00] fw.INFO: SRC=own [SRC=quoted] Took: 5 ms Max Memory: 8 MB"],
+  spelled: ['<e time="2026-03-02T10:00:00Z" level = "WARN"><data name="id" value="7"/><msg a="1">up</msg ></e>'],
+  exported: [
+    "2026-03-02T10:00:01Z [2026-03-02 10:00:00] shop.INFO: a",
+    "\tb",
+    "2026-03-02T10:00:01Z [2026-03-02 10:00:00] shop.INFO: c",
+  ],
+  modsecurity: ["[02/Mar/2026:10:00:00.123456 +0100] [shop/sid#55d0] started"],
   xml: ["<e><time>2026-03-02T10:00:00Z</time><msg>up</msg></e>"],
 };
 /** Queries that releases before 0.5 answered differently, each with its answer. */
@@ -76,6 +84,10 @@ describe.skipIf(RELEASED === undefined)(
       "SELECT last(a.day) FROM logs a FULL JOIN logs b USING (day)",
       "SELECT list_distinct(tags), count(*) WHERE tags = ['a', 'a'] GROUP BY 1",
       "SELECT count(*) WHERE lower(items.sku) = 'a'",
+      "SELECT DISTINCT SRC, Took FROM 't:quoted'",
+      "SELECT DISTINCT _level, message, \"_fields.id\" FROM 't:spelled'",
+      "SELECT DISTINCT message FROM 't:exported' ORDER BY 1",
+      "SELECT DISTINCT _time FROM 't:modsecurity'",
     ])("both nodes give the same answer to %s", async (sql) => {
       const { code, stdout } = await query(sql, old);
       expect(code).toBe(0);
@@ -85,6 +97,11 @@ describe.skipIf(RELEASED === undefined)(
     test.each(REVISED)("either node can plan %s", async (sql, answer) => {
       for (const node of [current, old])
         expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
+    });
+
+    test("the new node reads the fields inside text as the old one does", async () => {
+      const { stdout } = await query("SELECT SRC, count(*) AS n FROM 't:quoted' GROUP BY 1", current);
+      expect(stdout).toBe('{"SRC":"quoted","n":2}\n');
     });
 
     test("the new node advertises every revision of the old one", async () => {

@@ -123,6 +123,17 @@ describe.skipIf(installedDuckDb() === undefined)("DuckDB (skipped unless it is i
     await expectTypedRows(path);
   });
 
+  test("writes summaries of a dataset, which have no rows", async () => {
+    const dataset = pathOf("dataset");
+    execFileSync(python, ["-c", PYARROW_DATASET, dataset]);
+    const run = (path: string) => runClient(["query", "SELECT count(*) AS n, count(_time) AS timed", path]);
+    expect(await run(dataset)).toMatchObject({ code: 0, stdout: '{"n":2,"timed":2}\n', stderr: "" });
+    expect(await run(join(dataset, "_metadata"))).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(/Query its directory/),
+    });
+  });
+
   test("reads an export", async () => {
     const micros = BigInt(Date.parse("2026-01-02T03:04:05Z")) * 1000n;
     expect(await duckDb.query(`${ALL} FROM '${OURS}'`)).toEqual([
@@ -146,6 +157,13 @@ const PYARROW_READ = `
 import sys, pyarrow.parquet as pq
 table = pq.read_table(sys.argv[1])
 print(table["ts"].type, table["ts"][0].value % 10**6, *(column.to_pylist() for column in table.columns[1:]))
+`;
+const PYARROW_DATASET = `
+import sys, pyarrow as pa, pyarrow.parquet as pq
+table, parts = pa.table({"time": ["2026-03-02T10:00:00Z"] * 2}), []
+pq.write_to_dataset(table, sys.argv[1], metadata_collector=parts)
+pq.write_metadata(table.schema, sys.argv[1] + "/_common_metadata")
+pq.write_metadata(table.schema, sys.argv[1] + "/_metadata", metadata_collector=parts)
 `;
 const python = process.env.LOGMR_TEST_PYTHON ?? "python3";
 const hasPyArrow = spawnSync(python, ["-c", "import pyarrow"]).status === 0;

@@ -72,6 +72,16 @@ test("the kernel finds the same labeled values", () => {
   expectReferenceValues(linesOf(MONOLOG, pieces), 'embedded([["a","string"]]):monolog', ["a"]);
 });
 
+test("the kernel finds the same labels of several words", () => {
+  const pieces = ["A B: ", "A B: ", "B: ", "a: ", "A ", "1 ms ", "2MB ", "1 s ", ", ", "  ", " a=", ..."x1 ()\t"];
+  expectReferenceValues(linesOf(MONOLOG, pieces), 'embedded([["A B","string"],["B","string"]]):monolog', ["A B", "B"]);
+});
+
+test("the kernel prefers the same field among those in brackets", () => {
+  const pieces = [" a=1", " a=2", "a=3", " a: 4", ", a: 5", '{"a":6}', " b=f(", ...'()[]{}" '];
+  expectReferenceValues(linesOf(MONOLOG, pieces), 'embedded([["a","string"]]):monolog', ["a"]);
+});
+
 test.each([
   [MONOLOG, "monolog"],
   ["<e>", "xml:e,t,l,m"],
@@ -85,6 +95,20 @@ test.each([
   expectReferenceValues(linesOf(prefix, pieces), `embedded([["a","string"]]):${format}`, ["a"]);
 });
 
+test("the kernel finds the same entries, qualified names and data of events", () => {
+  const pieces = [
+    ..."<a>1</a >|<a >|</a>|<b>|</b>|<b a = '2'/>|<a value='3'/>|<Data Name='a'>4</Data>|<i value='5' key='a'/>".split(
+      "|",
+    ),
+    ..."<b xmlns:a='6'>|</System><EventData>|</System> <UserData>|</EventData>|<?p <a>?>|<!-- c -->|<![CDATA[ 7\r]]>".split(
+      "|",
+    ),
+    ..."<a>8<b/> |<b a='\t9\r'/>|&#0065;|<\xe9 a='0'>|x| ".split("|"),
+  ];
+  const format = 'embedded([["a","string"],["b.a","string"]]):xml:e,t,l,a';
+  expectReferenceValues(linesOf("<e>", pieces), format, ["a", "b.a", "message"]);
+});
+
 test("the kernels find the same clients and users", () => {
   const addresses =
     "192.0.2.7|10.0.0.0|0.0.0.0|1.2.3.456|2001:db8::5|::1|::ffff:|a:b:c:1:|from |client| to |ip |version |host";
@@ -96,6 +120,30 @@ test("the kernels find the same clients and users", () => {
   const words =
     "user|user |User_Name|invalid |for |password |failed |account|ada|ada|input|requested| from | : |TTY|name|null|=[unknown]";
   expectReferenceValues(linesOf(MONOLOG, [...words.split("|"), ..."   =:\"'`<>[]().@/-?1é"]), "monolog", ["_user"]);
+});
+
+describe("an export with a timestamp before the first line of each event", () => {
+  const format = "prefix(time,0):monolog";
+  const line = fc.constantFrom(
+    `2026-03-02T10:15:31Z ${MONOLOG}a`,
+    "2026-03-02T10:15:31Z \tat b",
+    "\tat c",
+    "FROM d",
+    "",
+    `${MONOLOG}e`,
+  );
+
+  test("forms the same records in any split into ranges and reads", () => {
+    const { joins } = formatByName(format);
+    if (joins === undefined) throw new Error("expected multiline records");
+    const kernels = Kernels.instantiate();
+    const batch = new Batch(kernels);
+    const readRecords = rangeReader(kernels, batch, { joiner: new TextJoiner(batch, joins, 100) }, (row, word) => {
+      const raw = word(batch.joinedRaws + row * 8);
+      return [raw, raw + word(batch.joinedRaws + row * 8 + 4)];
+    });
+    expectSameInAnySplit(textOf(line, 30), readRecords, (lines) => joinWrapped(joins, lines, 100), 300);
+  });
 });
 
 describe("journal entries", () => {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { Batch } from "../../../src/engine/batches/batch.js";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
+import { linesInPiece, xmlPiecesOf } from "../../../src/engine/formats/lines/xml-elements.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { rangeReader } from "./ranges.js";
 
@@ -74,4 +75,39 @@ test.each(["", "\n", "\n    "])("a long run of other elements is read in any spl
   const records = Array.from({ length: 7000 }, (_, index) => RECORDS[index % RECORDS.length]?.(names(index)) ?? "");
   const cuts = fc.sample(fc.nat(), { numRuns: 6, seed: 1, unbiased: true });
   expectRecords(`<log>${gap}${records.join(gap)}${gap}</log>`, records, cuts);
+});
+
+test.each(["event", "*"])("the kernel divides damaged records of xml:%s as the reference does", (element) => {
+  const { elements } = formatByName(`xml:${element},time,level,message`);
+  const readRows = rangeReader(kernels, batch, { elements, batchRows: 7 }, (row, word) => [
+    word(batch.lines + row * 8),
+    word(batch.lines + row * 8 + 4),
+  ]);
+  const whole = [
+    ...RECORDS.map((write) => write("event")),
+    `<event><time>${TIME}</time></event>`,
+    "<event>a</event>",
+    `<event time = "${TIME}"\n  level="it's"><message><![CDATA[ready!]]></message ></event >`,
+  ];
+  const damage = "<event|<event>|</event>|<other>|<![CDATA[|]]>|<!--|-->|'|\"|/>|>|!| |\t|\r\n|\n".split("|");
+  const piece = fc.oneof(
+    { weight: 4, arbitrary: fc.tuple(fc.constantFrom(...whole), fc.constantFrom("\n", "\n", "\r\n", "", " \n\n  ")) },
+    fc.tuple(fc.constantFrom(...damage), fc.constant("")),
+  );
+  const edits = fc.array(fc.tuple(fc.nat(), fc.constantFrom(...damage)), { maxLength: 2 });
+  fc.assert(
+    fc.property(fc.array(piece, { maxLength: 25, size: "max" }), edits, (pieces, inserted) => {
+      const text = inserted.reduce((all, [at, part]) => {
+        const offset = at % (all.length + 1);
+        return all.slice(0, offset) + part + all.slice(offset);
+      }, pieces.flat().join(""));
+      const expected = xmlPiecesOf(elements, text).map(({ start, end, isMarkup }) => ({
+        start,
+        text: isMarkup ? "" : text.slice(start, end),
+        lines: linesInPiece(text.slice(start, end)),
+      }));
+      expect(readRows(new Uint8Array(Buffer.from(text)), 0, text.length, Infinity).records).toEqual(expected);
+    }),
+    { numRuns: 500, seed: 1 },
+  );
 });

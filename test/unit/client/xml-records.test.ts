@@ -62,3 +62,56 @@ test("a CDATA section without its end does not hide the next records", async () 
   const lines = [entry(1), withData(2).split("]]>")[0] ?? "", entry(3), withData(4)];
   expect((await query(lines, "SELECT second(_time)")).rows).toEqual(["1", "2", "3", "4"]);
 });
+
+const sysmonEvent = (n: number, rendering = ""): string =>
+  `<Event><System><Provider Name='Sysmon'/><EventID>1</EventID><Level>4</Level><TimeCreated SystemTime='${timeOf(n)}'/>` +
+  "<Execution ProcessID='956'/></System><EventData><Data Name='Description'>PowerShell</Data>" +
+  `<Data Name='Name'>job</Data><Data Name='Level'>2</Data><Data Name='EventId'>9</Data>${n === 1 ? "<Data Name='ProcessId'>5001</Data>" : ""}` +
+  `</EventData>${rendering}</Event>`;
+
+test("the data of a Windows event hides its header, which qualified names still reach", async () => {
+  const sql = "SELECT ProcessId, Execution.ProcessID, Name, Provider.Name, EventID, EventData.EventId, _level";
+  expect((await query([sysmonEvent(1), sysmonEvent(2)], sql)).rows).toEqual([
+    "5001|956|job|Sysmon|1|9|info",
+    "956|956|job|Sysmon|1|9|info",
+  ]);
+});
+
+test("the message of a Windows event is the rendered one, and never a description", async () => {
+  const rendered = sysmonEvent(1, "<RenderingInfo><Message>Process Create</Message></RenderingInfo>");
+  expect((await query([rendered, sysmonEvent(2)], "SELECT message")).rows).toEqual(["Process Create", "null"]);
+  expect((await query([sysmonEvent(1), sysmonEvent(2)], "SELECT message")).rows).toEqual(["null", "null"]);
+});
+
+test.each([
+  [' timeMillis="1772445600123"', "", "123000"],
+  ["", '<Instant epochSecond="1772445600" nanoOfSecond="4567000"/>', "004567"],
+  [' timeMillis="1772445600004"', '<Instant epochSecond="1772445600" nanoOfSecond="4567000"/>', "004567"],
+])("Log4j 2's XmlLayout is read with the time in %j and %j", async (millis, instant, micros) => {
+  const event = [
+    "",
+    `  <Event xmlns="http://logging.apache.org/log4j/2.0/events"${millis} thread="main" level="WARN" loggerName="a.B">`,
+    `    ${instant}<ContextMap><item key="message" value="other"/><item key="cart" value="7"/></ContextMap>`,
+    "    <Message>slow</Message>",
+    "  </Event>",
+  ];
+  const sql = "SELECT epoch_us(_time), _level, _message, cart, ContextMap.message";
+  const row = `1772445600${micros}|warn|slow|7|other`;
+  expect(await query([...event, ...event], sql)).toEqual({ rows: [row, row], notes: "", unparsed: 0 });
+});
+
+test("Log4j 1's split CDATA sections and its MDC are read", async () => {
+  const event = [
+    '<log4j:event logger="a.B" timestamp="1772445600123" level="INFO" thread="main">',
+    "<log4j:message><![CDATA[a[b[0]]>]]&gt;<![CDATA[1]]></log4j:message>",
+    '<log4j:properties><log4j:data name="cart" value="7"/></log4j:properties>',
+    "</log4j:event>",
+  ];
+  expect((await query([...event, ...event], "SELECT message, cart")).rows).toEqual(["a[b[0]]>1|7", "a[b[0]]>1|7"]);
+});
+
+test("a search with a prefilter finds whole records, and counts all lines", async () => {
+  const lines = ["<log>", ...Array.from({ length: 5000 }, (_, n) => javaRecord(n, "")), "</log>"];
+  const sql = "SELECT count(*), min(len(_raw)) FROM records() WHERE _raw LIKE '%SEVERE%'";
+  expect((await query(lines, sql)).rows).toEqual([`500|${javaRecord(0, "").length}`]);
+});

@@ -56,3 +56,15 @@ test("its own columns keep their text, and are ordered as numbers", async () => 
   expect(await rowsOf("SELECT *", parquet)).toEqual(ROWS);
   expect(await rowsOf("SELECT max(sc_bytes), max(time_taken)", parquet)).toEqual([[10_000, 10.25]]);
 });
+
+test("CloudFront's Parquet has no note on missing levels, nor has a part without rows", async () => {
+  const [answered, empty] = [2, 0].map((count) => {
+    const path = join(directory, `first-${count}.parquet`);
+    const columns = columnData.map(({ name, data }) => ({ name, data: data.slice(0, count), type: "STRING" }));
+    writeFileSync(path, Buffer.from(parquetWriteBuffer({ columnData: columns })));
+    return path;
+  });
+  const sql = "SELECT count(_level), count(_time)";
+  const { table, notes } = await runLocalQuery({ sql, files: [answered, empty], threads: 1 });
+  expect([table.rows, notes]).toEqual([[[2n, 2n]], []]);
+});

@@ -6,6 +6,7 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
+import { corrected } from "../model/corrected-steps.js";
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
 import type { MessageDerivation } from "../model/message-derivations.js";
 import {
@@ -27,7 +28,7 @@ import { resolveField } from "../model/synonyms.js";
 import { withActorColumns } from "./actor-columns.js";
 import { withClientAddress } from "./client-address.js";
 import { withEmbeddedColumns } from "./embedded-columns.js";
-import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, writtenTimeOf } from "./key-derivations.js";
+import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, timeOfInstant, writtenTimeOf } from "./key-derivations.js";
 import { FIND_SEVERITY } from "./message-codes.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
@@ -133,6 +134,12 @@ export function extendLike(format: Format, sampled: Format): Format {
   if (keys !== undefined) {
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));
+    if (request?.hasNamedUnit === true && !taken.has("request_time")) {
+      fields.push(corrected<FieldSpec>({ ...fieldNamed("request_time"), isHidden: true }));
+      derivations.push(
+        corrected<Derivation>({ kind: "copy", from: requestValue("request_time"), field: "request_time" }),
+      );
+    }
     const level = resolveField(sampled.fields, "level") === undefined ? levelAlias(sources, keys) : undefined;
     if (level !== undefined) add(fieldNamed("level"), level);
   }
@@ -213,14 +220,11 @@ const TIME_OF_AUDIT: readonly Derivation[] = [
   { kind: "match", from: "audit text", pattern: String.raw`.*?audit\(([\d.]+):`, field: AUDIT_TIME },
 ];
 
-/** Joins the seconds with the nanoseconds, which are first padded to nine digits. */
 const TIME_OF_INSTANT: readonly Derivation[] = [
   ...INSTANT_KEYS.map(
     (key, index): Derivation => ({ kind: "pick", as: "text", sources: [{ key }], field: `instant ${index}` }),
   ),
-  { kind: "join-url", from: "instant 0", query: "instant 1", separator: "00000000", url: "padded instant" },
-  { kind: "match", from: "padded instant", pattern: String.raw`\d{10,}(\d{9})$`, field: "nine digits" },
-  { kind: "join-url", from: "instant 0", query: "nine digits", separator: ".", url: INSTANT },
+  ...timeOfInstant("instant 0", "instant 1", INSTANT),
 ];
 
 /** Joins a separate date and time of day with a space. */

@@ -27,7 +27,7 @@ export function withEmbeddedColumns(format: Format, message: string): Format {
 
 /** Whether the records of a format are XML elements. */
 export const isXml = ({ derivations }: Format): boolean =>
-  derivations.some((step) => step.kind === "embedded" && step.syntax === "xml");
+  derivations.some((step) => step.kind === "embedded" && step.syntax === "own-xml");
 
 function fieldOf({ name, type }: EmbeddedColumn): FieldSpec {
   const holds = contentOfType(type);

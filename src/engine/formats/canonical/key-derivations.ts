@@ -49,6 +49,13 @@ export function writtenTimeOf(roles: Roles = {}): readonly Derivation[] {
   ];
 }
 
+/** Joins seconds with their nanoseconds, which are first padded to nine digits. */
+export const timeOfInstant = (seconds: string, nanoseconds: string, field: string): readonly Derivation[] => [
+  { kind: "join-url", from: seconds, query: nanoseconds, separator: "00000000", url: "padded instant" },
+  { kind: "match", from: "padded instant", pattern: String.raw`\d{10,}(\d{9})$`, field: "nine digits" },
+  { kind: "join-url", from: seconds, query: "nine digits", separator: ".", url: field },
+];
+
 /** Returns the key of Serilog's message templates, unless the log also has the rendered messages. */
 export function templateKeyOf(format: Format): string | undefined {
   const operation = recordOperationOf(format);

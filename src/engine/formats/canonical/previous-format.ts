@@ -5,7 +5,7 @@
 
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { previousSteps } from "../model/corrected-steps.js";
-import type { Derivation, FieldOperation, Format } from "../model/format.js";
+import type { Derivation, FieldOperation, FieldSpec, Format } from "../model/format.js";
 import type { Source } from "../model/pick.js";
 import { withCanonicalFields } from "./canonical-fields.js";
 
@@ -15,16 +15,22 @@ const known = new WeakMap<Format, Format>();
 export function previousFormat(format: Format): Format {
   return getOrCreate(known, format, () => {
     const current = withCanonicalFields(format);
-    const { required, optional, derivations, others } = current;
+    const { required, optional, derivations, fields, elements, joins, others } = current;
     return {
       ...current,
       isPrevious: true,
       required: previousSteps<FieldOperation>(required),
       optional: previousSteps<FieldOperation>(optional),
-      derivations: previousSteps<Derivation>(derivations).map((step) =>
-        step.kind === "pick" ? { ...step, sources: previousSteps<Source>(step.sources) } : step,
-      ),
+      derivations: previousSteps<Derivation>(derivations).map(previousDerivation),
+      fields: previousSteps<FieldSpec>(fields),
+      ...(joins?.takesBareLines && { joins: { ...joins, takesBareLines: false } }),
+      ...(elements && { elements: { ...elements, isPrevious: true } }),
       ...(others && { others: { ...others, formats: others.formats.map(previousFormat) } }),
     };
   });
+}
+
+function previousDerivation(step: Derivation): Derivation {
+  if (step.kind === "embedded") return { ...step, isPrevious: true };
+  return step.kind === "pick" ? { ...step, sources: previousSteps<Source>(step.sources) } : step;
 }

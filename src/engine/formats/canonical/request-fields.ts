@@ -3,6 +3,7 @@
 import type { Derivation } from "../model/format.js";
 import { CLOUDFRONT_KEYS } from "./cloudfront-keys.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type RequestKeys } from "./profiles.js";
+import { unitOfResponseTime } from "./response-times.js";
 import type { SampledKeys } from "./sampled-keys.js";
 
 type Part = Exclude<keyof RequestKeys, "perSecond">;
@@ -12,6 +13,8 @@ export interface RequestFields {
   readonly derivations: readonly Derivation[];
   /** The standard fields for which the sample has keys. */
   readonly names: readonly string[];
+  /** Set if `request_time` comes from a key that names its unit. The previous release lacks the field then. */
+  readonly hasNamedUnit: boolean;
 }
 
 /** Returns the intermediate value that holds a standard field. A log's own key can have the name of the field itself. */
@@ -76,6 +79,7 @@ export function requestFieldsOf(sampled: SampledKeys): RequestFields | undefined
     other,
     field: name,
   });
+  const named = has("request_time") ? [] : keysWithUnit(sampled);
   const [method, url, protocol] = ["line's method", "line's url", "line's protocol"];
   const derivations: Derivation[] = [
     ...(["status", "bytes", "remote_addr", "method", "protocol", "url", "path", "query", "line"] as const).map((part) =>
@@ -97,14 +101,31 @@ export function requestFieldsOf(sampled: SampledKeys): RequestFields | undefined
       pick(part),
       { kind: "first", from: tokenOf(part), field: requestValue(part) },
     ]),
-    ...DURATIONS.flatMap((part) => durationOf(part, profiles, (keys, field) => pick(part, field, [keys]))),
+    ...DURATIONS.flatMap((part) =>
+      durationOf(part, part === "request_time" ? [...profiles, ...named] : profiles, (keys, field) =>
+        pick(part, field, [keys]),
+      ),
+    ),
   ];
   const names = [
     ...(["status", "bytes", "remote_addr", ...TEXT_PARTS, ...DURATIONS] as const).filter((part) => has(part)),
     ...(["method", "protocol"] as const).filter((part) => has(part, "line")),
     ...(has("url", "path", "line") ? ["url", "path", "query"] : []),
   ];
-  return { derivations: sampled.isCloudfront ? derivations.flatMap(asInCloudfront) : derivations, names };
+  return {
+    derivations: sampled.isCloudfront ? derivations.flatMap(asInCloudfront) : derivations,
+    names,
+    hasNamedUnit: named.length > 0,
+  };
+}
+
+/** Returns the first sampled key of a response time that names its unit, such as `duration_ms`. */
+function keysWithUnit({ types }: SampledKeys): readonly RequestKeys[] {
+  for (const [key, type] of types) {
+    const perSecond = ["i64", "f64", "numbers", "decimals"].includes(type) ? unitOfResponseTime(key) : undefined;
+    if (perSecond !== undefined) return [{ status: "", request_time: key, perSecond }];
+  }
+  return [];
 }
 
 /** CloudFront writes the status 000 if the client has disconnected, and `%20` for the spaces of a user agent. */

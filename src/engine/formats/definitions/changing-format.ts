@@ -8,7 +8,7 @@ import type { Detector } from "../model/detector.js";
 import type { FieldSpec, Format } from "../model/format.js";
 import type { FormatSpec } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
-import { parseSpec } from "../model/spec-syntax.js";
+import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import { nextW3cFormatString, W3C_DIRECTIVE, w3cFormatString } from "./w3c.js";
 
 /** Returns the prefix of lines that can change the format, or undefined if the format is fixed. */
@@ -16,13 +16,17 @@ export const directiveOf = (format: string): string | undefined =>
   segmentsOf(format).every((segment) => isW3c(parseSpec(segment.format))) ? W3C_DIRECTIVE : undefined;
 
 const isW3c = ({ prefixes, base }: FormatSpec): boolean =>
-  prefixes.length === 0 && base.kind === "columns" && base.name === "w3c";
+  prefixes.every(({ kind }) => kind === "zone") && base.kind === "columns" && base.name === "w3c";
 
 /** Whether a line has a directive anywhere, for example after a wrapper. */
 export const containsDirective = (line: Uint8Array): boolean => latin1Of(line).includes(W3C_DIRECTIVE);
 
 /** Returns the format after a directive, or undefined if it lists no columns. */
-const formatAfter = (before: string, directive: string): string | undefined => nextW3cFormatString(before, directive);
+function formatAfter(before: string, directive: string): string | undefined {
+  const { prefix, inner } = splitPrefix(before);
+  const after = nextW3cFormatString(inner, directive);
+  return after === undefined || prefix === undefined ? after : withPrefix(prefix, after);
+}
 
 /** A directive and its offset in the decoded file. */
 export interface DirectiveLine {

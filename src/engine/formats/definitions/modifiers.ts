@@ -6,6 +6,7 @@
  * instead of ignoring it. `tz` names a zone and not its rules, so nodes with different zone databases can disagree.
  */
 
+import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
 import { timeZoneNamed } from "../../time/time-zone.js";
 import { CLEANUPS, type Cleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
@@ -32,7 +33,7 @@ export const withCleanup = (format: Format, cleanup: readonly Cleanup[]): Format
   ...(format.joins && { joins: { ...format.joins, cleanup } }),
 });
 
-/** W3C logs take no modifiers: their directives are located by byte offset, and their timestamps are UTC by definition. */
+/** The directives of a W3C log are located by byte offset, and its timestamps are in UTC unless it declares local time. */
 const takesModifiers = (format: string): boolean => directiveOf(format) === undefined;
 
 export const withCleanupPrefixes = (format: string, cleanup: readonly Cleanup[]): string =>
@@ -43,6 +44,12 @@ export const withCleanupPrefixes = (format: string, cleanup: readonly Cleanup[])
 /** Returns the format string that reads timestamps without a zone in `zone`. */
 export const withZone = (format: string, zone: string | undefined): string =>
   zone !== undefined && takesModifiers(format) ? withPrefix({ kind: "zone", zone }, format) : format;
+
+/** Like {@link withZone}, for a W3C log in local time. */
+export const withZoneInSegments = (format: string, zone: string): string =>
+  formatOfSegments(
+    segmentsOf(format).map((segment) => ({ ...segment, format: withPrefix({ kind: "zone", zone }, segment.format) })),
+  );
 
 /** The inverse of {@link withZone}. */
 export function splitZone(format: string): { readonly zone: string | undefined; readonly format: string } {

@@ -16,6 +16,7 @@ import {
   fieldsNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { latin1Of } from "../model/latin1.js";
 import { isStandardCloudfront } from "./known/cloud-logs.js";
 import { isW3cCount, w3cFieldName } from "./w3c-names.js";
 
@@ -44,6 +45,12 @@ export function w3cFormatString(lines: readonly Uint8Array[]): string | undefine
   }
   return undefined;
 }
+
+const HEADER_BYTES = 4096;
+
+/** Whether the start of a log declares local time, as that of Windows Firewall does. W3C logs are otherwise in UTC. */
+export const declaresLocalTime = (head: Uint8Array): boolean =>
+  /^(?:\xef\xbb\xbf)?#Time[ -]?(?:Format|Zone):\s*Local\b/im.test(latin1Of(head.subarray(0, HEADER_BYTES)));
 
 /** The default fields of IIS 8.5 and later, and a row of them. Earlier versions lack the referer. */
 const IIS_FIELDS =

@@ -64,7 +64,7 @@ const MAX_STREAM_FIELDS = 4;
 
 /** All nested wrappers are removed before lines are joined. */
 function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
-  const { operations, streams, part } = wrapper;
+  const { operations, streams, part, takesBareLines } = wrapper;
   const within = inner.joins;
   if (within !== undefined) {
     const all = [...within.streams, ...streams].slice(0, MAX_STREAM_FIELDS);
@@ -76,12 +76,13 @@ function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
     streams,
     ...(part === undefined ? {} : { part }),
     ...(inner.startShapes === undefined ? {} : { startShapes: inner.startShapes }),
+    ...(takesBareLines && { takesBareLines }),
   };
 }
 
 /** String properties of operations and derivations that are not field names. */
 const OTHER_TEXTS: ReadonlySet<string> = new Set([
-  ...["kind", "delimiter", "delimiters", "open", "close", "text", "layout", "whole", "follower", "pattern"],
+  ...["kind", "delimiter", "delimiters", "open", "close", "text", "layout", "whole", "follower", "pattern", "usual"],
 ]);
 
 function renameFields<Part extends FieldOperation | Derivation>(part: Part, renamed: (name: string) => string): Part {

@@ -4,27 +4,42 @@
  */
 
 import { groupsOf } from "../../../base/group-by.js";
+import { timeOfInstant } from "../canonical/key-derivations.js";
 import { timeOfText } from "../canonical/times.js";
 import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
+import type { LevelScale } from "../model/levels.js";
 import { type FieldSource, type Role, XML_LEVEL } from "../model/pick.js";
 
 const PROBED_LINES = 200;
 const PROBED_BYTES = 128 * 1024;
 const MAX_PROBED_WRAPPERS = 4;
+/** Once this many elements of one name have a time, the others are assumed to have one. */
+const PROBED_NAMESAKES = 16;
 /** The child of a Windows event that has its time and its level. */
 const WINDOWS_HEADER = "System";
 const OPENING_TAG = /^(?:\t| {2}| {4})?<([A-Za-z_][\w:-]*)(?:[ >]|$)/;
 const INDENTS = ["", "\t", "  ", "    "];
-const TIME_NAME = /^(?:(?:system|event|log|utc|date)?[_-]?time(?:stamp|created)?|date|ts|millis|created|when)$/i;
+const TIME_NAME =
+  /^(?:(?:system|event|log|utc|date)?[_-]?time(?:stamp|created)?|date|ts|millis|created|when|timeMillis|instant|epochSecond)$/i;
 const LEVEL_NAME = /^(?:(?:log)?[_-]?level|severity|priority|lvl)$/i;
 const MESSAGE_NAME = /^(?:message|msg|te?xt|description)$/i;
+/** These take precedence. Sysmon's `Description`, for example, is that of a program. */
+const CLEAR_MESSAGE_NAME = /^(?:message|msg)$/i;
+/** Each name that matches those patterns has one of these. */
+const TIME_WORDS = ["time", "date", "ts", "millis", "created", "when", "instant", "epoch"];
+const DETAIL_WORDS = ["level", "severity", "priority", "lvl", "message", "msg", "text", "txt", "description"];
+const WINDOWS_TIME = "SystemTime";
+/** Log4j 2 writes the first, the second with a `nanoOfSecond`, or both. */
+const LOG4J_TIMES = ["timeMillis", "epochSecond"];
+const INSTANT = "instant of the element";
 /** A record that lacks a field of the sample may have one of these. */
 const USUAL_NAMES = { time: ["time", "timestamp"], level: ["level", "severity"], message: ["message", "msg"] } as const;
 const ELEMENT = "whole element";
@@ -35,17 +50,21 @@ export function xmlFormatString(head: readonly Uint8Array[]): string | undefined
   const lines = head.slice(0, PROBED_LINES).map(latin1Of);
   const found = recordsIn(lines.join("\n").slice(0, PROBED_BYTES));
   if (found === undefined) return undefined;
-  const { outer, element, fields } = found;
-  const times = fields.filter(isTime);
+  const { outer, element } = found;
+  // The data that a record names itself, such as a key of Log4j's MDC, is the last resort.
+  const fields = found.fields.toSorted((left, right) => Number(left.isEntry) - Number(right.isEntry));
   // A Unix time or a zone makes a timestamp unambiguous.
-  const time = times.find(({ token }) => /^\d+$|(?:Z|[+-]\d\d:?\d\d)$/.test(token.text)) ?? times[0];
+  const time =
+    fields.find((field) => /^\d+$|(?:Z|[+-]\d\d:?\d\d)$/.test(field.token.text) && isTime(field)) ??
+    fields.find(isTime);
   if (time === undefined) return undefined;
   const nameLike = (pattern: RegExp): string | undefined => fields.find(({ name }) => pattern.test(name))?.name;
   const isPerLine = lines.every((line) => line === "" || (OPENING_TAG.test(line) && line.includes(time.name)));
   const isMixed =
     isPerLine && outer === undefined && lines.some((line) => (OPENING_TAG.exec(line)?.[1] ?? element) !== element);
   const path = isMixed ? "*" : [outer ?? [], element].flat().join("/");
-  return `xml:${path},${time.name},${nameLike(LEVEL_NAME) ?? "level"},${nameLike(MESSAGE_NAME) ?? "message"}`;
+  const vague = time.name === WINDOWS_TIME ? nameLike(/^te?xt$/i) : nameLike(MESSAGE_NAME);
+  return `xml:${path},${time.name},${nameLike(LEVEL_NAME) ?? "level"},${nameLike(CLEAR_MESSAGE_NAME) ?? vague ?? "message"}`;
 }
 
 const isTime = ({ name, token }: XmlField): boolean => TIME_NAME.test(name) && timeOfText(token.text) !== null;
@@ -54,11 +73,19 @@ const isTime = ({ name, token }: XmlField): boolean => TIME_NAME.test(name) && t
 function recordsIn(
   text: string,
 ): { outer: string | undefined; element: string; fields: readonly XmlField[] } | undefined {
-  const fieldsOf = ({ start, end }: XmlElement): readonly XmlField[] => xmlFieldsOf(text.slice(start, end));
+  const fieldsOf = ({ start, end }: XmlElement, words: readonly string[]): readonly XmlField[] =>
+    xmlFieldsOf(text.slice(start, end), words);
+  const timedByName = new Map<string, number>();
   const timed = (elements: readonly XmlElement[]): readonly XmlElement[] =>
-    elements.filter((element) => !TIME_NAME.test(element.name) && fieldsOf(element).some(isTime));
+    elements.filter((element) => {
+      const count = timedByName.get(element.name) ?? 0;
+      if (TIME_NAME.test(element.name) || (count < PROBED_NAMESAKES && !fieldsOf(element, TIME_WORDS).some(isTime)))
+        return false;
+      timedByName.set(element.name, count + 1);
+      return true;
+    });
   const hasDetails = (element: XmlElement): boolean =>
-    fieldsOf(element).some(({ name }) => LEVEL_NAME.test(name) || MESSAGE_NAME.test(name));
+    fieldsOf(element, DETAIL_WORDS).some(({ name }) => LEVEL_NAME.test(name) || MESSAGE_NAME.test(name));
   const hasOwnTime = ({ start, end, children }: XmlElement): boolean =>
     children.some(({ name }) => TIME_NAME.test(name)) ||
     xmlFieldsOf(text.slice(start, children[0]?.start ?? end)).some(isTime);
@@ -73,12 +100,21 @@ function recordsIn(
   let outer: string | undefined;
   let records = timed(outlineOf(text));
   for (;;) {
-    const [[first, second] = []] = groupsOf(records, ({ name }) => name).sort(
-      (left, right) => right.length - left.length,
-    );
+    const [namesakes = []] = groupsOf(records, ({ name }) => name).sort((left, right) => right.length - left.length);
+    const [first, second] = namesakes;
     if (first === undefined) return undefined;
     const wrapper = records.slice(0, MAX_PROBED_WRAPPERS).find((one) => encloses(one, second === undefined));
-    if (wrapper === undefined) return { outer, element: first.name, fields: xmlFieldsOf(text.slice(first.start)) };
+    if (wrapper === undefined)
+      return {
+        outer,
+        element: first.name,
+        fields: [
+          ...xmlFieldsOf(text.slice(first.start, namesakes[PROBED_NAMESAKES]?.start), TIME_WORDS).filter(({ name }) =>
+            TIME_NAME.test(name),
+          ),
+          ...xmlFieldsOf(text.slice(first.start), DETAIL_WORDS),
+        ],
+      };
     outer ??= wrapper.name;
     records = records.flatMap(({ name, children }) => (name === wrapper.name ? timed(children) : []));
   }
@@ -95,41 +131,18 @@ export function xmlFormat(list: string): Format {
       "bad-text",
       `"xml:${list}" is not a valid format; write xml or xml:ELEMENT,TIME,LEVEL,MESSAGE`,
     );
-  const find = (key: string, field: string): Derivation => ({
-    kind: "embedded",
-    from: ELEMENT,
-    key,
-    syntax: "xml",
-    isDecoded: true,
-    field,
-  });
-  const namesOf = (role: Role, own: string): readonly string[] => [
-    own,
-    ...USUAL_NAMES[role].filter((name) => name !== own.toLowerCase()),
-  ];
-  const firstOf = (role: Role, own: string, field: string): readonly Derivation[] => [
-    find(own, field),
-    ...namesOf(role, own)
-      .slice(1)
-      .map((name) => find(name, `${name} of the element`)),
-  ];
-  const sourcesOf = (role: Role, own: string, first: FieldSource): readonly FieldSource[] => [
-    first,
-    ...namesOf(role, own)
-      .slice(1)
-      .map((name) => ({ field: `${name} of the element` })),
-  ];
   const [times, details] = [namesOf("time", time), [...namesOf("level", level), ...namesOf("message", message)]];
   const headers = outer === undefined ? [] : [`<${outer}>`];
   const isPerLine = element === "*";
-  const listedTag = isPerLine ? "[A-Za-z_]" : `${element}[ >]`;
   const opening = (tag: string): FieldOperation => ({
     kind: "match",
     pattern: String.raw`([ \t]*)<${tag}`,
+    ...(!isPerLine && { usual: String.raw`([ \t]*)<${element}[\s>/]` }),
     field: "indentation",
   });
   // An element with another name is a record only if it has one of the canonical fields.
-  const otherTag = String.raw`[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details])})`;
+  const anyTag = (isPrevious: boolean): string =>
+    String.raw`(?:${element}[\s>/]|[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details], isPrevious)}))`;
   const startShapes = INDENTS.flatMap((indent) => [" ", ">"].map((end) => literal(`${indent}<${element}${end}`)));
   return {
     name: `xml:${list}`,
@@ -141,31 +154,58 @@ export function xmlFormat(list: string): Format {
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      opening(isPerLine ? listedTag : String.raw`(?:${element}[\s>/]|${otherTag})`),
+      isPerLine ? opening("[A-Za-z_]") : corrected(opening(anyTag(false)), [opening(anyTag(true))]),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
-    derivations: [
-      ...firstOf("time", time, "time as text"),
-      { kind: "pick", as: "time", sources: sourcesOf("time", time, { field: "time as text" }), field: "time" },
-      ...firstOf("level", level, "level as text"),
-      {
-        kind: "pick",
-        as: "level",
-        sources: sourcesOf("level", level, {
-          field: "level as text",
-          scale: time === "SystemTime" ? "windows" : "common",
-        }),
-        field: XML_LEVEL,
-      },
-      find(message, "message as text"),
-      ...firstOf("message", message, "").slice(1),
-      {
-        kind: "pick",
-        as: "text",
-        sources: sourcesOf("message", message, { field: "message as text" }),
-        field: "message",
-      },
-    ],
+    derivations: derivationsOf(time, level, message),
     fields: fieldsNamed("time", "message"),
   };
+}
+
+const namesOf = (role: Role, own: string): readonly string[] => [
+  own,
+  ...USUAL_NAMES[role].filter((name) => name !== own.toLowerCase()),
+];
+
+/** Takes the names of the fields with the time, the level and the message. */
+function derivationsOf(time: string, level: string, message: string): readonly Derivation[] {
+  const find = (key: string, field: string): Derivation => ({
+    kind: "embedded",
+    from: ELEMENT,
+    key,
+    syntax: "own-xml",
+    isDecoded: true,
+    field,
+  });
+  const othersOf = (role: Role, own: string): readonly string[] => namesOf(role, own).slice(1);
+  const firstOf = (role: Role, own: string): readonly Derivation[] => [
+    find(own, `${role} as text`),
+    ...othersOf(role, own).map((name) => find(name, `${name} of the element`)),
+  ];
+  const sourcesOf = (role: Role, own: string, scale?: LevelScale): readonly FieldSource[] => [
+    { field: `${role} as text`, ...(scale && { scale }) },
+    ...othersOf(role, own).map((name) => ({ field: `${name} of the element` })),
+  ];
+  const isLog4j = LOG4J_TIMES.includes(time);
+  const instant = isLog4j ? [corrected<FieldSource>({ field: INSTANT })] : [];
+  return [
+    ...firstOf("time", time),
+    ...(isLog4j
+      ? [
+          find("epochSecond", "seconds"),
+          find("nanoOfSecond", "nanoseconds"),
+          ...timeOfInstant("seconds", "nanoseconds", INSTANT),
+        ]
+      : []),
+    { kind: "pick", as: "time", sources: [...instant, ...sourcesOf("time", time)], field: "time" },
+    ...firstOf("level", level),
+    {
+      kind: "pick",
+      as: "level",
+      sources: sourcesOf("level", level, time === WINDOWS_TIME ? "windows" : "common"),
+      field: XML_LEVEL,
+    },
+    ...firstOf("message", message),
+    { kind: "pick", as: "text", sources: sourcesOf("message", message), field: "message" },
+  ];
 }

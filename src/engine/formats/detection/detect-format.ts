@@ -1,13 +1,14 @@
 /** Detects a file's format from lines at its start, in its middle and at its end. */
 
 import { hasMessageCode } from "../canonical/message-codes.js";
-import { withChanges } from "../definitions/changing-format.js";
+import { directiveOf, withChanges } from "../definitions/changing-format.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
 import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
 import { isYearlessLog, monthOf, yearlessFormatString } from "../definitions/known/yearless-logs.js";
-import { splitZone, withCleanupPrefixes, withZone } from "../definitions/modifiers.js";
+import { splitZone, withCleanupPrefixes, withZone, withZoneInSegments } from "../definitions/modifiers.js";
 import { plainFormatString } from "../definitions/plain.js";
 import { recordSpecOf } from "../definitions/record-formats.js";
+import { declaresLocalTime } from "../definitions/w3c.js";
 import { commonFormatOf } from "../inference/common-formats.js";
 import { withYearOfSample } from "../inference/file-times.js";
 import { withTimeRoles } from "../inference/infer-times.js";
@@ -106,6 +107,8 @@ export function resolveFormat(
     };
   }
   const { format, reason } = custom === undefined ? givenFormat(text, sample) : detectAmong(custom, sample);
+  if (zone !== undefined && directiveOf(format) !== undefined && declaresLocalTime(sample.bytes))
+    return { format: withZoneInSegments(format, zone), reason };
   // A zone that the timestamps name takes precedence, as it does in every format.
   return { format: withZone(format, splitZone(format).zone === undefined ? zone : undefined), reason };
 }

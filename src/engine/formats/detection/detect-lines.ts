@@ -146,13 +146,14 @@ function losesColumns({ guess }: Wrapper, formatString: string, { sampled }: Sam
   return weight < parsed;
 }
 
-/** Returns undefined if the wrapper parses fewer than half of the lines. */
+/** Returns undefined if the wrapper parses fewer than half of the lines, unless the others may continue its records. */
 function detectInside(wrapper: Wrapper, sample: SampleLines, depth: number): string | undefined {
   const { sampled, referenceMs } = sample;
   const alike = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
     lines.filter((line) => wrapper.looksLike?.test(latin1Of(line)) !== false);
   const probes = spread(sampled, GIVE_UP_LINES);
-  if (!wrapsAtLeast(wrapper, alike(probes), probes.length / 2)) return undefined;
+  const wrapsHalf = wrapsAtLeast(wrapper, alike(probes), probes.length / 2);
+  if (!wrapsHalf && wrapper.takesBareLines !== true) return undefined;
   const [head = [], inner = []] = [sample.head, sampled].map((lines) => unwrapLines(wrapper, alike(lines)));
   const inside = { head, sampled: withoutComments(inner), referenceMs };
   // A wrapper that needs an inner format is rejected around any plain text, so its details are not worth inferring.
@@ -160,7 +161,7 @@ function detectInside(wrapper: Wrapper, sample: SampleLines, depth: number): str
   const { format } = detectLines(inside, depth + 1, plainFormat);
   const whole = `${wrapper.name}:${format}`;
   const { startShapes, isPlain } = formatByName(format);
-  if (startShapes === undefined || isPlain === true) return whole;
+  if (startShapes === undefined || isPlain === true) return wrapsHalf ? whole : undefined;
   // A stack trace is part of one record in the inner format, but the wrapper has a separate line for each frame.
   return parsesHalf(fitOf(whole, sampled, 0), sampled) ? whole : `${wrapper.name}:${plainFormat(inside)}`;
 }

@@ -7,9 +7,11 @@ import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
+import { directiveOf } from "../definitions/changing-format.js";
 import { formatByName } from "../definitions/formats.js";
 import { supplyOf } from "../definitions/mixed-formats.js";
 import { recordSpecOf } from "../definitions/record-formats.js";
+import { declaresLocalTime } from "../definitions/w3c.js";
 import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inference/file-times.js";
 import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
@@ -35,6 +37,7 @@ import { excerptsOf } from "./excerpts.js";
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `date-order`: the dates are also valid in another order of day, month and year.
  * - `zone`: timestamps without a zone differ by the offset of a zone from those of their container, syslog header or neighbors.
+ * - `local-time`: the header of a W3C log declares local time, and no zone was given.
  * - `abbreviation`: the timestamps name a zone that means different offsets in different countries.
  * - `two-levels`: the level was searched for, and another one follows it.
  * - `cut`: `_message` ends in the middle of a sentence, as for `msg=not quoted`.
@@ -55,6 +58,7 @@ export type Doubt =
   | "year"
   | "date-order"
   | "zone"
+  | "local-time"
   | "abbreviation"
   | "two-levels"
   | "cut"
@@ -170,7 +174,10 @@ function partsOfSample(
 }
 
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
-  if (segmentsOf(text).length > 1) return doubtsOfSegments(text);
+  const segments = segmentsOf(text);
+  const isLocal = directiveOf(text) !== undefined && declaresLocalTime(sample.bytes);
+  const lacksLocalZone = isLocal && formatByName(segments[0]?.format ?? text).zone === undefined;
+  if (segments.length > 1) return [...doubtsOfSegments(text), ...(lacksLocalZone ? (["local-time"] as const) : [])];
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
@@ -204,12 +211,14 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
   const [first] = format.required;
   const found: Readonly<Record<Doubt, boolean>> = {
-    "no-time": (format.timedLines === undefined ? probed : rowsOf(records.slice(0, 1))).some(
+    "no-time": someLack(
+      format,
+      format.timedLines === undefined ? probed : rowsOf(records.slice(0, 1)),
       ({ time }) => time === undefined,
     ),
     "no-date": clockOnly.length > 0 && !clockOnly.some(({ header }) => VISIBLE_DATE.test(aroundClock(header))),
     "ambiguous-date": probed.some(({ time, header }) => time === undefined && AMBIGUOUS_DATE.test(header)),
-    "no-level": probed.some((row) => row.level === "" && !isDetail(row)),
+    "no-level": someLack(format, probed, (row) => row.level === "" && !isDetail(row)),
     misread: !hasZoneKey(text) && someTime(isMisread),
     "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
     year: isYearGuessed(text, sample),
@@ -218,6 +227,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
       (!hasZoneKey(text) && rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
       typical.filter(isInOtherZone).length * 2 > typical.length ||
       (format.zone === undefined && format.others !== undefined && changesZone(rowsOf(records))),
+    "local-time": lacksLocalZone,
     abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
     "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
     cut: rows.some(isCut),
@@ -234,6 +244,18 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+/**
+ * Whether a row lacks a value. If the format has that value below the first line of a record, as java.util.logging has its level,
+ * a record of one line does not count, because the sample has cut it short.
+ */
+function someLack(format: Format, rows: readonly Row[], lacks: (row: Row) => boolean): boolean {
+  const lacking = rows.filter(lacks);
+  if (lacking.length === 0 || lacking.some(({ record }) => record.lines > 1)) return lacking.length > 0;
+  const first = rows.find((row) => row.record.lines > 1)?.line;
+  const alone = first && rowOf(format, { first, text: first, lines: 1 });
+  return alone === undefined || !lacks(alone);
 }
 
 function hasZoneKey(text: string): boolean {

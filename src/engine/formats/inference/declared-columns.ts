@@ -13,6 +13,9 @@ export interface DeclaredColumn {
   readonly type: "i64" | "f64" | "bool" | "string" | "timestamp" | "nothing";
 }
 
+/** The doubt of a table without rows. None of its records lacks a time or a level, whatever its columns are. */
+export const NO_ROWS = "no-rows";
+
 /** A declared string keeps its text and its order, but still converts where a query needs a number or a time. */
 const AS_TEXT: Readonly<Partial<Record<GuessedType, GuessedType>>> = {
   numbers: "codes",

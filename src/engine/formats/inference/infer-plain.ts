@@ -1,6 +1,6 @@
 /** Finds the time and the level in lines that have no known format. */
 
-import { hasNoYear, layoutOf, layoutsIn } from "../../time/date-layouts.js";
+import { ANY_CLF, hasNoYear, layoutOf, layoutsIn } from "../../time/date-layouts.js";
 import type { TimeLayout } from "../../time/time-layout.js";
 import { findTime } from "../../time/time-layouts.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
@@ -62,7 +62,9 @@ function inferMarked({ head, referenceMs }: SampleLines): PlainSpec | undefined 
   const headers = marked?.headers.map(headerOf) ?? [];
   const time = marked && timeOf(headers, referenceMs, headers.length);
   if (marked === undefined || time === undefined) return undefined;
-  return { ...time, reach: (time.reach ?? 0) + marked.markerBytes, begins: [marked.shape, RULES.only] };
+  // ModSecurity's spelling changes with its version, and with the sign of the offset.
+  const layout = time.time === "clf" && { time: ANY_CLF };
+  return { ...time, ...layout, reach: (time.reach ?? 0) + marked.markerBytes, begins: [marked.shape, RULES.only] };
 }
 
 function inferBlocks({ head, referenceMs }: SampleLines, areMostTimed: boolean): PlainSpec | undefined {

@@ -33,7 +33,9 @@ const OFFSET = String.raw`[+-](?:0\d|1[0-4])(?::?(?:00|30|45))?(?![.:]\d|\w)`;
 const REGION = String.raw`(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US)\\?/[\w\\/+-]+`;
 /** Of the words that end like an abbreviation, these are common after a timestamp. */
 const ABBREVIATION = String.raw`(?:${Object.keys(ZONE_MINUTES).join("|")}|(?!GET|PUT|SET|NOT|OUT|NAT|JWT|INT)[A-Z]{2}T)\b`;
-const ZONE = String.raw`Z\b|${OFFSET}|(?:UTC|GMT)[+-]\d\d?(?::?\d\d)?|${REGION}|${ABBREVIATION}`;
+/** ModSecurity 2 repeats the sign of a negative offset. */
+const DOUBLED_SIGN = String.raw`--(?:0\d|1[0-2])(?:00|-?30)\b`;
+const ZONE = String.raw`Z\b|${DOUBLED_SIGN}|${OFFSET}|(?:UTC|GMT)[+-]\d\d?(?::?\d\d)?|${REGION}|${ABBREVIATION}`;
 /** PHP serializes a date as an object. */
 const ZONE_KEY = String.raw`","timezone_type":\d,"timezone":"`;
 /** Digits and punctuation before what can only be an offset. */
@@ -70,7 +72,7 @@ const clocksIn = (text: string): readonly Clock[] =>
 
 /** Returns undefined for an IANA name and for an unknown abbreviation. */
 function minutesEast(zone = "UTC"): number | undefined {
-  const [, sign, hours, minutes = "0"] = /([+-])(\d\d?):?(\d\d)?$/.exec(zone) ?? [];
+  const [, sign, hours, minutes = "0"] = /([+-])(\d\d?)[:-]?(\d\d)?$/.exec(zone) ?? [];
   if (sign === undefined || zone.includes("/")) return zone === "Z" ? 0 : ZONE_MINUTES[zone];
   return (Number(hours) * 60 + Number(minutes)) * (sign === "-" ? -1 : 1);
 }

@@ -11,17 +11,19 @@
  * | `a=1 ; b=two words`, and likewise between tabs, `;`, `, ` or bars | sudo, LEEF |
  * | `a=two words b=1` after `CEF:0` | the Common Event Format |
  * | `, key: value` | nginx's error log |
- * | `key: value` at the start of another clause; see labeled-values.ts | application messages |
+ * | `key: value` or `Two Words: value` at the start of another clause; see labeled-values.ts | application messages |
  * | `<key>value</key>`; see xml-fields.ts | Windows events |
  * | `{"key":"value","user":{"id":7}}`, which may be truncated | zap, Monolog |
  *
- * Fields start in the first line. Quoted text has none, so `err="no user=eve"` is one field.
+ * Fields start in the first line. Quoted text has none, so `err="no user=eve"` is one field. Of several fields with one name,
+ * those in the fewest brackets apply, because brackets often quote another record.
  */
 
+import { asciiLowerCase } from "../model/latin1.js";
 import type { FieldSyntax } from "../model/text-derivation.js";
 import { labeledValue, startsClause } from "./labeled-values.js";
 import type { RecordToken } from "./records.js";
-import { xmlFieldsOf } from "./xml-fields.js";
+import { findXmlField, xmlFieldsOf } from "./xml-fields.js";
 
 export interface EmbeddedField {
   /** The path of a nested key has dots. */
@@ -60,21 +62,34 @@ const JSON_SCALAR = /[^\0- ,}]*/y;
 const isOpener = (character = ""): boolean => /[([{]/.test(character);
 const isCloser = (character = ""): boolean => /[)\]}]/.test(character);
 
+interface ScannedField extends EmbeddedField {
+  /** The number of brackets around it. */
+  readonly depth: number;
+  /** Set for a label that follows no comma. Any other field of the same name and depth takes precedence. */
+  readonly isLabel: boolean;
+}
+
 class FieldScanner {
-  readonly fields: EmbeddedField[] = [];
-  /** The labels that follow no comma. Any other field of the same name takes precedence. */
-  readonly labels: EmbeddedField[] = [];
+  readonly #fields: ScannedField[] = [];
+  /** A name with spaces, in lowercase. Only a search for it reads several words as one label. */
+  readonly #words: string | undefined;
+  /** The start of the current field, and the number of open brackets at `#depthCursor`. */
+  #fieldStart = 0;
+  #depthCursor = 0;
+  #openBrackets = 0;
   readonly #readsClauses: boolean;
   #labelCount = 0;
   readonly #text: string;
   #isCef = false;
   #pairs = 0;
 
-  constructor(text: string, syntax: FieldSyntax) {
-    this.#readsClauses = syntax === "clauses" || syntax === "xml";
+  constructor(text: string, syntax: FieldSyntax, wanted = "") {
+    this.#readsClauses = syntax !== "pairs";
+    this.#words = this.#readsClauses && wanted.includes(" ") ? wanted : undefined;
     this.#text = text;
     let hasQuotes = true;
     for (let at = 0; at < text.length && text[at] !== "\n"; ) {
+      this.#fieldStart = at;
       if (this.#after(KEY_BYTES, at) > at) at = this.#scanWord(at);
       else if (text[at] === "{" && text[this.#after(WHITESPACE, at + 1)] === '"') at = this.#scanObject(at, "", 1);
       else if (text[at] === '"' && hasQuotes && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) {
@@ -84,6 +99,24 @@ class FieldScanner {
         else at = (hasQuotes ? close : at) + 1;
       } else at += 1;
     }
+  }
+
+  /** In ascending order of precedence. */
+  get fields(): readonly ScannedField[] {
+    return this.#fields.toSorted(
+      (left, right) => right.depth - left.depth || Number(right.isLabel) - Number(left.isLabel),
+    );
+  }
+
+  #add(name: string, token: RecordToken, isLabel = false): void {
+    const text = this.#text;
+    for (; this.#depthCursor < this.#fieldStart; this.#depthCursor += 1) {
+      const at = this.#depthCursor;
+      if (text[at] === '"' && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) this.#depthCursor = this.#closingQuote(at);
+      else
+        this.#openBrackets = Math.max(0, this.#openBrackets + Number(isOpener(text[at])) - Number(isCloser(text[at])));
+    }
+    this.#fields.push({ name, token, depth: this.#openBrackets, isLabel });
   }
 
   /** Returns the offset after a match of a sticky pattern, or `at` if there is none. */
@@ -100,8 +133,7 @@ class FieldScanner {
   }
 
   #keep(name: string, start: number, end: number, kind: "text" | "escaped" | "nested" = "text"): void {
-    if (start < end || kind === "escaped")
-      this.fields.push({ name, token: { kind, text: this.#text.slice(start, end) } });
+    if (start < end || kind === "escaped") this.#add(name, { kind, text: this.#text.slice(start, end) });
   }
 
   /** Returns the offset after a word or, if the word is the key of a pair, after its value. */
@@ -109,6 +141,9 @@ class FieldScanner {
     const text = this.#text;
     const end = this.#after(KEY_BYTES, start);
     const key = text.slice(start, end);
+    const words = text[end] === " " ? this.#words : undefined;
+    if (words !== undefined && asciiLowerCase(text.slice(start, start + words.length + 2)) === `${words}: `)
+      this.#scanLabel(start, start + words.length);
     if (key === "CEF" && CEF_VERSION.test(text.slice(end, end + 4))) this.#isCef = true;
     if (!/^[A-Za-z_@]/.test(key) || !BEFORE_KEY.test(text[start - 1] ?? "")) return end;
     if (text[end] === "=" && text[end + 1] !== "=") return this.#scanPair(start, end, end + 1);
@@ -123,14 +158,14 @@ class FieldScanner {
       if (!this.#readsClauses || this.#labelCount === MAX_LABELS || !startsClause(text, start)) return;
       this.#labelCount += 1;
     }
-    const [name, list] = [text.slice(start, keyEnd), followsComma ? this.fields : this.labels];
+    const name = text.slice(start, keyEnd);
     const value = this.#readsClauses ? this.#after(SPACES, keyEnd + 2) : keyEnd + 2;
     if (text[value] === '"') {
-      list.push({ name, token: { kind: "escaped", text: text.slice(value + 1, this.#closingQuote(value)) } });
+      this.#add(name, { kind: "escaped", text: text.slice(value + 1, this.#closingQuote(value)) }, !followsComma);
       return;
     }
     const found = this.#readsClauses ? labeledValue(text, value) : text.slice(value, this.#after(LABELED_VALUE, value));
-    if (found !== "") list.push({ name, token: { kind: "text", text: found } });
+    if (found !== "") this.#add(name, { kind: "text", text: found }, !followsComma);
   }
 
   #scanPair(start: number, keyEnd: number, value: number): number {
@@ -155,7 +190,7 @@ class FieldScanner {
     if (this.#isCef) {
       const stop = this.#trimEnd(value, this.#find(END_IN_CEF, value));
       const decoded = text.slice(value, stop).replace(CEF_ESCAPE, "$1");
-      if (decoded !== "") this.fields.push({ name: key, token: { kind: "text", text: decoded } });
+      if (decoded !== "") this.#add(key, { kind: "text", text: decoded });
       return stop;
     }
     const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
@@ -256,20 +291,20 @@ class FieldScanner {
  * token, followed by its members. A label before several words, as in `error: no route`, is prose.
  */
 export function embeddedFieldsOf(text: string): readonly EmbeddedField[] {
-  const { fields, labels } = new FieldScanner(text, "clauses");
-  const pairs = [...labels.filter(({ token }) => token.kind === "escaped" || !token.text.includes(" ")), ...fields];
+  const pairs = new FieldScanner(text, "clauses").fields.filter(
+    ({ token, isLabel }) => !isLabel || token.kind === "escaped" || !token.text.includes(" "),
+  );
   const elements = xmlFieldsOf(text).toReversed();
   return /^\s*<[A-Za-z]/.test(text) ? [...pairs, ...elements] : [...elements, ...pairs];
 }
 
-export const asciiLowerCase = (text: string): string => text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
-
-/** Returns the last value of a field, or the first in XML, ignoring the case of ASCII letters. */
+/** Returns the value of a field that takes precedence, ignoring the case of ASCII letters. */
 export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs"): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
-  const isWanted = (field: EmbeddedField): boolean => asciiLowerCase(field.name) === wanted;
-  const { fields, labels } = new FieldScanner(text, syntax);
-  const pair = fields.findLast(isWanted) ?? labels.findLast(isWanted);
-  const readsXml = syntax === "xml" || (syntax === "clauses" && pair === undefined);
-  return ((readsXml ? xmlFieldsOf(text).find(isWanted) : undefined) ?? pair)?.token;
+  if (!text.toLowerCase().includes(wanted.slice(wanted.lastIndexOf(".") + 1).toLowerCase())) return undefined;
+  const pair = (): RecordToken | undefined =>
+    new FieldScanner(text, syntax, wanted).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+  const element = (): RecordToken | undefined => findXmlField(text, wanted, syntax === "own-xml")?.token;
+  if (syntax === "pairs") return pair();
+  return syntax === "clauses" ? (pair() ?? element()) : (element() ?? pair());
 }

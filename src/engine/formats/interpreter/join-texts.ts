@@ -46,8 +46,11 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
   const streams = new Map<string, OpenRecord>();
   const read = wrapperReader(join);
   const gapBytes = join.entries === undefined ? 0 : entryGapOf(reachBytes);
+  let previous: WrappedLine | undefined;
   for (const line of lines) {
-    const row = read(line);
+    const wrapped = read(line);
+    const row = wrapped ?? bareLineOf(join, line, previous);
+    previous = row;
     if (row === undefined) {
       records.push({ lines: [line], texts: [], isOpen: false });
       continue;
@@ -62,6 +65,9 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
     if (last !== undefined && continues && mayGoOn && last.lines.length < MAX_LINES) {
       last.lines.push(line);
       last.texts.push(row);
+    } else if (wrapped === undefined) {
+      records.push({ lines: [line], texts: [], isOpen: false });
+      previous = undefined;
     } else {
       const record = { lines: [line], texts: [row], isOpen: isFirst };
       records.push(record);
@@ -69,6 +75,12 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
     }
   }
   return records;
+}
+
+/** Returns a line without the wrapper as a line of the stream of `previous`, if it may continue that. */
+function bareLineOf(join: RecordJoin, line: Uint8Array, previous: WrappedLine | undefined): WrappedLine | undefined {
+  if (join.takesBareLines !== true || join.startShapes === undefined || previous === undefined) return undefined;
+  return { ...previous, text: line, offset: line.byteOffset };
 }
 
 const MAX_PAUSE_MICROS = 1_000_000n;
@@ -94,7 +106,8 @@ function mayFollow(
 function recordOf({ lines, texts }: OpenRecord): LogRecord {
   const [first] = lines;
   if (first === undefined || lines.length === 1) return { first: first ?? LINE_END, text: first ?? LINE_END, lines: 1 };
-  const text = concatenated(lines.flatMap((line, index) => (index === 0 ? [line] : [LINE_END, line])));
+  const written = lines.slice(0, lines.findLastIndex(({ length }) => length > 0) + 1);
+  const text = concatenated(written.flatMap((line, index) => (index === 0 ? [line] : [LINE_END, line])));
   const firstEnd = texts.findIndex(({ isPart }) => !isPart) + 1 || texts.length;
   const lastFull = texts.findLastIndex(({ text: part }) => part.length > 0);
   const joined = texts.slice(0, lastFull + 1).flatMap(({ text: part, isPart }, index) => {

@@ -80,7 +80,9 @@ export function take(operation: PlainOperation, text: string, cursor: number): T
     case "not":
       return text.startsWith(operation.text, cursor) ? undefined : { next: cursor, value: null };
     case "match":
-      return takeGroup(operation.pattern, text, cursor);
+      return (
+        (operation.usual && takeGroup(operation.usual, text, cursor)) || takeGroup(operation.pattern, text, cursor)
+      );
     case "header":
       return text === operation.text ? undefined : { next: cursor, value: null };
     case "same-directive":

@@ -29,7 +29,8 @@ const MARKUP = /<\?[^>]*>|<!--.*?-->|<!DOCTYPE[^>[]*(?:\[.*?\]\s*)?>|<\/[^<>]*>/
 const INDENTATION = /[ \t]*/y;
 const REST_OF_LINE = /[^<\n]*(?:\n|$)/y;
 const LINE_END = /[ \t\r]*\n/y;
-const AFTER_ELEMENT = /(?:<\/[\w:.-]+|\/)>$/;
+const AFTER_ELEMENT = /(?:<\/[\w:.-]+\s*|\/)>$/;
+const PREVIOUS_AFTER_ELEMENT = /(?:<\/[\w:.-]+|\/)>$/;
 /** A longer indentation or closing tag does not precede an anchor. */
 const MAX_LEAD_BYTES = 256;
 const MAX_TAG_BYTES = 32 * 1024;
@@ -37,8 +38,11 @@ const MAX_TAG_BYTES = 32 * 1024;
 const escaped = (name: string): string => name.replaceAll(".", String.raw`\.`);
 
 /** Returns a pattern for an attribute or an element with one of these names, also as in `<Data Name="time">`. */
-export const xmlFieldPattern = (names: readonly string[]): string =>
-  String.raw`(?:[<\s:]|name=["'])(?:${names.map(escaped).join("|")})(?:=|["']?>|\s+[\w:]+=)`;
+export function xmlFieldPattern(names: readonly string[], isPrevious = false): string {
+  const space = isPrevious ? "" : String.raw`\s*`;
+  const name = `(?:${names.map(escaped).join("|")})`;
+  return String.raw`(?:[<\s:]|name${space}=${space}["'])${name}(?:${space}=|["']?${space}>|\s+[\w:]+${space}=)`;
+}
 
 /** Returns the offset after a sticky pattern that matches at `at`. */
 function endOfMatch(pattern: RegExp, text: string, at: number): number | undefined {
@@ -56,8 +60,7 @@ export class XmlElements {
   readonly #time: RegExp;
   readonly #details: RegExp;
   readonly #listedTag: RegExp;
-  /** A listed element without namesakes, comments or CDATA inside. */
-  readonly #simpleRecord: RegExp | undefined;
+  readonly #afterElement: RegExp;
   readonly #anyTag = /<[A-Za-z_]/g;
   readonly #sections = [
     new XmlSections("<![CDATA[", "]]>", ANCHOR_CONTEXT_BYTES),
@@ -69,14 +72,11 @@ export class XmlElements {
     bytesOf: (_, name) => 400 + name.length,
   });
 
-  constructor({ element, times, details }: ElementRule) {
+  constructor({ element, times, details, isPrevious }: ElementRule) {
     this.#element = element;
-    this.#time = new RegExp(xmlFieldPattern(times), "gi");
-    this.#details = new RegExp(xmlFieldPattern(details), "i");
-    const name = escaped(element ?? "");
-    const content = String.raw`[^<]*(?:<(?!!|/?${name}[\s>/])[^<]*)*`;
-    const simple = String.raw`[ \t]{0,${MAX_LEAD_BYTES - 2}}<${name}(?=[\s>])${ATTRIBUTES.source}(?<!/>)${content}</${name}>`;
-    this.#simpleRecord = element === undefined ? undefined : new RegExp(simple, "y");
+    this.#time = new RegExp(xmlFieldPattern(times, isPrevious), "gi");
+    this.#details = new RegExp(xmlFieldPattern(details, isPrevious), "i");
+    this.#afterElement = isPrevious ? PREVIOUS_AFTER_ELEMENT : AFTER_ELEMENT;
     this.#listedTag = element === undefined ? /^<[A-Za-z_]/gm : new RegExp(String.raw`<${escaped(element)}[\s>/]`, "g");
   }
 
@@ -98,7 +98,8 @@ export class XmlElements {
       const lead = text.slice(Math.max(0, tag - MAX_LEAD_BYTES), tag);
       const lineStart = lead.lastIndexOf("\n") + 1;
       const indentation = lineStart > 0 && lead.slice(lineStart).trim() === "" ? lead.length - lineStart : undefined;
-      const isPlaced = (isListed ? indentation !== undefined : indentation === 0) || AFTER_ELEMENT.test(lead.trimEnd());
+      const isPlaced =
+        (isListed ? indentation !== undefined : indentation === 0) || this.#afterElement.test(lead.trimEnd());
       if (!isPlaced || this.#isInSection(text, tag)) continue;
       const name = nameAt(text, tag) ?? "";
       const near = text.slice(tag, tag + ANCHOR_CONTEXT_BYTES);
@@ -140,24 +141,9 @@ export class XmlElements {
     return this.listedAnchor(text, from, other === undefined ? to : other.tag + 1) ?? other;
   }
 
-  /**
-   * A fast path for the blocks from `block` on that consist of one simple record, and end at another one before `to`. Calls `onRecord`
-   * with the end of each record and of its block, until that returns false. Returns the anchor of the first other block.
-   */
-  takeSimpleBlocks(text: string, block: Anchor, to: number, onRecord: (end: number, next: number) => boolean): Anchor {
-    const pattern = this.#simpleRecord;
-    if (pattern === undefined || !block.isListed) return block;
-    let { start } = block;
-    for (let end = endOfMatch(pattern, text, start), isWanted = true; end !== undefined && isWanted; ) {
-      const next = text[end] === "\n" ? end + 1 : text.startsWith("\r\n", end) ? end + 2 : end;
-      const nextEnd = next > end || text[end] === "<" ? endOfMatch(pattern, text, next) : undefined;
-      if (nextEnd === undefined || nextEnd > Math.min(to, start + ANCHOR_CONTEXT_BYTES)) break;
-      if (text.slice(next, nextEnd).search(this.#time) < 0) break;
-      isWanted = onRecord(end, next);
-      start = next;
-      end = nextEnd;
-    }
-    return start === block.start ? block : { start, tag: text.indexOf("<", start), isListed: true };
+  /** Whether the text of a record has a field for the time. */
+  hasTime(record: string): boolean {
+    return record.trimStart().search(this.#time) > 0;
   }
 
   /** Divides a block. The pieces are adjacent, except for the line break after each. */
@@ -254,7 +240,7 @@ const known = new WeakMap<ElementRule, XmlElements>();
 
 export const xmlElementsOf = (rule: ElementRule): XmlElements => getOrCreate(known, rule, () => new XmlElements(rule));
 
-/** Divides a whole text. This is the reference for operators/element-reader.ts. */
+/** Divides a whole text. This is the reference for operators/element-reader.ts and assembly/split-elements.ts. */
 export function xmlPiecesOf(rule: ElementRule, text: string): readonly Piece[] {
   const elements = xmlElementsOf(rule);
   const pieces: Piece[] = [];

@@ -17,8 +17,10 @@ export class XmlSections {
   /** Whether an offset is inside a section. Ascending offsets of one text take linear time in all. */
   has(text: string, at: number): boolean {
     if (at <= this.#known.start || at > this.#known.next || text !== this.#known.text) {
-      const start = text.lastIndexOf(this.#opener, at);
-      const following = text.indexOf(this.#opener, at + 1);
+      // Most logs have no sections, and `!` is much faster to find than an opener.
+      const hasAny = text.includes("!");
+      const start = hasAny ? text.lastIndexOf(this.#opener, at) : -1;
+      const following = hasAny ? text.indexOf(this.#opener, at + 1) : -1;
       const next = following < 0 ? text.length : following;
       const length = start < 0 ? -1 : text.slice(start, Math.min(next, start + this.#maxLength)).indexOf(this.#closer);
       this.#known = { text, start, end: start + length, next };

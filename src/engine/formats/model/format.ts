@@ -137,8 +137,11 @@ export type FieldOperation =
   | { readonly kind: "structured-data"; readonly field: string | null }
   /** Ignores a line with these 1 to 8 characters here as a comment. It does not count as unparsed. */
   | { readonly kind: "not"; readonly text: string }
-  /** Reads through the first group of a pattern, which is the token. The pattern may look past that group. */
-  | { readonly kind: "match"; readonly pattern: string; readonly field: string | null }
+  /**
+   * Reads through the first group of a pattern, which is the token. The pattern may look past that group. `usual` is a simpler
+   * pattern for some of the same matches. `pattern` is then compiled only for a line that needs it.
+   */
+  | { readonly kind: "match"; readonly pattern: string; readonly usual?: string; readonly field: string | null }
   /** Ignores a line equal to this header. It does not count as unparsed. */
   | { readonly kind: "header"; readonly text: string }
   /**
@@ -162,6 +165,8 @@ export interface RecordJoin {
   /** {@link Format.startShapes} of the inner format. */
   readonly startShapes?: readonly string[];
   readonly cleanup?: readonly Cleanup[];
+  /** Set if only the first line of a record has the wrapper. A line without it continues the preceding line. */
+  readonly takesBareLines?: boolean;
   /** For journal entries: the fields of the time, in microseconds, and of the priority. See `mayFollow` in join-texts.ts. */
   readonly entries?: { readonly time: string; readonly priority: string };
 }
@@ -173,6 +178,8 @@ export interface ElementRule {
   /** The names of the fields that may have the time, and of those that may have the level or the message. */
   readonly times: readonly string[];
   readonly details: readonly string[];
+  /** Set by canonical/previous-format.ts. White space in a tag can then hide a field. */
+  readonly isPrevious?: boolean;
 }
 
 /** Fields computed from other fields, for every row. */

@@ -30,6 +30,8 @@ export type TextDerivation =
       readonly isDecoded: boolean;
       /** Defaults to `pairs`. */
       readonly syntax?: FieldSyntax;
+      /** Set by canonical/previous-format.ts. */
+      readonly isPrevious?: boolean;
       readonly field: string;
     }
   /** The client or the user that the first line of a message names. See interpreter/find-client.ts and find-user.ts. */
@@ -50,6 +52,7 @@ export type TextDerivation =
  * - `pairs`: `key: value` counts only after a comma.
  * - `clauses`: failing that, it counts at the start of any clause, and then XML counts.
  * - `xml`: like `clauses`, but XML takes precedence.
+ * - `own-xml`: like `xml`, but attributes and elements take precedence over the data that a record names itself.
  */
-export const FIELD_SYNTAXES = ["pairs", "clauses", "xml"] as const;
+export const FIELD_SYNTAXES = ["pairs", "clauses", "xml", "own-xml"] as const;
 export type FieldSyntax = (typeof FIELD_SYNTAXES)[number];

@@ -12,6 +12,7 @@ export interface Wrapper {
   /** Fields that identify a line's stream. See `RecordJoin`. */
   readonly streams: readonly string[];
   readonly part?: RecordJoin["part"];
+  readonly takesBareLines?: RecordJoin["takesBareLines"];
   /** Set with `part`. Every line contains one of these strings. */
   readonly markers?: readonly string[];
   /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */

@@ -64,6 +64,15 @@ export const hasUnit = (text: string): boolean => (secondsOf(text) ?? bytesOf(te
 /** Like {@link hasUnit}, except for texts that are as likely to be labels, such as the seat `12B`, `5G` and `3d`. */
 export const hasClearUnit = (text: string): boolean => hasUnit(text) && !/^\d+[bBKMGTd]$/.test(text);
 
+export type Measure = "duration" | "size";
+
+/** Returns what a text such as `9ms` or `2 MB` measures, unless its unit is seconds or bytes. */
+export function scaledMeasureOf(text: string): Measure | undefined {
+  const value = hasClearUnit(text) ? quantityOf(text) : null;
+  if (value === null || value === Number.parseFloat(text)) return undefined;
+  return secondsOf(text) === null ? "size" : "duration";
+}
+
 /** Parses a number, duration or size, ignoring surrounding whitespace. Returns null for anything else. */
 export function quantityOf(input: string): number | null {
   const text = input.trim();

@@ -6,53 +6,81 @@
 import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB } from "./field-text";
 import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
 import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
+import { findName, isPrevious, lastKey, setFound, usePrevious } from "./field-text";
 import { keepLabeledValue, startsClause } from "./labeled-values";
+import { scanPreviousXml } from "./previous-xml-fields";
 import { endOfString } from "./record-values";
 import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
 import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
-import { decodeEntities, IN_XML, scanXml } from "./xml-fields";
+import { scanXml } from "./xml-fields";
+import { decodeXml, IN_PREVIOUS_XML } from "./xml-text";
 
 const MAX_DEPTH: u32 = 8;
 const MAX_LABELS: u32 = 64;
 /** Indexes into `FIELD_SYNTAXES`. */
 const CLAUSES: u32 = 1;
 const XML: u32 = 2;
+const OWN_XML: u32 = 3;
 /** Stands for the separator ` ; `. Any other is its byte. */
 const SPACED_SEMICOLON: u32 = 0x100;
-/** The kind of a CEF value until `decodeFieldValues` has run. */
+/** The kind of a CEF value until `decodeFieldValues` has run. Those of XML precede it. */
 const IN_CEF: u32 = 0xff;
 const BACKSLASH: u32 = 0x5c;
 
 let readsClauses: bool = false;
+/** Whether the name is a label of several words. */
+let hasSpaces: bool = false;
 /** What the scan has seen of the text so far. */
 let isCef: bool = false;
 let pairs: u32 = 0;
 let labels: u32 = 0;
-/** The last value of a label that follows no comma. Another such label may replace it, but no other value. */
-let labelSpan: u64 = 0;
+/** The best value so far, the address of its field, and whether that is a label which follows no comma. */
+let bestKind: u32 = ABSENT;
+let bestSpan: u64 = 0;
+let bestField: usize = 0;
+let isBestLabel: bool = false;
+/** Whether the value that was just found is that of such a label. */
+let isLabel: bool = false;
+/** The number of open brackets at `depthCursor`, and at `bestField` once that has a rival. */
+let depthCursor: usize = 0;
+let openBrackets: u32 = 0;
+let bestDepth: u32 = 0;
 
 /**
  * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
  * Returns the size of the values that need `decodeFieldValues`.
  */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32, previous: u32): u32 {
   let encodedBytes: u32 = 0;
   readsClauses = syntax >= CLAUSES;
+  usePrevious(previous != 0);
   useName(load<u64>(name));
-  let lastKey = nameEnd - 1;
-  while (lastKey > nameStart && load<u8>(lastKey - 1) != DOT) lastKey--;
+  hasSpaces = false;
+  for (let at = nameStart; at < nameEnd && readsClauses && !isPrevious; at++) hasSpaces = hasSpaces || load<u8>(at) == SPACE;
   for (let row: u32 = 0; row < rows; row++) {
     useText(load<u8>(live + row) != 0 && isNull(text, row) == 0 ? u64(i64At(text, row)) : 0);
-    if (mayContain(lastKey, nameEnd - lastKey)) {
-      if (syntax == XML) scanXml();
+    const first = findName(textStart);
+    if (first != 0 && (!isPrevious || hasPreviousName(first))) {
+      if (syntax >= XML) scanMarkup(first, syntax);
       if (foundKind == ABSENT) scanText();
-      if (foundKind == ABSENT && syntax == CLAUSES) scanXml();
+      if (foundKind == ABSENT && syntax == CLAUSES) scanMarkup(first, syntax);
     }
     store<u8>(kinds + row, u8(foundKind));
     setI64(tokens, row, i64(foundSpan));
-    if (foundKind == IN_CEF || foundKind == IN_XML) encodedBytes += u32(spanLength(foundSpan));
+    if (foundKind >= IN_PREVIOUS_XML) encodedBytes += u32(spanLength(foundSpan));
   }
   return encodedBytes;
+}
+
+function scanMarkup(first: usize, syntax: u32): void {
+  if (isPrevious) scanPreviousXml();
+  else scanXml(first, syntax == OWN_XML);
+}
+
+/** The previous release skips a text in which white space follows each occurrence of the name. */
+function hasPreviousName(first: usize): bool {
+  for (let at = first; at != 0; at = findName(at + 1)) if (byteAt(at + (nameEnd - lastKey)) > SPACE) return true;
+  return false;
 }
 
 /** Decodes the values of XML and CEF to `target`. In CEF, a backslash escapes an equals sign or another backslash. */
@@ -60,10 +88,10 @@ export function decodeFieldValues(tokens: Vector, kinds: usize, target: usize, r
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const kind = u32(load<u8>(kinds + row));
-    if (kind != IN_CEF && kind != IN_XML) continue;
+    if (kind < IN_PREVIOUS_XML) continue;
     const start = top;
     useText(u64(i64At(tokens, row)));
-    if (kind == IN_XML) top = decodeEntities(top);
+    if (kind != IN_CEF) top = decodeXml(kind, top);
     else for (let at = textStart; at < textEnd; at++) {
       if (byteAt(at) == BACKSLASH && (byteAt(at + 1) == EQUALS || byteAt(at + 1) == BACKSLASH)) at++;
       store<u8>(top++, byteAt(at));
@@ -76,24 +104,6 @@ export function decodeFieldValues(tokens: Vector, kinds: usize, target: usize, r
 /** Gives every string of a column the kind of an unquoted token, so that its conversion checks the inferred type. */
 export function markBare(text: Vector, kinds: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : BARE));
-}
-
-/** Whether the text contains a key in any case, followed by a byte that can end one. */
-function mayContain(key: usize, length: usize): bool {
-  const fold = i8x16.splat(0x20);
-  const first = v128.or(v128.load_splat<u8>(key), fold);
-  const last = v128.or(v128.load_splat<u8>(key + length - 1), fold);
-  for (let at = textStart; at + length < textEnd; at += 16) {
-    const starts = i8x16.eq(v128.or(v128.load(at), fold), first);
-    const ends = i8x16.eq(v128.or(v128.load(at + length - 1), fold), last);
-    for (let bits = i8x16.bitmask(v128.and(starts, ends)); bits != 0; bits &= bits - 1) {
-      const start = at + ctz(bits);
-      const next = byteAt(start + length);
-      const mayEnd = next == EQUALS || next == COLON || next == QUOTE || next == APOSTROPHE || next == 0x3e;
-      if (mayEnd && hasPrefix(key, start, start + length)) return true;
-    }
-  }
-  return false;
 }
 
 /** `open` is a quote. Returns the address of the closing quote, or the end of the text. */
@@ -110,29 +120,63 @@ function scanText(): void {
   isCef = false;
   pairs = 0;
   labels = 0;
-  labelSpan = 0;
+  bestKind = ABSENT;
+  bestSpan = 0;
+  isLabel = false;
+  depthCursor = textStart;
+  openBrackets = 0;
   let hasQuotes = true;
   let at = textStart;
   while (at < textEnd) {
+    const start = at;
     const byte = u32(load<u8>(at));
-    if (byte == NEWLINE) return;
+    if (byte == NEWLINE) break;
     if (isKeyByte(byte)) {
       at = scanWord(at);
     } else if (startsObject(at)) {
       at = scanObject(at, nameStart, 1);
+    } else if (byte == QUOTE && hasQuotes && !isWordByte(byteAt(at - 1))) {
+      const close = closingQuote(at);
+      hasQuotes = close < textEnd;
+      const isKey = hasQuotes && byteAt(close + 1) == EQUALS && isKeyStart(byteAt(at + 1)) && endOfKey(at + 1) == close;
+      at = isKey ? scanPair(at + 1, close, close + 2) : (hasQuotes ? close : at) + 1;
     } else {
-      if (byte == QUOTE && hasQuotes && !isWordByte(byteAt(at - 1))) {
-        const close = closingQuote(at);
-        hasQuotes = close < textEnd;
-        if (hasQuotes && byteAt(close + 1) == EQUALS && isKeyStart(byteAt(at + 1)) && endOfKey(at + 1) == close) {
-          at = scanPair(at + 1, close, close + 2);
-          continue;
-        }
-        if (hasQuotes) at = close;
-      }
       at++;
+      continue;
     }
+    if (foundKind != ABSENT) keepBest(start);
   }
+  setFound(bestKind, bestSpan);
+}
+
+/** Moves the found value, of the field at this address, to `bestSpan` unless the earlier one takes precedence. */
+function keepBest(field: usize): void {
+  let isBetter = true;
+  if (bestKind != ABSENT) {
+    if (bestField >= depthCursor) bestDepth = depthAt(bestField);
+    const depth = depthAt(field);
+    isBetter = depth == bestDepth ? isBestLabel || !isLabel : depth < bestDepth;
+    if (isBetter) bestDepth = depth;
+  }
+  if (isBetter) {
+    bestKind = foundKind;
+    bestSpan = foundSpan;
+    bestField = field;
+    isBestLabel = isLabel;
+  }
+  isLabel = false;
+  setFound(ABSENT, 0);
+}
+
+/** Returns the number of brackets outside quotes that are open at an address. The addresses must ascend. */
+function depthAt(address: usize): u32 {
+  for (; depthCursor < address && !isPrevious; depthCursor++) {
+    const byte = u32(load<u8>(depthCursor));
+    if (byte == QUOTE && !isWordByte(byteAt(depthCursor - 1))) depthCursor = closingQuote(depthCursor);
+    else if (isOpener(byte)) openBrackets++;
+    else if (isCloser(byte) && openBrackets > 0) openBrackets--;
+  }
+  return openBrackets;
 }
 
 /** Returns the address after a word or, if the word is the key of a pair, after its value. */
@@ -140,6 +184,7 @@ function scanWord(key: usize): usize {
   const keyEnd = endOfKey(key);
   const before = byteAt(key - 1);
   const next = byteAt(keyEnd);
+  if (hasSpaces && next == SPACE) scanWords(key);
   if (next != EQUALS && next != COLON) return keyEnd;
   if (keyEnd - key == 3 && load<u32>(key) == 0x3a464543) { // CEF:
     const version = keyEnd + 1 + usize(byteAt(keyEnd + 1) == SPACE);
@@ -151,9 +196,15 @@ function scanWord(key: usize): usize {
   return keyEnd;
 }
 
+/** Reads a label of several words, if it is the name. */
+function scanWords(key: usize): void {
+  const keyEnd = key + (nameEnd - nameStart);
+  if (byteAt(keyEnd) == COLON && byteAt(keyEnd + 1) == SPACE && isName(nameStart, key, keyEnd)) scanLabel(key, keyEnd);
+}
+
 function scanLabel(key: usize, keyEnd: usize): void {
   const followsComma = byteAt(key - 1) == SPACE && byteAt(key - 2) == COMMA;
-  if (!followsComma && (!readsClauses || !startsClause(key) || ++labels > MAX_LABELS || foundSpan != labelSpan)) return;
+  if (!followsComma && (!readsClauses || !startsClause(key) || ++labels > MAX_LABELS)) return;
   if (!isName(nameStart, key, keyEnd)) return;
   let value = keyEnd + 2;
   while (readsClauses && byteAt(value) == SPACE) value++;
@@ -166,7 +217,7 @@ function scanLabel(key: usize, keyEnd: usize): void {
     while (isInLine(end) && !(byteAt(end) == COMMA && byteAt(end + 1) == SPACE)) end++;
     keep(TEXT, value, end);
   }
-  if (!followsComma) labelSpan = foundSpan;
+  isLabel = !followsComma && foundKind != ABSENT;
 }
 
 function scanPair(key: usize, keyEnd: usize, value: usize): usize {

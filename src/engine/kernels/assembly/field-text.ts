@@ -20,9 +20,18 @@ export let textStart: usize = 0;
 export let textEnd: usize = 0;
 export let nameStart: usize = 0;
 export let nameEnd: usize = 0;
+/** The part of the name after its last dot. */
+export let lastKey: usize = 0;
 /** The last value found in the text. */
 export let foundKind: u32 = ABSENT;
 export let foundSpan: u64 = 0;
+
+/** Whether the text is read as the previous release reads it. */
+export let isPrevious: bool = false;
+
+export function usePrevious(previous: bool): void {
+  isPrevious = previous;
+}
 
 /** Starts the search in another text. */
 @inline
@@ -33,9 +42,42 @@ export function useText(span: u64): void {
   foundSpan = 0;
 }
 
+/** Continues the search in a part of the text. */
+export function useRange(start: usize, end: usize): void {
+  textStart = start;
+  textEnd = end;
+}
+
 export function useName(span: u64): void {
   nameStart = spanAddress(span);
   nameEnd = nameStart + spanLength(span);
+  lastKey = nameEnd - 1;
+  while (lastKey > nameStart && load<u8>(lastKey - 1) != DOT) lastKey--;
+}
+
+/** Returns where the text has the last key of the name, in any case and in a place where it can be a key, or 0. */
+export function findName(from: usize): usize {
+  const length = nameEnd - lastKey;
+  const fold = i8x16.splat(0x20);
+  const first = v128.or(v128.load_splat<u8>(lastKey), fold);
+  const last = v128.or(v128.load_splat<u8>(nameEnd - 1), fold);
+  for (let at = from; at + length < textEnd; at += 16) {
+    const starts = i8x16.eq(v128.or(v128.load(at), fold), first);
+    const ends = i8x16.eq(v128.or(v128.load(at + length - 1), fold), last);
+    for (let bits = i8x16.bitmask(v128.and(starts, ends)); bits != 0; bits &= bits - 1) {
+      const start = at + ctz(bits);
+      if (mayBeKey(start, start + length) && hasPrefix(lastKey, start, start + length)) return start;
+    }
+  }
+  return 0;
+}
+
+function mayBeKey(start: usize, end: usize): bool {
+  const next = byteAt(end);
+  if (next > SPACE) return next == EQUALS || next == COLON || next == QUOTE || next == APOSTROPHE || next == 0x3e;
+  // XML allows white space after the name of an element or an attribute.
+  const before = byteAt(start - 1);
+  return end < textEnd && (before == 0x3c || before == COLON || before == DOT || byteAt(skipWhitespace(end)) == EQUALS);
 }
 
 @inline
@@ -104,6 +146,11 @@ export function skipWhitespace(start: usize): usize {
   let at = start;
   while (at < textEnd && load<u8>(at) <= SPACE) at++;
   return at;
+}
+
+export function setFound(kind: u32, span: u64): void {
+  foundKind = kind;
+  foundSpan = span;
 }
 
 export function keep(kind: u32, start: usize, end: usize): void {

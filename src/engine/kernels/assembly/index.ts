@@ -98,6 +98,7 @@ export { findClients } from "./find-client";
 export { findUsers } from "./find-user";
 export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
+export { countRecordLines, findElementMark, splitElements, splitLineRecords } from "./split-elements";
 export { prefilterLines, prefilterRecords } from "./prefilter-lines";
 export { findWrappedCandidate, skipLinesBefore } from "./prefilter-wrapped";
 export * from "./merge-sorted";

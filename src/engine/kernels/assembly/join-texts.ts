@@ -74,6 +74,8 @@ class TextJoin {
   gap: u32;
   /** The prefilter's `NeedleSet`, or 0. Records that cannot contain a needle are only counted. */
   needles: usize;
+  /** 1 if a line that the wrapper does not parse may continue the preceding line. */
+  takesBareLines: u32;
 }
 
 /** Per row (u16): the first row of its record, and the next row of its record or 0. */
@@ -190,16 +192,20 @@ export function joinTexts(join: TextJoin, rows: u32): u32 {
 function linkRows(join: TextJoin, rows: u32): u32 {
   let streams: u32 = 0;
   const shapes = changetype<RecordShapes>(join.shapes);
+  let stream: usize = 0;
   for (let row: u32 = 0; row < rows; row++) {
     store<u16>(FIRST_ROWS + (usize(row) << 1), u16(row));
     store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(row));
     store<u16>(NEXT_ROWS + (usize(row) << 1), 0);
     const inner = load<u64>(join.inner + (usize(row) << 3));
-    if (u32(inner) == FAILED) continue;
+    if (u32(inner) == FAILED) {
+      if (join.takesBareLines != 0 && stream != 0 && !linkBareLine(join, row, stream)) stream = 0;
+      continue;
+    }
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
     let isFirst = join.shapes != 0 && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
-    let stream = streamOf(hash, streams);
+    stream = streamOf(hash, streams);
     if (join.gap != 0 && !isFirst) {
       isFirst = stream == 0 || !mayFollow(join, load<u32>(stream, 12), row);
       if (!isFirst) store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(load<u32>(stream, 12)));
@@ -212,18 +218,8 @@ function linkRows(join: TextJoin, rows: u32): u32 {
       store<u32>(stream, 0, 20);
     }
     const state = load<u32>(stream, 20);
-    const first = load<u32>(stream, 8);
-    const count = load<u32>(stream, 16);
-    const continues =
-      ((state & IS_PART) != 0 || ((state & IS_OPEN) != 0 && !isFirst)) &&
-      startOf(join, row) - startOf(join, first) <= usize(join.reach) &&
-      load<u32>(join.raw + (usize(row) << 3), 4) - u32(startOf(join, row)) <= MAX_LINE_BYTES &&
-      count < MAX_LINES;
-    if (continues) {
-      store<u16>(FIRST_ROWS + (usize(row) << 1), u16(first));
-      store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(first));
-      store<u16>(NEXT_ROWS + (usize(load<u32>(stream, 12)) << 1), u16(row));
-      store<u32>(stream, count + 1, 16);
+    if (((state & IS_PART) != 0 || ((state & IS_OPEN) != 0 && !isFirst)) && hasRoom(join, row, stream)) {
+      append(row, stream);
       store<u32>(stream, (state & IS_OPEN) | isPart, 20);
     } else {
       store<u32>(stream, row, 8);
@@ -233,6 +229,36 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     store<u32>(stream, row, 12);
   }
   return streams;
+}
+
+/** Whether the current record of a stream can take another row. */
+@inline
+function hasRoom(join: TextJoin, row: u32, stream: usize): bool {
+  return (
+    startOf(join, row) - startOf(join, load<u32>(stream, 8)) <= usize(join.reach) &&
+    load<u32>(join.raw + (usize(row) << 3), 4) - u32(startOf(join, row)) <= MAX_LINE_BYTES &&
+    load<u32>(stream, 16) < MAX_LINES
+  );
+}
+
+@inline
+function append(row: u32, stream: usize): void {
+  const first = load<u32>(stream, 8);
+  store<u16>(FIRST_ROWS + (usize(row) << 1), u16(first));
+  store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(first));
+  store<u16>(NEXT_ROWS + (usize(load<u32>(stream, 12)) << 1), u16(row));
+  store<u32>(stream, load<u32>(stream, 16) + 1, 16);
+}
+
+/** Appends a line without the wrapper to the record of the preceding line. Returns false if it cannot continue that record. */
+function linkBareLine(join: TextJoin, row: u32, stream: usize): bool {
+  const line = load<u64>(join.raw + (usize(row) << 3));
+  if ((load<u32>(stream, 20) & IS_OPEN) == 0 || !hasRoom(join, row, stream)) return false;
+  if (u32(line) < u32(line >> 32) && startsRecord(usize(u32(line)), usize(line >> 32), changetype<RecordShapes>(join.shapes))) return false;
+  store<u64>(join.inner + (usize(row) << 3), line);
+  append(row, stream);
+  store<u32>(stream, row, 12);
+  return true;
 }
 
 /**
@@ -322,11 +348,12 @@ function writeTexts(join: TextJoin, first: u32, offset: usize, buffer: usize): u
     const length = u32(line >> 32) - u32(line);
     memory.copy(at, usize(u32(line)), length);
     at += length;
+    if (length != 0) end = at;
     if (nextRowOf(row) == 0) break;
     store<u8>(at, 0x0a);
     at++;
   }
-  store<u64>(join.raws + offset, spanOf(raws, u32(at - raws)));
+  store<u64>(join.raws + offset, spanOf(raws, u32(end - raws)));
   return at;
 }
 

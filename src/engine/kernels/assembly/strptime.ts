@@ -111,6 +111,9 @@ function takePart(at: usize, end: usize): bool {
     case 0xfa: // z
       strptimeHasZone = takeOffset(end);
       return true;
+    case 0xef: // o
+      strptimeHasZone = takeDoubledSign(end) || takeOffset(end);
+      return true;
     case 0xda: // Z
       strptimeHasZone = true;
       return takeZone(end);
@@ -248,6 +251,20 @@ function takeOffset(end: usize): bool {
   }
   cursor = start;
   return false;
+}
+
+/** Consumes ` --0500` or ` --03-30`. Otherwise consumes nothing and returns false. */
+function takeDoubledSign(end: usize): bool {
+  if (cursor + 3 > end || (load<u32>(cursor) & 0xffffff) != 0x2d2d20) return false;
+  const start = cursor;
+  cursor += 3;
+  const hours = takeNumber(end, 2, 2);
+  if (cursor < end && load<u8>(cursor) == 0x2d) cursor++;
+  const minutes = takeNumber(end, 2, 2);
+  const isValid = hours < 24 && minutes < 60;
+  if (isValid) zoneMinutes = -i64(hours * 60 + minutes);
+  else cursor = start;
+  return isValid;
 }
 
 /** Consumes an offset, or a zone abbreviation of 1 to 5 letters. */

@@ -302,7 +302,11 @@ export class ExpressionBinder implements Binder {
     if (hint !== undefined) return hint;
     const near = nearestName(node.name, [...known, ...others]);
     if (near !== undefined) return suggestColumn(near);
-    if (isQuoted) return { hint: `; strings go in single quotes: '${node.name}'` };
+    // The operand before a comparison, and the argument of an aggregate, are hardly meant as constants.
+    const isColumnPlace =
+      /^\s*(?:[<>=]|!=|between\b|is\b)/i.test(sql.slice(node.end)) ||
+      /\b(?:min|max|sum|avg|p\d+)\(\s*$/i.test(sql.slice(0, node.start));
+    if (isQuoted && !isColumnPlace) return { hint: `; strings go in single quotes: '${node.name}'` };
     const isPlain = shown.length === COMMON_FIELDS.length && !qualifiers.has("unparsed");
     const why = isPlain ? ": the lines have no known format; specify one with --format" : "";
     return { hint: `; the columns are ${known.join(", ")}${why}` };

@@ -2,6 +2,7 @@
 
 import { parseStatement } from "../parsing/parse-query.js";
 import type { SyntaxExpression, SyntaxQuery, SyntaxSortKey } from "../parsing/syntax.js";
+import { type BareUse, bareUsesIn } from "./bare-numbers.js";
 import { classDivisorsIn } from "./class-divisions.js";
 import { type Call, functionOf, isClock } from "./expression-facts.js";
 import { partsOf, type SyntaxPart } from "./walk.js";
@@ -15,6 +16,7 @@ export interface QueryFacts {
   readonly convertsFromUtc: boolean;
   /** The divisor of the first division that seems meant to drop its remainder, such as `100` in `GROUP BY status / 100`. */
   readonly classDivisor: string | undefined;
+  readonly bareUses: readonly BareUse[];
   /** The own columns that it passes to a string function which DuckDB also has for lists. */
   readonly measuredAsText: readonly string[];
   /** Whether it compares a timestamp column with a bound, or reads the clock. */
@@ -38,6 +40,7 @@ export function queryFactsOf(sql: string): QueryFacts {
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
     convertsFromUtc: parts.some(isConversionFromUtc),
     classDivisor: classDivisorsIn(parts)[0],
+    bareUses: bareUsesIn(parts),
     measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
     filtersByTime: parts.some(isTimeFilter),
     ordersByTime: parts.some(isTimeOrder),

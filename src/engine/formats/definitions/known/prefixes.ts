@@ -1,7 +1,7 @@
 /**
  * Text that a platform or a tool puts before each line, such as `heroku logs`, `aws logs tail` and `foreman`.
  * `prefix(2):json` skips two words, and `prefix(time,2):json` skips a timestamp and two words. `prefix(time,2,info):json`
- * then also skips the `[info]` of Fly.io.
+ * then also skips the `[info]` of Fly.io. An export puts its timestamp before each event, but not before the event's further lines.
  */
 
 import { GIVE_UP_LINES, spread } from "../../lines/sample-lines.js";
@@ -34,6 +34,7 @@ export function prefixWrapper(name: string): Wrapper | undefined {
     ],
     derivations: [],
     streams: words.slice(0, 1),
+    ...(time !== undefined && { takesBareLines: true }),
     needsInnerFormat: true,
     matchesProse: true,
     guess: { skipsLevel: false, skipsText: false },
@@ -47,6 +48,7 @@ const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMEST
 const PREFIXED = new RegExp(
   String.raw`^(?:( *${TIMESTAMP}|\[${TIMESTAMP}\](?= (?:${RECORD})))(?: +|\t)|(?!${RECORD}))((?:\S+ +){0,6}?)((?<=\] \w{3} )\[info\] ?)?(?:${RECORD})`,
 );
+const TIMED = new RegExp(String.raw`^ *\[?${TIMESTAMP}`);
 /** Two words of a sentence, or only the name of an event, such as `ACCEPT`. */
 const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |^[A-Z][A-Za-z]+ +$/;
 /** The fields of a header such as CEF's, which include the message. */
@@ -71,7 +73,10 @@ function prefixOf(
   const countOf = (prefix: { readonly name: string }): number =>
     found.filter(({ name }) => name === prefix.name).length;
   const [best] = found.toSorted((left, right) => countOf(right) - countOf(left));
-  return best !== undefined && countOf(best) * 4 >= lines.length ? best : undefined;
+  const starts = best?.name.includes("time")
+    ? lines.filter((line) => TIMED.test(latin1Of(line.subarray(0, 64))))
+    : lines;
+  return best !== undefined && countOf(best) * 4 >= starts.length ? best : undefined;
 }
 
 export const GUESSED_PREFIX: Detector = {
