@@ -1,4 +1,4 @@
-/** Generates the logs of the third table: JSON and logfmt as applications write them. All are seeded and cached. */
+/** Generates JSON, logfmt and XML as applications write them. All are seeded and cached. */
 
 import { closeSync, existsSync, mkdirSync, openSync, renameSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -138,12 +138,22 @@ const logfmtLine = (values: Values): string =>
     ? `msg="request completed" route=${values.route()} status=${values.status()} duration_ms=${values.durationMs()}`
     : `msg="cannot open \\"${values.word()}\\""${values.maybe(0.5, ` attempt=${values.below(5)}`)} caller=${values.word()}.go:${values.below(900)}`);
 
+/** A sign-in, as `wevtutil qe` writes it. */
+const windowsEvent = (values: Values): string =>
+  "<Event xmlns='http://schemas.microsoft.com/win/2004/08/events/event'><System><Provider Name='Microsoft-Windows-Security-Auditing'/>" +
+  `<EventID>${values.of(["4624", "4625", "4634"])}</EventID><Level>${values.chance(0.9) ? 4 : values.between(2, 3)}</Level>` +
+  `<TimeCreated SystemTime='${values.time()}'/><EventRecordID>${values.next()}</EventRecordID>` +
+  `<Execution ProcessID='${values.below(9000)}' ThreadID='${values.below(9000)}'/><Computer>${values.of(SERVICES)}</Computer></System>` +
+  `<EventData><Data Name='TargetUserName'>${values.user()}</Data><Data Name='LogonType'>${values.between(2, 5)}</Data>` +
+  `<Data Name='IpAddress'>10.0.${values.below(8)}.${values.below(250)}</Data></EventData></Event>`;
+
 const WRITERS = {
   service: (values) => () => serviceLine(values),
   wide: (values) => () => wideLine(values),
   shuffled: (values) => () => shuffledLine(values),
   long: longLines,
   pairs: (values) => () => logfmtLine(values),
+  xml: (values) => () => windowsEvent(values),
 } satisfies Record<string, (values: Values) => () => string>;
 
 export type ApplicationLog = keyof typeof WRITERS;

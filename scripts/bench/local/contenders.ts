@@ -18,8 +18,12 @@ const LOGMR = builtFile("bin/logmr.js");
 /** `program` is the `logmr.js` of another build. */
 export function logmrContender(query: Query, file: string, threads: number, program = LOGMR): Contender {
   const format = query.format === undefined ? [] : ["--format", query.format];
-  const options = ["--output", "json", "--threads", String(threads), "--quiet"];
-  const args = [program, "query", query.sql, file, ...format, ...options];
+  const options = [file, ...format, "--threads", String(threads), "--quiet"];
+  if (query.search !== undefined) {
+    const args = [program, "search", "-c", query.search, ...options];
+    return { name: "logmr", command: process.execPath, args, answerOf: (output) => output.trim() };
+  }
+  const args = [program, "query", query.sql, ...options, "--output", "json"];
   return {
     name: "logmr",
     command: process.execPath,

@@ -22,6 +22,8 @@ export interface Query {
   readonly format?: string;
   /** The query for logmr, over `logs`. */
   readonly sql: string;
+  /** If set, logmr counts the matches of this search instead. */
+  readonly search?: string;
   /** `{file}` is replaced by the path. In all dialects, `{users}` is replaced by the path of the table of users. */
   readonly clickhouse: string;
   /** Undefined if DuckDB cannot read the input. */

@@ -253,4 +253,22 @@ export const WIDE_QUERIES: readonly Query[] = [
     clickhouse: `SELECT substring(line, 23, position(line, '[') - 23) AS app, count() FROM ${CLICKHOUSE_LINES} GROUP BY app`,
     duckdb: `SELECT line[23 : instr(line, '[') - 1], count(*) FROM ${DUCKDB_LINES} GROUP BY 1`,
   },
+  {
+    id: "xml-search",
+    title: "XML: search for a user",
+    input: "xml",
+    sql: "SELECT count(*) FROM records() WHERE _raw ILIKE '%u77%'",
+    search: "u77",
+    clickhouse: `SELECT count() FROM ${CLICKHOUSE_LINES} WHERE line ILIKE '%u77%'`,
+    duckdb: `SELECT count(*) FROM ${DUCKDB_LINES} WHERE line ILIKE '%u77%'`,
+  },
+  {
+    id: "xml-levels",
+    title: "XML: count by level",
+    input: "xml",
+    sql: "SELECT _level, count(*) FROM logs GROUP BY _level",
+    clickhouse: `SELECT ['fatal', 'error', 'warn', 'info'][toUInt8(substring(line, position(line, '<Level>') + 7, 1))] AS level, count()
+      FROM ${CLICKHOUSE_LINES} GROUP BY level`,
+    duckdb: `SELECT ['fatal', 'error', 'warn', 'info'][line[instr(line, '<Level>') + 7]::INTEGER], count(*) FROM ${DUCKDB_LINES} GROUP BY 1`,
+  },
 ];
