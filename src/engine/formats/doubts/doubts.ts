@@ -255,7 +255,9 @@ function someLack(format: Format, rows: readonly Row[], lacks: (row: Row) => boo
   if (lacking.length === 0 || lacking.some(({ record }) => record.lines > 1)) return lacking.length > 0;
   const first = rows.find((row) => row.record.lines > 1)?.line;
   const alone = first && rowOf(format, { first, text: first, lines: 1 });
-  return alone === undefined || !lacks(alone);
+  if (alone === undefined || !lacks(alone)) return true;
+  // Another program's line does not parse like that first line.
+  return lacking.some(({ time }) => (time === undefined) !== (alone.time === undefined));
 }
 
 function hasZoneKey(text: string): boolean {
