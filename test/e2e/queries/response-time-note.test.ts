@@ -17,7 +17,7 @@ test("a report names a response time of unknown unit, and uses it once a format 
     status: 200,
     elapsed: 250,
   });
-  writeFileSync(log, `${line}\n`);
+  writeFileSync(log, `${line}\n`.repeat(12));
   const { stdout, stderr } = await runClient(["report", log, "--output", "json"]);
   expect(JSON.parse(stdout).verdict.notes.join()).toContain("the unit of elapsed is unknown");
   const [, fields] = /"(fields: .*)" and pass/.exec(stderr) ?? [];
