@@ -27,6 +27,7 @@ export const STEPS: readonly Step[] = [
   step("access-logs", "bench --table 1 --runs 3"),
   step("application-logs", "bench --table 3 --runs 3"),
   step("arrays", "bench-nested"),
+  step("xml", "bench --only xml-search,xml-levels --threads 1 --runs 7 --json"),
   step("clients", "bench-clients --runs 2"),
   step("search", "bench-search --runs 3"),
   step("seek", "bench-seek --size 1GiB"),
