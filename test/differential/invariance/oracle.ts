@@ -37,6 +37,12 @@ export class Oracle {
     const unknown = ours instanceof Error ? mistakeOf(ours)?.column : undefined;
     if (isPruned && unknown !== undefined && records.every(({ values }) => values[unknown] === null))
       return { verdict: "skipped" };
+    // A rule reports that error as its reason. Its window has moved on by up to a few ticks since.
+    if (isPruned && check.command === "rule" && ours instanceof Error) {
+      const [, key] = /unknown column "(\w+)"/.exec(ours.message) ?? [];
+      const inWindow = written.filter(({ timeMs }) => timeMs >= Date.now() - check.windowMs);
+      if (key !== undefined && inWindow.every(({ values }) => values[key] === null)) return { verdict: "skipped" };
+    }
     this.#latest = this.#latest.then(() => this.#query(records, check.theirs));
     const theirs = await this.#latest;
     if (ours instanceof Error) {
