@@ -135,6 +135,7 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     file.fingerprint = position;
     const reader = bind(file, examined, verdict, parts);
     recordTaken(file, reader.copy, taken, parts);
+    if (continues === undefined) nameAfterEdited(reader.copy, compared);
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
     parts.onBound(file, {
@@ -198,6 +199,14 @@ function originsOf(
     );
   const predecessors = mayReplace ? matcher.mayReplace(file, head).filter(isOther) : [];
   return { predecessors, extended, isContinued: continues !== undefined };
+}
+
+/** A rotated file that diverges from its log is a new version, which the edit must not hide like a copy of the old one. */
+function nameAfterEdited(copy: StreamCopy, compared: readonly Compared[]): void {
+  const isEdited = (one: Compared): boolean =>
+    !isLive(one) && one.outcome === "diverges" && one.hasTwoTimes && isRotationOf(one.stream.path, copy.stream.log);
+  const edited = compared.find(isEdited);
+  if (edited !== undefined) copy.update({ log: edited.stream.log });
 }
 
 function recordTaken(

@@ -67,6 +67,10 @@ export class DistinctRanges {
       // The copy may have been kept before it was recognized.
       ranges = subtract(ranges, intersect(this.#known.forgottenOf(id), [{ start: 0, end }]));
       const other = this.#read.get(id);
+      // A merge also has the lines of the earlier copies of a merged log.
+      const [merged, merger] = [other?.stream.mergedInto, other && this.#mergerOf(other.stream)];
+      if (merged && merger && outranks(merger.stream, stream))
+        ranges = subtract(ranges, intersect([merged], [{ start: 0, end }]));
       if (other === undefined) continue;
       const preferred = outranks(other.stream, stream) ? this.rangesOf(other) : [];
       // An edit also replaces the copies of the old text, but not the later versions of the file.
