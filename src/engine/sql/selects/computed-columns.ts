@@ -3,6 +3,7 @@
  * subquery, so scans, caches and indexes see an ordinary plan.
  */
 
+import { sqlName } from "../../../base/sql-text.js";
 import { QueryError } from "../../errors/query-error.js";
 import { LEVELS, type Level, spellingsOf } from "../../formats/model/levels.js";
 import { type Expression, withFields } from "../../plan.js";
@@ -152,15 +153,19 @@ class SetBinder {
     const applies = { type: "bool", definition: condition } as const;
     const own = this.#guesses.get(name) ?? this.#guesses.synonym(name);
     if (own?.problem !== undefined) return own;
+    // Their values may have fractions. An unknown column makes the planner search for it and infer its type.
+    if (own === undefined && type === "i64" && this.#applied.absenceOf(name) === "unsearched")
+      return this.#columnOf(name, () => this.#bind(sqlName(name), this.#base));
     const other = own ?? { type: "string", definition: { kind: "field", type: "string", name } };
     const choose = (first: string, second: string): Value =>
       this.#combine(`CASE WHEN applies THEN ${first} ELSE ${second} END`, { applies, value, other });
     const isNumeric = [type, other.type].every((one) => one === "i64" || one === "f64");
+    const common = type === "i64" && own?.holds === "numbers" ? "f64" : type;
     const chosen =
       type === other.type || isNumeric || value.holds === "nothing"
         ? choose("value", "other")
-        : (own === undefined || own.holds !== undefined) && type !== "interval" && own?.holds !== "codes"
-          ? choose("value", `TRY_CAST(other AS ${SQL_TYPES[type]})`)
+        : (own === undefined || own.holds !== undefined) && common !== "interval" && own?.holds !== "codes"
+          ? choose("value", `TRY_CAST(CASE WHEN applies THEN NULL ELSE other END AS ${SQL_TYPES[common]})`)
           : choose("CAST(value AS VARCHAR)", "CAST(other AS VARCHAR)");
     return { ...chosen, name, isComputed: true, ...(isHidden === true && { isHidden }) };
   }
