@@ -90,7 +90,17 @@ function anyOf(searches: readonly string[]): string {
  * is an alternative of its own. Throws a QueryError that points at a mistake.
  */
 export function searchTextOf(alternatives: readonly string[], flags: GrepFlags): string {
-  const termOf = flags.fixedStrings === true ? phraseTerm : flags.extendedRegexp === true ? posixRegexTerm : undefined;
+  const hasClasses = flags.extendedRegexp === true && alternatives.some((source) => source.includes("[:"));
+  // With the letters of all scripts, `[[:alnum:]]{1,255}` is too large to compile.
+  const wide = hasClasses
+    ? orElse(() => parseSearch(rewritten(alternatives, flags, false)).text, undefined)
+    : undefined;
+  return wide ?? rewritten(alternatives, flags, true);
+}
+
+function rewritten(alternatives: readonly string[], flags: GrepFlags, isAscii: boolean): string {
+  const regexTerm = (source: string): string => posixRegexTerm(source, isAscii);
+  const termOf = flags.fixedStrings === true ? phraseTerm : flags.extendedRegexp === true ? regexTerm : undefined;
   let searches: readonly string[] =
     termOf === undefined
       ? alternatives.map((text) => text.replace(/^\s+(?=-)/, ""))

@@ -35,14 +35,14 @@ const NAMED_CLASSES: ReadonlyMap<string, () => string> = new Map([
   ["cntrl", () => String.raw`\x00-\x1f\x7f-\x9f`],
 ]);
 
-function re2Token(source: string, token: string, position: number): string {
+function re2Token(source: string, token: string, position: number, isAscii: boolean): string {
   if (token === "\\<" || token === "\\>") return "\\b";
   if (token === "{") return "{0";
   if (token === "/") return "\\/";
   if (!token.startsWith("[")) return token;
   const [, start = "", members = ""] = /^(\[\^?)(.*)\]$/s.exec(token) ?? [];
   const re2Member = (found: string, name: string | undefined, _: unknown, element: string | undefined): string => {
-    if (name !== undefined) return NAMED_CLASSES.get(name)?.() ?? found;
+    if (name !== undefined) return isAscii ? found : (NAMED_CLASSES.get(name)?.() ?? found);
     if (element === undefined) return found.length === 1 ? `\\${found}` : found;
     // Without a collation, an equivalence class or a collating symbol is its one character.
     if ([...element].length === 1) return /[\p{L}\d]/u.test(element) ? element : `\\${element}`;
@@ -51,10 +51,10 @@ function re2Token(source: string, token: string, position: number): string {
   return `${start}${members.replace(MEMBER, re2Member)}]`;
 }
 
-/** Throws a QueryError that points at a mistake. */
-export function posixRegexTerm(source: string): string {
+/** With `isAscii`, named classes have no other members. Throws a QueryError that points at a mistake. */
+export function posixRegexTerm(source: string, isAscii: boolean): string {
   if (source === "") return '""';
-  const term = `/${source.replace(POSIX_TOKEN, (token, position) => re2Token(source, token, position))}/`;
+  const term = `/${source.replace(POSIX_TOKEN, (token, position) => re2Token(source, token, position, isAscii))}/`;
   // The parser takes anything else between slashes for a path.
   if (parseSearch(term).root.kind === "regex") return term;
   const problem = 'this expression has an unclosed "[" or ends with a backslash; to search for it literally, use -F';

@@ -175,3 +175,10 @@ test.each([
   const found = notes.filter(({ code }) => code === "operator-as-word").map(({ text }) => text);
   expect(found).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
 });
+
+test.each([{}, { wordRegexp: true, ignoreCase: true }])(
+  "-E accepts a named class with a large count and %j",
+  async (flags) => {
+    expect(await search(["[[:alnum:]]{1,255}eb"], { extendedRegexp: true, ...flags }, "-c")).toEqual(["48"]);
+  },
+);
