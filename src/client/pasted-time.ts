@@ -27,8 +27,8 @@ export function isPastedWithoutZone(text: string): boolean {
 /** Whether the text is a date or a timestamp in ISO 8601 that has no offset. */
 export const isIsoWithoutZone = (text: string): boolean => /^\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?$/i.test(text);
 
-/** Whether such a timestamp looks copied from a log, rather than typed: it has seconds after a space, or a fraction. */
-export const isLoggedIso = (text: string): boolean => /^\d{4}-\d\d-\d\d(?: [\d:]{8}|[ T][\d:]{8}\.\d+)$/.test(text);
+/** Whether such a timestamp looks copied from a log, rather than typed: it has a fraction. */
+export const isLoggedIso = (text: string): boolean => /^\d{4}-\d\d-\d\d[ T][\d:]{8}\.\d+$/.test(text);
 
 /** February 29 recurs within this many years. */
 const MAX_YEARS = 8;

@@ -88,6 +88,10 @@ export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() 
     const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
     return [`"${iso}" is read ${zone}. For the zone of the log, pass --tz ${logTz}.`];
   }
+  // The times that logmr prints look the same, and are in UTC.
+  const logged = [since, until].find((text = "") => isLoggedIso(text));
+  if (logged !== undefined && logTz !== undefined && logTz !== "UTC" && tz === undefined)
+    return [`"${logged}" is read in the zone of the log, ${logTz}. For UTC, append Z.`];
   const pasted = [since, until].find((text) => text !== undefined && isPastedWithoutZone(text));
   if (pasted !== undefined && logTz === undefined && tz !== "log") {
     const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;

@@ -19,7 +19,6 @@ test.each([
   [{ since: "2026-03-02 10:00:02,500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
   [{ since: "2026-03-02 10:00:02.500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
   [{ since: "2026-03-02T10:00:02.500", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.500Z"],
-  [{ since: "2026-03-02 10:00:02", logTz: "Asia/Tokyo" }, "2026-03-02T01:00:02.000Z"],
 ])("%j starts at %s", (flags, time) => {
   expect(iso(timesOf({ ...flags, nowMs }).sinceMs)).toBe(time);
 });
@@ -45,6 +44,7 @@ test("A note names the zone, unless the timestamp or --log-tz does", () => {
 });
 
 test.each([
+  [{ since: "2026-03-02 10:00:02" }, "2026-03-02T10:00:02.000Z", "as UTC"],
   [{ since: "2026-03-02T10:00" }, "2026-03-02T10:00:00.000Z", "as UTC"],
   [{ since: "2026-03-02 10:00:02.500", tz: "Europe/Berlin" }, "2026-03-02T09:00:02.500Z", "in the zone Europe/Berlin"],
 ])("%j is not in the zone of the log, and a note says so", (given, time, zone) => {
@@ -62,4 +62,10 @@ test.each([
   ["Mar 5 10:00", "Mar 2 10:00 2027", false],
 ])("From %s until %s is reversed: %s", (since, until, isReversed) => {
   expect(reversedRangeWarning({ since, until, nowMs }) !== undefined).toBe(isReversed);
+});
+
+test("A note says that a time with a fraction is in the zone of the log", () => {
+  expect(noteOnRecentTimes({ since: "2026-03-02 10:00:02.500", logTz: "Asia/Tokyo" })).toEqual([
+    expect.stringContaining("in the zone of the log, Asia/Tokyo"),
+  ]);
 });
