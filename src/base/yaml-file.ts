@@ -76,6 +76,10 @@ export class YamlFile {
     const [error] = document.errors;
     if (error?.code === "MULTIPLE_DOCS")
       throw this.mistake(error.pos[0], "a second YAML document begins here; merge the documents, or split the file");
+    if (error?.code === "BAD_DQ_ESCAPE") {
+      const problem = error.message.split("\n")[0]?.replace(/:$/, "");
+      throw this.mistake(error.pos[0], `${problem}; in double quotes, write each backslash twice`);
+    }
     if (error !== undefined) throw this.mistake(error.pos[0], error.message.split("\n")[0] ?? "");
     // The parser drops an unknown tag, so `search: !healthz` would match every record.
     const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");

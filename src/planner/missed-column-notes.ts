@@ -1,7 +1,7 @@
 /** The note on a canonical column that a query names, and that is NULL in a file which seems to have such values. */
 
 import { logList } from "../base/log-names.js";
-import { rotationOf } from "../base/rotated-names.js";
+import { unrotatedPath } from "../base/rotated-names.js";
 import { readableSqlName } from "../base/sql-text.js";
 import {
   DEFINABLE_COLUMNS,
@@ -22,6 +22,13 @@ const VALUES: Readonly<Record<DefinableColumn, string>> = {
   _level: "levels",
 };
 
+/** The regular expressions of the example. They take the first address, the word after a sign-in, and the first level. */
+const IN_TEXT: Readonly<Record<DefinableColumn, string>> = {
+  _client: "([0-9]+(?:[.][0-9]+){3})",
+  _user: "(?i)(?:log|sign|auth)[a-z-]* ([^ ]+)",
+  _level: "(?i)(debug|info|warn|error|fatal)",
+};
+
 /** Returns the columns that a query names and a file misses. Commands select `_level` from `records()` only to show it. */
 export const missedColumnsIn = (state: State, facts: QueryFacts, file: number): readonly MissedColumn[] =>
   missedColumnsOf(state.traitsOf(file).doubts).filter(
@@ -33,9 +40,9 @@ export const missedColumnsIn = (state: State, facts: QueryFacts, file: number): 
 
 /** Returns a formats file in one line. */
 function exampleOf(file: string, missed: readonly MissedColumn[]): string {
-  const name = rotationOf(file).log.replace(/^.*[/\\]|^[\w.-]+:/, "");
+  const name = unrotatedPath(file.replace(/^.*[/\\]|^[\w.-]+:/, ""));
   const fields = missed.map(({ column, key }) => {
-    const sql = key === undefined ? "regexp_extract(_raw, 'PATTERN', 1)" : readableSqlName(key);
+    const sql = key === undefined ? `regexp_extract(_raw, '${IN_TEXT[column]}', 1)` : readableSqlName(key);
     return `${column}: { sql: ${JSON.stringify(sql)} }`;
   });
   const files = /^[\w@][\w@.+-]*$/.test(name) ? `files: ${JSON.stringify(name)}, ` : "";
@@ -54,10 +61,15 @@ export function missedColumnNotes(
   const [first] = files;
   if (first === undefined) return [];
   const columns = DEFINABLE_COLUMNS.filter((name) => byFile.some((all) => all.some(({ column }) => column === name)));
-  const example = exampleOf(first, byFile.find(({ length }) => length > 0) ?? []);
+  const missed = byFile.find(({ length }) => length > 0) ?? [];
+  const example = exampleOf(first, missed);
+  const advice = [
+    ...(missed.some(({ key }) => key === undefined) ? ["Adapt the regular expression to your lines. "] : []),
+    ...(missed.some(({ column }) => column === "_level") ? ["Map values other than level names with CASE. "] : []),
+  ];
   const [subject, object] = columns.length === 1 ? ["is", "it"] : ["are", "them"];
   const text =
     `${columns.join(" and ")} ${subject} NULL in the first records of ${logList(files)}, although they seem to have ` +
-    `${columns.map((column) => VALUES[column]).join(" and ")}. To define ${object}, pass --formats with a file such as: ${example}`;
+    `${columns.map((column) => VALUES[column]).join(" and ")}. To define ${object}, pass --formats. ${advice.join("")}An example of the file: ${example}`;
   return [noteOf("missed-column", text, files, { columns: columns.join(", "), example })];
 }

@@ -1,6 +1,5 @@
 /** Reads the parts of a formats file that define computed fields. */
 
-import { isAbsolute, relative, resolve } from "node:path";
 import { isMap, isScalar, isSeq, type Node } from "yaml";
 import { sqlName } from "../../base/sql-text.js";
 import type { YamlFile } from "../../base/yaml-file.js";
@@ -13,7 +12,7 @@ import {
   isReservedName,
 } from "../../engine/front/formats.js";
 import { checkFieldSet } from "../../engine/front/sql.js";
-import { platform } from "../../runtime/platform.js";
+import { spellingsOf } from "./glob-spellings.js";
 
 type Entry = readonly [name: string, value: Node];
 
@@ -49,23 +48,19 @@ export function computedField(yaml: YamlFile, [name, value]: Entry): ComputedFie
       value,
       `${name} takes only "sql" here; convert units in the expression, as in { sql: took / 1000 }`,
     );
+  if (isScalar(node) && yaml.text(node).includes("\b"))
+    throw yaml.mistake(node, String.raw`in double quotes, YAML reads \b as a backspace; write \\b`);
   return { name, sql: key === "sql" ? yaml.text(node) : sqlName(yaml.text(node)), place: yaml.placeOf(node) };
 }
 
-/** `_file` is a path as it was typed, so a glob that starts at the root or here is given in both forms. Throws a YamlError. */
+/** Throws a YamlError. */
 export function globsOf(yaml: YamlFile, files: Node | undefined): readonly string[] {
   if (files === undefined) return ["*"];
   const nodes = isSeq(files) ? yaml.items(files, "") : [files];
   const globs = nodes.map((node) => (isScalar(node) && node.value !== null ? yaml.text(node) : ""));
   if (globs.length === 0 || globs.includes(""))
     throw yaml.mistake(files, `"files" must be a glob such as 'auth*.log', or a list of globs`);
-  return globs.flatMap((glob) => {
-    const end = glob.endsWith("/") ? "/" : "";
-    const other = isAbsolute(glob) ? `./${relative(".", glob)}` : /^\.\.?\//.test(glob) ? resolve(glob) : undefined;
-    return [glob, ...(other === undefined ? [] : [`${other}${end}`.replace("//", "/")])].map((path) =>
-      platform.withSlashes(path),
-    );
-  });
+  return globs.flatMap((glob) => spellingsOf(glob));
 }
 
 /** Returns the keys of the samples that the fields read, by which detection tells one JSON, logfmt or CSV log from another. */

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parseFormatsFile } from "../../../src/cli/options/formats-file.js";
 import { requestOf } from "../../../src/cli/options/formats-option.js";
+import { spellingsOf } from "../../../src/cli/options/glob-spellings.js";
 import { detectFiles } from "../../../src/client/local/detect-files.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
@@ -155,6 +156,7 @@ test.each([
     ["app.log", "/var/log/app.log.2.gz", "web:app.log-20260302T101500Z"],
     ["my-app.log", "app.logs", "app.log/x"],
   ],
+  ["app.log", ["app.1.log", "app-2026-03-02.log.gz", "web:app.log-20260302T101500Z-d5cc2a68"], ["app-2.log"]],
   ["app*", ["web:app-1.log"], ["app:db.log", "app/db.log"]],
   ["web:{a,b}/*.log", ["web:a/x.log"], ["api:a/x.log", "web:a/y/x.log"]],
   ["web:", ["web:a/x.log"], ["web2:x.log"]],
@@ -170,6 +172,8 @@ test.each([
   ["x: { sql: a AS b }", "expected a single expression"],
   ["x: { sql: \"a FROM 'secret:*'\" }", "expected a single expression"],
   ["x: { sql: coalesce(a, b) }", "own.yaml:4: the expression of x has a comma"],
+  [String.raw`x: { sql: "regexp_extract(a, '\bx')" }`, "as a backspace"],
+  [String.raw`x: { sql: "regexp_extract(a, '\d')" }`, "write each backslash twice"],
   ["x: { sql: sum(a) }", "the aggregate sum() is not allowed"],
   ["x: { sql: lag(a) OVER () }", "a window function is not allowed"],
   ["x: { sql: \"a IN (SELECT a FROM 'secret:*')\" }", "a subquery is not allowed"],
@@ -201,4 +205,45 @@ test("the planner checks a definition again, because a client can send any forma
   await expect(runLocalQuery({ sql: "SELECT x", files: [WORKER], format })).rejects.toThrow(
     "a subquery is not allowed",
   );
+});
+
+test.each([
+  ["/srv/app/", "/srv/app", ["a.log", "x/a.log", "../app/a.log"], ["/var/a.log", "../a.log", "web:a.log"]],
+  ["/srv/app", "/srv/app/x", ["a.log", "../a.log", "/srv/app/a.log"], ["../../a.log", "/srv/apps/a.log"]],
+  ["/srv/**/*.log", "/srv/app", ["a.log", "x/y/a.log", "../a.log"], ["a.txt", "/a.log", "../../a.log"]],
+  ["/*/app/*.log", "/srv/app", ["a.log", "./a.log"], ["x/a.log", "web:a.log"]],
+  ["app/*.log", "/srv/app", ["a.log", "web:app/a.log"], ["../a.log", "web:a.log"]],
+  ["../db/{a,b}.log", "/srv/app", ["../db/a.log", "/srv/db/b.log"], ["db/a.log", "a.log"]],
+  ["/srv/a.log", "/", ["srv/a.log"], ["a.log"]],
+])("files: %s in %s matches %j and not %j", (glob, here, matching, others) => {
+  const set = { name: "own", fields: [], files: spellingsOf(glob, here) };
+  expect([...matching, ...others].filter((file) => matchesFile(set, file))).toEqual(matching);
+});
+
+test("an integer field does not round the values of other files, or count its inputs as malformed", async () => {
+  const files = [
+    write("ms.json", '{"ts":"2026-03-02T10:00:00Z","took":"12ms","n":1}'),
+    write("seconds.json", '{"ts":"2026-03-02T10:00:01Z","took":"1.5"}'),
+    write("share.log", "2026-03-02 10:00:02 INFO done share=1.75"),
+  ];
+  const fields = auto("took: { sql: \"CAST(replace(took, 'ms', '') AS INT)\" }", "share: { sql: n * 2 }");
+  const { table } = await run("SELECT took, share ORDER BY _time", files, `${fields}  files: ms.json\n`);
+  expect([...table.rows]).toEqual([
+    [12, 2],
+    [1.5, null],
+    [null, 1.75],
+  ]);
+  expect(table.counters.malformedFields).toBe(0);
+});
+
+test.each([
+  ["_client", "pass 192.0.2.1 5 203.0.113.53 80", "pass 192.0.2.8 6 203.0.113.53 80", ["192.0.2.1", "192.0.2.8"]],
+  ["_user", "LOGIN ada ok", "LOGIN bob ok", ["ada", "bob"]],
+  ["_user", "saved who=ada", "saved who=bob", ["ada", "bob"]],
+])("the note's example defines %s in %j", async (column, first, second, values) => {
+  const lines = [first, second].map((text) => `2026-03-02 10:00:00 ${text}`);
+  const files = [write(`${first.slice(0, 4)}-2026-03-02.log`, ...lines)];
+  const sql = `SELECT ${column} ORDER BY 1`;
+  const [note] = (await runLocalQuery({ sql, files, threads: 1 })).notes;
+  expect((await rowsOf(sql, files, note?.parameters.example)).flat()).toEqual(values);
 });

@@ -214,7 +214,7 @@ test.each([
   ["_client", json({ caller: { where: A } }), String.raw`"\"caller.where\""`],
   ["_user", timed("LOGIN ada ok", "LOGIN bob ok"), "regexp_extract"],
   ["_user", json({ performed_by: "ada" }), '"performed_by"'],
-  ["_level", timed("job 1 is slow, sev=low", "job 2 is lost, sev=high"), "regexp_extract"],
+  ["_level", timed("job 1 is slow, sev=low", "job 2 is lost, sev=high"), '"sev"'],
   ["_level", json({ criticality: "high" }), '"criticality"'],
 ])("one note shows how to define %s for %j", async (column, lines, sql) => {
   const notes = await missedNotes(`SELECT ${column}`, lines);
@@ -231,4 +231,15 @@ test.each([
   [json({ server_ip: A, user_agent: "curl", is_user: "true" })],
 ])("no note asks to define the client or the user for %j", async (lines) => {
   expect(await missedNotes("SELECT _client, _user", lines)).toEqual([]);
+});
+
+test("the client of a ModSecurity transaction is the first address of its header", async () => {
+  const lines = [A, "2001:db8::7"].flatMap((client, n) => [
+    `--5e1f00a${n}-A--`,
+    `[02/Mar/2026:10:15:3${n} +0000] Zx@3kAoAAQ-${n} ${client} 40112 203.0.113.53 443`,
+    `--5e1f00a${n}-B--`,
+    "GET / HTTP/1.1",
+    `--5e1f00a${n}-Z--`,
+  ]);
+  expect(await rowsOf("SELECT _client", ...lines)).toEqual([[A], ["2001:db8::7"]]);
 });

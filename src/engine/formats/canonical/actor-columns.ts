@@ -44,6 +44,9 @@ const OCSF_KEYS: Readonly<Record<Actor, string>> = {
   user: "actor.user.name actor.user.email_addr user.email_addr actor.user.uid user.uid",
 };
 
+/** Part A of ModSecurity's audit log has a time, an ID, and the address and port of the client and then of the server. */
+const TRANSACTION_CLIENT = String.raw`--+\w+-+A--\r?\n\[[^\]\n]*\] \S+ (\S+) \d+ \S+ \d+`;
+
 const normalizedKeys = lazy(() => ({
   client: listOf(KEYS.client.join(" ")).map(normalizedName),
   user: listOf(KEYS.user.join(" ")).map(normalizedName),
@@ -125,6 +128,8 @@ function derivationsOf(
   const added = keys === undefined ? [] : [checked(pick(listOf(OCSF_KEYS[kind]).map((key) => ({ key }))))];
   if (kind === "user" && text !== undefined)
     added.push(add((field) => ({ kind: "match", from: text, pattern: QUOTED_USER, field })));
+  if (kind === "client" && isText && format.startShapes?.some((shape) => shape.startsWith("--")) === true)
+    added.push(checked(add((field) => ({ kind: "match", from: whole, pattern: TRANSACTION_CLIENT, field }))));
   const addedSources = added.map((field) => corrected<Source>({ field }));
   // A key takes precedence over the message.
   const sources: readonly Source[] = found.map((field) => ({ field }));

@@ -152,7 +152,13 @@ function evidenceOf(
   const messages = rows.map((row) => row.get("_message")?.split("\n", 1)[0] ?? "");
   const found = inMessages(messages.map((text) => (isKeyed && /^\{|^\S+=/.test(text) ? "" : text)));
   const distinct = new Set(found.filter(({ length }) => length > 0).map(String));
-  return isCommon(found.filter(({ length }) => length > 0).length) && distinct.size > 1 ? { column } : undefined;
+  if (!isCommon(found.filter(({ length }) => length > 0).length) || distinct.size < 2) return undefined;
+  const at = found.findIndex(({ length }) => length > 0);
+  const [message = "", [value = ""] = []] = [messages[at], found[at]];
+  const label = [...message.matchAll(/(?:^|[\s|;,[])([A-Za-z]\w{0,63})="?([\w.@-]+)/g)].find(
+    (pair) => pair[2] === value,
+  );
+  return label?.[1] === undefined ? { column } : { column, key: label[1] };
 }
 
 /** `head` is the start of a file in the format `text`. */
