@@ -38,6 +38,6 @@ export function buildNextRelease(root: string): string {
  * so beside other nodes they plan as version 0.5 does.
  */
 export function buildOutdatedRelease(previous: string, root: string): string {
-  buildPatched(previous, root, "0.5.0", [[/"release:0\.6"/g, '"release:none"']]);
+  buildPatched(previous, root, "0.5.0", [[/="0\.6"(?=,[\w$]+="0\.5",[\w$]+="release:")/, '="none"']]);
   return root;
 }
