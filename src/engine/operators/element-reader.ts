@@ -25,6 +25,8 @@ import { lineTooLong } from "./scan-error.js";
 import { TextWindow } from "./text-window.js";
 
 const READ_BYTES = 960 * 1024;
+/** Reads and batches are this many times larger while the prefilter drops most records, because each has a fixed cost. */
+const SPARSE_SCALE = 3;
 /** Holds two simple records, and the context of an anchor after them. */
 const LOOKAHEAD_BYTES = 3 * ANCHOR_CONTEXT_BYTES;
 /** As for a line. */
@@ -60,6 +62,8 @@ export class ElementReader {
   /** The number of rows in the batch, and the address after their text. */
   #rows = 0;
   #textEnd: Address = 0;
+  /** 1 or {@link SPARSE_SCALE}, depending on the previous batch. */
+  #scale = 1;
 
   /** `lines` and `records` are the batch's buffers. */
   constructor(kernels: Kernels, splitter: LineSplitter, lines: Address, records: Address) {
@@ -79,6 +83,7 @@ export class ElementReader {
     const scan: Scan = { range, end, events, rule, elements, batchRows, needle };
     let { block, lastListed } = this.#cursorBefore(reader, scan);
     this.#rows = 0;
+    this.#scale = 1;
     while (window.origin + block.start < end) {
       const simple = this.#takeSimpleRecords(scan, block);
       const isFull = simple.isFull && (this.#rows > 0 || simple.block !== block);
@@ -101,7 +106,12 @@ export class ElementReader {
       events.onProgress?.(Math.max(0, window.origin + block.start - range.start));
       const dropped = Math.max(0, block.start - ANCHOR_CONTEXT_BYTES);
       const missing = Math.max(0, end - window.origin - window.length) + LOOKAHEAD_BYTES;
-      window.advance(reader, range.scanSize, dropped, Math.max(Math.min(READ_BYTES, missing), blockBytes));
+      window.advance(
+        reader,
+        range.scanSize,
+        dropped,
+        Math.max(Math.min(READ_BYTES * this.#scale, missing), blockBytes),
+      );
       block = { ...block, tag: block.tag - dropped, start: block.start - dropped };
       lastListed -= dropped;
     }
@@ -138,7 +148,7 @@ export class ElementReader {
     const [before, room] = [this.#rows, batchRows - this.#rows];
     const found = this.#kernels.call.splitElements(
       address + block.start,
-      address + Math.min(length, end - origin + LOOKAHEAD_BYTES, block.start + BATCH_TEXT_BYTES),
+      address + Math.min(length, end - origin + LOOKAHEAD_BYTES, block.start + BATCH_TEXT_BYTES * this.#scale),
       this.#storedName(rule.element ?? rule.times[0] ?? ""),
       rule.element?.length ?? 0,
       this.#lines + before * LINE_BYTES,
@@ -159,7 +169,7 @@ export class ElementReader {
       this.#kernels.memory.bytes.copyWithin(start, start + first * LINE_BYTES, start + after * LINE_BYTES);
     }
     this.#rows += after - first;
-    return { block: anchor, isFull: found === room || this.#textBytes >= BATCH_TEXT_BYTES };
+    return { block: anchor, isFull: found === room || this.#isTextFull };
   }
 
   /** Adds the pieces of any block. Returns false if no more rows are wanted. */
@@ -177,7 +187,7 @@ export class ElementReader {
       view.setUint32(record + 4, linesInPiece(block.slice(start, end)), true);
       this.#rows += 1;
       this.#textEnd = address + from + (pieces[index + 1]?.start ?? block.length);
-      if ((this.#rows === scan.batchRows || this.#textBytes >= BATCH_TEXT_BYTES) && this.#flush(scan)) return false;
+      if ((this.#rows === scan.batchRows || this.#isTextFull) && this.#flush(scan)) return false;
     }
     return true;
   }
@@ -191,10 +201,15 @@ export class ElementReader {
       const lines = call.countRecordLines(this.#records, rows);
       const kept = needle === undefined ? rows : this.#splitter.prefilter(rows, this.#textEnd, needle);
       this.#rows = 0;
+      this.#scale = kept * SPARSE_SCALE < rows ? SPARSE_SCALE : 1;
       events.onText?.(memory.bytes.subarray(start, this.#textEnd), origin + start);
       events.onBatch(kept, textBytes, origin, lines - kept);
     }
     return events.isEnough?.() === true;
+  }
+
+  get #isTextFull(): boolean {
+    return this.#textBytes >= BATCH_TEXT_BYTES * this.#scale;
   }
 
   get #textBytes(): number {

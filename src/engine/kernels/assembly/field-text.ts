@@ -73,10 +73,12 @@ export function findName(from: usize): usize {
 }
 
 function mayBeKey(start: usize, end: usize): bool {
+  const before = byteAt(start - 1);
+  // The end of a longer name, such as `time` in `SystemTime`.
+  if ((before | 0x20) - 0x61 < 26 && !isPrevious) return false;
   const next = byteAt(end);
   if (next > SPACE) return next == EQUALS || next == COLON || next == QUOTE || next == APOSTROPHE || next == 0x3e;
   // XML allows white space after the name of an element or an attribute.
-  const before = byteAt(start - 1);
   return end < textEnd && (before == 0x3c || before == COLON || before == DOT || byteAt(skipWhitespace(end)) == EQUALS);
 }
 

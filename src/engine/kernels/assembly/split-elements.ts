@@ -240,7 +240,8 @@ function endOfOpeningTag(from: usize): usize {
 @inline
 function candidatesAt(at: usize, bytes: usize, first: v128, last: v128, exclamation: v128, greater: v128): v128 {
   const text = v128.load(at);
-  const isEnd = v128.and(i8x16.eq(v128.load(at + bytes - 1), last), i8x16.le_u(v128.load(at + bytes), greater));
+  // The signed comparison is one instruction. It takes bytes outside ASCII for delimiters too.
+  const isEnd = v128.andnot(i8x16.eq(v128.load(at + bytes - 1), last), i8x16.gt_s(v128.load(at + bytes), greater));
   return v128.or(v128.and(i8x16.eq(text, first), isEnd), i8x16.eq(text, exclamation));
 }
 
