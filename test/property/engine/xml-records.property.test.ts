@@ -24,6 +24,7 @@ const RECORDS: readonly ((name: string) => string)[] = [
   (name) => `<${name} time="${TIME}"><message><![CDATA[</${name}> <${name}>]]></message><!-- <a> --></${name}>`,
   (name) => `<${name} time="${TIME}"><message><![CDATA[<a/>${QUOTED}\n${QUOTED}]]></message></${name}>`,
   (name) => `<${name} time="${TIME}" level="INFO"><${name}>a</${name}><${name}>b</${name}></${name}>`,
+  (name) => `<${name} time = "${TIME}"\n  level="it's"><message><![CDATA[ready!]]></message ></${name} >`,
 ];
 
 const record = fc
@@ -70,6 +71,10 @@ test("XML records are found with any names, wrappers and line breaks, in any spl
   );
 });
 
+test.each(RECORDS.map((write) => write("alert")))("a wrapper is not the record if its only child is %j", (only) => {
+  expectRecords(`<log>${only}</log>\n`, [only], []);
+});
+
 test.each(["", "\n", "\n    "])("a long run of other elements is read in any split, with %j between them", (gap) => {
   const names = (index: number): string => (index < 500 || index > 6500 ? "event" : index % 3 ? "alert" : "audit");
   const records = Array.from({ length: 7000 }, (_, index) => RECORDS[index % RECORDS.length]?.(names(index)) ?? "");
@@ -83,12 +88,7 @@ test.each(["event", "*"])("the kernel divides damaged records of xml:%s as the r
     word(batch.lines + row * 8),
     word(batch.lines + row * 8 + 4),
   ]);
-  const whole = [
-    ...RECORDS.map((write) => write("event")),
-    `<event><time>${TIME}</time></event>`,
-    "<event>a</event>",
-    `<event time = "${TIME}"\n  level="it's"><message><![CDATA[ready!]]></message ></event >`,
-  ];
+  const whole = [...RECORDS.map((write) => write("event")), `<event><time>${TIME}</time></event>`, "<event>a</event>"];
   const damage = "<event|<event>|</event>|<other>|<![CDATA[|]]>|<!--|-->|'|\"|/>|>|!| |\t|\r\n|\n".split("|");
   const piece = fc.oneof(
     { weight: 4, arbitrary: fc.tuple(fc.constantFrom(...whole), fc.constantFrom("\n", "\n", "\r\n", "", " \n\n  ")) },

@@ -60,7 +60,7 @@ export class XmlElements {
   readonly #time: RegExp;
   readonly #details: RegExp;
   readonly #listedTag: RegExp;
-  readonly #afterElement: RegExp;
+  readonly #isPrevious: boolean;
   readonly #anyTag = /<[A-Za-z_]/g;
   readonly #sections = [
     new XmlSections("<![CDATA[", "]]>", ANCHOR_CONTEXT_BYTES),
@@ -76,7 +76,7 @@ export class XmlElements {
     this.#element = element;
     this.#time = new RegExp(xmlFieldPattern(times, isPrevious), "gi");
     this.#details = new RegExp(xmlFieldPattern(details, isPrevious), "i");
-    this.#afterElement = isPrevious ? PREVIOUS_AFTER_ELEMENT : AFTER_ELEMENT;
+    this.#isPrevious = isPrevious === true;
     this.#listedTag = element === undefined ? /^<[A-Za-z_]/gm : new RegExp(String.raw`<${escaped(element)}[\s>/]`, "g");
   }
 
@@ -92,14 +92,14 @@ export class XmlElements {
 
   #anchor(tags: RegExp, text: string, from: number, to: number): Anchor | undefined {
     const isListed = tags === this.#listedTag;
+    const afterElement = this.#isPrevious ? PREVIOUS_AFTER_ELEMENT : AFTER_ELEMENT;
     const searched = text.slice(0, to + MAX_LEAD_BYTES);
     tags.lastIndex = Math.max(0, from);
     for (let tag = tags.exec(searched)?.index; tag !== undefined && tag < to; tag = tags.exec(searched)?.index) {
       const lead = text.slice(Math.max(0, tag - MAX_LEAD_BYTES), tag);
       const lineStart = lead.lastIndexOf("\n") + 1;
       const indentation = lineStart > 0 && lead.slice(lineStart).trim() === "" ? lead.length - lineStart : undefined;
-      const isPlaced =
-        (isListed ? indentation !== undefined : indentation === 0) || this.#afterElement.test(lead.trimEnd());
+      const isPlaced = (isListed ? indentation !== undefined : indentation === 0) || afterElement.test(lead.trimEnd());
       if (!isPlaced || this.#isInSection(text, tag)) continue;
       const name = nameAt(text, tag) ?? "";
       const near = text.slice(tag, tag + ANCHOR_CONTEXT_BYTES);
@@ -204,13 +204,14 @@ export class XmlElements {
   /** Whether the first child has a time and a level or a message, as a record does, and is alone or another time follows it. */
   #hasTimedChildren(content: string): boolean {
     const first = content.trimStart();
-    const own = first.slice(0, this.#ownLength(first, nameAt(first, 0) ?? ""));
-    const rest = first.slice(own.length);
-    return (
-      own.search(this.#time) > 0 &&
-      this.#details.test(own) &&
-      (rest.search(this.#time) >= 0 || !/<[A-Za-z_]/.test(rest))
-    );
+    const name = nameAt(first, 0) ?? "";
+    const own = first.slice(0, this.#ownLength(first, name));
+    if (own.search(this.#time) <= 0) return false;
+    // The child may have namesakes inside.
+    const opened = this.#isPrevious ? undefined : endOfMatch(ATTRIBUTES, first, name.length + 1);
+    const end = opened === undefined || first[opened - 2] === "/" ? undefined : this.#endOfElement(first, opened, name);
+    const [child, rest] = [first.slice(0, end ?? own.length), first.slice(end ?? own.length)];
+    return this.#details.test(child) && (rest.search(this.#time) >= 0 || !/<[A-Za-z_]/.test(rest));
   }
 
   #endOfElement(block: string, opened: number, name: string): number | undefined {
