@@ -97,14 +97,14 @@ async function readColumn(reader: RowGroupReader, name: string, rowStart: number
 }
 
 /**
- * Whether a file summarizes a dataset: it consists of a footer whose row groups are in other files, or that has only their schema.
+ * Whether a file summarizes a dataset: it is only a footer, and has the name of a summary or lists row groups in other files.
  * Throws if its footer is damaged.
  */
 export async function isParquetSummary(path: string, stored: SeekableBytes): Promise<boolean> {
   const length = stored.size < 3 * MAGIC.length ? 0 : readRange(stored.read, stored.size - 8, 4).readUInt32LE();
   if (length + 3 * MAGIC.length !== stored.size) return false;
   const { row_groups: groups } = await readFooter(stored);
-  if (groups.length === 0) return /(?:^|\/)_(?:common_)?metadata$/.test(path);
+  if (/(?:^|[/\\])_(?:common_)?metadata$/.test(path)) return true;
   return groups.some(({ columns }) => columns.some((chunk) => chunk.file_path !== undefined));
 }
 

@@ -159,11 +159,16 @@ table = pq.read_table(sys.argv[1])
 print(table["ts"].type, table["ts"][0].value % 10**6, *(column.to_pylist() for column in table.columns[1:]))
 `;
 const PYARROW_DATASET = `
-import sys, pyarrow as pa, pyarrow.parquet as pq
+import os, sys, pyarrow as pa, pyarrow.parquet as pq
 table, parts = pa.table({"time": ["2026-03-02T10:00:00Z"] * 2}), []
 pq.write_to_dataset(table, sys.argv[1], metadata_collector=parts)
 pq.write_metadata(table.schema, sys.argv[1] + "/_common_metadata")
 pq.write_metadata(table.schema, sys.argv[1] + "/_metadata", metadata_collector=parts)
+# A writer need not record the paths of the files.
+os.mkdir(sys.argv[1] + "/unlinked")
+unlinked = []
+pq.write_table(table, pa.BufferOutputStream(), metadata_collector=unlinked)
+pq.write_metadata(table.schema, sys.argv[1] + "/unlinked/_metadata", metadata_collector=unlinked)
 `;
 const python = process.env.LOGMR_TEST_PYTHON ?? "python3";
 const hasPyArrow = spawnSync(python, ["-c", "import pyarrow"]).status === 0;
