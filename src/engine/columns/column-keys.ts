@@ -19,8 +19,9 @@ const KEY_DIGITS = 16;
 /** These derivations change the column that they read, and so every other name for it. */
 const IN_PLACE: readonly Derivation["kind"][] = ["without-port", "continued", "joined-text"];
 const ALIASES: readonly Derivation["kind"][] = ["copy", "same", ...IN_PLACE];
-/** Increment it when the same text yields other fields, so that stored columns are not reused. */
+/** Increment these when the same text yields other fields, so that stored columns are not reused. */
 const EMBEDDED_SYNTAX = 2;
+const LOGFMT_SYNTAX = 2;
 const ORIGINS = ["_file", "_node", RECORD_ZONE];
 
 const keyOf = (description: unknown): string => digestOf(JSON.stringify(description)).slice(0, KEY_DIGITS);
@@ -82,10 +83,13 @@ class RunningSteps {
     const changes = this.#derivations.filter(
       (step, index) => IN_PLACE.includes(step.kind) && inputs.has(this.#sourceOf(index)),
     );
-    const { required, optional, fields } = this.format;
+    const { required, optional, fields, isPrevious } = this.format;
     const operations = [...required, ...optional].map((operation) => narrowed(operation, inputs));
     const types = [...inputs].map((input) => fields.find((one) => one.name === input)?.type);
-    const syntax = used.some(({ kind }) => kind === "embedded") ? [EMBEDDED_SYNTAX] : [];
+    const syntax = [
+      ...(used.some(({ kind }) => kind === "embedded") ? [EMBEDDED_SYNTAX] : []),
+      ...(!isPrevious && required.some(({ kind }) => kind === "logfmt") ? [{ logfmt: LOGFMT_SYNTAX }] : []),
+    ];
     return { steps: [field, used, changes, operations, types, this.#conflicts, ...syntax], inputs };
   }
 

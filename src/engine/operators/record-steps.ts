@@ -210,5 +210,6 @@ function storeProgram(
     graph,
     trie,
     Number(context.picked.readsSingleQuotes),
+    Number(!context.picked.isPrevious),
   ]);
 }

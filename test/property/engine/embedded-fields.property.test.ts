@@ -73,7 +73,21 @@ test("the kernel finds the same labeled values", () => {
 });
 
 test("the kernel finds the same labels of several words", () => {
-  const pieces = ["A B: ", "A B: ", "B: ", "a: ", "A ", "1 ms ", "2MB ", "1 s ", ", ", "  ", " a=", ..."x1 ()\t"];
+  const pieces = [
+    "A B: ",
+    "A B: ",
+    "B: ",
+    "a: ",
+    "A ",
+    "1 ms ",
+    "2MB ",
+    "1 s ",
+    "1 ",
+    ", ",
+    "  ",
+    " a=",
+    ..."x1. ()\t",
+  ];
   expectReferenceValues(linesOf(MONOLOG, pieces), 'embedded([["A B","string"],["B","string"]]):monolog', ["A B", "B"]);
 });
 

@@ -12,11 +12,12 @@ const FORMAT = `logfmt:${JSON.stringify(KEYS.map((key) => [key, "string"]))}`;
 const value = fc.oneof(
   fc.constantFrom("", "=info", "=", '="', '=""', '="a b"', '="\\""', '="\\', '="a"b', '=a"b', "=é", '"'),
   fc.constantFrom("='", "=''", "='a'", "='a b'", "='a level=b'", "='it's'", "='\\'", "='a'b", "='\"'", "=a'", "=#a"),
+  fc.constantFrom("=a]", "=(a", '=")"', "=a ]"),
   fc.nat(80).map((length) => `=${"x".repeat(length)}`),
   fc.nat(80).map((length) => `="${"y ".repeat(length)}"`),
 );
 const pair = fc.record({
-  key: fc.constantFrom(...KEYS, "", "é"),
+  key: fc.constantFrom(...KEYS, "", "é", "[a", "(b)"),
   value,
   blank: fc.constantFrom(" ", " ", " ", "\t", "  "),
 });

@@ -96,6 +96,34 @@ test.each([
   expect((await query([message(text)], "SELECT SRC")).rows).toEqual([value]);
 });
 
+test.each([
+  ["SRC=own TYPE=3 [LEN=60 SRC=quoted DPT=53 ]", "own|53"],
+  ["SRC=own [LEN=60 INCOMPLETE [8 bytes] SRC=quoted SRC ] DPT=1 DPT=53", "own|53"],
+  ["SRC=own (cause: DPT=1 DPT=53 SRC=quoted)", "own|53"],
+  ["SRC=first (DPT=1 a=b) SRC=last DPT=53", "last|53"],
+])("in the logfmt record %j, the keys have the values %s", async (text, row) => {
+  const lines = [...Array(200).fill("IN=eth0 SRC=own TYPE=0 DPT=22"), ...Array(200).fill(`IN=eth0 ${text}`)];
+  expect((await query(lines, "SELECT DISTINCT SRC, DPT WHERE DPT <> 22")).rows).toEqual([row]);
+});
+
+test.each(["DEBUG", "ERROR"])(
+  "a logfmt record with any first key does not continue a record of level %s",
+  async (level) => {
+    const lines = [
+      `2026-03-02 10:15:30.123 [main] ${level} com.shop.Cart - first`,
+      '@timestamp="2026-03-02 10:15:31.123" severity=warn message=second',
+    ];
+    const { rows } = await query(lines, "SELECT _level, _message");
+    expect(rows).toEqual([`${level.toLowerCase()}|first`, "warn|second"]);
+  },
+);
+
+test("a label of several words ends a value that is a number", async () => {
+  const lines = [message("Query Time: 5.5 Lock Time: 6 Last Error: code 7 Access Denied: twice")];
+  const { rows } = await query(lines, 'SELECT "Query Time", "Lock Time", "Last Error"');
+  expect(rows).toEqual(["5.5|6|code 7 Access Denied: twice"]);
+});
+
 describe("Lambda's reports", () => {
   const report = (gap: string, ms: number): string =>
     `2026-03-02T10:15:30Z REPORT RequestId: 7a42\t${[`Duration: ${ms}.5 ms`, `Billed Duration: ${ms + 1} ms`, "Max Memory Used: 80 MB"].join(gap)}`;
@@ -115,6 +143,8 @@ describe("Lambda's reports", () => {
   test.each([
     ["SELECT count(*) WHERE Duration > 1000", /1000 seconds.*'1000ms'/],
     ["SELECT count(*) WHERE Duration BETWEEN 0 AND 500", /500 seconds/],
+    ["SELECT count(*) WHERE Duration > '1000'", /1000 seconds/],
+    ["SELECT count(*) WHERE Duration::double > 1000", /1000 seconds/],
     ["SELECT 1 HAVING 100 < avg(Duration)", /100 seconds/],
     ["SELECT round(max(Duration), 1)", /Duration are in seconds/],
     ['SELECT count(*) WHERE "Max Memory Used" > 90', /90 bytes.*'90MB'/],
@@ -167,13 +197,39 @@ describe("an export with a timestamp before each event", () => {
     const lines = [...Array(count).fill(event("BEGIN")), ...statement, ...statement];
     expect(await query(lines, SQL)).toEqual({ rows: [row, row], notes: "", unparsed: 0 });
   });
+
+  test("of MySQL's slow query log has a row for each statement", async () => {
+    const slow = [
+      "2026-03-02T10:15:30.000Z # Time: 2026-03-02T10:15:30.123456Z",
+      "# User@Host: ada[ada] @  [192.0.2.7]  Id:     8",
+      "# Query_time: 2.5  Lock_time: 0.000100 Rows_sent: 1  Rows_examined: 100",
+      "SET timestamp=1772446530;",
+      "SELECT a",
+      "FROM t;",
+    ];
+    const rows = Array(2).fill("ada|2.5|SELECT a\nFROM t;");
+    const result = await query([...slow, ...slow], "SELECT user, query_time, statement");
+    expect(result).toEqual({ rows, notes: "", unparsed: 0 });
+  });
 });
 
 test.each([
   ["duration_ms", 250],
   ["responseTimeMicros", 250_000],
   ["latency_seconds", 0.25],
+  ["execution_time_ms", 250],
 ])("the key %s of an access log supplies request_time", async (key, value) => {
   const line = JSON.stringify({ method: "GET", url: "/", status: 200, [key]: value });
   expect((await query([line], "SELECT request_time")).rows).toEqual(["0.25"]);
+});
+
+test("a filter on XML keeps every match while matches change between rare and frequent", async () => {
+  const isMatch = (id: number): boolean => id % 1000 === 0 || (id > 12_000 && id < 20_000);
+  const ids = Array.from({ length: 26_000 }, (_, id) => id);
+  const lines = ids.map(
+    (id) => `<e time="2026-03-02T10:15:30Z" id="${id}"><m>${isMatch(id) ? "needle" : ""}${"x".repeat(400)}</m></e>`,
+  );
+  const matches = ids.filter(isMatch);
+  const { rows } = await query(lines, "SELECT count(*), sum(id) FROM records() WHERE _raw LIKE '%needle%'");
+  expect(rows).toEqual([`${matches.length}|${matches.reduce((sum, id) => sum + id)}`]);
 });

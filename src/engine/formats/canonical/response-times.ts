@@ -1,7 +1,7 @@
 /** Recognizes the key of a response time by its name, such as `responseTime` or `duration_ms`. */
 
 const NAME =
-  /^(?:(?:http|req|request|res|resp|response|event|total)[._-]?)*(?:(?:response|resp|request|req|processing|total)[_-]?time|duration|latency|elapsed(?:[_-]?time)?|took|time[_-]?taken|rt)(?:[._-]?in)?(?:[._-]?(ms|msec|millis|milliseconds)|[._-]?(us|usec|micros|microseconds)|[._-]?(ns|nsec|nanos|nanoseconds)|([._-]s|[._-]?sec(?:ond)?s?))?$/i;
+  /^(?:(?:http|req|request|res|resp|response|event|total)[._-]?)*(?:(?:response|resp|request|req|process(?:ing)?|exec(?:ution)?|serve|total)[_-]?time|duration|latency|elapsed(?:[_-]?time)?|took|time[_-]?taken|rt)(?:[._-]?in)?(?:[._-]?(ms|msec|millis|milliseconds)|[._-]?(us|usec|micros|microseconds)|[._-]?(ns|nsec|nanos|nanoseconds)|([._-]s|[._-]?sec(?:ond)?s?))?$/i;
 const UNITS_PER_SECOND = [1e3, 1e6, 1e9, 1];
 
 export const isResponseTimeKey = (key: string): boolean => NAME.test(key);

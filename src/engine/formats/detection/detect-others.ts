@@ -14,7 +14,7 @@ import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../
 import { inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { CLOCK, classifyLine } from "../lines/classify-line.js";
-import { hasShape, RULES, startsRecord } from "../lines/record-shapes.js";
+import { hasShape, literal, RULES, startsRecord } from "../lines/record-shapes.js";
 import { isIndented, withoutComments } from "../lines/sample-lines.js";
 import type { Format, OtherFormats } from "../model/format.js";
 import { MAX_OTHER_FORMATS } from "../model/format-spec.js";
@@ -86,7 +86,9 @@ function mixedWith(
         : formats.flatMap((format) => [formatByName(format).refineInSyslog?.(lines) ?? [], format].flat());
     return all.length === 0 ? formatString : mixedFormatString(all, formatString);
   }
-  const startShapes = strays.length > 0 ? strayStarts : supply === "rows" ? traceShapes(main, sampled) : undefined;
+  const ofText = strays.length > 0 ? strayStarts : supply === "rows" ? traceShapes(main, sampled) : undefined;
+  const ofPairs = own === undefined ? [] : pairShapes(formats, lines, [...own, ...(ofText ?? [])]);
+  const startShapes = ofPairs.length === 0 ? ofText : [...(ofText ?? []), ...ofPairs];
   const last = plainFormatString({ level: "marked", ...inferLevel(rest), ...(startShapes && { begins: startShapes }) });
   const all = [...formats, ...otherLayouts(formatByName(last), rest, referenceMs, 1), last];
   // A damaged line does not make a file mixed. In syslog, every line is a record of some program.
@@ -96,6 +98,17 @@ function mixedWith(
     formats.some((format) => formatByName(format).priority !== "fallback") ||
     all.some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
   return isMixed ? mixedFormatString(all, formatString) : formatString;
+}
+
+const MAX_PAIR_SHAPES = 4;
+
+/** Returns shapes for the first keys of the logfmt records that have a time and a level, but that `known` would append to a record. */
+function pairShapes(formats: readonly string[], lines: Lines, known: readonly string[]): readonly string[] {
+  const pairs = formats.map(formatByName).find(({ required }) => required[0]?.kind === "logfmt");
+  if (pairs === undefined) return [];
+  const records = lines.filter((line) => !startsRecord(line, known) && foundIn(pairs, line) === EVIDENCE.size);
+  const keys = records.flatMap((line) => /^[^\s=]+=/.exec(classifyLine(line).start) ?? []);
+  return [...new Set(keys.map(literal))].slice(0, MAX_PAIR_SHAPES);
 }
 
 /** For a format with one line per record, returns shapes that join the stack traces of other programs, if there are any. */

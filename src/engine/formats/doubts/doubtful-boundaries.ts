@@ -36,6 +36,7 @@ export function boundaryDoubts(
   const isDelimited =
     elements !== undefined ||
     startShapes?.includes(RULES.only) === true ||
+    (joins?.takesBareLines === true && joins.startShapes?.[0]?.startsWith("# ") === true) ||
     (joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? ""));
   const entryOf = (record: LogRecord): Entry => {
     const [text = record.text] = record.inner

@@ -5,10 +5,12 @@ const BETWEEN_CLAUSES = /(?:^|[([{|;,\t]|[\d.!?;,|)\]}>"' \t] | - )$/;
 /** A program or a level, as in `sshd: ` and `WARN `. Inside a value, these start no clause. */
 const AFTER_HEADER = /(?::|[A-Z]{3}) $/;
 const LABEL = /[A-Za-z_@][\w@.-]*: /y;
-/** A label such as `Max Memory Used: `. It ends a value after two spaces or a quantity. */
+/** A label such as `Max Memory Used: `. It ends a value after two spaces, a quantity or a lone number. */
 const TITLE = /(?:[A-Z][\w@.-]* ){0,3}[A-Z][\w@.-]*: /y;
 /** The position between `80 MB ` and a capital letter. */
 const AFTER_QUANTITY = /(?<=\d ?(?:[mun]?s|[KMG]?B) )[A-Z]/y;
+/** The position after `Rows: 5`. */
+const AFTER_NUMBER = /(?<=: \d[\d.]{0,23})/y;
 const PAIR = /[A-Za-z_@][\w@.-]*=/y;
 /** As in `John Q. Public` and `St. Louis`. */
 const INITIAL = /(?<![A-Za-z\d])[A-Z][a-z]?$/;
@@ -36,8 +38,8 @@ function endsClause(text: string, at: number): boolean {
     case "!":
       return isLast && text[at - 1] !== "." && !INITIAL.test(before(text, at));
     case " ": {
-      if ((text[at - 1] === " " || matchesAt(AFTER_QUANTITY, text, at + 1)) && matchesAt(TITLE, text, at + 1))
-        return true;
+      const isComplete = matchesAt(AFTER_QUANTITY, text, at + 1) || matchesAt(AFTER_NUMBER, text, at);
+      if ((text[at - 1] === " " || isComplete) && matchesAt(TITLE, text, at + 1)) return true;
       const next = at + 1 + (/^(?:- |[([{])/.exec(text.slice(at + 1, at + 3))?.[0].length ?? 0);
       return matchesAt(PAIR, text, next) || (BETWEEN_CLAUSES.test(before(text, next)) && matchesAt(LABEL, text, next));
     }

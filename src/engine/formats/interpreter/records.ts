@@ -181,11 +181,23 @@ const PAIR = /[ \t]*([^ \t="]+)(?:=(?:"((?:[^"\\]|\\[\s\S])*)"(?=[ \t]|$)|(?!")(
 /** A backslash in single quotes is literal. */
 const SINGLE_QUOTED = /'((?:[^'\n]|(?<!=)'(?=[!-\xff]))*)'(?=[ \t]|$)/y;
 
-/** Returns the pairs of a logfmt line, or undefined if it is not logfmt. */
+/** Returns the number of open brackets after a text. */
+const depthAfter = (before: number, text: string): number =>
+  (text.match(/[()[\]{}]/g) ?? []).reduce(
+    (depth, mark) => Math.max(0, depth + ("([{".includes(mark) ? 1 : -1)),
+    before,
+  );
+
+/**
+ * Returns the pairs of a logfmt line, or undefined if it is not logfmt. A word that starts with a bracket opens a part, which often
+ * quotes another record. Its keys do not replace those before it.
+ */
 export function logfmtTokens(line: string, readsSingleQuotes = false): RecordTokens | undefined {
   const text = line.replace(/(?<![ \t])[ \t]+$/, "");
   const tokens = new Map<string, RecordToken>();
   let hasPair = false;
+  let depth = 0;
+  let beforePart: ReadonlySet<string> | undefined;
   PAIR.lastIndex = 0;
   while (PAIR.lastIndex < text.length) {
     const match = PAIR.exec(text);
@@ -194,16 +206,17 @@ export function logfmtTokens(line: string, readsSingleQuotes = false): RecordTok
     const isPair = quoted !== undefined || bare !== undefined;
     if (!isPair && !hasPair) return undefined;
     hasPair = true;
-    SINGLE_QUOTED.lastIndex = PAIR.lastIndex - (bare?.length ?? 0);
+    const valueStart = PAIR.lastIndex - (bare?.length ?? 0);
+    SINGLE_QUOTED.lastIndex = valueStart;
     const literal = readsSingleQuotes && bare?.startsWith("'") ? SINGLE_QUOTED.exec(text)?.[1] : undefined;
-    if (literal !== undefined) {
-      tokens.set(pathKey([key]), { kind: "text", text: literal });
-      PAIR.lastIndex = SINGLE_QUOTED.lastIndex;
-    } else if (quoted !== undefined) {
-      tokens.set(pathKey([key]), { kind: quoted.includes("\\") ? "escaped" : "text", text: quoted });
-    } else {
-      tokens.set(pathKey([key]), { kind: bare === undefined || bare === "" ? "nothing" : "bare", text: bare ?? "" });
-    }
+    if (literal !== undefined) PAIR.lastIndex = SINGLE_QUOTED.lastIndex;
+    if (depth === 0) beforePart = /^[([{]/.test(key) ? new Set(tokens.keys()) : undefined;
+    if (beforePart !== undefined) depth = depthAfter(depth, key + text.slice(valueStart, PAIR.lastIndex));
+    const path = pathKey([key]);
+    if (beforePart?.has(path)) continue;
+    if (literal !== undefined) tokens.set(path, { kind: "text", text: literal });
+    else if (quoted !== undefined) tokens.set(path, { kind: quoted.includes("\\") ? "escaped" : "text", text: quoted });
+    else tokens.set(path, { kind: bare === undefined || bare === "" ? "nothing" : "bare", text: bare ?? "" });
   }
   return hasPair ? tokens : undefined;
 }

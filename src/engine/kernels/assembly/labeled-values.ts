@@ -8,6 +8,7 @@ import { isWordByte } from "./vector";
 const EXCLAMATION: u32 = 0x21;
 const DASH: u32 = 0x2d;
 const MAX_WORDS = 4;
+const MAX_NUMBER_BYTES: usize = 24;
 
 @inline
 function isUpperAt(at: usize): bool {
@@ -32,6 +33,13 @@ function followsQuantity(at: usize): bool {
   else if (byteAt(unit) == 0x42) unit -= usize(prefix == 0x4b || prefix == 0x4d || prefix == 0x47); // B, KB, MB and GB
   else return false;
   return isDigit(byteAt(unit - 1 - usize(byteAt(unit - 1) == SPACE)));
+}
+
+/** Whether only a number is between a label and this address. */
+function followsLoneNumber(at: usize): bool {
+  let start = at;
+  while (at - start < MAX_NUMBER_BYTES && (isDigit(byteAt(start - 1)) || byteAt(start - 1) == DOT)) start--;
+  return start < at && isDigit(byteAt(start)) && byteAt(start - 1) == SPACE && byteAt(start - 2) == COLON;
 }
 
 export function startsClause(at: usize): bool {
@@ -64,7 +72,7 @@ function endsClause(at: usize): bool {
     return following <= SPACE && byteAt(at - 1) != DOT && !(isUpperAt(initial) && !isWordByte(byteAt(initial - 1)));
   }
   if (byte != SPACE) return byte == TAB;
-  const isAfterGap = byteAt(at - 1) == SPACE && !isPrevious;
+  const isAfterGap = !isPrevious && (byteAt(at - 1) == SPACE || followsLoneNumber(at));
   if ((isAfterGap || followsQuantity(at + 1)) && startsTitle(at + 1)) return true;
   const next = following == DASH && byteAt(at + 2) == SPACE ? at + 3 : at + 1 + usize(isOpener(following));
   return (isKeyStart(byteAt(next)) && startsPair(next)) || (isBetweenClauses(next) && startsLabel(next));

@@ -5,9 +5,11 @@
 import { hashKey } from "./hash";
 import { isRecording, recordValue, stopRecording, STRING, WORD } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
+import { isCloser, isOpener } from "./field-text";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { isWhitespace, takeLogfmtValue } from "./record-values";
-import { findEntry, NONE, NULL_VALUE, RecordProgram, setSlot } from "./records";
+import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt } from "./records";
+import { i64At, spanAddress } from "./vector";
 
 const EQUALS: u8 = 0x3d;
 const QUOTE: u8 = 0x22;
@@ -19,10 +21,15 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
   return parseLines(lines, rows, program, parsePairs);
 }
 
-/** A line must start with a pair. Later words without `=` are keys with no value. */
+/**
+ * A line must start with a pair. Later words without `=` are keys with no value. A word that starts with a bracket opens a part,
+ * whose keys do not replace those before it.
+ */
 function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32): bool {
   let hasPair = false;
   let at = start;
+  let partStart: usize = 0;
+  let depth: u32 = 0;
   while (true) {
     while (at < end && isWhitespace(load<u8>(at))) at++;
     if (at == end) return hasPair;
@@ -33,6 +40,13 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     const keyLength = u32(at - key);
     let slot = findEntry(program, 0, key, keyLength).slot;
     if (slot == NONE) slot = slotOfSpelling(program, followKey(changetype<Spelling | null>(program.spellings), key, at));
+    if (depth == 0) partStart = key;
+    const isInPart = depth != 0 || (program.readsParts != 0 && isOpener(load<u8>(key)));
+    if (isInPart) {
+      stopRecording();
+      if (isSetBefore(program, slot, row, partStart)) slot = NONE;
+      depth = depthAfter(depth, key, at);
+    }
     if (next != EQUALS) {
       setSlot(program, slot, row, NULL_VALUE, at, at);
       stopRecording();
@@ -42,8 +56,25 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     at = takeLogfmtValue(value, end, program, slot, row);
     if (at == 0) return false;
     hasPair = true;
+    if (isInPart && load<u8>(value) != QUOTE) depth = depthAfter(depth, value, at);
     if (!isRecording()) continue;
     const isQuoted = at > value && load<u8>(value) == QUOTE;
     recordValue(isQuoted ? STRING : WORD, slot, value + usize(isQuoted), at, AFTER_VALUE, u32(hashKey(key, keyLength, 0)));
   }
+}
+
+function isSetBefore(program: RecordProgram, slot: u32, row: u32, address: usize): bool {
+  if (slot == NONE) return false;
+  const found = slotAt(program, slot);
+  return load<u8>(found.kinds + row) != ABSENT && spanAddress(u64(i64At(found.spans, row))) < address;
+}
+
+/** Returns the number of open brackets after a text. */
+function depthAfter(before: u32, start: usize, end: usize): u32 {
+  let depth = before;
+  for (let at = start; at < end; at++) {
+    if (isOpener(load<u8>(at))) depth++;
+    else if (depth != 0 && isCloser(load<u8>(at))) depth--;
+  }
+  return depth;
 }

@@ -13,20 +13,28 @@ export interface BareUse {
 const COMPARISONS: ReadonlySet<string> = new Set(["<", "<=", ">", ">=", "=", "<>"]);
 /** The aggregates whose result has the unit of their argument. */
 const MEASURING = /^(?:min|max|sum|avg|median|stddev\w*|p\d+|\w*quantile\w*)$/;
+const NUMERIC = /^(?:double|float|real|decimal|numeric|(?:big)?int)/i;
 
-/** Returns the column of `took`, `max(took)` and `round(max(took))`. */
+/** Returns the column of `took`, `took::double`, `max(took)` and `round(max(took))`. */
 function measuredColumnOf(node: SyntaxExpression): string | undefined {
   if (node.kind === "name") return node.name;
+  if (node.kind === "cast") return NUMERIC.test(node.typeName) ? measuredColumnOf(node.operand) : undefined;
   const keepsUnit = MEASURING.test(functionOf(node)) || ["round", "coalesce", "abs"].includes(functionOf(node));
   const [first] = node.kind === "call" && keepsUnit ? node.call.arguments : [];
   return first && measuredColumnOf(first);
 }
 
+/** Returns the text of `1000` and of `'1000'`. */
+function numberOf(node: SyntaxExpression): string | undefined {
+  if (node.kind === "number") return node.text;
+  return node.kind === "string" && /^\d+(?:\.\d+)?$/.test(node.value) ? node.value : undefined;
+}
+
 function comparisons(operand: SyntaxExpression, others: readonly SyntaxExpression[]): readonly BareUse[] {
   const column = measuredColumnOf(operand);
   // Zero is the same in every unit.
-  const number = others.findLast((other) => other.kind === "number" && Number(other.text) !== 0);
-  return column !== undefined && number?.kind === "number" ? [{ column, number: number.text }] : [];
+  const number = others.map(numberOf).findLast((text) => text !== undefined && Number(text) !== 0);
+  return column !== undefined && number !== undefined ? [{ column, number }] : [];
 }
 
 const hasAggregate = (node: SyntaxExpression | undefined): boolean =>

@@ -74,10 +74,16 @@ const MARIADB_SLOW: Format = {
   ],
 };
 
+/** An export puts a timestamp before the first line of each event. One of the first lines shows that. */
+const EXPORTED = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-][\d:]+)[ \t]# Time: \d{4}-/;
+const EXPORTED_LINES = 200;
+
 /** Returns the format of a slow query log. Its records start with `#`, so detection cannot score it like the others. */
 function slowLogFormatString(lines: readonly Uint8Array[]): string | undefined {
   const comments = lines.flatMap((line) => (line[0] === 0x23 ? latin1Of(line) : []));
   if (!comments.some((line) => line.startsWith("# User@Host: "))) return undefined;
+  if (lines.slice(0, EXPORTED_LINES).some((line) => EXPORTED.test(latin1Of(line.subarray(0, 64)))))
+    return `prefix(time,0):${MYSQL_SLOW.name}`;
   return (comments.some((line) => /^# Time: \d{4}-/.test(line)) ? MYSQL_SLOW : MARIADB_SLOW).name;
 }
 
