@@ -311,7 +311,12 @@ export class NodeClient {
   /** Clears the cache of every reachable node. With `results`, also deletes finished jobs. */
   async clearCache(results: boolean): Promise<ClearCacheResponse> {
     return await this.#call<ClearCacheResponse>((done) =>
-      this.#cluster.clearCache({ results, thisNodeOnly: false }, new Metadata(), withTimeout(), done),
+      this.#cluster.clearCache(
+        { results, thisNodeOnly: false, keepIndexes: false },
+        new Metadata(),
+        withTimeout(),
+        done,
+      ),
     );
   }
 

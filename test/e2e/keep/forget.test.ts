@@ -1,7 +1,7 @@
 /** `logmr forget` on nodes that keep their logs in a shared directory. */
 
 import { createHash } from "node:crypto";
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -113,12 +113,16 @@ test("forget removes the matching records of live and former nodes from every co
     stdout: "No matches were found, but the search was incomplete.\n",
   });
   expect((await run("members", "retire", "b", "--yes")).code).toBe(0);
+  const indexes = join(cluster.directory, "a", "index");
+  mkdirSync(indexes, { recursive: true });
   expect(await run("forget", NAME, "web:", "--yes")).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
       /Removed 5 records from the kept logs, and cleared.*does not change the original log files/s,
     ),
   });
+  // Building the indexes of compressed files again can take hours.
+  expect(existsSync(indexes)).toBe(true);
 
   expect(await traces()).toEqual({ paths: [], indexes: expect.toSatisfy((count: number) => count > 0) });
   expect((await run("jobs", "--output", "json")).stdout).not.toContain("zyxwvu");

@@ -223,6 +223,8 @@ export interface ClearCacheRequest {
   results: boolean;
   /** Clear only the node that receives the request. Nodes set this when they forward the request. */
   thisNodeOnly: boolean;
+  /** Keep the indexes of compressed files, which `results` otherwise deletes. */
+  keepIndexes: boolean;
 }
 
 export interface ClearCacheResponse {
@@ -1796,7 +1798,7 @@ export const ForgottenLogs: MessageFns<ForgottenLogs> = {
 };
 
 function createBaseClearCacheRequest(): ClearCacheRequest {
-  return { results: false, thisNodeOnly: false };
+  return { results: false, thisNodeOnly: false, keepIndexes: false };
 }
 
 export const ClearCacheRequest: MessageFns<ClearCacheRequest> = {
@@ -1806,6 +1808,9 @@ export const ClearCacheRequest: MessageFns<ClearCacheRequest> = {
     }
     if (message.thisNodeOnly !== false) {
       writer.uint32(16).bool(message.thisNodeOnly);
+    }
+    if (message.keepIndexes !== false) {
+      writer.uint32(24).bool(message.keepIndexes);
     }
     return writer;
   },
@@ -1837,6 +1842,14 @@ export const ClearCacheRequest: MessageFns<ClearCacheRequest> = {
             }
 
             message.thisNodeOnly = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.keepIndexes = reader.bool();
             continue;
           }
         }

@@ -33,27 +33,27 @@ export function cacheClearer(
   trust: Trust | undefined,
   log: Log,
 ): ClearCaches {
-  const clearOwn = async (results: boolean): Promise<void> => {
+  const clearOwn = async ({ results, keepIndexes }: ClearCacheRequest): Promise<void> => {
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
     node.clearCacheHints();
     if (results) store.eraseAtNextStart();
-    await Promise.all([kept.clearColumns(), files.clearGenerations(), results && files.clearIndexes()]);
+    await Promise.all([kept.clearColumns(), files.clearGenerations(), results && !keepIndexes && files.clearIndexes()]);
     await resetDerivedState();
     log.info({ results }, "Cache cleared");
   };
-  return async ({ results, thisNodeOnly }) => {
+  return async (request) => {
     const { self, members } = node.view();
     const clear = async (member: Member): Promise<{ readonly name: string; readonly reason?: string }> => {
       try {
-        if (member.id === self) await clearOwn(results);
-        else await forward(member, results, trust);
+        if (member.id === self) await clearOwn(request);
+        else await forward(member, request, trust);
         return { name: member.name };
       } catch (error) {
         return { name: member.name, reason: messageOf(error) };
       }
     };
-    const targets = members.filter((member) => member.id === self || !(thisNodeOnly || isRetired(member)));
+    const targets = members.filter((member) => member.id === self || !(request.thisNodeOnly || isRetired(member)));
     const outcomes = await Promise.all(targets.map(clear));
     return {
       cleared: outcomes.flatMap(({ name, reason }) => (reason === undefined ? [name] : [])),
@@ -63,12 +63,12 @@ export function cacheClearer(
 }
 
 /** Rejects with the reason why the member's cache was not cleared. */
-function forward(member: Member, results: boolean, trust: Trust | undefined): Promise<void> {
+function forward(member: Member, request: ClearCacheRequest, trust: Trust | undefined): Promise<void> {
   const { credentials, options } = channelSecurity(trust?.credential, member.id);
   const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
   const timeout = { deadline: Date.now() + FORWARD_TIMEOUT_MS };
   return new Promise((resolve, reject) => {
-    client.clearCache({ results, thisNodeOnly: true }, new Metadata(), timeout, (error, response) => {
+    client.clearCache({ ...request, thisNodeOnly: true }, new Metadata(), timeout, (error, response) => {
       client.close();
       if (error?.code === status.UNIMPLEMENTED) reject(new Error("is starting, or runs an older version of logmr"));
       else if (error !== null) reject(new Error(`not responding at ${member.grpc}`));

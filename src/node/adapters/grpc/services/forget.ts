@@ -90,7 +90,9 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
       }
     }),
   );
-  const { uncleared = [] } = query.dryRun ? {} : await parts.clearCaches({ results: true, thisNodeOnly: false });
+  // The indexes describe files, which have not changed.
+  const clearing = { results: true, thisNodeOnly: false, keepIndexes: true };
+  const { uncleared = [] } = query.dryRun ? {} : await parts.clearCaches(clearing);
   return {
     logs: outcomes.flatMap(({ logs }) => logs),
     failures: [...outcomes.flatMap(({ failures }) => failures), ...unsearched],
