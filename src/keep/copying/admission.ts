@@ -46,6 +46,8 @@ export interface AdmissionParts {
       readonly predecessors: readonly Predecessor[];
       readonly former: FileReader | undefined;
       readonly compared: readonly Compared[];
+      /** The size of the file when the comparison began. */
+      readonly comparedBytes: number;
     },
   ): void;
 }
@@ -138,12 +140,7 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     if (continues === undefined) nameAfterEdited(reader.copy, compared);
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
-    parts.onBound(file, {
-      ...verdict,
-      predecessors,
-      former,
-      compared,
-    });
+    parts.onBound(file, { ...verdict, predecessors, former, compared, comparedBytes: stat.size });
     return undefined;
   } finally {
     decoded.close();
@@ -198,14 +195,17 @@ function originsOf(
       compared.some((one) => one.stream.id === copy.stream.id && isPrefix(one))
     );
   const predecessors = mayReplace ? matcher.mayReplace(file, head).filter(isOther) : [];
-  return { predecessors, extended, isContinued: continues !== undefined };
+  const copies = compared
+    .filter((one) => isPrefix(one) && one.sharedBytes === size)
+    .map(({ stream }) => context.table.open(stream));
+  return { predecessors, extended, copies, isContinued: continues !== undefined };
 }
 
 /** A rotated file that diverges from its log is a new version, which the edit must not hide like a copy of the old one. */
 function nameAfterEdited(copy: StreamCopy, compared: readonly Compared[]): void {
   const isEdited = (one: Compared): boolean =>
     !isLive(one) && one.outcome === "diverges" && one.hasTwoTimes && isRotationOf(one.stream.path, copy.stream.log);
-  const edited = compared.find(isEdited);
+  const edited = hasProcessId(copy.stream.log) ? undefined : compared.find(isEdited);
   if (edited !== undefined) copy.update({ log: edited.stream.log });
 }
 
@@ -218,14 +218,9 @@ function recordTaken(
   const skipped = takeOwnForgotten(taken?.omitted, file, context.table);
   if (skipped !== undefined) copy.update({ omitted: union([...skipped, ...matcher.forgottenInOriginalsOf(copy)]) });
   if (file.replaced?.erasedCopy !== undefined) copy.update({ erasedCopy: file.replaced.erasedCopy });
-  for (const {
-    copy: {
-      stream: { id },
-    },
-    range,
-  } of taken?.merged ?? []) {
-    const mergedInto = { ...range, stream: copy.stream.id, bytes: taken?.bytes ?? 0 };
-    if (id !== copy.stream.id) context.table.find(id)?.update({ mergedInto });
+  for (const { copy: old, range, isPartial } of taken?.merged ?? []) {
+    const mergedInto = { ...range, stream: copy.stream.id, bytes: taken?.bytes ?? 0, ...(isPartial && { isPartial }) };
+    if (old.stream.id !== copy.stream.id) context.table.find(old.stream.id)?.update({ mergedInto });
   }
 }
 

@@ -3,7 +3,8 @@
 import type { ByteRange } from "../../job/tree.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
 import { alignVersions } from "../sameness/align-versions.js";
-import { movedForgotten, type SourceLog } from "../sameness/moved-forgotten.js";
+import type { SourceLog } from "../sameness/changed-forgotten.js";
+import { movedForgotten } from "../sameness/moved-forgotten.js";
 import type { ComparedText } from "../sameness/rewritten-range.js";
 import { areCopies } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Stream } from "../segments/segment-format.js";
@@ -32,7 +33,7 @@ function holesOf(copy: StreamCopy): readonly ByteRange[] {
 
 export async function comparedText(text: OpenText, size: number, coding: Coding): Promise<ComparedText> {
   if ((coding.compression ?? coding.form) === undefined)
-    return { size, read: (offset, length) => text.read(offset, length) };
+    return { size, read: (offset, length) => text.read(offset, Math.max(0, Math.min(length, size - offset))) };
   const [decoded, parts] = [new DecodedFile(text, coding), [] as Buffer[]];
   try {
     while ((parts.at(-1)?.length ?? FRAME_BYTES) >= FRAME_BYTES && parts.length * FRAME_BYTES < MAX_DECODED_BYTES)
@@ -62,6 +63,8 @@ export interface Origins {
   readonly predecessors: readonly Predecessor[];
   /** The streams with whose whole text it starts, and that it is longer than. */
   readonly extended: readonly StreamCopy[];
+  /** The streams that have all of its text. */
+  readonly copies: readonly StreamCopy[];
   /** Whether it continues a stream. */
   readonly isContinued: boolean;
 }
@@ -80,7 +83,7 @@ export interface TakenText {
 export async function* takenBy(
   file: TrackedFile,
   coding: Coding,
-  { predecessors, extended, isContinued }: Origins,
+  { predecessors, extended, copies, isContinued }: Origins,
   { matcher, context: { table, clock } }: { readonly matcher: StreamMatcher; readonly context: CopierContext },
 ): AsyncGenerator<void, TakenText | "unfinished" | undefined> {
   const forgottenIn = (copy: StreamCopy): readonly ByteRange[] =>
@@ -107,14 +110,14 @@ export async function* takenBy(
   }
   const known = [...new Set([...replaced.map(({ copy }) => copy), ...extended])];
   const withNeighbors = !isContinued && replaced.some(({ text }) => text.size < version.text.size);
-  const candidates =
-    known.length === 0 || !mayMerge ? [] : await mergeCandidates(version, known, { table, withNeighbors });
+  const nearby = known.length === 0 || !mayMerge ? [] : await mergeCandidates(version, known, { table, withNeighbors });
+  const candidates = nearby.filter((copy) => !copies.includes(copy));
   if (candidates.length > 0 && isWritten(false) && clock.wallMs() - file.stat.mtimeMs < WRITING_MS.idle)
     return "unfinished";
   // No review hides a file that was moved aside, or rotated before the log was removed.
   const unhidden = known.filter((copy) => copy === aside && !isListed && mayMerge);
-  const hidden = known.filter((copy) => !unhidden.includes(copy));
-  const merged = yield* mergedLogs(version, hidden, [...unhidden, ...candidates], matcher);
+  const sources = { replaced: replaced.map(({ copy }) => copy), extended };
+  const merged = yield* mergedLogs(version, sources, [...unhidden, ...candidates], matcher);
   // The file also starts with the backups and the earlier versions of a log that it replaces.
   const precedes = (copy: StreamCopy, { copy: old, times }: Replaced): boolean =>
     copy !== old && !areCopies(copy.stream, old.stream) && (timesOf(copy)?.[0] ?? 0) < (times?.[0] ?? 1);
@@ -150,8 +153,9 @@ async function* omittedIn(
   const logs = [...others, ...replaced.filter((one) => one === edited || isApart(one))];
   const format = logs.find(hasHoles)?.copy.recordFormat;
   if (format === undefined) return undefined;
-  const { isRearranged, proven, suspected } = yield* movedForgotten(logs, next, format);
-  if (edited === undefined || isRearranged || logs.length > 1) return suspected;
+  const from = logs.length > 1 ? undefined : edited?.range.start;
+  const { proven, suspected } = yield* movedForgotten(logs, next, { format, start: from });
+  if (edited === undefined || suspected !== undefined) return suspected;
   const { text, holes: forgotten, range } = edited;
   // The new version may start with forgotten lines.
   const start = forgotten.find((hole) => !text.isWhole && hole.end === range.start)?.start ?? range.start;

@@ -3,7 +3,8 @@
 import type { ByteRange } from "../../job/tree.js";
 import type { Fingerprint } from "../../sources/follow/fingerprint.js";
 import type { Outlook } from "../../tail/complete-records.js";
-import { joinSpans, outlineOf } from "../sameness/forgotten-text.js";
+import { isNamedAfter } from "../sameness/evidence.js";
+import { forgottenRanges, joinSpans, outlineOf } from "../sameness/forgotten-text.js";
 import { startHashOf } from "../sameness/nominate.js";
 import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
@@ -81,9 +82,13 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
     const all = [{ start: 0, end: Number.POSITIVE_INFINITY }];
     let rest: readonly ByteRange[] = all;
     for (const { stream, bytes, isDoubtful } of this.copy.stream.repeats ?? []) {
-      const frames = isDoubtful ? undefined : this.context.table.find(stream)?.sealedFrames();
-      if (frames !== undefined)
-        rest = intersect(rest, subtract(all, subtract([{ start: 0, end: bytes }], coverageOf(frames))));
+      const original = isDoubtful ? undefined : this.context.table.find(stream);
+      if (original === undefined) continue;
+      const frames = original.sealedFrames();
+      // The rule of another log, such as a temporary file, does not apply to this one.
+      const wasUnkept = this.context.isOff(original.stream.log) && !isNamedAfter(original.stream, this.copy.stream.log);
+      const lacking = wasUnkept ? forgottenRanges(original.stream, frames) : subtract(all, coverageOf(frames));
+      rest = subtract(rest, intersect([{ start: 0, end: bytes }], lacking));
     }
     return subtract(all, rest);
   }

@@ -3,11 +3,12 @@
 import { basename, dirname } from "node:path";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
-import { containmentOf, type IndexedText, indexOf } from "../sameness/contained-range.js";
+import { containmentOf, hasAllLines, type IndexedText, indexOf } from "../sameness/contained-range.js";
+import { areCopies } from "../sameness/verdict.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
-import type { NewVersion } from "./new-version.js";
+import { type NewVersion, timesOf } from "./new-version.js";
 import { isVisible, type StreamMatcher } from "./stream-matcher.js";
 
 /** Of the other logs in the directory, this many of the newest are compared. All rotated files of the log itself are. */
@@ -16,6 +17,8 @@ const MAX_NEIGHBORS = 16;
 export interface MergedLog {
   readonly copy: StreamCopy;
   readonly range: ByteRange;
+  /** The text may lack lines of that range, and is not an edit of them. */
+  readonly isPartial: boolean;
 }
 
 const isBelow = (path: string, other: string): boolean =>
@@ -47,26 +50,43 @@ export async function mergeCandidates(
   return candidates;
 }
 
-/** Returns the candidates that the text has merged. It yields after each read. */
+/** Returns the candidates that the text has merged with the streams that it has `replaced` or `extended`. It yields after each read. */
 export async function* mergedLogs(
   version: NewVersion,
-  known: readonly StreamCopy[],
+  { replaced, extended }: Readonly<Record<"replaced" | "extended", readonly StreamCopy[]>>,
   candidates: readonly StreamCopy[],
   matcher: StreamMatcher,
 ): AsyncGenerator<void, readonly MergedLog[]> {
   const merged: MergedLog[] = [];
-  const indexes: IndexedText[] = [];
+  const indexes = new Map<StreamCopy, IndexedText>();
   for (const copy of candidates) {
     const text = matcher.textOf(copy);
-    const found = yield* version.containmentOf(copy, text, true);
-    if (found === undefined || found.ofLog < 0.5) continue;
+    // Only a new version of a log can be an edit of that log's earlier lines.
+    const isOwn = replaced.some(
+      (one) =>
+        one === copy ||
+        (isSameLog(one.stream.log, copy.stream.log) && (timesOf(copy)?.[0] ?? 0) < (timesOf(one)?.[0] ?? 1)),
+    );
+    const found = yield* version.containmentOf(copy, text, !isOwn);
+    const hasMost = found !== undefined && found.ofLog >= 0.5;
+    const hasAll = hasMost && found.range.start === 0 && found.range.end === text.size;
+    const changed = isOwn && !hasAll ? yield* version.changedRangeOf(copy, text) : undefined;
+    const range = changed ?? (hasMost || isOwn ? found?.range : undefined);
+    if (range === undefined) continue;
     // A program may write the same records to two logs, such as one for errors and one for everything.
     let isShared = false;
-    for (const [at, old] of [...known, ...merged.map((one) => one.copy)].entries()) {
-      indexes[at] ??= yield* indexOf(matcher.textOf(old));
-      isShared ||= (yield* containmentOf(text, indexes[at], copy.recordFormat)) !== undefined;
+    const others = [...(isOwn ? [] : extended), ...merged.map((one) => one.copy)].filter(
+      (one) => !areCopies(one.stream, copy.stream),
+    );
+    for (const old of [...replaced, ...others]) {
+      if (isShared || old === copy || !isVisible(old.stream)) continue;
+      const index = indexes.get(old) ?? (yield* indexOf(matcher.textOf(old)));
+      indexes.set(old, index);
+      isShared = (yield* containmentOf(text, index, copy.recordFormat)) !== undefined;
     }
-    if (!isShared) merged.push({ copy, range: found.range });
+    if (isShared) continue;
+    const isEdited = isOwn && (hasMost || changed !== undefined);
+    merged.push({ copy, range, isPartial: !isEdited && !(yield* hasAllLines(text, range, version.text)) });
   }
   return merged;
 }

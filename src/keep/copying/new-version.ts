@@ -1,5 +1,6 @@
 /** A text that may replace some streams, or contain their lines. Its methods yield after each read. */
 
+import type { ByteRange } from "../../job/tree.js";
 import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import {
   type Containment,
@@ -9,7 +10,14 @@ import {
   sampledShareOf,
 } from "../sameness/contained-range.js";
 import { joinBounds } from "../sameness/moved-forgotten.js";
-import { type ComparedText, isEditOfUnordered, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
+import {
+  type ComparedText,
+  isEditOfUnordered,
+  isInTimeOrder,
+  type OldText,
+  rewrittenRange,
+} from "../sameness/rewritten-range.js";
+import { rangeByTimes } from "../sameness/timed-records.js";
 import type { Stream, TimeBounds } from "../segments/segment-format.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 
@@ -18,6 +26,11 @@ export function timesOf(copy: StreamCopy): TimeBounds | undefined {
   const { first, last } = copy.stream.forgotten ?? {};
   return joinBounds([first?.times, last?.times, ...copy.sealedFrames().map(({ times }) => times)]);
 }
+
+const joined = (one: ByteRange, other: ByteRange): ByteRange => ({
+  start: Math.min(one.start, other.start),
+  end: Math.max(one.end, other.end),
+});
 
 export class NewVersion {
   readonly text: ComparedText;
@@ -40,11 +53,21 @@ export class NewVersion {
     if (!needsLines && (await this.overlaps(copy)) && (await isEditOfUnordered(old, this.text, copy.recordFormat)))
       return { start: 0, end: old.size };
     const found = yield* this.containmentOf(copy, old, false);
+    const hasAll = found?.range.start === 0 && found.range.end === old.size && found.ofLog >= 0.5;
+    // Parsing every timestamp is slow, so this is skipped for a log that was merely trimmed or restored.
+    const mayHaveMoved =
+      edited === undefined || (2 * this.text.size > old.size && !(await this.#areInOrder(old, copy.recordFormat)));
+    const changed = !needsLines && !hasAll && mayHaveMoved ? yield* this.changedRangeOf(copy, old) : undefined;
+    if (changed !== undefined) return joined(changed, edited ?? changed);
     if (found === undefined || (needsLines && !found.hasTwoTimes)) return needsLines ? undefined : edited;
     if (Math.max(found.ofLog, found.ofOther) < 0.5) return edited;
     if (!found.hasTwoTimes) return edited ?? { ...found.range, cause: "doubt" };
-    const { start, end } = edited ?? found.range;
-    return { start: Math.min(start, found.range.start), end: Math.max(end, found.range.end) };
+    return joined(found.range, edited ?? found.range);
+  }
+
+  /** Returns the range of a stream whose timestamps this text has, wherever they are. */
+  async *changedRangeOf(copy: StreamCopy, old: OldText): AsyncGenerator<void, ByteRange | undefined> {
+    return (await this.overlaps(copy)) ? yield* rangeByTimes(old, this.text, copy.recordFormat) : undefined;
   }
 
   /** Whether the times of a stream and of the ends of this text overlap. Undefined if either has none. */
@@ -68,6 +91,10 @@ export class NewVersion {
     this.#index ??= yield* indexOf(this.text);
     if ((needsMost || overlaps === undefined) && (yield* sampledShareOf(old, this.#index)) < 0.5) return undefined;
     return yield* containmentOf(old, this.#index, copy.recordFormat);
+  }
+
+  async #areInOrder(old: OldText, format: string): Promise<boolean> {
+    return (await isInTimeOrder(old, format)) && (await isInTimeOrder(this.text, format));
   }
 
   /** Returns the complete lines at its start and at its end. */

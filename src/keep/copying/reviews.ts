@@ -34,6 +34,8 @@ export interface Review {
   firstBytes?: number;
   /** The file has been seen before, with less text. */
   readonly isLate?: boolean;
+  /** The file was truncated during a run, so only the frames have the text. */
+  isTruncated?: boolean;
   /** It ends at this monotonic time, unless the stream still grows along another. */
   untilMs: number;
 }
@@ -41,8 +43,10 @@ export interface Review {
 const IDLE_MS = 200;
 
 /** The file has its text sooner than the frames do. */
-const plainTextOf = (copy: StreamCopy, { file }: Review): TrackedFile["text"] =>
-  file?.reader?.copy === copy && !file.reader.isDecoded && !file.reader.isShorter ? file.text : undefined;
+const plainTextOf = (copy: StreamCopy, { file, isTruncated }: Review): TrackedFile["text"] =>
+  !isTruncated && file?.reader?.copy === copy && !file.reader.isDecoded && !file.reader.isShorter
+    ? file.text
+    : undefined;
 
 const sizeOf = (copy: StreamCopy, review: Review): number =>
   (plainTextOf(copy, review) && review.file?.stat.size) ?? copy.keptBytes;
@@ -107,9 +111,13 @@ export class Reviews {
     const review = this.open.get(copy);
     if (review === undefined) return;
     const size = sizeOf(copy, review);
+    let readBytes = size;
     const read: ComparedText["read"] = (offset, length) => {
       const bytes = plainTextOf(copy, review)?.read(offset, Math.max(0, Math.min(length, size - offset)));
-      return bytes !== undefined && review.file?.isIntact ? bytes : copy.read(offset, length);
+      if (bytes !== undefined && review.file?.isIntact) return bytes;
+      review.isTruncated ||= bytes !== undefined;
+      readBytes = Math.min(readBytes, copy.keptBytes);
+      return copy.read(offset, length);
     };
     if (size > review.comparedBytes) yield* this.#compare(copy, review, { size, read });
     const { log } = copy.stream;
@@ -119,11 +127,13 @@ export class Reviews {
         copy: {
           stream: { id },
         },
+        range,
       }) => {
         const { path = "", isGone = false } = this.#context.table.find(id)?.stream ?? {};
         const place = review.file?.replaced?.place ?? review.file?.log ?? log;
         return (
           (isGone && isRotationOf(path, place)) ||
+          (range !== undefined && range.cause === undefined && this.#matcher.isHalfCopied(id)) ||
           [place, log].some((name) => /^(?:|~|\.bak|\.orig)$/.test(path.replace(name, "")))
         );
       },
@@ -143,7 +153,7 @@ export class Reviews {
     // If the new version is lost before it is copied, its gap must cover the hidden lines.
     if (isNewVersion && review.file !== undefined && copy.keptBytes < size)
       review.file.readAtMs = this.#context.horizonMs(log);
-    review.reviewedBytes = size;
+    review.reviewedBytes = readBytes;
     if (this.#context.clock.nowMs() > review.untilMs) this.open.delete(copy);
   }
 

@@ -14,7 +14,7 @@ import { FileEndings } from "./file-endings.js";
 import { FileTracker } from "./file-tracker.js";
 import { HeldLines } from "./held-lines.js";
 import { PlainReader } from "./plain-reader.js";
-import { Reviews } from "./reviews.js";
+import { type Review, Reviews } from "./reviews.js";
 import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
 import { HEAD_BYTES, isRotationOf, StreamMatcher } from "./stream-matcher.js";
 import { type Takeover, Takeovers } from "./takeovers.js";
@@ -315,11 +315,13 @@ export class SourceCopier implements Copier {
     );
   }
 
-  /** Likewise for the rotated copy of a new version that is still being compared with its log. */
+  /** Likewise for the rotated copy of a new version that is still being compared with its log, or has no text to compare yet. */
   #followsEdit(file: TrackedFile): boolean {
     const isOriginal = (key: TrackedFile | StreamCopy): boolean =>
-      "text" in key && key !== file && !key.isListed && key.isPending && isRotationOf(key.log, file.log);
-    return file.isRotated && [...this.#tasks.keys()].some(isOriginal);
+      "text" in key && key !== file && key.isPending && isRotationOf(key.log, file.log);
+    const isUnread = ([{ keptBytes }, { file: next, predecessors }]: [StreamCopy, Review]): boolean =>
+      keptBytes === 0 && predecessors.length > 0 && !!next && isRotationOf(next.log, file.log) && this.hasBacklog(next);
+    return file.isRotated && ([...this.#tasks.keys()].some(isOriginal) || [...this.#reviews.open].some(isUnread));
   }
 
   async #advance(
@@ -377,7 +379,9 @@ export class SourceCopier implements Copier {
     }
   }
 
-  #onBound(...[file, { continues, predecessors, former, compared }]: Parameters<AdmissionParts["onBound"]>): void {
+  #onBound(
+    ...[file, { continues, predecessors, former, compared, comparedBytes }]: Parameters<AdmissionParts["onBound"]>
+  ): void {
     const { copy } = file;
     if (copy === undefined) return;
     this.#matcher.orphaned.delete(copy.stream.id);
@@ -390,7 +394,7 @@ export class SourceCopier implements Copier {
       this.#reviews.add(copy, {
         file,
         predecessors,
-        comparedBytes: mayGrowIntoRepeat ? file.stat.size : Number.POSITIVE_INFINITY,
+        comparedBytes: mayGrowIntoRepeat ? comparedBytes : Number.POSITIVE_INFINITY,
       });
     this.#reviews.postponed.add(copy, { file, predecessors }, compared);
   }

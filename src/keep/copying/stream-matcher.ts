@@ -46,8 +46,8 @@ function originalNameOf(path: string): string | undefined {
       : undefined;
 }
 
-/** As in `app.log.4711`, which looks like a rotated name. Rotation does not count that far, and a date is longer. */
-export const hasProcessId = (path: string): boolean => /[._-][1-9]\d{3,6}$/.test(path);
+/** As in `app.log.4711`, which looks like a rotated name. Rotation does not count that far, a date is longer, and a time follows a date. */
+export const hasProcessId = (path: string): boolean => /[._-][1-9]\d{3,6}$/.test(path) && !/\d{8}[_-]\d{6}$/.test(path);
 
 /** Whether rotation gives the name `rotated` to a log at `path`, in its directory or below. */
 export const isRotationOf = (path: string, rotated: string): boolean =>
@@ -198,14 +198,17 @@ export class StreamMatcher {
 
   /** Returns the latest streams whose files ended under a name, or under the name that it has after rotation. */
   endedAt(name: string): readonly StreamCopy[] {
-    const original = originalNameOf(name);
+    const original = hasProcessId(name) ? undefined : originalNameOf(name);
+    // Its new version may have been truncated before it was copied.
+    const hasJustForgotten = ({ id, forgotten, withdrawn }: Stream): boolean =>
+      forgotten !== undefined && withdrawn === undefined && [...this.#files].some(({ copy }) => copy?.stream.id === id);
     const hasEnded = (stream: Stream): boolean =>
       stream.isGone &&
       (original === undefined
         ? stream.path === name
         : stream.path.endsWith(original) && isRotationOf(stream.path, name)) &&
       stream.format?.encoding === undefined &&
-      isVisible(stream);
+      (isVisible(stream) || (original !== undefined && hasJustForgotten(stream)));
     return this.#table
       .filter(hasEnded)
       .toSorted((one, other) => one.mtimeMs - other.mtimeMs)
@@ -233,6 +236,13 @@ export class StreamMatcher {
     if (file.replaced?.copy === copy || copy.stream.forgotten !== undefined) return false;
     const wasPrepared = !isRotatedPath(file.log) && file.stat.ctimeMs - file.stat.mtimeMs > PREPARED_MS;
     return !wasPrepared && ![...this.#files].some((other) => other.copy === copy);
+  }
+
+  /** Whether a file has the start of a stream, as a copy does while it is written. */
+  isHalfCopied(id: string): boolean {
+    return [...this.#files].some(
+      ({ isListed, reader }) => isListed && reader?.copy.stream.id === id && reader.isShorter,
+    );
   }
 
   /** Returns the ranges that were forgotten in the streams that this one repeats. It has them if it was kept before that was known. */

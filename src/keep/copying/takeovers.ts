@@ -99,6 +99,8 @@ export class Takeovers {
         this.#tracker.reportProblem(`"${file.path}" cannot be read: ${messageOf(error)}`),
       );
       if (takeover !== undefined) yield takeover;
+      // The file has continued the stream of this log under another name.
+      else if (file.copy?.stream.log === file.path) file.log = file.path;
     }
     if (this.#tracker.isMounted) this.#unkeptPaths = new Set();
   }
@@ -175,13 +177,16 @@ export class Takeovers {
     // The log may have been rotated before the keeper saw that it was replaced.
     const isOriginal = (old: TrackedFile): boolean => isRotationOf(old.path, path) || (isRotated && old.log === family);
     const rotated = isRenamed ? missing.filter(isOriginal) : [];
+    // A rotated file also has the name of its log, but is the likely original only if no removed file is.
+    let fallback: Omit<Replacement, "drafts"> | undefined;
     for (const old of [...replaced, ...rotated]) {
       const place = replaced.includes(old) ? path : isRotationOf(old.path, path) ? old.path : family;
       // A renamed log has the rule of its first name.
       const log = this.#context.globOf(logOf(old)) === this.#context.globOf(place) ? place : logOf(old);
       if (log === first || old.log === first) continue;
       const isTemporary = isRenamed && old.log === path && this.#looksTemporary(file, old, others(first));
-      if (isTemporary || (await this.#isNewVersion(file, old, place, others(first).length === 0)))
+      if (isTemporary && old.isRotated) fallback ??= { log, place, old: old.copy };
+      else if (isTemporary || (await this.#isNewVersion(file, old, place, others(first).length === 0)))
         return this.#takeOver(file, { log, place, old: old.copy, drafts: await this.#earlierDrafts(file, old.copy) });
     }
     // The log may have been removed long before.
@@ -196,6 +201,8 @@ export class Takeovers {
         continue;
       return this.#takeOver(file, { log, place, old, drafts: await this.#earlierDrafts(file, old) });
     }
+    if (fallback !== undefined)
+      return this.#takeOver(file, { ...fallback, drafts: await this.#earlierDrafts(file, fallback.old) });
     const wasUnkept = isRenamed && replaced.length === 0 && this.#unkeptPaths.has(path);
     return wasUnkept && this.#looksTemporary(file, undefined, others(first))
       ? this.#takeOver(file, { log: path, place: path, old: undefined, drafts: [] })

@@ -1,5 +1,6 @@
 /** Looks up lines by a hash of their text, to compare texts whose lines are in different orders. */
 
+import type { ByteRange } from "../../job/tree.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
 import type { ComparedText } from "./rewritten-range.js";
 
@@ -21,6 +22,8 @@ export interface HashedLine {
 
 /** The lines whose hash has the remainder `index` when it is divided by `count`. */
 export type Share = Readonly<Record<"index" | "count", number>>;
+
+export const ALL_LINES: Share = { index: 0, count: 1 };
 
 export function sharesOf(bytes: number): readonly [Share, ...Share[]] {
   const count = Math.max(1, Math.ceil(bytes / INDEXED_BYTES));
@@ -44,9 +47,11 @@ export async function* visitLines(
   text: ComparedText,
   share: Share,
   visit: (line: HashedLine) => void,
+  range: ByteRange = { start: 0, end: text.size },
 ): AsyncGenerator<void, void> {
-  for (let base = 0; base < text.size; ) {
-    const bytes = await text.read(base, Math.min(READ_BYTES, text.size - base));
+  const size = Math.min(range.end, text.size);
+  for (let base = range.start; base < size; ) {
+    const bytes = await text.read(base, Math.min(READ_BYTES, size - base));
     const limit = bytes.lastIndexOf(NEWLINE) + 1 || bytes.length;
     if (limit === 0) return;
     for (let next = 0; next < limit; ) {
@@ -59,7 +64,7 @@ export async function* visitLines(
         visit({ hash, start: base + start, end: base + end, text: () => bytes.subarray(start, end) });
     }
     base += limit;
-    if (base < text.size) yield;
+    if (base < size) yield;
   }
 }
 

@@ -35,6 +35,13 @@ const isPackable = ({ stream, allFrames }: KeptStream): boolean =>
   allFrames.size > 0 &&
   [...allFrames].every(({ times, segment }) => times !== undefined && segment.isMerged);
 
+/** A keeper that lacked a segment may have ended a stream too early. Once that segment is restored, its entry describes the text. */
+function latestEntry(earlier: Stream, later: Stream): Stream {
+  const { fingerprint, format, origin, mtimeMs, isGone } = earlier;
+  const isBehind = later.isGone && (later.fingerprint?.offset ?? Infinity) < (fingerprint?.offset ?? 0);
+  return isBehind ? { ...later, fingerprint, format, origin, mtimeMs, isGone } : later;
+}
+
 /** All frames get the same shape, and share their stream's ID. */
 function keptFrame(frame: Frame, stream: string, segment: Segment): KeptFrame {
   const { offset, bytes, at, storedBytes, crc32, textCrc32, holes, lines, times, rule } = frame;
@@ -122,7 +129,12 @@ export class KeptStreams {
       this.#unpacked.set(stream.id, kept);
       kept.entries += 1;
       // The number of a provisional segment must not outrank those that replace it.
-      if (kept.commit <= footer.last) Object.assign(kept, { stream, commit: footer.isProvisional ? 0 : footer.last });
+      if (kept.commit > footer.last) kept.stream = latestEntry(stream, kept.stream);
+      else
+        Object.assign(kept, {
+          stream: latestEntry(kept.stream, stream),
+          commit: footer.isProvisional ? 0 : footer.last,
+        });
     }
     for (const listed of frames) {
       const kept = this.#find(listed.stream);

@@ -91,8 +91,13 @@ export interface Stream {
   readonly omitted?: readonly ByteRange[] | undefined;
   /** The earlier streams whose text this one starts with. */
   readonly repeats?: readonly Repeat[] | undefined;
-  /** Another stream has the lines of this range among its first `bytes`, in any order. A query that reads both skips the range. */
-  readonly mergedInto?: (ByteRange & { readonly stream: string; readonly bytes: number }) | undefined;
+  /**
+   * Another stream has the lines of this range among its first `bytes`, in any order. A query that reads both skips the range. If
+   * the other may lack some of them, the merge `isPartial`, and the query only has a note.
+   */
+  readonly mergedInto?:
+    | (ByteRange & { readonly stream: string; readonly bytes: number; readonly isPartial?: boolean })
+    | undefined;
   /** A longer file has replaced its file, and may be a job's next run instead. */
   readonly mayBeRerun?: boolean | undefined;
   /**

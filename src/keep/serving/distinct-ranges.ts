@@ -105,6 +105,13 @@ export class DistinctRanges {
       }
       const merger = this.#mergerOf(one.stream);
       if (one.fileBytes > 0 && merger?.fileBytes === 0) noteCopy(one, merger);
+      const partial = one.stream.mergedInto?.isPartial ? this.#read.get(one.stream.mergedInto.stream) : undefined;
+      if (
+        partial !== undefined &&
+        partial.stream.withdrawn === undefined &&
+        (one.offered ?? partial.offered) !== undefined
+      )
+        notes.add(`"${partial.path}" has many of the lines of "${one.path}", and those are counted twice.`);
       for (const repeat of repeats) {
         const [finding, other] = [this.#findingOf(one.stream.id, repeat), this.#read.get(repeat.stream)];
         if (finding === "doubtful") noteCopy(one, other);
@@ -128,8 +135,16 @@ export class DistinctRanges {
     const merger = mergedInto && this.#read.get(mergedInto.stream);
     if (mergedInto === undefined || merger === undefined || merger.stream.withdrawn !== undefined) return undefined;
     const { fileBytes, offered, stream } = merger;
+    // The other stream may have a rule with a shorter retention.
+    if (mergedInto.isPartial || this.#hasExpired(merger, mergedInto.bytes)) return undefined;
     const keptBytes = offered === undefined ? 0 : (stream.fingerprint?.offset ?? stream.end ?? offered.end);
     return Math.max(fileBytes, keptBytes) >= mergedInto.bytes ? merger : undefined;
+  }
+
+  /** Whether any of the first `bytes` of a stream are in neither a file nor a segment, and were not forgotten. */
+  #hasExpired({ stream, fileBytes, offered }: ReadStream, bytes: number): boolean {
+    const lacking = [{ start: fileBytes, end: Math.min(bytes, offered?.start ?? 0) }];
+    return subtract(lacking, this.#known.forgottenOf(stream.id)).length > 0;
   }
 
   /** Whether a stream repeats another, also through the streams that were kept again from its own file. */

@@ -28,6 +28,8 @@ export class Draft {
   readonly path: string;
   /** Whether it has sorted or merged the records. */
   readonly isRearranged: boolean;
+  /** Whether its text differs from that of the log. */
+  readonly isChanged: boolean;
   /** The lines of the temporary file. Queries may return them in addition to those of the log. */
   readonly entries: readonly Entry[];
   /** Each record of the log, and its new text unless the edit deletes it. */
@@ -54,8 +56,7 @@ export class Draft {
       log.mayMove && random.chance(0.4) ? random.pick(Object.keys(ORDERS)) : "same",
     );
     this.isRearranged = order !== "same" || files.length > 1;
-    // Lines that have moved are recognized only by their text.
-    const changes = this.isRearranged ? ["none"] : ["one", ...(log.isTimed ? ["all"] : [])];
+    const changes = this.isRearranged ? ["none", "one", "all"] : ["one", ...(log.isTimed ? ["all"] : [])];
     const edit = script.text("edit", changes[0] ?? "", () =>
       random.pick([...changes, ...(inner.length > 0 ? ["delete"] : [])]),
     );
@@ -65,6 +66,7 @@ export class Draft {
       if (edit === "none" || (edit !== "all" && entry !== chosen)) return [entry, entry.line];
       return [entry, edit === "delete" ? undefined : entry.line.replace("paid", "****")];
     });
+    this.isChanged = files.length > 1 || this.#versions.some(([, line], index) => line !== records[index]?.line);
     this.entries = this.#versions.flatMap(([, line]): Entry | [] =>
       line === undefined ? [] : { team, line, wallMs, isRerun: false, fate: "optional", isDraft: true },
     );
@@ -74,21 +76,18 @@ export class Draft {
     for (const note of ["copy", "replica"] as const) for (const one of [own, team]) ledger.alarms.allowNote(one, note);
   }
 
-  get isChanged(): boolean {
-    return this.isRearranged || this.#versions.some(([old, line]) => line !== old.line);
-  }
-
   /** Updates the ledger for the rename, and returns the log's new records. `record` adds a record to the ledger. */
   replace(record: (line: string) => Entry): Entry[] {
     for (const entry of this.entries) entry.fate = "erased";
     return this.#versions.flatMap(([old, line]) => {
-      const { fate, team, draftPaths = [] } = old;
+      const { fate, team, wasForgotten, draftPaths = [] } = old;
       if (line !== old.line) old.fate = "erased";
-      if (fate === "forgotten") this.#ledger.alarms.allowNote(team, "erased");
+      if (wasForgotten) this.#ledger.alarms.allowNote(team, "erased");
       if (line === undefined) return [];
       const entry = line === old.line ? old : record(line);
       if (fate !== "safe" && fate !== "exposed") entry.fate = fate;
       if (fate === "off") this.#ledger.alarms.allowNote(team, "temporary");
+      entry.wasForgotten = wasForgotten;
       entry.draftPaths = [...draftPaths, this.path];
       return entry;
     });

@@ -18,6 +18,8 @@ export interface Entry {
    * - `erased`: it was edited, forgotten or has expired, and must not be returned.
    */
   fate: "safe" | "exposed" | "unkept" | "forgotten" | "off" | "optional" | "erased";
+  /** `forget` has matched it, although a fault or its expiry has given it another fate. */
+  wasForgotten?: boolean | undefined;
   /** When its file was removed. Undefined while a file has it. */
   removedMs?: number | undefined;
   /** Queries read a damaged archive from its segments. */
@@ -104,6 +106,7 @@ export class Ledger {
 
   forget(lines: ReadonlySet<string>): void {
     for (const entry of this.entries.filter(({ line, fate }) => fate !== "erased" && lines.has(line))) {
+      entry.wasForgotten = true;
       if (entry.removedMs !== undefined) entry.fate = "erased";
       else if (entry.fate === "safe") entry.fate = "forgotten";
       else if (entry.fate === "exposed") entry.fate = "unkept";

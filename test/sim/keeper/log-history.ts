@@ -381,7 +381,7 @@ export class LogHistory {
 
   /** Brings back a deleted file, or an earlier state of it, which its program may continue. */
   *#restore(): Calls {
-    const all = this.#deleted.pop()?.entries ?? [];
+    const { entries: all = [], path: former = "" } = this.#deleted.pop() ?? {};
     if (all.some(({ fate }) => fate !== "safe" && fate !== "exposed") || all.length === 0) return;
     const draw = (): number =>
       this.#random.chance(0.5) ? all.length : this.#random.integer(this.bannerLines + 2, all.length);
@@ -390,7 +390,8 @@ export class LogHistory {
     if (entries.length < all.length || all.some(({ fate }) => fate === "exposed"))
       this.#ledger.alarms.allowNote(this.team, "replica");
     this.#count += 1;
-    const isLive = this.#live === undefined && this.#happens("live", 0.5);
+    // A replica that takes the name of the log looks like an edit (docs/keeping.md#limits).
+    const isLive = this.#live === undefined && !former.includes("-replica") && this.#happens("live", 0.5);
     const file = {
       path: `${this.team}/${isLive ? this.#name : `restored/${this.#id}-copy${this.#count}`}.log`,
       entries,
