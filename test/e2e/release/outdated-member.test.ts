@@ -24,8 +24,11 @@ test.skipIf(RELEASED === undefined)(
     }
     await cluster.converge();
     const refusal = { code: 5, stdout: "", stderr: expect.stringMatching(/upgrade old/i) };
+    // A new member is skipped until the others learn that one of them has reached it.
     for (const name of Object.keys(checkouts))
-      expect(await cluster.run(name, ["query", COUNT]), name).toMatchObject(refusal);
+      await expect
+        .poll(() => cluster.run(name, ["query", COUNT]), { timeout: 90_000, interval: 500 })
+        .toMatchObject(refusal);
     expect(await cluster.run("new", ["query", COUNT, "--allow-incomplete"])).toMatchObject({
       code: 4,
       stdout: '{"n":20}\n',
