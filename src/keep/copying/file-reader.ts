@@ -1,11 +1,13 @@
 /** Appends the final records of a file to the stream that it is bound to. */
 
+import { isRotatedPath } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Fingerprint } from "../../sources/follow/fingerprint.js";
 import type { Outlook } from "../../tail/complete-records.js";
 import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges, joinSpans, outlineOf } from "../sameness/forgotten-text.js";
 import { startHashOf } from "../sameness/nominate.js";
+import type { Stream } from "../segments/segment-format.js";
 import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -78,6 +80,13 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
     return omitted !== undefined || repeats.some(({ stream }) => this.context.table.find(stream)?.stream.forgotten);
   }
 
+  /** Whether the rule of another log, such as a temporary file that became this one, must not remove text from this one. */
+  #outlives(other: Stream): boolean {
+    const [{ log }, { context }] = [this.copy.stream, this];
+    const hasOtherRule = isRotatedPath(log) && context.globOf(other.log) !== context.globOf(log);
+    return (context.isOff(other.log) || hasOtherRule) && !isNamedAfter(other, log);
+  }
+
   #findRemoved(): readonly ByteRange[] {
     const all = [{ start: 0, end: Number.POSITIVE_INFINITY }];
     let rest: readonly ByteRange[] = all;
@@ -85,9 +94,9 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
       const original = isDoubtful ? undefined : this.context.table.find(stream);
       if (original === undefined) continue;
       const frames = original.sealedFrames();
-      // The rule of another log, such as a temporary file, does not apply to this one.
-      const wasUnkept = this.context.isOff(original.stream.log) && !isNamedAfter(original.stream, this.copy.stream.log);
-      const lacking = wasUnkept ? forgottenRanges(original.stream, frames) : subtract(all, coverageOf(frames));
+      const lacking = this.#outlives(original.stream)
+        ? forgottenRanges(original.stream, frames)
+        : subtract(all, coverageOf(frames));
       rest = subtract(rest, intersect([{ start: 0, end: bytes }], lacking));
     }
     return subtract(all, rest);

@@ -52,6 +52,9 @@ const logOf = (file: TrackedFile): string => (file.copy?.stream ?? file).log;
 const extendsName = (name: string, path: string): boolean =>
   name.startsWith(path) && /^[._-]\d+$/.test(name.slice(path.length));
 
+const isTemporaryAt = (name: string, { log, path, withdrawn }: Stream): boolean =>
+  log === name && path === name && withdrawn === undefined;
+
 const isWrittenAtOnce = ({ copy, stat }: TrackedFile): boolean =>
   (copy?.stream ?? stat).mtimeMs - stat.birthtimeMs < WRITING_MS;
 
@@ -125,12 +128,11 @@ export class Takeovers {
         const hasForgotten = intersect(coverageOf(draft.sealedFrames()), provenForgotten(copy)).length > 0;
         if (!addsOnlyForgotten(draft, copy) || !(hasForgotten || this.#wasRotatedTo(draft, log))) continue;
         for (const file of files) this.#tracker.delete(file);
-        draft.discardUncommitted();
-        this.#withdraw(draft, {
-          origin: undefined,
-          omitted: undefined,
-          withdrawn: hasForgotten ? "forgotten" : "replaced",
-        });
+        const withdrawn = hasForgotten ? "forgotten" : "replaced";
+        for (const one of this.#withEarlierCopies([draft], draft.stream.log)) {
+          one.discardUncommitted();
+          this.#withdraw(one, { origin: undefined, omitted: undefined, withdrawn });
+        }
         const temporary = draft.stream.log;
         if (hasForgotten && draft.sealedFrames().length > 0) {
           copy.update({ erasedCopy: { path: temporary, atMs: clock.wallMs() } });
@@ -269,8 +271,7 @@ export class Takeovers {
     if (old === undefined || !this.#hasForgotten(old)) return [];
     const { table } = this.#context;
     const inUse = new Set([...this.#tracker.files].flatMap(({ isListed, copy }) => (isListed && copy) || []));
-    const isDraft = ({ log, path, withdrawn }: Stream): boolean =>
-      log === file.log && path === log && withdrawn === undefined;
+    const isDraft = (stream: Stream): boolean => isTemporaryAt(file.log, stream);
     const drafts: StreamCopy[] = [];
     for (const copy of table.filter(isDraft, [lookupKey("log", file.log)]).map((stream) => table.open(stream))) {
       if (inUse.has(copy) || copy === old) continue;
@@ -312,14 +313,23 @@ export class Takeovers {
   /** Returns the streams that a file had under its first name. A node that has lost its positions copies a file again. */
   #copiesOf({ copy, log, origin, stat }: TrackedFile): readonly StreamCopy[] {
     const { table } = this.#context;
-    const isTemporary = (stream: Stream): boolean =>
-      stream.log === log && stream.path === log && stream.withdrawn === undefined;
-    const unchanged = table.filter((one) => one.origin === origin && one.mtimeMs === stat.mtimeMs && isTemporary(one));
-    const copies = new Set([...(copy === undefined ? [] : [copy]), ...unchanged.map((stream) => table.open(stream))]);
+    const unchanged = table.filter(
+      (one) => one.origin === origin && one.mtimeMs === stat.mtimeMs && isTemporaryAt(log, one),
+    );
+    return this.#withEarlierCopies(
+      [...(copy === undefined ? [] : [copy]), ...unchanged.map((stream) => table.open(stream))],
+      log,
+    );
+  }
+
+  /** Adds the streams of the temporary name `log` that the given ones repeat in full. */
+  #withEarlierCopies(given: readonly StreamCopy[], log: string): readonly StreamCopy[] {
+    const [{ table }, copies] = [this.#context, new Set(given)];
     for (const { stream: later } of copies) {
       for (const { stream, bytes, isDoubtful } of later.repeats ?? []) {
         const earlier = isDoubtful ? undefined : table.find(stream);
-        if (earlier !== undefined && isTemporary(earlier.stream) && bytes >= earlier.keptBytes) copies.add(earlier);
+        if (earlier !== undefined && isTemporaryAt(log, earlier.stream) && bytes >= earlier.keptBytes)
+          copies.add(earlier);
       }
     }
     return [...copies];

@@ -84,8 +84,9 @@ export async function* startsInOrder(
   let [from, skipped] = [0, 0];
   for (const { timeMs } of before) {
     const index = after.indexOf(timeMs, from);
-    if (index < 0) skipped += 1;
-    else from = index + 1;
+    if (index >= 0) from = index;
+    else if (after.includes(timeMs)) return false;
+    else skipped += 1;
   }
   return skipped === 0 || 2 * skipped < before.length;
 }
