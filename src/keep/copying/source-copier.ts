@@ -10,6 +10,7 @@ import type { SourceFiles } from "../streams/keeper-ports.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { type AdmissionParts, admit, type Delay } from "./admission.js";
 import { DecodingReader } from "./decoding-reader.js";
+import { takeOwnForgotten } from "./edited-text.js";
 import { FileEndings } from "./file-endings.js";
 import { FileTracker } from "./file-tracker.js";
 import { HeldLines } from "./held-lines.js";
@@ -73,6 +74,8 @@ export class SourceCopier implements Copier {
       onReplaced: (file, how, path) => {
         this.changes.replaced.set(file, nextChange());
         if (how === "truncated") this.#matcher.truncated.add(file);
+        // The forgotten ranges of a temporary file do not apply to the next text of its inode.
+        if (how === "truncated" && file.replaced !== undefined) takeOwnForgotten(undefined, file, context.table);
         this.#endings.lose(file, how, path);
       },
       onRenamed: (file) => this.#takeovers.arrivals.add(file),
