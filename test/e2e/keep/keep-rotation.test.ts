@@ -145,7 +145,8 @@ test("A log that changes its fields gives the same answers once it is removed", 
 
 test("An archive that is cut short costs only its last lines, and is named", async () => {
   writeFileSync(at("cut/app.log.1.gz"), gzipSync(numberedLines(0, 5_000)).subarray(0, -500));
-  await cluster.run("a", ["forget", "nothing", "web:none", "--dry-run"]);
+  // Until the keeper has imported the archive, a query reads the file itself, and fails.
+  await cluster.until("a", "SELECT count(*) > 0 AS kept FROM 'web:cut/*'", [{ kept: true }]);
   const sql = "SELECT count(*) BETWEEN 4500 AND 4999 AND count(*) = max(n) + 1 AS most";
   const expected = { rows: [{ most: true }], notes: expect.stringMatching(/app\.log\.1\.gz.*be decoded/) };
   expect(await ask("cut/*", sql)).toEqual(expected);
