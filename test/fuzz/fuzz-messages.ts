@@ -109,6 +109,8 @@ const CONTROL: readonly (readonly [number, object])[] = [
     },
   ],
   [2, { kind: "beacon", jobs: [{ jobId: "j", manifestDigest: "d", doneBytes: 1, doneSpans: 1 }] }],
+  [2, { kind: "offer", incarnation: 1, records: [{ jobId: "j", version: "v" }] }],
+  [2, { kind: "offer-reply", incarnation: 1, records: [{ jobId: "j", version: "v", isStored: true }] }],
   [2, { kind: "retired", jobId: "j", manifestDigest: "d" }],
   [9, { scanned: ["a", "b"], split: ["c"] }],
 ];

@@ -255,6 +255,12 @@ function describeControl(control: ControlMessage | undefined, nameOf: (id: strin
       return `news ${membersOf(message.members)}`;
     case "retired":
       return `${nameOf(message.jobId)} is retired`;
+    case "offer":
+      return `offers ${message.records.map(({ jobId }) => nameOf(jobId)).join(", ")}`;
+    case "offer-reply":
+      return message.records
+        .map(({ jobId, isStored }) => `${isStored ? "stores" : "lacks"} ${nameOf(jobId)}`)
+        .join(", ");
     case "announce":
       return `${nameOf(message.jobId)} is ${message.state}`;
     case "beacon":

@@ -4,9 +4,10 @@ import { nodeId } from "../../src/base/ids.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
 import type { Cancel, Clock } from "../../src/ports/clock.js";
 import { RandomStream } from "../support/random-stream.js";
+import { replacing } from "./mutation.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
-import { addressOf, SimulatedNode } from "./simulated-node.js";
+import { addressOf, type NodeSetup, SimulatedNode } from "./simulated-node.js";
 import { SimulatedDisk } from "./simulated-store.js";
 import { SimulatedTime } from "./simulated-time.js";
 import { Tally } from "./tally.js";
@@ -37,6 +38,8 @@ export class FaultFreeCluster {
   scannedBytes = 0;
   /** Added to the duration of each merge and finish. */
   mergeDelayMs = 0;
+  /** Every job record that was sent to a peer. */
+  readonly replicas: { readonly to: string; readonly record: Uint8Array }[] = [];
   readonly sources: ToySources;
   readonly #files: readonly ToyFile[];
   readonly #leafMs: number;
@@ -62,7 +65,7 @@ export class FaultFreeCluster {
     return () => cancel();
   }
 
-  start(name: string, seed?: string): SimulatedNode {
+  start(name: string, seed?: string, changes: Partial<NodeSetup> = {}): SimulatedNode {
     const leafMs = this.#leafMs;
     const node = new SimulatedNode({
       id: nodeId(name),
@@ -83,8 +86,15 @@ export class FaultFreeCluster {
         taskMs: (leaves) => leafMs * leaves,
       },
       threads: 2,
+      ...changes,
       decorate: (ports) => ({
         ...ports,
+        exchange: replacing(ports.exchange, {
+          replicate: (to, record, done) => {
+            this.replicas.push({ to: to.id, record });
+            ports.exchange.replicate(to, record, done);
+          },
+        }),
         executor: {
           threads: ports.executor.threads,
           slices: ports.executor.slices,

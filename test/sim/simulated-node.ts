@@ -6,7 +6,7 @@ import type { Epoch } from "../../src/cluster/membership/epoch.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../../src/cluster/membership/stored-members.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
-import { PREVIOUS_REVISION } from "../../src/job/releases.js";
+import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
 import type { RandomStream } from "../support/random-stream.js";
@@ -148,7 +148,7 @@ export class SimulatedNode {
         sources: [{ name: "web", shared: true }],
         protocolVersion: PROTOCOL_VERSION,
         semanticsVersion: this.#setup.reportedSemantics ?? this.semantics,
-        revisions: { [PREVIOUS_REVISION]: 1 },
+        revisions: { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 },
         ...this.#setup.description,
       },
       seeds,

@@ -73,6 +73,7 @@ export class JobCore {
       this.#submits.notFound(nowMs, id);
       this.#clients.notFound(id, silent);
     }
+    this.#table.flowControl.offers.flush(this.#table.effects);
     return this.#table.effects;
   }
 

@@ -61,8 +61,10 @@ export interface JobEntry {
   readonly refusals: Set<NodeId>;
   /** The replica placement key under which all successors confirmed the current version. */
   settledIn: string | undefined;
-  /** When the current version was last sent to each successor. */
+  /** When the current version was last sent or offered to each successor. */
   readonly sentAtMs: Map<NodeId, number>;
+  /** The successors that were asked during the current repair whether they store this version. */
+  offers?: Map<NodeId, { readonly generation: number; attempts: number; isMissing: boolean }> | undefined;
   /** When the terminal record became visible here. */
   endedAtMs: number | undefined;
   /**

@@ -7,11 +7,19 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { treeShapeOf } from "../../job/manifest.js";
 import { isJobPhase, isTerminal } from "../../job/status.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
+import { generationOf } from "../member.js";
 import { isOverloaded } from "../placement/overload.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
-import { type BeaconEntry, beaconsOf, excerptNoticeOf, type JobAnnouncement, type JobMessage } from "./job-messages.js";
+import {
+  type BeaconEntry,
+  beaconsOf,
+  excerptNoticeOf,
+  type JobAnnouncement,
+  type JobMessage,
+  type ReplicaOffer,
+} from "./job-messages.js";
 import { compareStates, recordVersion } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
 
@@ -34,6 +42,12 @@ export class JobGossip {
         break;
       case "retired":
         this.#table.onRetired(nowMs, message);
+        break;
+      case "offer":
+        this.#onOffer(from, message);
+        break;
+      case "offer-reply":
+        this.#onOfferReply(from, message);
         break;
       case "announce":
         this.#onAnnouncement(nowMs, from, message);
@@ -144,6 +158,29 @@ export class JobGossip {
       if (node !== this.#table.view.self) entry.copies.set(node, { version, incarnation });
     }
     this.#table.settle(nowMs, entry);
+  }
+
+  #onOffer(from: NodeId, { incarnation, records: offered }: ReplicaOffer): void {
+    const records = offered.map(({ jobId, version }) => {
+      const entry = this.#table.get(jobId);
+      const isLatest = entry !== undefined && recordVersion(entry.record) === version;
+      return { jobId, version, isStored: isLatest && entry.copies.get(this.#table.view.self)?.version === version };
+    });
+    this.#table.effects.push({ kind: "send", to: from, message: { kind: "offer-reply", incarnation, records } });
+  }
+
+  /** Only records the answers. The next ticks act on them, at the pace of repairs. */
+  #onOfferReply(from: NodeId, { incarnation, records }: ReplicaOffer): void {
+    for (const { jobId, version, isStored } of records) {
+      const entry = this.#table.get(jobId);
+      const offer = entry?.offers?.get(from);
+      if (entry === undefined || recordVersion(entry.record) !== version) continue;
+      if (offer?.generation !== generationOf(incarnation)) continue;
+      offer.isMissing = isStored !== true;
+      if (!offer.isMissing) entry.copies.set(from, { version, incarnation });
+      // Other nodes let the originator go first, unless they have already waited for it.
+      else if (entry.isOriginator || entry.settledIn === undefined) entry.sentAtMs.set(from, Number.NEGATIVE_INFINITY);
+    }
   }
 
   #onBeacon(nowMs: number, from: NodeId, beacon: BeaconEntry): void {

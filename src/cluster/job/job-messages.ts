@@ -64,10 +64,27 @@ export interface Retirement {
   readonly manifestDigest: string;
 }
 
-export type JobMessage = JobAnnouncement | Beacon | Retirement;
+export interface OfferedRecord {
+  readonly jobId: JobId;
+  readonly version: string;
+  /** Set in a reply if this version is on the sender's disk. */
+  readonly isStored?: boolean;
+}
+
+/** Asks a successor which of these records it stores. Its reply repeats them. */
+export interface ReplicaOffer {
+  readonly kind: "offer" | "offer-reply";
+  /** The successor's incarnation, as known to the node that asks. */
+  readonly incarnation: number;
+  readonly records: readonly OfferedRecord[];
+}
+
+export type JobMessage = JobAnnouncement | Beacon | Retirement | ReplicaOffer;
 
 /** Keeps a beacon under the gossip limit of 64 KiB. */
 export const MAX_BEACON_JOBS = 300;
+/** Keeps an offer and its reply under the same limit. */
+export const MAX_OFFERED_RECORDS = 200;
 /** Maximum replicas listed in one announcement. */
 const MAX_COPIES = 64;
 
@@ -95,6 +112,7 @@ export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
     if (message?.kind === "announce") return isAnnouncement(message) ? message : undefined;
     if (message?.kind === "beacon") return isBeacon(message) ? message : undefined;
     if (message?.kind === "retired") return isRetirement(message) ? message : undefined;
+    if (message?.kind === "offer" || message?.kind === "offer-reply") return isOffer(message) ? message : undefined;
     return undefined;
   } catch {
     return undefined;
@@ -132,6 +150,12 @@ const isAnnouncement = (message: Partial<JobAnnouncement>): message is JobAnnoun
 
 const isRetirement = (message: Partial<Retirement>): message is Retirement =>
   isText(message.jobId) && isText(message.manifestDigest);
+
+const isOffer = (message: Partial<ReplicaOffer>): message is ReplicaOffer =>
+  Number.isSafeInteger(message.incarnation) &&
+  Array.isArray(message.records) &&
+  message.records.length <= MAX_OFFERED_RECORDS &&
+  message.records.every((record: Partial<OfferedRecord> | null) => isText(record?.jobId) && isText(record.version));
 
 const isBeacon = (message: Partial<Beacon>): message is Beacon =>
   Array.isArray(message.jobs) &&

@@ -225,6 +225,7 @@ export class JobTable {
     entry.isTransient = entry.record.manifest.isTransient === true;
     entry.changedAtMs = nowMs;
     entry.sentAtMs.clear();
+    entry.offers = undefined;
     entry.refusals.clear();
     entry.isOriginator = false;
     entry.settledIn = undefined;

@@ -7,6 +7,7 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import { RepairPace } from "./repair-pace.js";
+import { ReplicaOffers } from "./replica-offers.js";
 
 /** Estimated size of a record without its result. */
 const RECORD_BYTES = 2048;
@@ -47,6 +48,7 @@ interface Refusal {
 
 export class ReplicaFlowControl {
   readonly pace = new RepairPace();
+  readonly offers = new ReplicaOffers();
   readonly #protocol: Protocol;
   readonly #lanes = new Map<NodeId, Lane>();
   readonly #refusals = new Map<NodeId, Refusal>();
