@@ -26,7 +26,7 @@ import {
   type SettingSource,
 } from "../node/settings/config.js";
 import { ignoredSettings } from "../node/settings/ignored-settings.js";
-import { type Listeners, resolveListeners } from "../node/settings/listeners.js";
+import { type Listeners, loopbackWarning, resolveListeners } from "../node/settings/listeners.js";
 import { SETTING_NAMES } from "../node/settings/node-settings.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
@@ -191,15 +191,17 @@ async function main(): Promise<void> {
   process.on("unhandledRejection", (reason) => log.error({ reason: String(reason) }, "Unhandled promise rejection"));
   // Loaded lazily so that configuration errors are reported quickly, and so that a bundle loads the polyfill before the
   // libraries that need it.
-  const { startNode } = await import("../node/start-node.js");
+  const { startMovableNode } = await import("../node/start-movable-node.js");
   returnGarbage();
-  const node = await startNode(config, listeners, log, fail);
+  const node = await startMovableNode(config, listeners, log, fail);
   const { id, listen, grpc, http, name } = node.self;
   stopOnSignals(node, log);
   reloadOnSignal(node, log, config);
   process.stdout.write(`${JSON.stringify({ ready: true, id, listen, grpc, http })}\n`);
   log.info({ id, name, listen, grpc, http, insecure: config.insecure }, "The node is ready");
   if (node.founded !== undefined) invite(node.founded, config, listen);
+  const warning = await loopbackWarning(listeners, node.self, config.join);
+  if (warning !== undefined) log.warn({}, warning);
 }
 
 void main().catch(fail);

@@ -65,7 +65,14 @@ export interface NodeDescription {
   readonly isUntried?: boolean;
   /** Ports that other members cannot reach. Absent if there are none. */
   readonly blocked?: readonly BlockedPort[];
+  /** The gRPC addresses of other processes that have used this identity, and whose logs queries therefore lack. */
+  readonly twins?: readonly string[];
+  /** Only with `twins`: the identity began at another address, so this node may have displaced its original. */
+  readonly mayBeCopy?: boolean;
 }
+
+/** A machine image can have any number of copies. A record names only the first ones. */
+export const MAX_TWINS = 8;
 
 /** With the state `left`, marks a retired member. No other record can replace this incarnation. */
 const RETIRED_INCARNATION = Number.MAX_SAFE_INTEGER;

@@ -66,9 +66,12 @@ const WORDINGS = {
     `${withoutTime(parameters)}: some records in ${names} have none in a known layout.`,
     describe("If there is one, describe it", parameters),
   ],
-  "zone-suggested": (names, { offset, effect = "" }) => [
+  "zone-suggested": (names, { offset, effect = "", setting, source = "SOURCE" }) => [
     `The timestamps in ${names} have no time zone and were read as UTC, but the modification time suggests ${offset ?? "other zones"}.`,
-    `${ZONE_EFFECTS[effect] ?? ""}Pass --log-tz ${offset ?? "OFFSET"}, or the name of the zone.`,
+    (ZONE_EFFECTS[effect] ?? "") +
+      (setting === "node"
+        ? `Start each node with --log-tz ${source}=local. Only if all machines share a zone, pass --log-tz ${offset ?? "OFFSET"} here.`
+        : `Pass --log-tz ${offset ?? "OFFSET"}, or the name of the zone.`),
   ],
   "zone-local": (names) => [
     `The timestamps in ${names} are in local time according to the header, but were read as UTC.`,

@@ -30,6 +30,7 @@ export const NOTE_IMPORTANCE = {
   gaps: "missing",
   evicted: "missing",
   "node-alone": "missing",
+  "duplicate-identity": "missing",
   "no-match": "missing",
   "source-empty": "missing",
   "source-differs": "missing",
@@ -47,6 +48,7 @@ export const NOTE_IMPORTANCE = {
   "unlike-sample": "missing",
 
   "clock-skew": "warning",
+  "client-clock": "warning",
   "older-reading": "warning",
   "no-records-in-range": "warning",
   "not-a-field": "warning",

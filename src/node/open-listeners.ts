@@ -1,20 +1,25 @@
 /** Opens a node's gRPC, HTTP and peer-to-peer listeners. */
 
+import { isLoopback, parseHostPort } from "../base/host-port.js";
 import { messageOf } from "../base/message-of.js";
+import type { ExchangeServer } from "../generated/logmr/v1/exchange.js";
 import type { Log } from "../ports/log.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import { processClock } from "../runtime/clock.js";
+import { addressesOfHost, interfaceWith, isWildcard } from "../runtime/host-addresses.js";
 import type { Identity } from "../transport/libp2p/identity.js";
 import { GrpcExchange } from "./adapters/grpc/peers/exchange.js";
 import { type Audit, writeAudit } from "./adapters/grpc/services/audit-calls.js";
 import { type GrpcServer, openGrpcServer } from "./adapters/grpc/services/server.js";
 import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
+import type { TwinHandler } from "./adapters/libp2p/twin-streams.js";
 import type { AuditEntry } from "./data-dir/audit-log.js";
 import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
 import type { Listeners } from "./settings/listeners.js";
+import { chooseHost, ownInterfaces } from "./settings/own-host.js";
 
 /** Time allowed for in-flight calls to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
@@ -35,6 +40,8 @@ interface OpenListeners {
   readonly sso: SingleSignOn | undefined;
   /** The addresses with their real ports. */
   readonly bound: Readonly<Record<"listen" | "grpc" | "http", string>>;
+  /** Sets the receiver of reports that another process has this node's identity. */
+  serveTwins(handler: TwinHandler): void;
 }
 
 /** Adds a cleanup function to `closers` for each listener. Throws an error that names the flag if a port is in use. */
@@ -46,34 +53,56 @@ export async function openListeners(
 ): Promise<OpenListeners> {
   const exchange = new GrpcExchange(trust);
   closers.push(() => exchange.close());
+  let twins: TwinHandler | undefined;
+  const who: ExchangeServer["who"] = (call, callback) => {
+    exchange.server.who(call, callback);
+    if (call.request.twin !== undefined) twins?.meet(call.request.twin);
+  };
   const grpc = await explainListenError(
     "grpc",
-    listeners.grpc,
-    openGrpcServer(listeners.grpc, exchange.server, trust, audit, log),
+    listeners,
+    openGrpcServer(listeners.grpc, { ...exchange.server, who }, trust, audit, log),
   );
   closers.push(() => grpc.stop(STOP_GRACE_MS));
   const record = (entry: AuditEntry): void => audit && writeAudit(audit, entry);
-  const http = await explainListenError("http", listeners.http, openStatusServer(listeners.http, trust, log, record));
+  const http = await explainListenError("http", listeners, openStatusServer(listeners.http, trust, log, record));
   closers.push(() => http.stop());
   const relay = trust && new TokenRelay(trust, processClock);
   const sso = trust && new SingleSignOn(trust, record);
   const admission = trust && relay && sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso };
-  const network = await explainListenError(
-    "listen",
-    listeners.listen,
-    openPeerNetwork(identity, listeners.listen, admission),
-  );
+  const network = await explainListenError("listen", listeners, openPeerNetwork(identity, listeners.listen, admission));
   closers.push(() => network.stop());
   const shared = relay && sso ? sso.attach(relay.attach(network)) : network;
   const bound = { listen: network.listen, grpc: grpc.address, http: http.address };
-  return { exchange, grpc, http, network: shared, sso, bound };
+  const serveTwins = (handler: TwinHandler): void => {
+    twins = handler;
+    network.serveTwins(handler);
+  };
+  return { exchange, grpc, http, network: shared, sso, bound, serveTwins };
 }
 
-async function explainListenError<Opened>(flag: string, address: string, opened: Promise<Opened>): Promise<Opened> {
+async function explainListenError<Opened>(
+  flag: keyof Listeners,
+  all: Listeners,
+  opened: Promise<Opened>,
+): Promise<Opened> {
   try {
     return await opened;
-  } catch (error) {
-    const reason = messageOf(error);
-    throw new Error(`cannot listen on ${address}; choose another address with --${flag}. ${reason}`, { cause: error });
+  } catch (cause) {
+    const { host } = parseHostPort(all[flag]);
+    const problem = await hostProblem(host);
+    // The other listeners inherit the host of --listen.
+    const blamed = problem !== undefined && host === parseHostPort(all.listen).host ? "listen" : flag;
+    const reason = problem ?? messageOf(cause);
+    throw new Error(`cannot listen on ${all[blamed]}; choose another address with --${blamed}. ${reason}`, { cause });
   }
+}
+
+async function hostProblem(host: string): Promise<string | undefined> {
+  const addresses = await addressesOfHost(host);
+  if (addresses.length === 0) return `The name ${host} does not resolve.`;
+  if (addresses.some((address) => isWildcard(address) || isLoopback(address) || interfaceWith(address)))
+    return undefined;
+  const problem = `This machine does not have the address ${addresses.join(" or ")}; its main address is ${chooseHost(ownInterfaces())}.`;
+  return `${problem} Behind NAT, listen on that address and pass --advertise ${host}.`;
 }

@@ -32,7 +32,7 @@ const inTime = <Result>(work: Promise<Result>): Promise<Result | undefined> =>
 export async function ownHealth(
   { node, files, kept, kubernetes, trust, diskUse }: NodeParts,
   rights: Sources,
-): Promise<NodeHealth> {
+): Promise<Omit<NodeHealth, "probes">> {
   const { self, members } = node.view();
   // Listing a bucket from every node would cost too many requests.
   const sources = members

@@ -69,6 +69,7 @@ export const withHandlers = (
   start: (handlers) => network.start({ ...handlers, ...override(handlers) }),
   dial: (address) => network.dial(address),
   hangUp: (peer) => network.hangUp(peer),
+  checkConnection: (peer, members) => network.checkConnection?.(peer, members),
   hostOf: (peer) => network.hostOf?.(peer),
   send: (to, message) => network.send(to, message),
   publish: (message) => network.publish(message),

@@ -40,7 +40,6 @@ import { JOURNAL } from "../sources/journal/journal-name.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
 import { LACKS_CREDENTIALS } from "../transport/libp2p/dial-problem.js";
 import { type Identity, identityCreatedMs, nextIncarnation } from "../transport/libp2p/identity.js";
-import { DuplicateIdentityCheck } from "./adapters/grpc/peers/duplicate-identity-check.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/peers/member-check.js";
 import { openAdminServer } from "./adapters/grpc/services/admin-server.js";
 import { adminService } from "./adapters/grpc/services/admin-service.js";
@@ -74,6 +73,7 @@ import { withHandlers } from "./side-channel.js";
 import type { SmallPorts } from "./small/small-ports.js";
 import { SmallQueries } from "./small/small-queries.js";
 import type { SmallService } from "./small/small-service.js";
+import { Twins, twinNotes } from "./twins.js";
 import { watchedExchange } from "./watched-exchange.js";
 
 /** Enough for about 100 GiB of text. */
@@ -146,8 +146,8 @@ async function assemble(
   checkSources(config.sources);
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, audit } = opened;
-  const { exchange, grpc, http, network, sso, bound } = await openListeners(wanted, opened, () => self.grpc, closers);
-
+  const listeners = await openListeners(wanted, opened, () => self.grpc, closers);
+  const { exchange, grpc, http, network, sso, bound } = listeners;
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
   const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
@@ -163,8 +163,7 @@ async function assemble(
   const later = { node: (): NodeDriver => driver, small: (): SmallService => small };
   const watched = watchedExchange(exchange, watchOf(firstCall, later.node));
   const planning = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
-  const protocol = protocolOf(config);
-  const shared = { clock: processClock, network, store, protocol, trust, log };
+  const shared = { clock: processClock, network, store, protocol: protocolOf(config), trust, log };
   const { revocations, clocks, alerts } = openSideChannels({ ...shared, ...later }, config);
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
@@ -179,8 +178,8 @@ async function assemble(
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
     ...clusterSettings(config, seeds, trust, clocks),
-    ...{ protocol, scanSlots: executor.threads, isDurable: true },
-    onDuplicateIdentity: detectDuplicates(self, store, config.dataDir, onUnusable, trust),
+    ...{ protocol: shared.protocol, scanSlots: executor.threads, isDurable: true },
+    onDuplicateIdentity: (record: NodeDescription): void => twins.check(record),
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
     onRetired: (retirement: Retirement) => {
       saveRetirement(config.dataDir, retirement);
@@ -190,6 +189,8 @@ async function assemble(
   };
   const [journal, driver] = [new Journal(log), new NodeDriver(ports, settings)];
   const small = addSmallQueries(driver, { ...ports, secret: () => trust?.file.issuerKey ?? "" }, journal, metrics);
+  const twins = new Twins({ ...opened, self, dataDir: config.dataDir, node: driver, onUnusable });
+  listeners.serveTwins(twins);
   driver.start();
   trust?.onRenewed(beginEpoch(trust, driver, log));
   const stopDiscovery = discovery.follow(self, (changed) => driver.join(changed));
@@ -203,14 +204,13 @@ async function assemble(
   kept.hasPredecessor = () => hasPredecessor(self, driver.view().members);
   kubernetes?.retireDeletedNodes(driver);
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
-  closers.push(startJournal(journal, driver, diskUse));
+  closers.push(startJournal(journal, driver, diskUse), twins.start());
   const stopping = new AbortController();
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
-  const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = cacheClearer(driver, { store, kept, files }, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse });
-  const calls = { tails, alerts, clearCache, forget, health };
+  const calls = { tails: { feeds, trust, stopping: stopping.signal }, alerts, clearCache, forget, health };
   const served = { node: driver, small, finder: planning.finder, revocations, clocks, diskUse, ...calls };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view(), sso);
@@ -324,7 +324,11 @@ const clusterSettings = (
   seeds,
   ...(trust && { cluster: trust.cluster, epoch: epochOf(trust.file), mayHavePeers: mayHavePeers(config, trust) }),
   ...(config.backWithinMs === undefined ? {} : { backWithinMs: config.backWithinMs }),
-  clusterNotes: (view: View) => [...clocks.notes(view), ...(trust && seeds.length > 0 ? noteIfAlone(view) : [])],
+  clusterNotes: (view: View) => [
+    ...clocks.notes(view),
+    ...twinNotes(view),
+    ...(trust && seeds.length > 0 ? noteIfAlone(view) : []),
+  ],
 });
 
 /** Other nodes may exist if the credentials were created elsewhere, or if a peer has connected with them before. */
@@ -392,31 +396,3 @@ const describeSelf = async (
   ...(config.ephemeral && { ephemeral: true }),
   ...(config.replaceDead && { replacesDead: true }),
 });
-
-/** Store key for this node's previous gRPC address. */
-const LAST_ADDRESS = "address";
-
-/**
- * Two processes with the same identity would hide each other's files, so the newer one exits. Checks the node's
- * previous address, and returns a function that checks addresses reported by other members.
- */
-function detectDuplicates(
-  self: NodeDescription,
-  store: Pick<Store, "getState" | "putState">,
-  dataDir: string,
-  onUnusable: (error: ConfigError) => void,
-  trust: Trust | undefined,
-): (address: string) => void {
-  const check = new DuplicateIdentityCheck(
-    self.id,
-    (address) => {
-      const problem = `${self.name} is already running at ${address} with this identity; ${dataDir} is a copy of its data directory`;
-      onUnusable(new ConfigError("copied-data-dir", `${problem}. Start this node once with --new-identity`));
-    },
-    trust,
-  );
-  const last = store.getState(LAST_ADDRESS);
-  store.putState(LAST_ADDRESS, Buffer.from(self.grpc));
-  if (last !== undefined) void check.probe(Buffer.from(last).toString());
-  return (address) => void check.probe(address);
-}

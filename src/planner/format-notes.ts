@@ -64,6 +64,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
         namesWhere(state, nameOf, (_, file) => offsetOf(file) === minutes),
         {
           offset: offsetText(minutes),
+          ...zoneSetting(state, minutes),
           effect: filtersByTime ? "filter" : mergesZones ? "order" : "convert",
         },
       ),
@@ -103,6 +104,12 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
         `SELECT * may omit columns: it shows only the keys sampled from ${names}. Name other keys to read them.`,
     ),
   ];
+}
+
+/** Machines may be in different zones, which only the setting of each node can express. */
+function zoneSetting({ formats, traitsOf }: NotedState, minutes: number): Note["parameters"] {
+  const { source } = traitsOf(formats.findIndex((_, file) => traitsOf(file).offsetMinutes === minutes));
+  return source === undefined ? {} : { setting: "node", source };
 }
 
 /** Controllers log the `namespace` or `pod` that they work on, which is not their own. */

@@ -48,6 +48,7 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
     traitsOf: (file) => ({
       name: fileName(files[file]),
       isEmpty: files[file] !== undefined && isEmptyFile(files[file]),
+      source: files[file]?.source,
       offsetMinutes: files[file]?.offsetMinutes,
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,

@@ -33,6 +33,8 @@ export interface FileTraits {
   readonly isEmpty: boolean;
   /** Whether a JSON or logfmt file may have keys that its format does not list. */
   readonly hasUnlistedKeys: boolean;
+  /** The source that a node serves the file in. Absent for a local file. */
+  readonly source?: string | undefined;
   /** See `ManifestFile.offsetMinutes`. */
   readonly offsetMinutes?: number | undefined;
   /** See `ManifestFile.pod`. */

@@ -22,6 +22,12 @@ export interface PeerNetworkHandlers {
   onGossip(from: NodeId, message: Uint8Array): void;
 }
 
+export interface PeerAddress {
+  readonly id: NodeId;
+  /** `HOST:PORT`. */
+  readonly listen: string;
+}
+
 export interface PeerNetwork {
   readonly self: NodeId;
   start(handlers: PeerNetworkHandlers): void;
@@ -29,6 +35,8 @@ export interface PeerNetwork {
   dial(address: string): void;
   /** Closes the connection to a peer, if there is one. Both sides get `onDisconnected`. */
   hangUp(peer: NodeId): void;
+  /** Hangs up if the connection to a peer is silent although its port responds, and then checks the other `members`. */
+  checkConnection?(peer: NodeId, members: readonly PeerAddress[]): void;
   /** Returns the remote host of the connection to a peer, if the adapter supports that. */
   hostOf?(peer: NodeId): string | undefined;
   /** Sends a message to a peer. It is silently dropped if the peer is not connected. */

@@ -72,6 +72,7 @@ export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs,
     awaitedMs: BigInt(Math.round(awaitedMs)),
     clockSkewMs: BigInt(clockSkewMs),
     retired: member.retired && { by: member.retired.by, atMs: BigInt(member.retired.atMs) },
+    twins: [...(member.twins ?? [])],
     cluster: member.cluster ?? "",
     blocked: (member.blocked ?? []).map((port) => ({ ...port, from: [...port.from], cameFrom: port.cameFrom ?? "" })),
   };
@@ -105,6 +106,7 @@ export function memberFromWire(wire: WireMember): ListedMember {
     ...(wire.awaitedMs > 0n ? { awaitedMs: Number(wire.awaitedMs) } : {}),
     ...(wire.clockSkewMs === 0n ? {} : { clockSkewMs: Number(wire.clockSkewMs) }),
     ...(wire.retired === undefined ? {} : { retired: { by: wire.retired.by, atMs: Number(wire.retired.atMs) } }),
+    ...(wire.twins.length === 0 ? {} : { twins: wire.twins }),
     ...(wire.cluster === "" ? {} : { cluster: wire.cluster }),
     ...(wire.blocked.length === 0 ? {} : { blocked: wire.blocked.map(blockedFromWire) }),
   };

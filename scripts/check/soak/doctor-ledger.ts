@@ -10,6 +10,7 @@ import { type Finding, isNoise, type Line, NOISE } from "./model.js";
 const DELAY_MS = 30_000;
 const ABSENCE: readonly ProblemCode[] = [
   "node-down",
+  "node-cut-off",
   "node-unresponsive",
   "node-restarting",
   "node-not-joined",

@@ -3,7 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command, Option } from "commander";
-import { formatHostPort, isHostPort, parseHostPort } from "../../base/host-port.js";
+import { isHostPort } from "../../base/host-port.js";
 import { shellWord } from "../../base/shell-word.js";
 import { configDirectory } from "../../client/config-directory.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -16,6 +16,7 @@ import { platform } from "../../runtime/platform.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { tokenProblem } from "../../transport/grpc/node-problem.js";
 import { signIn } from "../../transport/libp2p/redeem-token.js";
+import { grpcCandidates, reachedAddress } from "../cluster/login-address.js";
 import { fingerprintOption } from "../options/fingerprint-option.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -25,6 +26,7 @@ interface LoginFlags {
   readonly sso?: boolean;
   readonly fingerprint?: string;
   readonly files?: string;
+  readonly grpc?: string;
 }
 
 export function loginCommand(): Command {
@@ -33,15 +35,21 @@ export function loginCommand(): Command {
     .option("--token <token>", "redeem this token from logmr cluster token --user NAME")
     .addOption(new Option("--sso", "sign in with the cluster's identity provider, in a browser").conflicts("token"))
     .addOption(fingerprintOption().conflicts("token"))
+    .option("--grpc <host:port>", "reach the node's gRPC port at this address, if it is forwarded")
     .option("--files <dir>", "write ca.pem, cert.pem and key.pem to this directory instead of signing in")
     .action(runLogin);
 }
 
-async function runLogin(address: string, { token, sso, fingerprint, files }: LoginFlags): Promise<void> {
+async function runLogin(
+  address: string,
+  { token, sso, fingerprint, files, grpc: forwarded }: LoginFlags,
+): Promise<void> {
   if (token === undefined && sso !== true) throw new CommandError(EXIT.usage, "pass --token TOKEN or --sso");
   if (!isHostPort(address)) {
     throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
   }
+  if (forwarded !== undefined && !isHostPort(forwarded))
+    throw new CommandError(EXIT.usage, `--grpc ${JSON.stringify(forwarded)} is not HOST:PORT, such as localhost:17401`);
   // A token can be redeemed only once, so this check comes first.
   const directory = files ?? configDirectory();
   const exposure = platform.exposureIn(directory);
@@ -54,13 +62,23 @@ async function runLogin(address: string, { token, sso, fingerprint, files }: Log
   if (files !== undefined) {
     if (typeof signedIn.renewal === "object")
       printNotes(["warning: the token's --renew-for has no effect with --files; use a token with a longer --valid"]);
-    standardOutput().write(writeFiles(files, signedIn, grpc));
+    standardOutput().write(writeFiles(files, signedIn, forwarded ?? grpc));
     return;
   }
-  const loginAddress = formatHostPort({ ...parseHostPort(grpc), host: parseHostPort(address).host });
-  saveSignedIn(signedIn.cluster, credential, [grpc], loginAddress);
-  // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
-  await withNode([...new Set([grpc, loginAddress])].join(), (client) => client.members()).catch(() => undefined);
+  const candidates = forwarded === undefined ? grpcCandidates(address, grpc) : [forwarded];
+  // The token is spent, so the credentials are saved before anything can be interrupted.
+  saveSignedIn(signedIn.cluster, credential, [grpc], candidates[0]);
+  const tried = [...new Set(forwarded === undefined ? [grpc, ...candidates] : candidates)];
+  const reached = await reachedAddress(tried, signedIn);
+  if (reached === undefined) {
+    const remedy =
+      "Open that port. If it is forwarded, pass its address to each command with --node or LOGMR_NODE, or sign in again with --grpc HOST:PORT";
+    printNotes([`warning: the node's gRPC port does not respond at ${tried.join(" or ")}. ${remedy}`]);
+  } else {
+    if (reached !== grpc) saveSignedIn(signedIn.cluster, credential, [grpc], reached, true);
+    // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
+    await withNode(reached, (client) => client.members()).catch(() => undefined);
+  }
   standardOutput().write(
     `Signed in to ${signedIn.cluster} as ${signedIn.name} ${termOf(signedIn)}: ${signedIn.rights}.\n`,
   );

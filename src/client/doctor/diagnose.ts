@@ -13,7 +13,8 @@ import type { ListedMember } from "../../wire/wire-cluster.js";
 import { type Diagnosis, type KeptSource, type Problem, problemOf, type Retention, worstFirst } from "./diagnosis.js";
 import { percentText, sentenceOf } from "./findings-text.js";
 import { keeperProblems, keepingOf, unmatchedGlobs } from "./keeper-problems.js";
-import { memberProblems, unresponsiveProblem } from "./member-problems.js";
+import { memberProblems, twinProblems, unresponsiveProblem } from "./member-problems.js";
+import { networkProblems } from "./network-problems.js";
 import { ruleProblems } from "./rule-problems.js";
 
 const MAX_LARGEST = 20;
@@ -38,12 +39,15 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     .flatMap(({ version }) => version ?? [])
     .sort(compareNumbered)
     .at(-1);
+  const probed = networkProblems(members, nodes);
   const problemsOf = (member: ListedMember): readonly Problem[] => {
     const health = reports.get(member.id);
     if (outdated.includes(member.id)) return [outdatedProblem(member, "It is too old to report its health.")];
     // The member list shows why the others have not responded.
     if (health === undefined)
-      return member.state === "alive" && !member.blocked?.length ? [unresponsiveProblem(member)] : [];
+      return member.state === "alive" && !member.blocked?.length && !probed.has(member.id)
+        ? [unresponsiveProblem(member)]
+        : [];
     const version = member.version === newest ? [] : [outdatedProblem(member, `Other nodes run ${newest}.`)];
     return [...version, ...nodeProblems(member.name, health)];
   };
@@ -53,7 +57,8 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
   const kept = [...new Set(keepers.map(({ source }) => source))].sort();
   const keepersOf = (name: string): readonly NodeKeeper[] => keepers.filter(({ source }) => source === name);
   const problems = worstFirst([
-    ...memberProblems(members),
+    ...memberProblems(members, probed),
+    ...members.flatMap(twinProblems),
     ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
     ...members.flatMap(problemsOf),
     ...kept.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),

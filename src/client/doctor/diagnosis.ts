@@ -5,6 +5,9 @@ export type Severity = "error" | "warning";
 /** Every problem code, worst first. Codes are public: never rename one. */
 export const SEVERITIES = {
   "node-down": "error",
+  "node-cut-off": "error",
+  "large-packets-dropped": "error",
+  "duplicate-identity": "error",
   "node-unresponsive": "error",
   "node-not-joined": "error",
   "port-blocked": "error",

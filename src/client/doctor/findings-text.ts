@@ -32,8 +32,11 @@ export function verdictText({ problems, nodes }: Diagnosis): string {
 
 /** Returns the first problem of each code, whose `detail` also names the places of the others. */
 export function foldProblems(problems: readonly Problem[]): readonly Problem[] {
-  return [...new Set(problems.map(({ code }) => code))].flatMap((code) => {
-    const [first, ...others] = problems.filter((problem) => problem.code === code);
+  // A member that has stopped needs another remedy than one that is unreachable.
+  const kindOf = ({ code, node, summary }: Problem): string =>
+    code === "node-down" ? summary.slice(node?.length) : code;
+  return [...new Set(problems.map(kindOf))].flatMap((kind) => {
+    const [first, ...others] = problems.filter((problem) => kindOf(problem) === kind);
     if (first === undefined || others.length === 0) return first ?? [];
     const places = others.flatMap(({ node, source }) => {
       if (node === null) return [];

@@ -3,19 +3,37 @@
 import { describeSkew, shortDuration } from "../../base/duration.js";
 import { nameList } from "../../base/name-list.js";
 import { shellWord } from "../../base/shell-word.js";
-import { unreachedText } from "../../cluster/reachability/blocked-port.js";
+import { LARGE_PACKETS_DROPPED, MTU_REMEDY, unreachedText } from "../../cluster/reachability/blocked-port.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { type Problem, problemOf } from "./diagnosis.js";
 
 export const unresponsiveProblem = ({ name: node, grpc }: ListedMember): Problem =>
   problemOf("node-unresponsive", { node }, [
     `${node} is not responding.`,
-    "It may be frozen or overloaded, and its state is unknown.",
+    "It may be frozen, overloaded or cut off by the network.",
     `Check the machine and its port ${grpc}, and restart the node if this lasts.`,
   ]);
 
+export const largePacketsProblem = (node: string, detail: string): Problem =>
+  problemOf("large-packets-dropped", { node }, [
+    `The network path to ${node} drops large packets.`,
+    detail,
+    MTU_REMEDY,
+  ]);
+
+export function twinProblems({ name: node, grpc, twins = [] }: ListedMember): readonly Problem[] {
+  if (twins.length === 0) return [];
+  return [
+    problemOf("duplicate-identity", { node }, [
+      `Several machines have the identity of ${node}.`,
+      `Its data directory was copied. Queries read the logs at ${grpc}, and lack those at ${nameList(twins)}.`,
+      `Start the copy once with --new-identity. If the other machine no longer exists, restart the node at ${grpc}.`,
+    ]),
+  ];
+}
+
 /** Says which logs a result lacks without a member. */
-function lossText({ sources }: ListedMember, members: readonly ListedMember[]): string {
+export function lossText({ sources }: ListedMember, members: readonly ListedMember[]): string {
   const offers = members.flatMap((other) => (other.state === "alive" ? other.sources : []));
   const lost = sources.filter(({ name, shared }) => !shared || !offers.some((offer) => offer.name === name));
   if (lost.length === 0) return "No logs are missing.";
@@ -36,21 +54,28 @@ function absenceProblem(member: ListedMember, members: readonly ListedMember[]):
       "If it does not restart automatically, start it.",
     ]);
   }
-  const remedy = `Start it with the same data directory. If it is gone for good, run: logmr members retire ${shellWord(node)}`;
+  const remedy = `Start it with the same data directory${member.away ? "" : ", or check its firewall"}. If it is gone for good, run: logmr members retire ${shellWord(node)}`;
   return problemOf("node-down", { node }, [`${node} is down.`, lossText(member, members), remedy]);
 }
 
-/** `members` must not include those that have left. */
-export function memberProblems(members: readonly ListedMember[]): readonly Problem[] {
+/** `members` must not include those that have left. `probed` has more precise problems, by member ID. */
+export function memberProblems(
+  members: readonly ListedMember[],
+  probed?: ReadonlyMap<string, Problem>,
+): readonly Problem[] {
   return members.flatMap((member) => {
     const { name: node, state, blocked = [], clockSkewMs } = member;
+    const found = probed?.get(member.id);
+    if (found !== undefined) return found;
     if (state !== "alive") return absenceProblem(member, members);
     const ports = blocked.map((port) =>
-      problemOf("port-blocked", { node }, [
-        `The ${port.port} port of ${node} is unreachable.`,
-        `${unreachedText(port, members)}.`,
-        `Open the port, or start the node with --advertise ${port.cameFrom ?? "ADDRESS"}.`,
-      ]),
+      port.why === LARGE_PACKETS_DROPPED
+        ? largePacketsProblem(node, `${unreachedText(port, members)}.`)
+        : problemOf("port-blocked", { node }, [
+            `The ${port.port} port of ${node} is unreachable.`,
+            `${unreachedText(port, members)}.`,
+            `Open the port, or start the node with --advertise ${port.cameFrom ?? "ADDRESS"}.`,
+          ]),
     );
     if (clockSkewMs === undefined) return ports;
     const skew = problemOf("clock-skew", { node }, [

@@ -7,7 +7,7 @@ export function requestHealth(
   client: RoamingClient,
   within: readonly string[] | undefined,
 ): Promise<GetHealthResponse> {
-  const request = { within: within && { entries: [...within] }, thisNodeOnly: false };
+  const request = { within: within && { entries: [...within] }, thisNodeOnly: false, probe: [] };
   return client.service("doctor", ClusterClient, (cluster, run) =>
     run<GetHealthResponse>((options, done) => cluster.getHealth(request, new Metadata(), options, done)),
   );

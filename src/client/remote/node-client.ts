@@ -31,6 +31,7 @@ import { type ListedMember, memberFromWire } from "../../wire/wire-cluster.js";
 import { requestToWire, statusFromWire } from "../../wire/wire-jobs.js";
 import { queryErrorFromMetadata } from "../../wire/wire-query-error.js";
 import { openedFromWire } from "../../wire/wire-snapshot.js";
+import { provenSkewMs } from "./client-clock.js";
 import { ResultCollector } from "./result-collector.js";
 import type { RunCall, ServiceClass } from "./service-call.js";
 
@@ -154,6 +155,8 @@ export interface ListedSources {
 
 export class NodeClient {
   readonly address: string;
+  /** How far this machine's clock is ahead of the node's. Set by the first list of members. */
+  clockSkewMs?: number;
   readonly #jobs: JobsClient;
   readonly #cluster: ClusterClient;
   readonly #tail: TailClient;
@@ -283,9 +286,11 @@ export class NodeClient {
 
   /** Returns the node's ID and its view of the members. `all` includes retired members. */
   async cluster(all = false): Promise<ListedCluster> {
-    const response = await this.#call<ListMembersResponse>((done) =>
+    const sentMs = Date.now();
+    const { nowMs, ...response } = await this.#call<ListMembersResponse>((done) =>
       this.#cluster.listMembers({ all }, new Metadata(), withTimeout(), done),
     );
+    if (nowMs !== undefined) this.clockSkewMs ??= provenSkewMs(sentMs, nowMs, Date.now());
     return { ...response, members: response.members.map(memberFromWire) };
   }
 

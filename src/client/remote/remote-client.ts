@@ -12,6 +12,7 @@ import type {
   QueryResult,
   Snapshot,
 } from "../query-client.js";
+import { withClockNote } from "./client-clock.js";
 import { unreachableNote, withNode } from "./connect.js";
 import { queryResultOf } from "./job-result.js";
 import { jobRequestOf } from "./jobs.js";
@@ -31,7 +32,7 @@ export class RemoteQueryClient implements QueryClient {
 
   async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
     const result = await withNode(this.node, async (client) => {
-      const job = await runSingleQuery(client, this.#options, request);
+      const job = withClockNote(await runSingleQuery(client, this.#options, request), client.clockSkewMs);
       const members = this.#options.countsThreads === true ? await client.members() : [];
       const workers = members.filter(({ name }) => job.status.nodes.includes(name));
       const { stats, ...rest } = await queryResultOf(job, this.#options.inputs);

@@ -6,6 +6,7 @@ import type { SnapshotFacts } from "../../planner/snapshot-facts.js";
 import { parseSuppliedFields, SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
+import { withClockNote } from "./client-clock.js";
 import { queryResultOf } from "./job-result.js";
 import { type JobQuery, jobRequestOf } from "./jobs.js";
 import { NodeClientError, type ResultOfJob } from "./node-client.js";
@@ -59,7 +60,7 @@ export async function withRemoteSnapshot<Output>(
     ? new SmallSeries(client, options, await jobRequestOf(client, options, listing))
     : undefined;
   const useSmall = (series: SmallSeries, facts: SnapshotFacts): Promise<Output> =>
-    use(snapshotOf(options, facts, (query) => series.run({ ...query, title })));
+    use(snapshotOf(client, options, facts, (query) => series.run({ ...query, title })));
   let opened = await small?.open(mayRepeatUse);
   if (small !== undefined && opened?.isGuess === true) {
     const attempt = useSmall(small, opened.facts);
@@ -105,7 +106,7 @@ async function snapshotOfJobs(client: RoamingClient, options: ClientOptions, tit
   const supplied: readonly string[] =
     typeof listed === "string" ? JSON.parse(listed) : table.columns.slice(1).map(({ name }) => name);
   const { fields, traits } = parseSuppliedFields(supplied);
-  return snapshotOf(options, { fields: [...fields], traits, bytes, holders, sources }, async (request) => {
+  return snapshotOf(client, options, { fields: [...fields], traits, bytes, holders, sources }, async (request) => {
     const job = await run(request);
     // The client may have moved to another node.
     await refuseOutdatedPlanner(client, members);
@@ -114,13 +115,14 @@ async function snapshotOfJobs(client: RoamingClient, options: ClientOptions, tit
 }
 
 function snapshotOf(
+  client: RoamingClient,
   options: ClientOptions,
   { fields, traits, bytes, files, holders, sources }: SnapshotFacts,
   run: Run,
 ): Snapshot {
   const empty = emptySourceNotes(options, sources);
   const query: BufferedQuery = async (request) => {
-    const result = await queryResultOf(await run(request), options.inputs);
+    const result = await queryResultOf(withClockNote(await run(request), client.clockSkewMs), options.inputs);
     return { ...result, notes: [...empty, ...result.notes] };
   };
   return preferCanonical({

@@ -33,6 +33,7 @@ const RETRIES = 2;
 export type NodeCalls = Pick<
   NodeClient,
   | "address"
+  | "clockSkewMs"
   | "submit"
   | "query"
   | "status"
@@ -82,6 +83,10 @@ export class RoamingClient {
   /** `HOST:PORT` of the current node. */
   get address(): string {
     return this.#current.address;
+  }
+
+  get clockSkewMs(): number | undefined {
+    return this.#current.clockSkewMs;
   }
 
   submit(clientKey: string, request: JobRequest, options?: SubmitOptions): Promise<SubmittedJob> {

@@ -26,6 +26,8 @@ export interface SignedIn extends Credential {
   readonly nodes: readonly string[];
   /** The gRPC address on the host that the user signed in to. It may be a load balancer, which outlives every node. */
   readonly loginAddress: string | undefined;
+  /** Whether the node responded there, and not at the address that it advertises. */
+  readonly isForwarded?: boolean;
   readonly expiresAt: Date;
   readonly renewal: Renewal | undefined;
   /** For example, `read, submit; sources web`. */
@@ -38,13 +40,14 @@ export interface SignedIn extends Credential {
 const NODE_LINE = "node ";
 const LOGIN_LINE = "login ";
 const SUPERSEDED_LINE = "superseded\n";
+const FORWARDED_LINE = "forwarded\n";
 const PEM = /-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----\n?/g;
 
 const pathOf = (cluster: string): string => join(configDirectory(), `${cluster}.pem`);
 
-/** Returns the addresses to try, in order. The login address is second, because each dead node before it costs a second. */
-export const addressesOf = ({ nodes, loginAddress }: SignedIn): readonly string[] => [
-  ...new Set(nodes.toSpliced(1, 0, ...(loginAddress === undefined ? [] : [loginAddress]))),
+/** Returns the addresses to try, in order. The login address is at least second, because each dead node before it costs a second. */
+export const addressesOf = ({ nodes, loginAddress, isForwarded }: SignedIn): readonly string[] => [
+  ...new Set(nodes.toSpliced(isForwarded ? 0 : 1, 0, ...(loginAddress === undefined ? [] : [loginAddress]))),
 ];
 
 /** Replaces the credentials for the cluster, and returns the file's path. */
@@ -53,10 +56,11 @@ export function saveSignedIn(
   { key, certificate, issuer }: Credential,
   nodes: readonly string[],
   loginAddress?: string,
+  isForwarded = false,
 ): string {
   mkdirSync(configDirectory(), { recursive: true, mode: 0o700 });
   const lines = nodes.map((node) => `${NODE_LINE}${node}\n`).join("");
-  const login = loginAddress === undefined ? "" : `${LOGIN_LINE}${loginAddress}\n`;
+  const login = loginAddress === undefined ? "" : `${LOGIN_LINE}${loginAddress}\n${isForwarded ? FORWARDED_LINE : ""}`;
   replaceFile(pathOf(cluster), `${lines}${login}${key}${certificate}${issuer}`, 0o600);
   return pathOf(cluster);
 }
@@ -70,7 +74,7 @@ export function saveNodes({ cluster, certificate }: SignedIn, nodes: readonly st
     const known = existsSync(pathOf(cluster)) ? read(pathOf(cluster)) : undefined;
     if (known === undefined || known.certificate !== certificate || known.isSuperseded) return;
     const next = [...new Set([...known.nodes.filter((node) => nodes.includes(node)), ...nodes])];
-    if (next.join() !== known.nodes.join()) saveSignedIn(cluster, known, next, known.loginAddress);
+    if (next.join() !== known.nodes.join()) saveSignedIn(cluster, known, next, known.loginAddress, known.isForwarded);
   } catch {
     // The saved addresses remain usable.
   }
@@ -140,7 +144,11 @@ function read(path: string): SignedIn {
   const [key = "", certificate = "", issuer = ""] = text.match(PEM) ?? [];
   const valuesOf = (prefix: string): readonly string[] =>
     text.split("\n").flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length) : []));
-  const saved = { nodes: valuesOf(NODE_LINE), loginAddress: valuesOf(LOGIN_LINE)[0] };
+  const saved = {
+    nodes: valuesOf(NODE_LINE),
+    loginAddress: valuesOf(LOGIN_LINE)[0],
+    isForwarded: text.includes(`\n${FORWARDED_LINE}`),
+  };
   try {
     return { ...signedInOf({ key, certificate, issuer }), ...saved, isSuperseded: text.startsWith(SUPERSEDED_LINE) };
   } catch (cause) {

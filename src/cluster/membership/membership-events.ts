@@ -11,7 +11,9 @@ export interface RetireInput extends Retirement {
 }
 
 /** Fields of a node's description that change at run time. */
-export type DescriptionChanges = Partial<Pick<NodeDescription, "blocked" | "cluster" | "isUntried" | "sources">>;
+export type DescriptionChanges = Partial<
+  Pick<NodeDescription, "blocked" | "cluster" | "isUntried" | "sources" | "twins" | "mayBeCopy">
+>;
 
 export type MembershipInput =
   /** `address` is the dialed address, if known. */
@@ -46,6 +48,8 @@ export type MembershipInput =
   | { readonly kind: "leave"; readonly returnMs: number; readonly retired?: Retirement };
 
 export type MembershipEffect =
+  /** The peer has missed a direct probe, so the connection to it may be broken. */
+  | { readonly kind: "check-connection"; readonly peer: NodeId }
   | { readonly kind: "dial"; readonly address: string }
   /** Close a connection that has gone silent. */
   | { readonly kind: "hang-up"; readonly peer: NodeId }

@@ -327,8 +327,9 @@ export class Membership {
   }
 
   #runProbe(nowMs: number, random: number): void {
-    const { outgoing, failed } = this.#prober.tick(nowMs, random, this.#table, this.#connected);
+    const { outgoing, failed, late } = this.#prober.tick(nowMs, random, this.#table, this.#connected);
     this.#sendAll(outgoing);
+    if (late !== undefined) this.#effects.push({ kind: "check-connection", peer: late });
     // Any message received since the probe counts as an ack.
     if (failed === undefined || this.#detector.wasSeenAfter(failed.sentAtMs, failed.target)) return;
     this.#awareness.worse();

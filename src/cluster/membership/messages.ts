@@ -3,7 +3,7 @@
 import { type NodeId, nodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { MAX_REVISIONS } from "../../job/revisions.js";
-import type { Member, MemberState, Retirement } from "../member.js";
+import { MAX_TWINS, type Member, type MemberState, type Retirement } from "../member.js";
 import { areBlockedPorts } from "../reachability/reach-messages.js";
 import { isClusterName } from "./hello.js";
 
@@ -195,11 +195,15 @@ export function isMember(value: unknown): value is Member {
     (value.createdMs === undefined || isCount(value.createdMs)) &&
     (value.cluster === undefined || isClusterName(value.cluster)) &&
     (value.blocked === undefined || areBlockedPorts(value.blocked)) &&
+    isOptionalFlag(value.mayBeCopy) &&
+    (value.twins === undefined || areTwins(value.twins)) &&
     Array.isArray(value.sources) &&
     value.sources.length <= MAX_SOURCES &&
     value.sources.every(isOffer)
   );
 }
+
+const areTwins = (value: unknown): boolean => Array.isArray(value) && value.length <= MAX_TWINS && value.every(isText);
 
 const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
 

@@ -37,10 +37,10 @@ export class OwnRecord {
     return this.#update(healthy);
   }
 
-  /** Refutes a record that reports this node as suspect, dead or gone by raising the incarnation. */
-  refuted({ incarnation, state }: Member): boolean {
+  /** Refutes a record that reports this node as suspect, dead, gone or elsewhere by raising the incarnation. */
+  refuted({ incarnation, state, grpc }: Member): boolean {
     if (incarnation < this.#member.incarnation) return false;
-    if (incarnation === this.#member.incarnation && state === "alive") return false;
+    if (incarnation === this.#member.incarnation && state === "alive" && grpc === this.#member.grpc) return false;
     return this.#update({ ...this.#member, incarnation });
   }
 

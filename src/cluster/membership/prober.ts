@@ -55,19 +55,27 @@ export class Prober {
     this.#awareness = awareness;
   }
 
-  /** Returns the messages to send, and the probe that timed out, if any. */
+  /** Returns the messages to send, the probe that timed out, and the peer that missed a direct probe. */
   tick(
     nowMs: number,
     random: number,
     members: MemberTable,
     connected: ReadonlySet<NodeId>,
-  ): { readonly outgoing: readonly Outgoing[]; readonly failed: FailedProbe | undefined } {
+  ): {
+    readonly outgoing: readonly Outgoing[];
+    readonly failed: FailedProbe | undefined;
+    readonly late: NodeId | undefined;
+  } {
     const { probeIntervalMs, probeTimeoutMs } = this.#protocol;
     const { factor } = this.#awareness;
     const outgoing: Outgoing[] = [];
     let failed: FailedProbe | undefined;
+    let late: NodeId | undefined;
     if (this.#probe !== undefined && nowMs - this.#probe.sentAtMs >= probeTimeoutMs * factor) {
-      if (!this.#probe.isIndirect) outgoing.push(...this.#probeIndirectly(this.#probe, random, connected));
+      if (!this.#probe.isIndirect) {
+        late = this.#probe.target.id;
+        outgoing.push(...this.#probeIndirectly(this.#probe, random, connected));
+      }
       if (nowMs - this.#probe.sentAtMs >= probeIntervalMs * factor) {
         failed = { target: this.#probe.target.id, sentAtMs: this.#probe.sentAtMs };
         this.#probe = undefined;
@@ -77,7 +85,7 @@ export class Prober {
       outgoing.push(...this.#begin(nowMs, random, members, connected));
     }
     this.#forgetRelayed(nowMs);
-    return { outgoing, failed };
+    return { outgoing, failed, late };
   }
 
   /** Performs an indirect probe for another node. */

@@ -17,6 +17,10 @@ export interface PortProblem {
   readonly cameFrom?: string;
 }
 
+/** The value of `why` for a path that delivers only small packets. */
+export const LARGE_PACKETS_DROPPED = "large packets are dropped";
+export const MTU_REMEDY = "Lower the MTU of the interface or tunnel, clamp the TCP MSS, or allow ICMP on the path.";
+
 export interface BlockedPort extends PortProblem {
   /** Sorted IDs of the members that cannot reach the port. */
   readonly from: readonly NodeId[];
@@ -55,6 +59,7 @@ export function unreachedText({ port, address, why, from }: BlockedPort, members
 export function blockedText(blocked: BlockedPort, members: NamedMembers): string {
   const { cameFrom } = blocked;
   const problem = unreachedText(blocked, members);
+  if (blocked.why === LARGE_PACKETS_DROPPED) return `${problem}: check the MTU`;
   return cameFrom === undefined
     ? `${problem}: is it blocked?`
     : `${problem}; this node's connections come from ${cameFrom}: start it with --advertise ${cameFrom}, or open the port`;

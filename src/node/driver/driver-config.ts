@@ -48,7 +48,7 @@ export interface DriverConfig {
   /** Called when an operator retires this node. It must then be stopped and not restarted. */
   readonly onRetired?: (retirement: Retirement) => void;
   /** Called when members report a different gRPC address for this node, which suggests that it was cloned. */
-  readonly onDuplicateIdentity?: (address: string) => void;
+  readonly onDuplicateIdentity?: (record: NodeDescription) => void;
   /** Number of spans scanned concurrently. */
   readonly scanSlots: number;
   /** Whether the cluster may have members even if the store lists none, as after a disk replacement. */

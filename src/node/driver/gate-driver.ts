@@ -62,7 +62,8 @@ export class GateDriver {
   #detectClones(message: MembershipMessage): void {
     const { self, onDuplicateIdentity } = this.#config;
     if (onDuplicateIdentity === undefined) return;
-    for (const { id, grpc } of recordsIn(message)) if (id === self.id && grpc !== self.grpc) onDuplicateIdentity(grpc);
+    for (const record of recordsIn(message))
+      if (record.id === self.id && record.grpc !== self.grpc) onDuplicateIdentity(record);
   }
 }
 

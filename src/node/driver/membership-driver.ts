@@ -133,6 +133,9 @@ export class MembershipDriver {
       case "hang-up":
         peerNetwork?.hangUp(effect.peer);
         return;
+      case "check-connection":
+        peerNetwork?.checkConnection?.(effect.peer, this.#core.view.members);
+        return;
       case "send":
         peerNetwork?.send(effect.to, encodeControl({ core: "membership", message: effect.message }));
         return;

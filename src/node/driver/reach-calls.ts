@@ -8,11 +8,13 @@ import type { ReachMessage } from "../../cluster/reachability/reach-messages.js"
 import { Reachability, type ReachInput } from "../../cluster/reachability/reachability.js";
 import type { MemberCheck } from "../../ports/member-check.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
+import { ownPortAdvice } from "./own-port-advice.js";
 import { encodeControl } from "./wire.js";
 
 export class ReachCalls {
   readonly #ports: DriverPorts;
   readonly #check: MemberCheck | undefined;
+  readonly #self: DriverConfig["self"];
   readonly #core: Reachability;
   readonly #onBlocked: (ports: readonly BlockedPort[]) => void;
 
@@ -24,6 +26,7 @@ export class ReachCalls {
   ) {
     this.#ports = ports;
     this.#check = ports.memberCheck;
+    this.#self = self;
     this.#core = new Reachability(self.id, protocol);
     this.#onBlocked = onBlocked;
   }
@@ -70,6 +73,6 @@ export class ReachCalls {
     const { log } = this.#ports;
     if (ports.length === 0) log?.info({}, "All members can reach this node again");
     for (const port of ports)
-      log?.warn({ ...port }, "Other members cannot reach this node; check whether the port is blocked");
+      log?.warn({ ...port }, `Other members cannot reach this node. ${ownPortAdvice(port, this.#self)}`);
   }
 }

@@ -109,7 +109,11 @@ export const REQUEST_RULES: Readonly<Record<string, (request: never, message: un
     format: option,
     pageToken: earlierWork,
   }),
-  "/logmr.v1.Cluster/GetHealth": message<cluster.GetHealthRequest>({ within: filter, thisNodeOnly: option }),
+  "/logmr.v1.Cluster/GetHealth": message<cluster.GetHealthRequest>({
+    within: filter,
+    thisNodeOnly: option,
+    probe: option,
+  }),
   "/logmr.v1.Cluster/RenewCertificate": noFields,
   "/logmr.v1.Cluster/Revoke": forAdmins,
   "/logmr.v1.Cluster/ClearCache": forAdmins,

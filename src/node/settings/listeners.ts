@@ -1,15 +1,14 @@
 /** Chooses the addresses that a node listens on and advertises, and refuses unsafe ones. */
 
-import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
-import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { formatHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
-import { messageOf } from "../../base/message-of.js";
 import type { Log } from "../../ports/log.js";
+import { isWildcard, loopbackAliasOf } from "../../runtime/host-addresses.js";
 import { ConfigError, type NodeConfig } from "./config.js";
 import { isSecured } from "./credentials.js";
 import { chooseHost, ownInterfaces } from "./own-host.js";
+import { seedRoutes } from "./seed-routes.js";
 
 export interface Listeners {
   readonly listen: string;
@@ -27,21 +26,25 @@ export interface UnresolvedSeeds {
 
 /**
  * Resolves the listener addresses. The default host is loopback or, with seeds, the interface that routes to the first
- * seed with a route. Throws a {@link ConfigError} for a non-loopback listener without credentials or `--insecure`.
+ * seed on another machine. Throws a {@link ConfigError} for a non-loopback listener without credentials or `--insecure`.
  */
 export async function resolveListeners(
   config: NodeConfig,
   seeds: () => Promise<readonly string[]> = async () => config.join,
 ): Promise<Listeners | UnresolvedSeeds> {
-  const host = config.listen === undefined ? await defaultHost(await seeds()) : parseHostPort(config.listen).host;
+  const mayBeOpen = isSecured(config) || config.insecure;
+  const host =
+    config.listen === undefined ? await defaultHost(await seeds(), mayBeOpen) : parseHostPort(config.listen).host;
   if (typeof host !== "string") return host;
-  const listen = config.listen ?? formatHostPort({ host, port: DEFAULT_PORTS.listen });
-  const listeners = {
-    listen,
-    grpc: config.grpc ?? formatHostPort({ host, port: DEFAULT_PORTS.grpc }),
-    http: config.http ?? formatHostPort({ host, port: DEFAULT_PORTS.http }),
+  const addressOf = async (name: keyof Listeners): Promise<string> => {
+    const address = config[name] ?? formatHostPort({ host, port: DEFAULT_PORTS[name] });
+    const wanted = parseHostPort(address);
+    if (!mayBeOpen || (await loopbackAliasOf(wanted.host)) === undefined) return address;
+    // Members on other machines could never connect to it.
+    return formatHostPort({ ...wanted, host: (await seedRoutes(await seeds())).remote ?? wanted.host });
   };
-  if (!isSecured(config) && !config.insecure) await refuseOpenListeners(listeners);
+  const listeners = { listen: await addressOf("listen"), grpc: await addressOf("grpc"), http: await addressOf("http") };
+  if (!mayBeOpen) await refuseOpenListeners(listeners);
   return listeners;
 }
 
@@ -58,36 +61,14 @@ async function refuseOpenListeners(listeners: Listeners): Promise<void> {
   }
 }
 
-async function defaultHost(seeds: readonly string[]): Promise<string | UnresolvedSeeds> {
+async function defaultHost(seeds: readonly string[], mayBeOpen: boolean): Promise<string | UnresolvedSeeds> {
   if (seeds.length === 0) return "127.0.0.1";
-  const unresolved: string[] = [];
-  for (const seed of seeds) {
-    try {
-      return await hostThatReaches(seed);
-    } catch (error) {
-      unresolved.push(`${seed}: ${messageOf(error)}`);
-    }
-  }
-  return { unresolved };
-}
-
-/** The address resolves, but no interface leads to it. */
-class NoRouteError extends Error {}
-
-/** Returns the source address of the route to `address`. No packet is sent. */
-async function hostThatReaches(address: string): Promise<string> {
-  const { host, port } = parseHostPort(address);
-  const found = await lookup(host);
-  const socket = createSocket(found.family === 6 ? "udp6" : "udp4");
-  try {
-    socket.connect(port, found.address);
-    await once(socket, "connect");
-    return socket.address().address;
-  } catch (cause) {
-    throw new NoRouteError(messageOf(cause), { cause });
-  } finally {
-    socket.close();
-  }
+  const { remote, local, hasOwnName, failures } = await seedRoutes(seeds);
+  const unresolved = { unresolved: failures.map(({ text }) => text) };
+  if (!mayBeOpen) return local ?? remote ?? unresolved;
+  if (remote !== undefined || !hasOwnName) return remote ?? local ?? unresolved;
+  const main = chooseHost(ownInterfaces());
+  return isLoopback(main) && failures.length > 0 ? unresolved : main;
 }
 
 interface AdvertiseOptions {
@@ -98,25 +79,28 @@ interface AdvertiseOptions {
 
 /**
  * Returns the addresses to advertise: `--advertise`, the listener's host, or a concrete address for a wildcard. A node
- * with peers waits for the network, because it keeps these addresses until it restarts.
+ * with peers waits for the network.
  */
 export async function advertised(
   bound: Listeners,
   config: NodeConfig,
   { formerPeers = [], log }: AdvertiseOptions = {},
 ): Promise<Listeners> {
-  const awaitHost = async (): Promise<string> => {
+  const awaitHost = async (wildcard: string): Promise<string> => {
     for (;;) {
-      const host = await reachableHost(config.join, formerPeers);
+      const host = await reachableHost(wildcard, config.join, formerPeers);
       if (host !== undefined) return host;
-      log?.warn({ join: config.join }, "No route to the other members; retrying. To start anyway, set --advertise");
+      const hint = wildcard === "::" ? "" : ". On an IPv6 network, listen on [::]";
+      log?.warn(
+        { join: config.join },
+        `No route to the other members; retrying. To start anyway, set --advertise${hint}`,
+      );
       await setTimeout(ROUTE_RETRY_MS);
     }
   };
   const advertise = async (address: string): Promise<string> => {
     const { host, port } = parseHostPort(address);
-    const isWildcard = host === "0.0.0.0" || host === "::";
-    return formatHostPort({ host: config.advertise ?? (isWildcard ? await awaitHost() : host), port });
+    return formatHostPort({ host: config.advertise ?? (isWildcard(host) ? await awaitHost(host) : host), port });
   };
   return {
     listen: await advertise(bound.listen),
@@ -126,17 +110,37 @@ export async function advertised(
 }
 
 /** Returns undefined if the node has peers on other machines, and the network that leads to them is down. */
-async function reachableHost(seeds: readonly string[], formerPeers: readonly string[]): Promise<string | undefined> {
-  const failures: unknown[] = [];
-  for (const seed of seeds) {
-    try {
-      return await hostThatReaches(seed);
-    } catch (error) {
-      failures.push(error);
+export async function reachableHost(
+  wildcard: string,
+  seeds: readonly string[],
+  formerPeers: readonly string[] = [],
+): Promise<string | undefined> {
+  const needsIpv4 = wildcard === "0.0.0.0";
+  const { remote, local, hasOwnName, failures } = await seedRoutes(seeds, needsIpv4);
+  if (remote !== undefined || (local !== undefined && !hasOwnName)) return remote ?? local;
+  if (failures.length > 0 && failures.every(({ isUnrouted }) => isUnrouted)) return undefined;
+  const host = chooseHost(ownInterfaces(), needsIpv4);
+  const peers = failures.length > 0 ? [...seeds, ...formerPeers] : formerPeers;
+  if (!isLoopback(host) || peers.every((peer) => isLoopback(parseHostPort(peer).host))) return host;
+  return (await seedRoutes(formerPeers, needsIpv4)).remote;
+}
+
+/** Returns a warning if a node is reachable only through loopback, although its settings do not say so. */
+export async function loopbackWarning(
+  bound: Listeners,
+  shown: Listeners,
+  seeds: readonly string[],
+): Promise<string | undefined> {
+  for (const flag of ["listen", "grpc"] as const) {
+    const { host, port } = parseHostPort(bound[flag]);
+    const alias = await loopbackAliasOf(host);
+    if (alias !== undefined) {
+      const main = chooseHost(ownInterfaces());
+      const better = formatHostPort({ host: isLoopback(main) ? "ADDRESS" : main, port });
+      return `${host} resolves to the loopback address ${alias}, so this node is reachable only from this machine; pass --${flag} ${better}`;
     }
+    if (isWildcard(host) && isLoopback(parseHostPort(shown[flag]).host) && seeds.length === 0)
+      return `This node advertises ${shown[flag]}, which is reachable only from this machine; pass --advertise ADDRESS`;
   }
-  if (failures.length > 0 && failures.every((error) => error instanceof NoRouteError)) return undefined;
-  const host = chooseHost(ownInterfaces());
-  const hasRemotePeers = [...seeds, ...formerPeers].some((peer) => !isLoopback(parseHostPort(peer).host));
-  return hasRemotePeers && isLoopback(host) ? undefined : host;
+  return undefined;
 }

@@ -8,7 +8,7 @@ import { readTextOrEmpty } from "../../runtime/cgroup-limits.js";
 export interface OwnInterface {
   readonly name: string;
   readonly addresses: readonly Pick<NetworkInterfaceInfo, "address" | "family" | "internal">[];
-  /** A bridge leads only to this machine's containers or virtual machines. */
+  /** A bridge may lead only to this machine's containers or virtual machines. */
   readonly isBridge: boolean;
   /** Whether the default route uses this interface. */
   readonly isDefault: boolean;
@@ -17,14 +17,20 @@ export interface OwnInterface {
 /** Link-local addresses are not routable. */
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
-/** Returns the address most likely to be reachable, preferring the default route and skipping bridges. */
-export function chooseHost(interfaces: readonly OwnInterface[]): string {
+/** The names that container and virtual machine tools give to their private bridges. */
+const PRIVATE_BRIDGE = /^(?:docker|br-[0-9a-f]{12}$|virbr|lx[cd]br|incusbr|cni|cbr|podman|nerdctl|kube)/;
+
+/** Returns the address most likely to be reachable: that of the default route first, and that of a bridge last. */
+export function chooseHost(interfaces: readonly OwnInterface[], needsIpv4 = false): string {
   const candidates = interfaces
-    .filter(({ isBridge }) => !isBridge)
-    .sort((left, right) => Number(right.isDefault) - Number(left.isDefault))
+    .filter(({ name, isBridge, isDefault }) => isDefault || !isBridge || !PRIVATE_BRIDGE.test(name))
+    .sort(
+      (left, right) =>
+        Number(right.isDefault) - Number(left.isDefault) || Number(left.isBridge) - Number(right.isBridge),
+    )
     .flatMap(({ addresses }) => addresses)
     .filter(({ internal, address }) => !internal && !LINK_LOCAL.test(address));
-  const chosen = candidates.find(({ family }) => family === "IPv4") ?? candidates[0];
+  const chosen = candidates.find(({ family }) => family === "IPv4") ?? (needsIpv4 ? undefined : candidates[0]);
   return chosen?.address ?? "127.0.0.1";
 }
 

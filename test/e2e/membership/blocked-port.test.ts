@@ -50,6 +50,7 @@ test("members reports an unreachable gRPC port until it is opened", async () => 
   ]);
   await untilProblems(["--node", first.grpc], ["port-blocked second"]);
   expect(second.log()).toContain("Other members cannot reach this node");
+  expect(second.log()).toContain(`${second.grpc}, and its connections come from 127.0.0.1. Allow TCP ports`);
   const health = await fetch(`http://127.0.1.2:${portOf(second.http)}/healthz`);
   expect(await health.text()).toBe(`ok\n${complaint.slice("second: ".length)}\n`);
   const runQuery = async () =>

@@ -15,12 +15,20 @@ const TEN_MINUTES_AHEAD = {
 test("A skewed clock is reported by members, a metric and the notes of a query, on every node", async () => {
   const logs = join(processes.directory, "logs");
   mkdirSync(logs);
-  writeFileSync(join(logs, "app.log"), "a line\n");
+  writeFileSync(join(logs, "app.log"), `${new Date().toISOString()} a line\n`);
   const first = await processes.node(["--name", "one", "--threads", "1", "--logs", `app=${logs}`]);
   const joining = ["--threads", "1", "--join", first.listen];
   await processes.node(["--name", "two", ...joining]);
   const query = (node: string) => runClient(["query", "SELECT count(*) FROM 'app:*'", "--node", node]);
   expect((await query(first.grpc)).stderr).not.toContain("skew");
+  for (const command of [
+    ["search", "line"],
+    ["query", "SELECT count(*)"],
+  ]) {
+    const recent = [...command, "app:", "--since", "2m", "--node", first.grpc];
+    expect((await runClient(recent)).stderr).not.toContain("clock");
+    expect((await runClient(recent, TEN_MINUTES_AHEAD)).stderr).toMatch(/this machine's is (9|10) min.* ahead/);
+  }
 
   const fast = await processes.node(["--name", "fast", ...joining], "127.0.0.1", TEN_MINUTES_AHEAD);
   for (const { grpc, http } of [first, fast]) {

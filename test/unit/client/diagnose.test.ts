@@ -5,7 +5,13 @@ import { DAY_MS } from "../../../src/base/time-units.js";
 import { diagnosisLines } from "../../../src/cli/cluster/diagnosis-lines.js";
 import { diagnose } from "../../../src/client/doctor/diagnose.js";
 import { SEVERITIES } from "../../../src/client/doctor/diagnosis.js";
-import { KeeperHealth, Member, MemberState, NodeHealth } from "../../../src/generated/logmr/v1/cluster.js";
+import {
+  KeeperHealth,
+  Member,
+  MemberState,
+  NodeHealth,
+  ProbeOutcome,
+} from "../../../src/generated/logmr/v1/cluster.js";
 import { memberFromWire } from "../../../src/wire/wire-cluster.js";
 
 const EMPTY = new Uint8Array();
@@ -68,4 +74,26 @@ test("The manual lists each problem with its severity", () => {
   const page = readFileSync("docs/operations.md", "utf8");
   for (const [code, severity] of Object.entries(SEVERITIES))
     expect(page).toMatch(new RegExp(`\`${code}\`[^|]*\\| ${severity} `));
+});
+
+test.each([
+  [["STOPPED", "NO_RESPONSE"], "node-down", "is down", true],
+  [["NO_RESPONSE", "NO_RESPONSE"], "node-down", "cut off by the network", false],
+  [["FROZEN", "NO_RESPONSE"], "node-down", "is frozen", false],
+  [["STOPPED", "RUNNING"], "node-cut-off", "It responds to web-1,", false],
+  [["SMALL_PACKETS", "RUNNING"], "large-packets-dropped", "MTU", false],
+] as const)("A dead member with the probes %j is %s", (outcomes, code, words, mayRetire) => {
+  const { problems } = diagnose({
+    members: [MemberState.ALIVE, MemberState.ALIVE, MemberState.DEAD].map((state, index) =>
+      memberFromWire({ ...Member.decode(EMPTY), id: `${index}`, name: `web-${index}`, state }),
+    ),
+    nodes: outcomes.map((name, index) => ({
+      ...NodeHealth.decode(EMPTY),
+      id: `${index}`,
+      probes: [{ id: "2", outcome: ProbeOutcome[name] }],
+    })),
+    ...{ outdated: [], rules: [], nowMs: 0 },
+  });
+  expect(problems).toMatchObject([{ code, node: "web-2", text: expect.stringContaining(words) }]);
+  expect(problems[0]?.text.includes("retire")).toBe(mayRetire);
 });

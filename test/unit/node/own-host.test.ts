@@ -28,6 +28,20 @@ describe("A node that listens on all addresses announces", () => {
       "2001:db8::6",
       [LOOPBACK, interfaceOf("eth0", [ipv6("fe80::1"), ipv6("2001:db8::6")])],
     ],
+    [
+      "a bridge with the default route",
+      "10.0.0.6",
+      [
+        DOCKER,
+        interfaceOf("eth1", [ipv4("10.9.0.1")]),
+        interfaceOf("br0", [ipv4("10.0.0.6")], { isBridge: true, isDefault: true }),
+      ],
+    ],
+    [
+      "a bridge of the host rather than loopback",
+      "10.0.0.6",
+      [LOOPBACK, DOCKER, interfaceOf("vmbr0", [ipv4("10.0.0.6")], { isBridge: true })],
+    ],
     ["loopback as a last resort", "127.0.0.1", [LOOPBACK, DOCKER]],
   ])("%s", (_case, address, interfaces) => {
     expect(chooseHost(interfaces)).toBe(address);

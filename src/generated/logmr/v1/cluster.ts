@@ -23,6 +23,33 @@ export const protobufPackage = "logmr.v1";
 
 export const protobufFileName = "logmr/v1/cluster.proto";
 
+export const ProbeOutcome = {
+  UNSPECIFIED: 0,
+  /** RUNNING - The member responds on at least one port. */
+  RUNNING: 1,
+  /** SMALL_PACKETS - It responds to small packets only. */
+  SMALL_PACKETS: 2,
+  /** FROZEN - Its machine accepts connections, but nothing responds on them. */
+  FROZEN: 3,
+  /** STOPPED - Its ports are closed, or belong to another process. */
+  STOPPED: 4,
+  /** NO_RESPONSE - Its machine is off, or the network drops the packets. */
+  NO_RESPONSE: 5,
+  UNRECOGNIZED: -1,
+} as const;
+
+export type ProbeOutcome = typeof ProbeOutcome[keyof typeof ProbeOutcome];
+
+export namespace ProbeOutcome {
+  export type UNSPECIFIED = typeof ProbeOutcome.UNSPECIFIED;
+  export type RUNNING = typeof ProbeOutcome.RUNNING;
+  export type SMALL_PACKETS = typeof ProbeOutcome.SMALL_PACKETS;
+  export type FROZEN = typeof ProbeOutcome.FROZEN;
+  export type STOPPED = typeof ProbeOutcome.STOPPED;
+  export type NO_RESPONSE = typeof ProbeOutcome.NO_RESPONSE;
+  export type UNRECOGNIZED = typeof ProbeOutcome.UNRECOGNIZED;
+}
+
 export const MemberState = {
   UNSPECIFIED: 0,
   ALIVE: 1,
@@ -52,6 +79,8 @@ export interface GetHealthRequest {
     | undefined;
   /** Describe only the node that receives the request. Nodes set this when they forward the request. */
   thisNodeOnly: boolean;
+  /** Ids of absent members whose ports the node should probe. Nodes set this when they forward the request. */
+  probe: string[];
 }
 
 export interface SourceRights {
@@ -79,11 +108,18 @@ export interface NodeHealth {
   certificates: { [key: string]: number };
   /** Why the Kubernetes API cannot be read, or empty. */
   kubernetesProblem: string;
+  /** What the node found at the addresses of members that are absent or have not reported. */
+  probes: MemberProbe[];
 }
 
 export interface NodeHealth_CertificatesEntry {
   key: string;
   value: number;
+}
+
+export interface MemberProbe {
+  id: string;
+  outcome: ProbeOutcome;
 }
 
 /** One kept source on one node. */
@@ -337,6 +373,8 @@ export interface Member {
    * Empty if the node that lists it has release 0.2 or older.
    */
   revisions: { [key: string]: number };
+  /** The gRPC addresses of other machines that have used the member's identity. Queries lack their logs. */
+  twins: string[];
 }
 
 export interface Member_RevisionsEntry {
@@ -368,6 +406,8 @@ export interface ListMembersResponse {
     | undefined;
   /** The responding node has seeds but has not reached a member yet, so it refuses queries, and `members` may be incomplete. */
   isJoining: boolean;
+  /** The Unix time on the responding node, in milliseconds. Absent before release 0.7. */
+  nowMs?: number | undefined;
 }
 
 export interface NodeUsage {
@@ -425,7 +465,7 @@ export interface SourceFile {
 }
 
 function createBaseGetHealthRequest(): GetHealthRequest {
-  return { within: undefined, thisNodeOnly: false };
+  return { within: undefined, thisNodeOnly: false, probe: [] };
 }
 
 export const GetHealthRequest: MessageFns<GetHealthRequest> = {
@@ -435,6 +475,9 @@ export const GetHealthRequest: MessageFns<GetHealthRequest> = {
     }
     if (message.thisNodeOnly !== false) {
       writer.uint32(16).bool(message.thisNodeOnly);
+    }
+    for (const v of message.probe) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -466,6 +509,14 @@ export const GetHealthRequest: MessageFns<GetHealthRequest> = {
             }
 
             message.thisNodeOnly = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.probe.push(reader.string());
             continue;
           }
         }
@@ -604,6 +655,7 @@ function createBaseNodeHealth(): NodeHealth {
     unreadable: [],
     certificates: {},
     kubernetesProblem: "",
+    probes: [],
   };
 }
 
@@ -629,6 +681,9 @@ export const NodeHealth: MessageFns<NodeHealth> = {
     });
     if (message.kubernetesProblem !== "") {
       writer.uint32(58).string(message.kubernetesProblem);
+    }
+    for (const v of message.probes) {
+      MemberProbe.encode(v!, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -705,6 +760,14 @@ export const NodeHealth: MessageFns<NodeHealth> = {
             message.kubernetesProblem = reader.string();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.probes.push(MemberProbe.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -760,6 +823,63 @@ export const NodeHealth_CertificatesEntry: MessageFns<NodeHealth_CertificatesEnt
             }
 
             message.value = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMemberProbe(): MemberProbe {
+  return { id: "", outcome: 0 };
+}
+
+export const MemberProbe: MessageFns<MemberProbe> = {
+  encode(message: MemberProbe, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.outcome !== 0) {
+      writer.uint32(16).int32(message.outcome);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MemberProbe {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMemberProbe();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.outcome = reader.int32() as any;
             continue;
           }
         }
@@ -2441,6 +2561,7 @@ function createBaseMember(): Member {
     version: "",
     ephemeral: false,
     revisions: {},
+    twins: [],
   };
 }
 
@@ -2524,6 +2645,9 @@ export const Member: MessageFns<Member> = {
     globalThis.Object.entries(message.revisions).forEach(([key, value]: [string, number]) => {
       Member_RevisionsEntry.encode({ key: key as any, value }, writer.uint32(202).fork()).join();
     });
+    for (const v of message.twins) {
+      writer.uint32(242).string(v!);
+    }
     return writer;
   },
 
@@ -2717,6 +2841,14 @@ export const Member: MessageFns<Member> = {
             if (entry25.value !== undefined) {
               message.revisions[entry25.key] = entry25.value;
             }
+            continue;
+          }
+          case 30: {
+            if (tag !== 242) {
+              break;
+            }
+
+            message.twins.push(reader.string());
             continue;
           }
         }
@@ -2928,7 +3060,7 @@ export const RetireMemberResponse: MessageFns<RetireMemberResponse> = {
 };
 
 function createBaseListMembersResponse(): ListMembersResponse {
-  return { self: "", members: [], usage: undefined, isJoining: false };
+  return { self: "", members: [], usage: undefined, isJoining: false, nowMs: undefined };
 }
 
 export const ListMembersResponse: MessageFns<ListMembersResponse> = {
@@ -2944,6 +3076,9 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
     }
     if (message.isJoining !== false) {
       writer.uint32(32).bool(message.isJoining);
+    }
+    if (message.nowMs !== undefined) {
+      writer.uint32(41).double(message.nowMs);
     }
     return writer;
   },
@@ -2991,6 +3126,14 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
             }
 
             message.isJoining = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.nowMs = reader.double();
             continue;
           }
         }

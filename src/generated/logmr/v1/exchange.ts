@@ -69,6 +69,19 @@ export interface AskResponse {
 }
 
 export interface WhoRequest {
+  /** Another process that has the receiver's identity. The one that started later exits. */
+  twin: NodeProcess | undefined;
+}
+
+/** One run of a node. */
+export interface NodeProcess {
+  /** As in WhoResponse. */
+  id: string;
+  start: string;
+  runningMs: number;
+  /** The advertised HOST:PORT, and the name of the machine. */
+  grpc: string;
+  hostname: string;
 }
 
 export interface WhoResponse {
@@ -631,11 +644,14 @@ export const AskResponse: MessageFns<AskResponse> = {
 };
 
 function createBaseWhoRequest(): WhoRequest {
-  return {};
+  return { twin: undefined };
 }
 
 export const WhoRequest: MessageFns<WhoRequest> = {
-  encode(_: WhoRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: WhoRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.twin !== undefined) {
+      NodeProcess.encode(message.twin, writer.uint32(10).fork()).join();
+    }
     return writer;
   },
 
@@ -652,6 +668,104 @@ export const WhoRequest: MessageFns<WhoRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.twin = NodeProcess.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNodeProcess(): NodeProcess {
+  return { id: "", start: "", runningMs: 0, grpc: "", hostname: "" };
+}
+
+export const NodeProcess: MessageFns<NodeProcess> = {
+  encode(message: NodeProcess, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.start !== "") {
+      writer.uint32(18).string(message.start);
+    }
+    if (message.runningMs !== 0) {
+      writer.uint32(25).double(message.runningMs);
+    }
+    if (message.grpc !== "") {
+      writer.uint32(34).string(message.grpc);
+    }
+    if (message.hostname !== "") {
+      writer.uint32(42).string(message.hostname);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeProcess {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeProcess();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.start = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.runningMs = reader.double();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.grpc = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.hostname = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;

@@ -4,6 +4,9 @@
  * keep-alive tags are disabled.
  */
 
+import { loopbackAliasOf } from "../../../runtime/host-addresses.js";
+import { StaleConnections } from "./stale-connections.js";
+import { introduceTwins, serveTwinStream, TWIN_PROTOCOL, type TwinHandler } from "./twin-streams.js";
 import "../../../transport/libp2p/with-resolvers.js";
 import { setTimeout } from "node:timers/promises";
 import { type GossipSub, gossipsub, StrictSign } from "@chainsafe/libp2p-gossipsub";
@@ -12,10 +15,15 @@ import type { Connection, DialTarget, Libp2p, Stream } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { createLibp2p } from "libp2p";
-import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
+import { formatHostPort, isLoopback, parseHostPort } from "../../../base/host-port.js";
 import { type NodeId, nodeId } from "../../../base/ids.js";
 import { issuerHash } from "../../../credentials/cluster-file.js";
-import { DIALED_SELF, type PeerNetwork, type PeerNetworkHandlers } from "../../../ports/peer-network.js";
+import {
+  DIALED_SELF,
+  type PeerAddress,
+  type PeerNetwork,
+  type PeerNetworkHandlers,
+} from "../../../ports/peer-network.js";
 import { resolveMultiaddrs } from "../../../transport/libp2p/addresses.js";
 import { coalescingNoise } from "../../../transport/libp2p/coalesced-writes.js";
 import { dialProblem } from "../../../transport/libp2p/dial-problem.js";
@@ -94,6 +102,8 @@ type Node = Libp2p<{ identify: unknown; ping: unknown; gossip: GossipSub }>;
 export interface Libp2pPeerNetwork extends PeerNetwork {
   /** The bound address, with the actual port. */
   readonly listen: string;
+  /** Lets peers compare this process with others that have its identity. */
+  serveTwins(handler: TwinHandler): void;
   /** Closes all connections. No events are delivered afterward. */
   stop(): Promise<void>;
 }
@@ -199,6 +209,10 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
   readonly #node: Node;
   readonly #connections = new Map<string, Connection>();
   readonly #streams: ControlStreams;
+  readonly #stale = new StaleConnections(
+    (peer) => this.#openConnection(peer),
+    (peer) => this.hangUp(peer),
+  );
   #topic: string;
   #handlers: PeerNetworkHandlers | undefined;
   #stopped = false;
@@ -231,6 +245,26 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
       if (!this.#stopped) handlers.onDisconnected(nodeId(detail.toString()));
     });
     for (const peer of node.getPeers()) handlers.onConnected(nodeId(peer.toString()));
+    node.addEventListener("connection:open", ({ detail }) => this.#compareWithOldest(detail));
+    for (const connection of node.getConnections()) this.#compareWithOldest(connection);
+  }
+
+  serveTwins(handler: TwinHandler): void {
+    this.#node.handle(TWIN_PROTOCOL, (stream) => serveTwinStream(stream, handler)).catch(() => undefined);
+  }
+
+  checkConnection(peer: NodeId, members: readonly PeerAddress[]): void {
+    void this.#stale.check(peer, members);
+  }
+
+  /** A second connection usually means that both peers dialed at once. */
+  #compareWithOldest(connection: Connection): void {
+    const oldest = this.#node.getConnections(connection.remotePeer).find(({ status }) => status === "open");
+    if (oldest === undefined || oldest === connection) return;
+    void this.#stale.compare(oldest, connection);
+    // Nothing was sent to the second process, so it must connect again if it is the one that remains.
+    const reconnect = (): void => connection.abort(new Error("another process had this identity"));
+    void introduceTwins(oldest, connection, () => oldest.addEventListener("close", reconnect));
   }
 
   /** Switches to a new topic and ignores gossip on the old one. */
@@ -288,6 +322,11 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     try {
       await Promise.any(attempts);
     } catch (error) {
+      const { host, port } = parseHostPort(address);
+      // This machine's own name in a list of seeds, while the node listens on another interface.
+      if (port === parseHostPort(this.listen).port && !isLoopback(parseHostPort(this.listen).host)) {
+        if ((await loopbackAliasOf(host)) !== undefined) throw new Error(DIALED_SELF);
+      }
       const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [];
       throw errors.find((each) => dialProblem(each) !== DIALED_SELF) ?? errors[0] ?? error;
     }

@@ -1,10 +1,11 @@
 /** Checks over fresh connections that a member's ports are reachable, and that the right node is behind them. */
 
 import type { Member } from "../../../../cluster/member.js";
-import type { PortProblem } from "../../../../cluster/reachability/blocked-port.js";
+import { LARGE_PACKETS_DROPPED, type PortProblem } from "../../../../cluster/reachability/blocked-port.js";
 import type { MemberCheck } from "../../../../ports/member-check.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort } from "../../../../transport/grpc/probe-port.js";
+import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
 import type { Trust } from "../../../security/trust.js";
 import { identityAt } from "./node-identity.js";
 
@@ -36,6 +37,9 @@ export class MemberCheckOverTcp implements MemberCheck {
     if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
     const data = await connectionProblem(grpc, HTTP2_PREFACE);
     if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
+    // Both ports share the path, but it is the data that needs large packets.
+    if (!isRoutine && (await dropsLargePackets(listen)))
+      return { port: "gRPC", address: grpc, why: LARGE_PACKETS_DROPPED };
     if (monotonicMs() < (this.#identifiedUntilMs.get(member) ?? 0)) return undefined;
     if (isRoutine && monotonicMs() - this.#lastIdentifiedMs < ROUTINE_INTERVAL_MS) return undefined;
     this.#lastIdentifiedMs = monotonicMs();

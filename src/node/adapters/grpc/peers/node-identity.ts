@@ -2,7 +2,7 @@
 
 import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { Credential } from "../../../../credentials/certificates.js";
-import { ExchangeClient, type WhoResponse } from "../../../../generated/logmr/v1/exchange.js";
+import { ExchangeClient, type NodeProcess, type WhoResponse } from "../../../../generated/logmr/v1/exchange.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 
@@ -13,12 +13,16 @@ const WHO_TIMEOUT_MS = 10_000;
 const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
 /** Returns undefined if there is no response, or if the node is too old to support the call. */
-export function identityAt(address: string, credential: Credential | undefined): Promise<WhoResponse | undefined> {
+export function identityAt(
+  address: string,
+  credential: Credential | undefined,
+  twin?: NodeProcess,
+): Promise<WhoResponse | undefined> {
   const { credentials, options: names } = channelSecurity(credential);
   const client = new ExchangeClient(address, credentials, { ...OWN_CONNECTION, ...names });
   const options = { deadline: Date.now() + WHO_TIMEOUT_MS };
   return new Promise((resolve) => {
-    client.who({}, new Metadata(), options, (error: ServiceError | null, answer: WhoResponse) => {
+    client.who({ twin }, new Metadata(), options, (error: ServiceError | null, answer: WhoResponse) => {
       client.close();
       resolve(error === null ? answer : undefined);
     });

@@ -71,7 +71,7 @@ export function clusterService(
       const freeDisk = disk && disk.totalBytes > 0 ? freeShareOf(disk) : undefined;
       const usage = { uptimeMs: performance.now(), scannedBytes: node.scannedBytes(), freeDisk };
       const described = listed.map((member) => memberToWire(member, notesOf(member)));
-      callback(null, { self, members: described, usage, isJoining: node.isJoining() });
+      callback(null, { self, members: described, usage, isJoining: node.isJoining(), nowMs: Date.now() });
     },
     retireMember: (call, callback) => {
       const { self, members } = node.view();

@@ -7,19 +7,28 @@ import {
   ClusterClient,
   type GetHealthRequest,
   type GetHealthResponse,
+  type MemberProbe,
   type NodeHealth,
+  ProbeOutcome,
 } from "../../../../generated/logmr/v1/cluster.js";
 import { isOutdated } from "../../../../job/releases.js";
 import { isWithinRights } from "../../../../job/source-rights.js";
 import type { Sources } from "../../../../job/submitter.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
 import { type NodeParts, ownHealth, THREAD_TIMEOUT_MS } from "../../../own-health.js";
 import type { Permit } from "../../../security/rights.js";
+import { probeMember } from "../peers/probe-member.js";
 
 const FORWARD_TIMEOUT_MS = THREAD_TIMEOUT_MS + 2_000;
 /** Spreads out the TLS handshakes. Unlike a limit on concurrent calls, it does not let frozen members delay the others. */
 const CALL_SPACING_MS = 10;
+/** Limits on the absent members that one request probes, and on the probes that all other nodes make for it. */
+const MAX_PROBED_MEMBERS = 64;
+const MAX_FORWARDED_PROBES = 1_024;
+/** A running member is probed if it has not reported within this time. */
+const PROBE_AFTER_MS = 2_000;
 
 export type CollectHealth = (request: GetHealthRequest, permit: Permit) => Promise<GetHealthResponse>;
 
@@ -34,16 +43,31 @@ function narrowed(rights: Sources, within: readonly string[] | undefined): Sourc
 
 export const healthCollector =
   (parts: NodeParts): CollectHealth =>
-  async ({ within, thisNodeOnly }, permit) => {
-    const { self, members } = parts.node.view();
+  async ({ within, thisNodeOnly, probe }, permit) => {
+    const { self, members, awaited } = parts.node.view();
     const rights = narrowed(permit.sources, within?.entries);
     const others = members.filter(
       ({ id, state }) => id !== self && !thisNodeOnly && (state === "alive" || state === "suspect"),
     );
+    const requested = new Set(probe);
+    const absent = members
+      .filter(({ id, state }) => (thisNodeOnly ? requested.has(id) : state === "dead" && !awaited?.has(id)))
+      .slice(0, MAX_PROBED_MEMBERS);
+    const probing = absent.map((member) => probeOf(member, parts));
     const forwarded = others
       .filter((member) => !isOutdated(member))
-      .map((member, index) => sleep(index * CALL_SPACING_MS).then(() => forward(member, rights, parts)));
-    const outcomes = await Promise.allSettled([ownHealth(parts, rights), ...forwarded]);
+      .map((member, index) => {
+        const ids = (index + 1) * absent.length <= MAX_FORWARDED_PROBES ? absent.map(({ id }) => id) : [];
+        const turn = sleep(index * CALL_SPACING_MS);
+        const report = turn.then(() => forward(member, rights, ids, parts));
+        probing.push(turn.then(() => probeRunning(member, report, parts)));
+        return report;
+      });
+    const own = ownHealth(parts, rights).then(async (health) => ({
+      ...health,
+      probes: (await Promise.all(probing)).flat(),
+    }));
+    const outcomes = await Promise.allSettled([own, ...forwarded]);
     const isShown = ([user]: readonly [string, number]): boolean =>
       permit.allowsAllJobs || user === permit.submitter?.name;
     return {
@@ -58,11 +82,33 @@ export const healthCollector =
     };
   };
 
+const probeOf = (member: Member, { trust }: NodeParts): Promise<MemberProbe[]> =>
+  probeMember(member, trust?.credential).then(
+    (outcome) => [{ id: member.id, outcome }],
+    () => [],
+  );
+
+/** A report may fit in a small packet, so it makes only the rest of the probe unnecessary. */
+async function probeRunning(member: Member, report: Promise<unknown>, parts: NodeParts): Promise<MemberProbe[]> {
+  const within = (limitMs: number, test: Promise<unknown>): Promise<boolean> =>
+    Promise.race([test.then(Boolean, () => false), sleep(limitMs, false, { ref: false })]);
+  const hasReported = within(FORWARD_TIMEOUT_MS, report);
+  const isDropping = within(FORWARD_TIMEOUT_MS, dropsLargePackets(member.listen));
+  const probing = (await within(PROBE_AFTER_MS, report)) ? [] : probeOf(member, parts);
+  if (await isDropping) return [{ id: member.id, outcome: ProbeOutcome.SMALL_PACKETS }];
+  return (await hasReported) ? [] : await probing;
+}
+
 /** Resolves with undefined if the member does not respond. */
-function forward({ id, grpc }: Member, rights: Sources, { trust }: NodeParts): Promise<NodeHealth | undefined> {
+function forward(
+  { id, grpc }: Member,
+  rights: Sources,
+  probe: string[],
+  { trust }: NodeParts,
+): Promise<NodeHealth | undefined> {
   const { credentials, options } = channelSecurity(trust?.credential, id);
   const client = new ClusterClient(grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
-  const request = { within: rights === "all" ? undefined : { entries: [...rights] }, thisNodeOnly: true };
+  const request = { within: rights === "all" ? undefined : { entries: [...rights] }, thisNodeOnly: true, probe };
   return new Promise((resolve) => {
     client.getHealth(request, new Metadata(), { deadline: Date.now() + FORWARD_TIMEOUT_MS }, (error, response) => {
       client.close();
