@@ -38,11 +38,9 @@ interface Thread {
   /** Monotonic time at which the task started or last made progress. */
   advancedAtMs: number;
   hasHung: boolean;
-  /** Whether a task has made its memory large, or its priority low. */
-  isLarge: boolean;
+  hasLowPriority: boolean;
   /** Monotonic time. */
   largeTaskEndedAtMs: number;
-  usedBytes: number;
   /** The input of its latest scans, back to the last small one or the last pause. */
   largeBytes: number;
   /** Ends the thread if it stays idle. */
@@ -54,10 +52,12 @@ export const SPARE_THREADS = 1;
 /** A spare thread spills groups beyond this size. */
 const SPARE_BYTES = 32 * 1024 * 1024;
 
-/** A thread that has used more than this for a bulk task ends soon afterward. After other tasks, it replaces its memory. */
+/** A thread ends if it exceeds its share of the budget by this much. */
 const RECYCLE_BYTES = 32 * 1024 * 1024;
-/** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
-const RECYCLE_IDLE_MS = 3000;
+/** A longer pause separates two series of tasks. */
+const PAUSE_MS = 3000;
+/** How long the threads of a large job keep their compiled code for the next one: all of them, and the first. */
+const WARM_MS = { all: 45_000, first: 300_000 };
 /** A thread gets a low priority after scanning this much. */
 const YIELD_BYTES = { bulk: SMALL_JOB_BYTES, interactive: 8 * SMALL_JOB_BYTES };
 /** How long small tasks wait for each other before another thread starts. */
@@ -136,6 +136,7 @@ export class ThreadSet {
       const slot = this.#slotFor(task);
       if (slot === undefined) continue;
       this.#queue.splice(this.#queue.indexOf(task), 1);
+      if (task.urgency === "interactive" && !isSmallTask(task) && isTooSlow(this.#threads[slot], task)) this.#end(slot);
       const thread = this.#threads[slot] ?? this.#start(slot);
       this.#threads[slot] = thread;
       clearTimeout(thread.recycleTimer);
@@ -152,12 +153,15 @@ export class ThreadSet {
     const running = this.#threads.flatMap((thread) => thread?.task ?? []);
     if (needsOutputMemory(task) && running.some(needsOutputMemory)) return undefined;
     const regular = this.#threads.slice(0, this.#size);
-    const idle = regular.findIndex((thread) => thread !== undefined && thread.task === undefined);
     const waitsForSmall = task.urgency === "small" && running.some(({ urgency }) => urgency === "small");
     if (waitsForSmall && performance.now() - task.queuedAtMs < SMALL_WAIT_MS) return undefined;
-    const free = idle < 0 ? regular.indexOf(undefined) : idle;
-    if (free >= 0) return free;
-    const mayOvertake = task.urgency !== "bulk" && running.every(({ urgency }) => urgency === "bulk");
+    const idle = regular.findIndex((thread) => isIdle(thread) && !isTooSlow(thread, task));
+    if (idle >= 0) return idle;
+    if (regular.includes(undefined)) return regular.indexOf(undefined);
+    const isSpareFree = this.#threads[this.#size]?.task === undefined;
+    const slow = regular.findIndex(isIdle);
+    if (slow >= 0) return isSmallTask(task) && isSpareFree ? this.#size : slow;
+    const mayOvertake = isSpareFree && task.urgency !== "bulk" && running.every(({ urgency }) => urgency === "bulk");
     const endsSoon =
       running.some(({ request }) => isBrief(request)) && performance.now() - task.queuedAtMs < SMALL_WAIT_MS;
     return mayOvertake && !endsSoon ? this.#size : undefined;
@@ -175,9 +179,8 @@ export class ThreadSet {
       steps: 0,
       advancedAtMs: 0,
       hasHung: false,
-      isLarge: false,
+      hasLowPriority: false,
       largeTaskEndedAtMs: performance.now(),
-      usedBytes: 0,
       largeBytes: 0,
     };
     let cause: unknown;
@@ -200,31 +203,36 @@ export class ThreadSet {
     return thread;
   }
 
-  /**
-   * A thread ends immediately if it has outgrown its share of the budget, or if only small tasks have kept it busy since a
-   * large job lowered its priority.
-   */
-  #planRecycling(slot: number, thread: Thread, { urgency, request }: ThreadTask, state: ThreadState): void {
-    const { usedBytes, hasLowPriority } = state;
-    const recycle = (): void => {
-      if (this.#isClosed || this.#threads[slot] !== thread) return;
-      this.#threads[slot] = undefined;
-      void thread.worker.terminate();
-    };
+  #end(slot: number): void {
+    const thread = this.#threads[slot];
+    this.#threads[slot] = undefined;
+    clearTimeout(thread?.recycleTimer);
+    void thread?.worker.terminate();
+  }
+
+  /** An idle thread releases its memory by itself. It ends immediately only if it has outgrown its share of the budget. */
+  #planRecycling(slot: number, thread: Thread, task: ThreadTask, { usedBytes, hasLowPriority }: ThreadState): void {
     const idleMs = this.#idle.afterUse();
-    const hasGrown = usedBytes > thread.usedBytes;
-    thread.usedBytes = usedBytes;
-    const isSmall = urgency === "small" || isBrief(request);
-    thread.isLarge ||= hasLowPriority || (!isSmall && urgency === "bulk" && hasGrown && usedBytes > RECYCLE_BYTES);
-    if (!isSmall) thread.largeTaskEndedAtMs = performance.now();
-    const isNeedlesslySlow = hasLowPriority && performance.now() - thread.largeTaskEndedAtMs > RECYCLE_IDLE_MS;
-    // Only one thread waits for more work.
-    const afterPause = (): void => {
-      if (thread.isLarge || this.#threads.slice(0, slot).some((other) => other !== undefined)) recycle();
-      else thread.recycleTimer = setTimeout(recycle, idleMs - RECYCLE_IDLE_MS).unref();
+    const idleSinceMs = performance.now();
+    thread.hasLowPriority = hasLowPriority;
+    if (!isSmallTask(task)) thread.largeTaskEndedAtMs = idleSinceMs;
+    const isSpare = slot === this.#size;
+    const review = (): void => {
+      if (this.#isClosed || this.#threads[slot] !== thread) return;
+      // One thread of each priority waits longer for more work.
+      const isFirst = this.#threads.findIndex((other) => other?.hasLowPriority === hasLowPriority) === slot;
+      const endMs = hasLowPriority
+        ? Math.max(idleSinceMs + PAUSE_MS, thread.largeTaskEndedAtMs + (isFirst ? WARM_MS.first : WARM_MS.all))
+        : idleSinceMs + (isFirst ? idleMs : PAUSE_MS);
+      const isJobRunning =
+        !isSpare && this.#threads.some((other) => other?.task !== undefined && !isSmallTask(other.task));
+      const leftMs = isJobRunning ? PAUSE_MS : endMs - performance.now();
+      if (leftMs <= 0) this.#end(slot);
+      else thread.recycleTimer = setTimeout(review, Math.min(leftMs, WARM_MS.all)).unref();
     };
-    if (isNeedlesslySlow || usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
-    else thread.recycleTimer = setTimeout(afterPause, RECYCLE_IDLE_MS).unref();
+    // The spare thread must be able to overtake.
+    if (usedBytes > this.#memory.bytes + RECYCLE_BYTES || (isSpare && hasLowPriority)) this.#end(slot);
+    else thread.recycleTimer = setTimeout(review, PAUSE_MS).unref();
   }
 
   #replace(slot: number, thread: Thread, error: ThreadDied): void {
@@ -264,13 +272,23 @@ export class ThreadSet {
   }
 }
 
+const isIdle = (thread: Thread | undefined): boolean => thread !== undefined && thread.task === undefined;
+const isSmallTask = ({ urgency, request }: ThreadTask): boolean => urgency === "small" || isBrief(request);
+
+/** Once its job has ended, a thread with a low priority serves only what may belong to another large job. */
+function isTooSlow(thread: Thread | undefined, { urgency, request }: ThreadTask): boolean {
+  if (thread?.hasLowPriority !== true || performance.now() - thread.largeTaskEndedAtMs <= PAUSE_MS) return false;
+  if (urgency === "bulk") return request.kind === "scan" && isBrief(request);
+  return urgency === "small" || inputBytesOf(request) <= SMALL_JOB_BYTES;
+}
+
 /**
  * On a busy machine, a low priority makes each small task wait far longer than it runs. It cannot be raised again, so only a series
  * of large scans lowers it.
  */
 function priorityOf(thread: Thread, { request, urgency }: ThreadTask): TaskPriority {
   if (request.kind !== "scan") return { isSmall: urgency === "small" };
-  if (performance.now() - thread.largeTaskEndedAtMs > RECYCLE_IDLE_MS) thread.largeBytes = 0;
+  if (performance.now() - thread.largeTaskEndedAtMs > PAUSE_MS) thread.largeBytes = 0;
   const isSmall = urgency === "small" || isBrief(request);
   thread.largeBytes = isSmall ? 0 : thread.largeBytes + inputBytesOf(request);
   return isSmall ? { isSmall } : { yields: thread.largeBytes > YIELD_BYTES[urgency] };

@@ -67,15 +67,14 @@ test("a task that recurs every minute keeps its thread", () => {
 });
 
 test.each([
-  ["bulk", 0],
-  ["interactive", 1],
-])("a large %s job uses all threads, and %d of them stay afterward", (urgency, count) => {
+  ["bulk", true, [3, 3, 1, 0]],
+  ["interactive", false, [1, 1, 0, 0]],
+])("a large %s job (low priority: %s) uses all threads, and %j of them stay over time", (urgency, isLow, counts) => {
   const run = setOf(3);
   for (const work of "abcd") run(work, urgency);
   expect(running()).toEqual([..."abc"]);
-  for (const work of "abcd") finish(work, 2 ** 27);
-  vi.advanceTimersByTime(4000);
-  expect(workers.size).toBe(count);
+  for (const work of "abcd") finish(work, 2 ** 27, isLow);
+  expect([4000, 30_000, 25_000, 250_000].map((ms) => vi.advanceTimersByTime(ms) && workers.size)).toEqual(counts);
 });
 
 test.each([
@@ -100,27 +99,30 @@ test("a brief bulk task does not make its thread end early", () => {
   expect(workers.size).toBe(1);
 });
 
-test("a thread with a low priority ends soon after its job, even if its memory did not grow", () => {
-  setOf(1)("a", "bulk");
-  finish("a", 0, true);
-  vi.advanceTimersByTime(4000);
-  expect(workers.size).toBe(0);
+test("no thread ends while another one works on a large job", () => {
+  const run = setOf(2);
+  for (const work of "ab") run(work, "bulk");
+  finish("b");
+  vi.advanceTimersByTime(50_000);
+  expect(workers.size).toBe(2);
 });
 
 test.each([
-  ["small", [1, 1, 1, 0]],
-  ["bulk", [1, 1, 1, 1]],
-])("steady %s tasks leave %j threads with a low priority", (urgency, expected) => {
+  ["bulk", "scan", 2 ** 28, "reused"],
+  ["bulk", "merge", 2 ** 10, "reused"],
+  ["bulk", "scan", 2 ** 20, "kept"],
+  ["small", "scan", 2 ** 25, "kept"],
+  ["interactive", "scan", 2 ** 25, "replaced"],
+  ["interactive", "scan", 2 ** 28, "reused"],
+])("for a %s %s of %d bytes after a pause, a thread with a low priority is %s", (urgency, kind, bytes, expected) => {
   const run = setOf(1);
   run("large", "bulk");
   finish("large", 0, true);
-  const counts = [..."abcd"].map((work) => {
-    vi.advanceTimersByTime(900);
-    run(work, urgency);
-    finish(work, 0, true);
-    return workers.size;
-  });
-  expect(counts).toEqual(expected);
+  const [warm] = workers;
+  vi.advanceTimersByTime(30_000);
+  run("next", urgency, kind, bytes);
+  expect(running()).toEqual(["next"]);
+  expect(warm.request ? "reused" : workers.has(warm) ? "kept" : "replaced").toBe(expected);
 });
 
 test("a small task does not wait for bulk tasks", () => {
