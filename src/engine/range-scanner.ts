@@ -11,6 +11,8 @@ import type { ByteRange } from "../job/tree.js";
 import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
 import { BlockScan, type ScanTally } from "./columns/block-scan.js";
+import type { FilePart } from "./columns/columnar-file.js";
+import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
 import { PlanColumns } from "./columns/plan-columns.js";
 import { previousFormat } from "./formats/canonical/previous-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
@@ -21,7 +23,7 @@ import type { Address } from "./kernels/kernel-exports.js";
 import { filePositionOf } from "./operators/file-position.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import { LineReader } from "./operators/line-reader.js";
-import { type LineRange, LineSplitter } from "./operators/line-splitter.js";
+import { type LineEvents, type LineRange, LineSplitter } from "./operators/line-splitter.js";
 import { readFully } from "./operators/read-fully.js";
 import { affectsPlan } from "./operators/sample-checks.js";
 import { inputEnded } from "./operators/scan-error.js";
@@ -43,6 +45,8 @@ export interface VertexRange extends LineRange {
   readonly isPrevious?: boolean | undefined;
   /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
   readonly hasZoneMaps?: boolean;
+  /** Set if threads share a columnar file. */
+  readonly part?: FilePart;
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
@@ -167,10 +171,38 @@ export class RangeScanner {
     };
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
-    if (cache !== undefined && program instanceof BatchProgram && this.#columnsOf(program).isUsable) {
-      const parts = { batch: this.#batch, program, plan: this.#columnsOf(program), cache, filePosition, tally };
-      new BlockScan({ ...parts, scanText, keepBounded, onProgress }, range).run();
-    } else scanText(range);
+    const shared = { batch: this.#batch, filePosition, tally, keepBounded, onProgress };
+    const isColumnar =
+      program instanceof BatchProgram && reader.openColumnar !== undefined && range.isPrevious !== true;
+    const file = isColumnar && hasIndependentRows(program) ? reader.openColumnar?.(this.#batch.kernels) : undefined;
+    if (isColumnar && file !== undefined) {
+      const scanLines = this.#lineScanner(program, range, { onBatch, isEnough });
+      const maySkip = range.hasZoneMaps !== true || program.zoneMap === undefined;
+      scanColumnar({ ...shared, program, maySkip, scanLines, isEnough }, file, range.part);
+    } else if (cache !== undefined && program instanceof BatchProgram && this.#columnsOf(program).isUsable) {
+      new BlockScan({ ...shared, program, plan: this.#columnsOf(program), cache, scanText }, range).run();
+    } else if ((range.part?.index ?? 0) === 0) scanText(range);
+    return this.#count(program, range, tally, events);
+  }
+
+  /** Returns a function that scans lines in memory, which start at `offset` in the text of a file. They are valid UTF-8. */
+  #lineScanner(
+    program: BatchProgram,
+    range: VertexRange,
+    events: LineEvents,
+  ): (text: Uint8Array, offset: number) => void {
+    return (text, offset) => {
+      const read: ByteReader["read"] = ({ buffer, byteOffset, length }, at) =>
+        Buffer.from(buffer, byteOffset, length).fill(text.subarray(at, at + length)).length;
+      const onBatch: LineEvents["onBatch"] = (rows, bytes, origin, skipped) =>
+        events.onBatch(rows, bytes, offset + origin, skipped);
+      const whole = { ...range, start: 0, end: text.length, scanSize: text.length };
+      this.#lines.read({ read, close: () => undefined }, whole, { ...events, onBatch }, program);
+    };
+  }
+
+  /** Reports the counters of a scanned range, and returns the number of its rows that passed the filter. */
+  #count(program: BatchProgram | SegmentedProgram, range: VertexRange, tally: ScanTally, events: ScanEvents): number {
     const { lines, bytes, answered, failures } = tally;
     const end = Math.min(range.end, range.scanSize);
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;

@@ -2,9 +2,11 @@
  * Splits a scan into chunks. A chunk is the unit of scheduling, and the unit that becomes a suspect when a thread dies.
  */
 
+import type { FilePart } from "../engine/front/bytes.js";
 import { SMALL_FILE_BYTES } from "../engine/front/partials.js";
 import type { ScanRange } from "../ports/executor.js";
 import { isStream } from "../sources/reading/open-reader.js";
+import type { ParquetMemory } from "../sources/reading/parquet-reader.js";
 
 /** The fields of a range that determine how it is split and distributed. */
 export type ScanSource = Pick<ScanRange, "locator" | "encoding" | "start" | "end" | "fileName">;
@@ -13,6 +15,8 @@ export type ScanSource = Pick<ScanRange, "locator" | "encoding" | "start" | "end
 export interface Chunk extends ScanRange {
   /** Whole files of the same format that follow this one in the manifest. */
   readonly following?: FollowingFiles;
+  /** Set for a part of Parquet. The limits decide whether the file can be divided, so all parts have the same ones. */
+  readonly part?: FilePart & ParquetMemory;
 }
 
 /** Uses parallel arrays to keep the object count low, because thousands of files are sent to each thread. */
@@ -51,6 +55,28 @@ export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): 
     }
   }
   return chunks;
+}
+
+/** The parts of a file share its range of positions, which leaves 256 GiB of text for each. */
+const MAX_PARTS = 64;
+
+/** Returns the number of threads that can share a stream. */
+export const partCountOf = ({ encoding, locator, start, end }: ScanSource): number =>
+  encoding === "parquet" && locator.kind === "file"
+    ? Math.max(1, Math.min(MAX_PARTS, Math.floor((end - start) / CHUNK_BYTES)))
+    : 1;
+
+/** Divides a large Parquet file by row groups. The byte ranges of the parts only order and weigh them. */
+export function partsOf(range: ScanRange, memory: ParquetMemory): readonly Chunk[] {
+  const count = partCountOf(range);
+  if (count === 1) return [range];
+  const startOf = (index: number): number => Math.floor((index * range.end) / count);
+  return Array.from({ length: count }, (_, index) => ({
+    ...range,
+    start: startOf(index),
+    end: startOf(index + 1),
+    part: { index, count, ...memory },
+  }));
 }
 
 /**

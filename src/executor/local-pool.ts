@@ -26,7 +26,7 @@ import { threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
 import { MIN_BYTES_PER_THREAD } from "../runtime/prestarted-threads.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { isOneShot, isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
-import { chunksOf, fromTheEnd, joinFiles, type ScanSource } from "./chunks.js";
+import { chunksOf, fromTheEnd, joinFiles, partCountOf, partsOf, type ScanSource } from "./chunks.js";
 import { canGrow, type GroupStore, GrowingGroups } from "./growing-groups.js";
 import { HelperThread } from "./helper-thread.js";
 import type { SoloRuns } from "./isolation/solo-runs.js";
@@ -159,7 +159,12 @@ export class LocalPool implements Executor {
     const grown = this.#grownFor(task);
     if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
     const keptRanges = this.groupStore !== undefined && canGrow(task) ? task.ranges : undefined;
-    const { threads, chunks } = scanShape(task.ranges, this.threads);
+    const { threads, chunks: whole } = scanShape(task.ranges, this.threads);
+    const memory = {
+      columnBytes: threadMemoryBytes(this.#memoryBytes, threads),
+      textBytes: threadMemoryBytes(this.#memoryBytes, Math.min(threads, whole.length)),
+    };
+    const chunks = threads === 1 ? whole : whole.flatMap((chunk) => partsOf(chunk, memory));
     const ordered = joinFiles(keepsNewest(map) ? fromTheEnd(chunks) : chunks);
     const scan = new ParallelScan(this.#scanContext(task, threads, events), task, ordered);
     const startedMs = monotonicMs();
@@ -335,15 +340,14 @@ const memoryOf = (bytes: number): ThreadMemory => ({ bytes, directory: tmpdir(),
 /** Returns the number of helper threads that justify their startup cost. */
 function helpersFor<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource, threads: number): number {
   let textBytes = 0;
-  let areStreams = true;
+  let pieces = 0;
   for (const input of inputs) {
     const source = sourceOf(input);
     if (isOneShot(source)) return 0;
     textBytes += (source.end - source.start) * (source.encoding === undefined ? 1 : TYPICAL_COMPRESSION_RATIO);
-    areStreams &&= isStream(source);
+    pieces += isStream(source) ? partCountOf(source) : Number.POSITIVE_INFINITY;
   }
   const affordable = Math.floor(textBytes / MIN_BYTES_PER_THREAD) - 1;
-  const pieces = areStreams ? inputs.length : Number.POSITIVE_INFINITY;
   return Math.max(0, Math.min(threads, pieces, affordable + 1) - 1);
 }
 

@@ -9,6 +9,7 @@ import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { REQUEST_BYTES } from "../sources/objects/read-ahead.js";
 import { isOneShot, isStream } from "../sources/reading/open-reader.js";
+import { loadParquet, needsParquet } from "../sources/reading/parquet-reader.js";
 import { type ChunkLedger, newLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk } from "./chunks.js";
 import type { HelperThread } from "./helper-thread.js";
@@ -99,6 +100,7 @@ export class ParallelScan {
     // nothing else, so a loop of them would also starve the caller's timers and sockets.
     await setImmediate();
     const chunks = this.#chunks;
+    if (needsParquet(chunks)) await loadParquet();
     const quota = this.#begin(chunks, threads);
     const helpers = Array.from({ length: threads - 1 }, () => this.#context.takeHelper());
     const helped = helpers.map((helper, index) => this.#help(helper, chunks, quota, 1 + index));
@@ -158,7 +160,11 @@ export class ParallelScan {
     if (chunks.some(isOneShot) || this.#context.output !== undefined || this.#task.map.code !== undefined)
       return undefined;
     const largest = chunks.reduce((limit, chunk) => {
-      return Math.max(limit, bytesOf(chunk) * (isStream(chunk) ? TYPICAL_COMPRESSION_RATIO : 1));
+      // The first part of a file may have to read all of it.
+      return Math.max(
+        limit,
+        bytesOf(chunk) * (chunk.part?.count ?? 1) * (isStream(chunk) ? TYPICAL_COMPRESSION_RATIO : 1),
+      );
     }, 0);
     return Math.round(this.#context.stallTimeoutMs * (1 + (SLICE_BYTES + largest) / BYTES_PER_STALL_TIMEOUT));
   }

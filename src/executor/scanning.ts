@@ -15,6 +15,7 @@ import type { RangeStats } from "../engine/plan-time.js";
 import type { ScanRange } from "../ports/executor.js";
 import { expectChunks } from "../sources/objects/read-ahead.js";
 import { isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
+import { ParquetReader } from "../sources/reading/parquet-reader.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
 import { RowOutput, type RowOutputOrder } from "./row-output.js";
@@ -209,13 +210,24 @@ export class ChunkScanner {
     this.#source = undefined;
   }
 
-  #readerOf(range: ScanRange): ByteReader {
-    if (this.#reader !== undefined && this.#source !== undefined && isSameFile(this.#source, range))
+  #readerOf(range: Chunk): ByteReader {
+    if (
+      this.#reader !== undefined &&
+      this.#source !== undefined &&
+      isSameFile(this.#source, range) &&
+      (range.encoding !== "parquet" || range.fileIndex === this.#source.fileIndex)
+    )
       return this.#reader;
     this.#closeReader();
-    const keys = range.encoding === "parquet" ? this.#accumulator.keysReadIn(range) : undefined;
+    const memoryBytes = this.#accumulator.budgetBytes;
     this.#reader =
-      this.#takeReader(range) ?? openReader({ ...range, keys, memoryBytes: this.#accumulator.budgetBytes });
+      range.encoding === "parquet"
+        ? new ParquetReader(
+            range,
+            this.#accumulator.keysReadIn(range),
+            range.part ?? { columnBytes: memoryBytes, textBytes: memoryBytes },
+          )
+        : (this.#takeReader(range) ?? openReader({ ...range, memoryBytes }));
     this.#source = range;
     return this.#reader;
   }

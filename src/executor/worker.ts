@@ -17,6 +17,7 @@ import { collectGarbage, returnGarbage } from "../runtime/return-memory.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
 import { isZstdLoaded, loadZstd } from "../sources/kept/zstd-codec.js";
+import { loadParquet, needsParquet } from "../sources/reading/parquet-reader.js";
 import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js";
 import { type MergedPartial, mergePartials, streamFirstRows } from "./bucket-merge.js";
 import { ChunkLedger } from "./chunk-ledger.js";
@@ -284,6 +285,7 @@ export function serveThread(port: MessagePort): void {
         request.kind === "scan" && request.chunks.some(({ locator }) => locator.frames !== undefined);
       // The pool sends no other request until this one is answered.
       if (readsSegments && !isZstdLoaded()) await loadZstd();
+      if ("chunks" in request && needsParquet(request.chunks)) await loadParquet();
       handler.handle(request);
       if (request.kind === "finish-task") port.close();
       if (message.isLongLived !== true || !handler.isLarge) return;

@@ -13,6 +13,19 @@ export {
   type RecordedColumn,
   type StoredBlock,
 } from "../columns/column-cache.js";
+export {
+  CELL_KINDS,
+  type CellBatch,
+  type Cells,
+  type ColumnarFile,
+  type ColumnBounds,
+  type FilePart,
+  type RowGroupCells,
+  type TypedColumn,
+} from "../columns/columnar-file.js";
 export { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock, Inflater } from "../kernels/inflater.js";
+export { KernelError } from "../kernels/kernel-error.js";
 export { compileKernels, Kernels } from "../kernels/kernels.js";
+export { LOAD_SLACK_BYTES } from "../kernels/layout.js";
+export type { Region } from "../kernels/linear-memory.js";
 export { type MemoryBudget, SpillError, type SpillHandle, type SpillSpace } from "../spill-space.js";

@@ -369,4 +369,22 @@ export interface KernelExports {
   jsonKinds(json: number, live: number, out: number, rows: number): void;
   checkJsonKinds(json: number, kinds: number, lowest: number, highest: number, live: number, out: number, rows: number): number;
   extractJsonStrings(text: number, steps: number, stepCount: number, live: number, target: number, out: number, rest: number, rows: number): number;
+  measureEscapes(cells: number, rows: number): number;
+  countNulls(nulls: number, rows: number): number;
+  measureCells(kind: number, digits: number, cells: number, nulls: number, rows: number): number;
+  areCellsWithin(cells: number, rows: number, least: bigint, limit: bigint): number;
+  loadCells(cells: number, nulls: number, exponent: number, out: number, rows: number): void;
+  numberCells(first: bigint, out: number, rows: number): void;
+  printCells(columns: number, count: number, rows: number, target: number): number;
+  decodeLevels(start: number, end: number, nulls: number, rows: number): number;
+  decodeIndexes(start: number, end: number, width: number, dictionary: number, size: number, cells: number, count: number): number;
+  decodeFixed(start: number, bits: number, cells: number, count: number): void;
+  decodeStreams(start: number, bits: number, cells: number, count: number): void;
+  decodeArrays(start: number, end: number, cells: number, count: number): number;
+  decodeDeltas(start: number, end: number, bits: number, cells: number, count: number): number;
+  locateArrays(start: number, end: number, cells: number, count: number): number;
+  prefixedBytes(prefixes: number, cells: number, count: number): number;
+  prependPrefixes(prefixes: number, cells: number, count: number, target: number): void;
+  spreadCells(cells: number, count: number, nulls: number, rows: number): void;
+  unsnappy(start: number, end: number, target: number, bytes: number): number;
 }

@@ -135,7 +135,7 @@ async function* bunzip2(parts: Parts): Parts {
 
 async function* parquetLines({ stored, memoryBytes, keys }: DecodingOptions): Parts {
   if (stored === undefined) throw new UnsupportedDataError("an outer layer of compression or encryption");
-  yield* (await import("./parquet.js")).parquetLines(stored, memoryBytes, keys);
+  yield* (await import("./parquet-cells.js")).printedLines(stored, memoryBytes, keys);
 }
 
 async function* decryptAge(parts: Parts): Parts {

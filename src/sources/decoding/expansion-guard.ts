@@ -41,9 +41,14 @@ export class ExpansionGuard {
     if (this.#shortLineBytes > MAX_SHORT_LINE_BYTES) {
       throw new ExpansionError(`expands to more than ${MAX_SHORT_LINE_BYTES / MIB} MiB of nearly empty lines`);
     }
-    if (this.#outputBytes > MAX_RATIO_BYTES && this.#outputBytes > MAX_RATIO * inputBytes) {
-      throw new ExpansionError(`expands to more than ${MAX_RATIO} times its size`);
-    }
+    checkRatio(this.#outputBytes, inputBytes);
+  }
+}
+
+/** Throws an {@link ExpansionError} if no log could be compressed that much. */
+export function checkRatio(outputBytes: number, inputBytes: number): void {
+  if (outputBytes > MAX_RATIO_BYTES && outputBytes > MAX_RATIO * inputBytes) {
+    throw new ExpansionError(`expands to more than ${MAX_RATIO} times its size`);
   }
 }
 

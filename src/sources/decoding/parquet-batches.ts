@@ -12,6 +12,10 @@ const BATCHES_IN_MEMORY = 4;
 /** Limit on the part of a row group that cannot be split into batches, whatever the memory limit is. */
 export const MAX_GROUP_BYTES = 1024 * MIB;
 
+/** Returns the limit on a row group, given a thread's share of the memory. */
+export const groupLimitOf = (memoryBytes: number): number =>
+  Math.min(MAX_GROUP_BYTES, Math.max(MAX_BATCH_BYTES, memoryBytes));
+
 /** A reference in an array or a struct. */
 const SLOT_BYTES = 8;
 /** The header of a string or a bigint. */
@@ -54,7 +58,7 @@ export function batchRowsOf(chunks: readonly ColumnMetaData[], rows: number, mem
   const fixedBytes = compressedBytes + nestedBytes;
   const need = `a row group that needs ${Math.ceil(fixedBytes / MIB)} MiB of memory`;
   if (fixedBytes > MAX_GROUP_BYTES) throw new UnsupportedDataError(need);
-  if (fixedBytes > Math.max(MAX_BATCH_BYTES, memoryBytes)) throw new MemoryLimitError(`has ${need}`);
+  if (fixedBytes > groupLimitOf(memoryBytes)) throw new MemoryLimitError(`has ${need}`);
   // A batch below the size of a nested column would save little memory, and decode that column more often.
   const batchBytes = Math.max(MIN_BATCH_BYTES, nestedBytes, (memoryBytes - fixedBytes) / BATCHES_IN_MEMORY);
   const batches = Math.ceil(rowBytes / Math.min(MAX_BATCH_BYTES, batchBytes));

@@ -18,11 +18,12 @@ type Struct = Readonly<Record<string, unknown>>;
 
 /** A list or a map takes two levels. */
 const MAX_DEPTH = 64;
-const FRACTION_DIGITS = { MILLIS: 3, MICROS: 6, NANOS: 9 } as const;
+export const FRACTION_DIGITS = { MILLIS: 3, MICROS: 6, NANOS: 9 } as const;
 /** The library would round, reject or reshape values with these annotations. */
 const READ_RAW = new Set(["DECIMAL", "JSON", "BSON", "INTERVAL", "GEOMETRY", "GEOGRAPHY", "LIST", "MAP"]);
 
-const annotationOf = (element: SchemaElement): string => element.converted_type ?? element.logical_type?.type ?? "";
+export const annotationOf = (element: SchemaElement): string =>
+  element.converted_type ?? element.logical_type?.type ?? "";
 
 /** Returns the schema with which the library yields the values that {@link encoderOf} expects. */
 export function rawSchema(node: SchemaTree, isInVariant = false): SchemaElement[] {

@@ -7,10 +7,11 @@ import {
   type ColumnMetaData,
   type Compressors,
   type FileMetaData,
-  parquetMetadataAsync,
+  parquetMetadata,
   parquetRead,
   parquetSchema,
   type RowGroup,
+  type SchemaTree,
 } from "hyparquet";
 import type { DeclaredColumn } from "../../engine/front/formats.js";
 import { readRange } from "../files/read-at.js";
@@ -20,6 +21,8 @@ import { TIME_PARSERS } from "./parquet-values.js";
 import { type Parts, type SeekableBytes, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
 const MAGIC = "PAR1";
+/** Most footers fit in this, which saves a request. */
+const TAIL_BYTES = 64 * 1024;
 const PART_CHARACTERS = 64 * 1024;
 /** A file's first batches are small, because a sample needs no more. */
 const FIRST_BATCH_ROWS = 4096;
@@ -47,17 +50,38 @@ function cachedFile({ read, size }: SeekableBytes): AsyncBuffer {
   return { byteLength: size, slice };
 }
 
-async function readFooter(stored: SeekableBytes): Promise<FileMetaData> {
-  const end = readRange(stored.read, Math.max(0, stored.size - MAGIC.length), MAGIC.length);
-  if (end.toString("latin1") !== MAGIC) throw new Error(UNEXPECTED_END);
-  const metadata = await parquetMetadataAsync(cachedFile(stored), { geoparquet: false, initialFetchSize: 64 * 1024 });
+const asTicks = (ticks: bigint): bigint => ticks;
+const STATISTICS_PARSERS = {
+  timestampFromMilliseconds: asTicks,
+  timestampFromMicroseconds: asTicks,
+  timestampFromNanoseconds: asTicks,
+};
+
+/** A sample and a scan parse the same footer several times. */
+let lastFooter: WeakRef<{ readonly bytes: Buffer; readonly metadata: FileMetaData }> | undefined;
+
+function parseFooter(bytes: Buffer): FileMetaData {
+  const known = lastFooter?.deref();
+  if (known?.bytes.equals(bytes)) return known.metadata;
+  const metadata = parquetMetadata(bytes, { geoparquet: false, parsers: STATISTICS_PARSERS });
+  lastFooter = new WeakRef({ bytes, metadata });
+  return metadata;
+}
+
+/** The statistics of timestamps are in their stored unit. Throws if the footer is damaged. */
+export function readFooter({ read, size }: SeekableBytes): FileMetaData {
+  const tail = readRange(read, Math.max(0, size - TAIL_BYTES), Math.min(size, TAIL_BYTES));
+  if (tail.length < 8 || tail.toString("latin1", tail.length - MAGIC.length) !== MAGIC) throw new Error(UNEXPECTED_END);
+  const length = tail.readUInt32LE(tail.length - 8) + 8;
+  if (length > size) throw new Error("invalid footer length");
+  const metadata = parseFooter(length <= tail.length ? tail.subarray(-length) : readRange(read, size - length, length));
   const rows = metadata.row_groups.reduce((sum, group) => sum + Number(group.num_rows), 0);
   // Some writers leave the total at 0.
   if (metadata.num_rows !== 0n && rows !== Number(metadata.num_rows)) throw new Error("inconsistent row counts");
   return metadata;
 }
 
-const chunksOf = ({ columns }: RowGroup): ColumnMetaData[] =>
+export const chunksOf = ({ columns }: RowGroup): ColumnMetaData[] =>
   columns.map((chunk) => {
     if (chunk.crypto_metadata !== undefined) throw new UnsupportedDataError("encrypted columns");
     if (chunk.meta_data === undefined) throw new Error("missing column metadata");
@@ -103,14 +127,24 @@ async function readColumn(reader: RowGroupReader, name: string, rowStart: number
 export async function isParquetSummary(path: string, stored: SeekableBytes): Promise<boolean> {
   const length = stored.size < 3 * MAGIC.length ? 0 : readRange(stored.read, stored.size - 8, 4).readUInt32LE();
   if (length + 3 * MAGIC.length !== stored.size) return false;
-  const { row_groups: groups } = await readFooter(stored);
+  const { row_groups: groups } = readFooter(stored);
   if (/(?:^|[/\\])_(?:common_)?metadata$/.test(path)) return true;
   return groups.some(({ columns }) => columns.some((chunk) => chunk.file_path !== undefined));
 }
 
 /** Returns the columns in a file's schema. Throws if its footer is damaged. */
 export async function parquetColumns(stored: SeekableBytes): Promise<readonly DeclaredColumn[]> {
-  return parquetSchema(await readFooter(stored)).children.flatMap(columnsOf);
+  return parquetSchema(readFooter(stored)).children.flatMap(columnsOf);
+}
+
+/** Returns the top-level fields to decode for `keys`, or all. Throws an {@link UnsupportedDataError}. */
+export function fieldsOf(footer: FileMetaData, keys: readonly string[] | undefined): readonly SchemaTree[] {
+  const { children } = parquetSchema(footer);
+  const names = children.map(({ element }) => element.name);
+  if (new Set(names).size < names.length) throw new UnsupportedDataError("duplicate column names");
+  // Without any column, nothing would verify the number of rows.
+  const wanted = new Set(keys?.some((key) => names.includes(key)) === false ? names.slice(0, 1) : (keys ?? names));
+  return children.filter(({ element }) => wanted.has(element.name));
 }
 
 /**
@@ -123,16 +157,12 @@ export async function* parquetLines(
   memoryBytes: number = MAX_GROUP_BYTES,
   keys?: readonly string[],
 ): Parts {
-  const footer = await readFooter(stored);
+  const footer = readFooter(stored);
   const compressors = await decompressorsOf(footer);
-  const tree = parquetSchema(footer);
-  const schema = rawSchema(tree);
-  const names = tree.children.map(({ element }) => element.name);
-  if (new Set(names).size < names.length) throw new UnsupportedDataError("duplicate column names");
-  // Without any column, nothing would verify the number of rows.
-  const wanted = new Set(keys?.some((key) => names.includes(key)) === false ? names.slice(0, 1) : (keys ?? names));
+  const schema = rawSchema(parquetSchema(footer));
+  const fields = fieldsOf(footer, keys);
+  const wanted = new Set(fields.map(({ element }) => element.name));
   const isWanted = (name = ""): boolean => wanted.has(name);
-  const fields = tree.children.filter(({ element }) => isWanted(element.name));
   const groups = footer.row_groups.map((group) => ({
     group,
     batchRows: batchRowsOf(

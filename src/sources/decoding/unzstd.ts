@@ -72,7 +72,8 @@ class Decompressor {
     const input = inputBuffer + BUFFER_BYTES;
     const output = input + INPUT_BYTES;
     const { memory } = this.#zstd;
-    new Uint8Array(memory.buffer).set(part, input);
+    // Unlike `set`, `fill` copies shared memory at full speed.
+    Buffer.from(memory.buffer, input, part.length).fill(part);
     new Uint32Array(memory.buffer, inputBuffer, 3).set([input, part.length, 0]);
     for (let produced = 0, consumed = 0; consumed < part.length || (produced === OUTPUT_BYTES && !this.isComplete); ) {
       new Uint32Array(memory.buffer, outputBuffer, 3).set([output, OUTPUT_BYTES, 0]);
@@ -109,16 +110,18 @@ export async function* unzstd(parts: Parts, reusesParts = false): AsyncGenerator
 }
 
 /** Returns a synchronous decompressor for data of a known size in bytes. It throws if the data is corrupt or has another size. */
-export async function loadBlockDecompressor(): Promise<(block: Uint8Array, bytes: number) => Uint8Array> {
+export async function loadBlockDecompressor(): Promise<
+  (block: Uint8Array, bytes: number, output?: Uint8Array) => Uint8Array
+> {
   const zstd = await load();
-  return (block, bytes) => {
-    const output = new Uint8Array(bytes);
+  return (block, bytes, output = new Uint8Array(bytes)) => {
     const decompressor = new Decompressor(zstd);
     let filled = 0;
     try {
       for (let at = 0; at < block.length; at += INPUT_BYTES) {
         for (const part of decompressor.run(block.subarray(at, at + INPUT_BYTES))) {
-          output.set(part, filled);
+          if (filled + part.length > bytes) throw new Error("oversized zstd frame");
+          Buffer.from(output.buffer, output.byteOffset + filled, part.length).fill(part);
           filled += part.length;
         }
       }

@@ -9,7 +9,7 @@ const ZONE_MS = 14 * HOUR_MS;
 const DELIVERY_MS = 24 * HOUR_MS;
 
 interface Layout {
-  /** Captures the year, and optionally the month, day and hour, each with the separator that follows it. */
+  /** Captures the year, and optionally the month, day and hour, each with any separator that follows it. */
   readonly pattern: RegExp;
   /** How long after the date its records may be. */
   readonly slackMs: number;
@@ -32,6 +32,8 @@ const LAYOUTS: readonly Layout[] = [
   // Hive: year=2026/month=3/day=2/, and dt=2026-03-02/.
   layout(`(?:^|/)year=(${YEAR}/)(?:month=(\\d\\d?/)(?:day=(\\d\\d?/)(?:hour=(\\d\\d?/))?)?)?`, ZONE_MS),
   layout(`(?:^|/)(?:dt|date|day)=(${YEAR}-)(${MONTH}-)(${DAY}/)`, ZONE_MS),
+  // Security Lake: eventDay=20260302/.
+  layout(`(?:^|/)eventDay=(${YEAR})(${MONTH})(${DAY}/)`, ZONE_MS),
   // S3's access logs: PREFIX2026-03-02-10-15-30-0A1B2C3D4E5F6A7B, in UTC. It is last because in a directory per day, the time may be 00-00-00.
   layout(`(${YEAR}-)(${MONTH}-)(${DAY}-)(${HOUR}-)\\d\\d-\\d\\d-[0-9A-F]{8,}$`, HOUR_MS),
 ];

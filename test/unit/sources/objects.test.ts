@@ -24,6 +24,7 @@ test.each([
   ["year=2026/month=3/day=9/hour=04/a", "year=2026/month=3/day=9/hour=04/"],
   ["year=2026/month=03/a", undefined],
   ["dt=2026-01-05/a", "dt=2026-01-"],
+  ["region=eu/eventDay=20260105/a", "region=eu/eventDay=202601"],
   ["s3/log2026-03-09-23-59-59-0A1B2C3D4E5F6A7B", "s3/log2026-03-09-"],
   ["s3/log2026-03-10-02-00-01-0A1B2C3D4E5F6A7B", undefined],
   // Partitioned by event time: the object has records of the whole day.

@@ -129,3 +129,6 @@ export function heapBase(): usize {
 export { joinNulls } from "./vector";
 export { clearParents, listElements, longestString, markParents, repeatForElements } from "./list-elements";
 export * from "./nested-values";
+export * from "./cells";
+export * from "./parquet-pages";
+export * from "./snappy";
