@@ -1,6 +1,7 @@
 /**
  * Measures how a cluster scales from 1 to 8 nodes. Each node is limited to a fraction of a core, so that 1, 2, 4 and 8
- * nodes on one machine approximate that many machines. Covers scans of shared and private files, a top-k query, a full
+ * nodes on one machine approximate that many machines. Covers everyday queries with and without pauses,
+ * scans of shared and private files, a top-k query, a full
  * shuffle, two nodes on whole cores, nodes that join during a job, and single-machine tools. Exits with code 1 if a target is missed. Needs
  * Linux and permission to create cgroups.
  *
@@ -29,7 +30,9 @@ import {
   sharedFiles,
   shuffle,
   wholeCores,
+  workloads,
 } from "./scale/parts.js";
+import { pauses } from "./scale/pauses.js";
 import { repeat } from "./scale/repeat.js";
 import { markdownReport, mergeReports, plotsOf, type ScalingReport, terminalReport } from "./scale/scaling-report.js";
 import { NODES } from "./scale/series.js";
@@ -37,6 +40,8 @@ import { quotaDelivered } from "./scale/spare-cores.js";
 import { surge } from "./scale/surge.js";
 
 const MEASUREMENTS: Readonly<Record<string, (inputs: Inputs) => Promise<Outcome>>> = {
+  workloads,
+  pauses,
   shared: sharedFiles,
   private: privateFiles,
   groups: manyGroups,

@@ -28,6 +28,7 @@ export const STEPS: readonly Step[] = [
   step("application-logs", "bench --table 3 --runs 3"),
   step("arrays", "bench-nested"),
   step("xml", "bench --only xml-search,xml-levels --threads 1 --runs 7 --json"),
+  step("parquet", "bench-parquet"),
   step("clients", "bench-clients --runs 2"),
   step("search", "bench-search --runs 3"),
   step("seek", "bench-seek --size 1GiB"),
@@ -50,6 +51,8 @@ export const STEPS: readonly Step[] = [
   ...["groups", "shuffle", "cores", "repeat", "private", "shared", "surge"].map((only) =>
     step(`scale-${only}`, `${SCALE} --only ${only}`),
   ),
+  step("scale-workloads", "bench-scale --only workloads --trials 3"),
+  step("scale-pauses", "bench-scale --only pauses --trials 3"),
   step("alerts", "bench-alerts --size 1GiB --every 10"),
   step("members", "sim-scale --members 10,100 --nodes 0"),
   step("fleet", "sim-fleet"),

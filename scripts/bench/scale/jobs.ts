@@ -37,3 +37,20 @@ export const fullShuffle = (files: string): string => largeGroupBy(files, "HAVIN
 /** Adapts a query of the local benchmark to a cluster. */
 export const clusterQuery = (sql: string, files: string): string =>
   sql.replace("FROM logs", `FROM 'web:${files}' WHERE ${uniquePredicate()}`);
+
+/** The everyday questions about an access log. They are cheap per line, so the fixed costs of a job show. */
+export const WORKLOADS = Object.entries({
+  "request counts": "SELECT status, count(*) AS hits FROM logs GROUP BY status ORDER BY status",
+  "error rates": `SELECT date_trunc('hour', time) AS hour, 100.0 * count(*) FILTER (WHERE status >= 500) / count(*) AS percent
+    FROM logs GROUP BY 1 ORDER BY 1`,
+  "top endpoints": "SELECT path, count(*) AS hits FROM logs GROUP BY path ORDER BY hits DESC, path LIMIT 20",
+}).map(([title, sql]) => ({ title, makeQuery: (files: string): string => clusterQuery(sql, files) }));
+
+/** Returns a function that builds the next workload each time that it is called. */
+export function rotatingWorkloads(): (files: string) => string {
+  let calls = 0;
+  return (files) => {
+    calls += 1;
+    return WORKLOADS[calls % WORKLOADS.length]?.makeQuery(files) ?? "";
+  };
+}

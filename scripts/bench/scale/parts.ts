@@ -1,7 +1,7 @@
 /** The parts of the scaling benchmark, with their queries, cluster sizes and targets. */
 
 import { ALL_FILES, filesOfShare, type InputFiles, privateSource, sharedSource } from "./input-files.js";
-import { fullShuffle, largeGroupBy, mapHeavy } from "./jobs.js";
+import { fullShuffle, largeGroupBy, mapHeavy, rotatingWorkloads, WORKLOADS } from "./jobs.js";
 import type { LimitedCluster, Machine, Trial } from "./limited-cluster.js";
 import {
   answerOfAll,
@@ -12,6 +12,7 @@ import {
   type Figure,
   figureOf,
   inTurns,
+  meanOf,
   NODES,
   TrialsBySize,
 } from "./series.js";
@@ -28,6 +29,8 @@ export interface Series {
   readonly figures: readonly Figure[];
   /** Independent nodes that each read an equal share, timed to the slowest. No cluster can coordinate for less. */
   readonly control?: Figure;
+  /** The same for the smaller clusters. */
+  readonly smallerControls?: readonly Figure[];
 }
 
 export interface Outcome {
@@ -51,7 +54,7 @@ export interface Inputs {
 
 export const SIZES: readonly number[] = [1, 2, 4, 8];
 
-type Job = Omit<Experiment, "trials" | "logProgress">;
+type Job = Omit<Experiment, "trials" | "logProgress"> & { readonly hasAllControls?: boolean };
 
 async function controlTrial(singles: readonly LimitedCluster[], { makeQuery }: Job): Promise<Trial> {
   const trials = await Promise.all(
@@ -82,13 +85,24 @@ class BuildTrials {
   readonly bySize = new TrialsBySize();
   readonly contenders: readonly Contender[];
   readonly #control: Trial[] = [];
+  readonly #smallerControls: ReadonlyMap<number, Trial[]>;
   readonly #inputs: Inputs;
 
   constructor(inputs: Inputs, job: Job) {
     this.#inputs = inputs;
     const { machine, sizes, active = NODES } = inputs;
     const whole: Contender["turn"] = (clusters) => this.bySize.run(clusters, () => job.makeQuery(ALL_FILES));
-    const control: Contender["turn"] = async (singles) => void this.#control.push(await controlTrial(singles, job));
+    const smaller = job.hasAllControls ? sizes.filter((nodes) => nodes > 1 && nodes < active) : [];
+    this.#smallerControls = new Map(smaller.map((nodes) => [nodes, []]));
+    const control: Contender["turn"] = async (singles) => {
+      this.#control.push(await controlTrial(singles, job));
+      for (const [nodes, trials] of this.#smallerControls) {
+        const teams = Array.from({ length: active / nodes }, (_, team) =>
+          singles.slice(team * nodes, (team + 1) * nodes),
+        );
+        trials.push(meanOf(await Promise.all(teams.map((team) => controlTrial(team, job)))));
+      }
+    };
     const both: Contender["turn"] = (singles) => whole(singles).then(() => control(singles));
     const cohorts = sizes.includes(1) ? cohortsOf(sizes, active) : [[active]];
     // Single nodes that are running anyway also serve as the control.
@@ -105,27 +119,56 @@ class BuildTrials {
       title,
       figures: sizes.map((nodes) => figureOf(nodes, this.bySize.get(nodes) ?? [], machine.share)),
       control: figureOf(active, this.#control, machine.share),
+      smallerControls: [...this.#smallerControls].map(([nodes, trials]) => figureOf(nodes, trials, machine.share)),
     };
   }
 }
 
-/** Measures a job with this build and with the baseline, in turns. */
-async function measure(inputs: Inputs, job: Job, targetsOf: (series: Series) => readonly Target[]): Promise<Outcome> {
+/** Measures jobs on the same clusters, with this build and with the baseline in turns. `job` warms them up. */
+async function measure(
+  inputs: Inputs,
+  job: Job,
+  targetsOf: (series: Series) => readonly Target[],
+  measured: readonly Job[] = [job],
+): Promise<Outcome> {
   const { machine, baseline: build } = inputs;
-  const own = new BuildTrials(inputs, job);
-  const others = build === undefined ? [] : [new BuildTrials({ ...inputs, machine: { ...machine, build } }, job)];
-  const all = [own, ...others];
-  await inTurns(
-    all.flatMap(({ contenders }) => contenders),
-    { ...inputs, ...job },
+  const machines = build === undefined ? [machine] : [machine, { ...machine, build }];
+  const byJob = measured.map((one) => ({
+    title: one.title,
+    builds: machines.map((own) => new BuildTrials({ ...inputs, machine: own }, one)),
+  }));
+  const lists = byJob.map(({ builds }) => builds.flatMap(({ contenders }) => contenders));
+  const contenders = (lists[0] ?? []).map(
+    (first, index): Contender => ({
+      ...first,
+      turn: async (clusters) => {
+        for (const list of lists) await list[index]?.turn(clusters);
+      },
+    }),
   );
-  answerOfAll(all.flatMap(({ bySize }) => [...bySize.values()].flat()));
-  const series = own.seriesOf(job.title);
-  const ofOthers = others.flatMap((other) => targetsOf(other.seriesOf(job.title)));
-  return {
-    series: [series, ...others.map((other) => other.seriesOf(`${job.title}, baseline`))],
-    bars: [...targetsOf(series), ...ofOthers.map(ofBaseline)],
+  await inTurns(contenders, { ...inputs, ...job });
+  const outcomes = byJob.flatMap(({ title, builds }) => {
+    answerOfAll(builds.flatMap(({ bySize }) => [...bySize.values()].flat()));
+    return builds.map((trials, index) => {
+      const series = trials.seriesOf(title);
+      const bars = targetsOf(series);
+      return index === 0
+        ? { series, bars }
+        : { series: { ...series, title: `${title}, baseline` }, bars: bars.map(ofBaseline) };
+    });
+  });
+  return { series: outcomes.map(({ series }) => series), bars: outcomes.flatMap(({ bars }) => bars) };
+}
+
+/** Request counts, error rates and top endpoints over private files. Every cluster size has its own control. */
+export function workloads(inputs: Inputs): Promise<Outcome> {
+  const sourceOf: Job["sourceOf"] = (nodes) => privateSource(inputs.files, nodes);
+  const targetsOf = ({ title, figures }: Series): readonly Target[] => {
+    const [one, all] = [1, NODES].map((size) => figures.find(({ nodes }) => nodes === size));
+    return one && all ? [atLeast(`${title}: efficiency of ${NODES} nodes`, efficiencyOf(all, one), 0.7)] : [];
   };
+  const jobs = WORKLOADS.map((workload) => ({ ...workload, sourceOf, hasAllControls: true }));
+  return measure(inputs, { title: "workloads", sourceOf, makeQuery: rotatingWorkloads() }, targetsOf, jobs);
 }
 
 function scan(inputs: Inputs, title: string, sourceOf: Job["sourceOf"]): Promise<Outcome> {

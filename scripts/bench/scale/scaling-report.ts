@@ -48,13 +48,14 @@ const size = (bytes: number | null | undefined): string =>
   typeof bytes === "number" ? formatByteSize(Math.round(bytes)) : "";
 const percent = (share: number): string => `${(100 * share).toFixed(0)}%`;
 
-function seriesTable({ title, figures, control }: Series): Table {
+function seriesTable({ title, figures, control, smallerControls = [] }: Series): Table {
   const first = figures.find(({ nodes }) => nodes === 1);
-  const rows = [...figures, control ?? []].flat().map((figure) => {
+  const all = [...figures, ...smallerControls, control ?? []].flat().sort((left, right) => left.nodes - right.nodes);
+  const rows = all.map((figure) => {
     const efficiency = first === undefined ? Number.NaN : efficiencyOf(figure, first);
     const cpu = figure.cpuSeconds / (first?.cpuSeconds ?? Number.NaN);
     return [
-      `${figure.nodes}${figure === control ? ", control" : ""}`,
+      `${figure.nodes}${figures.includes(figure) ? "" : ", control"}`,
       seconds(figure.seconds) + spreadText(figure.trialSeconds ?? []),
       ratio(efficiency * figure.nodes),
       ratio(efficiency),
