@@ -38,6 +38,26 @@ const isStep = (name: string): name is EncodingStep => (ENCODING_STEPS as readon
 
 export const isEncoding = (name: string): name is Encoding => name.split("+").every(isStep);
 
+/** Two samples of a text. See `sources/files/fingerprint.ts`. */
+export interface Fingerprint {
+  readonly offset: number;
+  /** The CRC-32 of the first `headBytes`, and that of the bytes before `offset`. */
+  readonly headBytes: number;
+  readonly headCrc32: number;
+  readonly lastCrc32: number;
+}
+
+/** A file in a directory as it was listed, when `offset` was its size. For a `member`, it describes the archive. */
+export interface DiskVersion extends Fingerprint {
+  readonly kind: "file" | "member";
+  /** Device and inode. */
+  readonly identity: string;
+  readonly mtimeMs: number;
+}
+
+/** How a holder recognizes a file without digests. Kept text, an object and a copy of a journal need only their `generation`. */
+export type ListedVersion = DiskVersion | { readonly kind: "generation" };
+
 export interface ManifestFile {
   /** Name of the source. Empty for a local file. */
   readonly source: string;
@@ -75,12 +95,10 @@ export interface ManifestFile {
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
   /**
-   * Set for a file in a list that a holder keeps in memory for a small query. It has no digests, and its `generation` identifies
-   * only one size, so nothing is cached under its keys.
+   * Set for a file in a list that a holder keeps in memory for a small query. It has no digests, so nothing is cached under
+   * its keys. It does not leave the holder.
    */
-  readonly isHeld?: boolean;
-  /** See `FileDescription.lineage`. */
-  readonly lineage?: string;
+  readonly listedVersion?: ListedVersion;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
   readonly linkedSource?: string;
   /** Set for a JSON or logfmt file that may have keys that `format` does not list. */

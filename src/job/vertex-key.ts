@@ -125,7 +125,7 @@ export class VertexKeys {
   /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range is growing. */
   contentKeyOf(vertex: RangeVertex): VertexKey | undefined {
     const file = this.#fileOf(vertex);
-    if (file.isHeld) return undefined;
+    if (file.listedVersion) return undefined;
     const isIdle = this.#manifest.nowMs - file.mtimeMs >= IDLE_FILE_MS;
     if (file.encoding === undefined && !isIdle && !isSealed(file, rangeOf(vertex, file.scanSize))) return undefined;
     // Rotation renames an archive, which changes its generation. Its size, mtime and sampled pages still identify it.
@@ -157,7 +157,7 @@ export class VertexKeys {
       format: formatWithin(file.format, range),
       hole: file.holeSize,
       range: [range.start, range.end],
-      content: file.isHeld ? manifestDigest(this.#manifest) : this.#rangeDigest(file, vertex),
+      content: file.listedVersion ? manifestDigest(this.#manifest) : this.#rangeDigest(file, vertex),
       generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
       semantics: this.#manifest.semanticsVersion,

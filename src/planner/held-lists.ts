@@ -116,14 +116,14 @@ export class HeldLists {
 
   #heldFile({ tailDigests: _, ...file }: ManifestFile): ManifestFile {
     const shared = (text: string): string => getOrCreate(this.#texts, text, () => text);
-    const { path, format, lineage, spanDigests } = file;
+    const { path, format, generation, listedVersion, spanDigests } = file;
     return {
       ...file,
       path: shared(path),
       format: shared(format),
-      ...(lineage !== undefined && { lineage: shared(lineage) }),
+      ...(listedVersion && generation !== undefined && { generation: shared(generation) }),
       ...(spanDigests.length === 0 && { spanDigests: NO_DIGESTS }),
-      isHeld: true,
+      listedVersion: listedVersion ?? { kind: "generation" },
     };
   }
 
@@ -144,7 +144,7 @@ export class HeldLists {
     const { summary: _, standIn: _standIn, ...request }: DescribeRequest & Partial<StandInRequest> = question;
     // An archive is listed again, and is recognized by its path, size and time, rather than by its generation.
     const generations = new Map(files.map(({ path, generation }) => [path, generation]));
-    const asListed = (file: FileDescription): FileDescription => ({
+    const asListed = ({ generation: _current, ...file }: FileDescription): FileDescription => ({
       ...file,
       ...definedOnly({ generation: generations.get(file.path) }),
     });

@@ -4,10 +4,12 @@
  */
 
 import { Cache } from "../base/cache.js";
+import { definedOnly } from "../base/defined-only.js";
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, VertexKey } from "../base/ids.js";
 import type { ManifestFile } from "../job/manifest.js";
+import type { DiskVersion } from "../job/manifest-entry.js";
 import { limitsKeyOf } from "../job/source-rights.js";
 import type { Submitter } from "../job/submitter.js";
 import type { SpanLevel } from "../job/tree.js";
@@ -40,7 +42,7 @@ export class ListingStore {
   /** A list that a small query has made keeps its `digest`. */
   put(listing: StoredListing, digest = digestOf("logmr listing\0", JSON.stringify(listing))): Digest {
     const key = digest as string as VertexKey;
-    const bytes = this.#recent.get(key) ?? deflateJson(listing);
+    const bytes = this.#recent.get(key) ?? deflateJson({ ...listing, files: listing.files.map(encodeFile) });
     if (!this.#store.hasVertex(key)) this.#store.putVertex(key, bytes);
     this.#recent.set(key, bytes);
     return digest;
@@ -52,6 +54,30 @@ export class ListingStore {
     const listing = bytes && (inflateJson(bytes) as StoredListing | undefined);
     if (bytes === undefined || listing?.limits !== limitsKeyOf(submitter?.sources)) return undefined;
     this.#recent.set(digest, new Uint8Array(bytes));
-    return listing.files.every((file) => file.source === source) ? listing : undefined;
+    const files = listing.files.map(decodeFile);
+    return files.every((file) => file.source === source) ? { ...listing, files } : undefined;
   }
+}
+
+/** In a stored list, a `DiskVersion` is text in place of the generation, which moves to `lineage`. */
+type StoredFile = ManifestFile & { readonly isHeld?: boolean; readonly lineage?: string };
+
+function encodeFile({ listedVersion, ...file }: ManifestFile): StoredFile {
+  if (listedVersion === undefined) return file;
+  if (listedVersion.kind === "generation") return { ...file, isHeld: true };
+  const { identity, offset, mtimeMs, lastCrc32, kind, headBytes, headCrc32 } = listedVersion;
+  const fields = ["listed", identity, offset, mtimeMs, lastCrc32, kind === "member", headBytes, headCrc32];
+  return { ...file, isHeld: true, generation: fields.join(":"), ...definedOnly({ lineage: file.generation }) };
+}
+
+function decodeFile({ isHeld, lineage, ...stored }: StoredFile): ManifestFile {
+  if (!isHeld) return stored;
+  const { generation = "", ...file } = stored;
+  const [prefix, identity = "", ...fields] = generation.split(":");
+  if (prefix !== "listed") return { ...stored, listedVersion: { kind: "generation" } };
+  // The sample of the head is optional.
+  const [offset, mtimeMs, lastCrc32, isMember, headBytes = 0, headCrc32 = 0] = fields.map((text) => JSON.parse(text));
+  const kind = isMember ? "member" : "file";
+  const listedVersion: DiskVersion = { kind, identity, offset, mtimeMs, lastCrc32, headBytes, headCrc32 };
+  return { ...file, listedVersion, ...definedOnly({ generation: lineage }) };
 }

@@ -123,7 +123,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(description.pod !== undefined && { pod: description.pod }),
-    ...definedOnly({ generation, lineage: description.lineage }),
+    ...definedOnly({ generation, listedVersion: description.listedVersion }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
   };

@@ -5,7 +5,6 @@ import { groupBy } from "../base/group-by.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { foldDigests, samplePagesOf, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import type { FileDescription, SourceCatalog } from "../ports/source-catalog.js";
-import { markOf } from "../sources/files/file-mark.js";
 import { isGrowing, type SpanChoice } from "./manifest-files.js";
 
 interface Holder {
@@ -31,7 +30,7 @@ export function withDigests(
   for (const [index, file] of list.files.entries()) {
     const current = byPath.get(file.path)?.find((description) => hasSamePages(file, description));
     if (current === undefined) continue;
-    if (markOf(file) === undefined) {
+    if (file.listedVersion?.kind === "generation") {
       files[index] = digested(file, current, list, nowMs);
       continue;
     }
@@ -51,18 +50,17 @@ export function withDigests(
 function hasSamePages(file: ManifestFile, current: FileDescription): boolean {
   if (current.problem !== undefined || current.holeSize !== file.holeSize || current.encoding !== file.encoding)
     return false;
-  const mark = markOf(file);
-  if (mark === undefined) {
+  if (file.listedVersion?.kind === "generation") {
     const isSameText = isKeptGeneration(file.generation) || current.mtimeMs === file.mtimeMs;
     return isSameText && current.generation === file.generation && current.scanSize === file.scanSize;
   }
   const pages = samplePagesOf(file.scanSize);
   const hasSameEnd = samplePagesOf(current.scanSize)[pages.length - 1]?.end === pages.at(-1)?.end;
-  return current.identity === mark.identity && hasSameEnd;
+  return current.identity === file.listedVersion?.identity && hasSameEnd;
 }
 
 function digested(
-  { isHeld: _, lineage: _lineage, generation: _mark, ...file }: ManifestFile,
+  { listedVersion: _, generation: _listed, ...file }: ManifestFile,
   { generation, leafDigests }: FileDescription,
   { spanLevel, dividesTails }: SpanChoice,
   nowMs: number,

@@ -5,6 +5,7 @@ import type { Extent } from "../job/extent.js";
 import type { GapSummary } from "../job/gap-summaries.js";
 import type { ListingSummary, Selection, SummaryRequest } from "../job/listed-files.js";
 import type { Encoding, ListedSizes, ManifestFile } from "../job/manifest.js";
+import type { DiskVersion } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
 import type { FilePod } from "../job/pods.js";
 import type { Submitter } from "../job/submitter.js";
@@ -31,11 +32,8 @@ export interface FileDescription {
   readonly seekOffset?: number;
   /** See `ManifestFile.generation`. */
   readonly generation?: string;
-  /**
-   * For the detail `sizes` with `needsLineage`, the generation that the detail `versions` would give. It survives appends, so it can
-   * key what is known about a file's text. It does not leave the holder.
-   */
-  readonly lineage?: string;
+  /** For the detail `sizes`. See `ManifestFile.listedVersion`. */
+  readonly listedVersion?: DiskVersion;
   /** The device and inode of a file in a directory. It does not leave the holder. */
   readonly identity?: string;
   /** See `ManifestFile.linkedSource`. */
@@ -125,12 +123,6 @@ export interface OpenedFile {
   readonly encoding?: Encoding;
   /** Keeps the locator valid until the returned function is called, even if the file is deleted. */
   readonly lease?: () => () => void;
-  /**
-   * For a file that was described with the detail `sizes`: whether the locator still has the described text. Call it after the
-   * scan, before the lease ends. It costs one `stat`, and one short read if the file has grown. If it returns false, discard the
-   * scan and call `open` again, which finds the text in segments or fails. Absent if the text cannot change unnoticed.
-   */
-  readonly isIntact?: () => boolean;
   /** Its path no longer refers to it, so a scan that has used the path must be repeated. */
   readonly hasMoved?: boolean;
   readonly bundled?: NonNullable<ScanRange["bundled"]>;
@@ -153,12 +145,12 @@ export interface DescribeRequest {
   readonly glob: string;
   /**
    * - `versions`: everything that a job needs.
-   * - `sizes`: the same without digests, for a scan that follows within seconds. Nothing is stored. Its generations mean
-   *   something only to this catalog's `open`, so they must neither leave the holder nor be part of a cache key.
+   * - `sizes`: the same without digests, for a scan that follows within seconds. Nothing is stored. Its versions mean
+   *   something only to this catalog's `open`, so they must not leave the holder.
    * - `names`: enough for a listing, but not for a scan.
    */
   readonly detail: "versions" | "sizes" | "names";
-  /** See `FileDescription.lineage`. */
+  /** Whether the detail `sizes` includes generations, which can key what is known about the text of a growing file. */
   readonly needsLineage?: boolean;
   /** A time to seek to in each file, in Unix milliseconds. */
   readonly seekMs?: number;
@@ -222,7 +214,7 @@ export interface SourceCatalog {
    * Calls `done` once, synchronously if nothing has to be read. With `isCheck`, the caller does not use the locator.
    *
    * A file that was described with the detail `sizes` has no `spanDigests`. It is found by its identity, also after a rename,
-   * and is `input-changed` if it was truncated or replaced. Take its `lease` within `done`, and see `isIntact`.
+   * and is `input-changed` if it was truncated or replaced. Take its `lease` within `done`, and open it again after the scan.
    */
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void;
 }

@@ -1,7 +1,7 @@
 /** Binds each new file to a stream: to one whose text it is proven to have, or else to a new one. */
 
 import { uncompressedPath } from "../../base/rotated-names.js";
-import { fingerprintAt } from "../../sources/follow/fingerprint.js";
+import { fingerprintAt } from "../../sources/files/fingerprint.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import { type Compared, isLive, isNamedAfter, isPrefix, mayBePruned, type Subject } from "../sameness/evidence.js";
 import { startHashOf, startKeys, startsLike } from "../sameness/nominate.js";

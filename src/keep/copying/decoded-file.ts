@@ -2,8 +2,8 @@
 
 import type { EncodingStep } from "../../job/manifest.js";
 import { type JsonConverter, type JsonForm, jsonConverter } from "../../sources/decoding/json-converter.js";
+import { type Fingerprint, readAfter } from "../../sources/files/fingerprint.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
-import { type Fingerprint, readAfter } from "../../sources/follow/fingerprint.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
 import { NO_TEXT } from "./tracked-file.js";
 

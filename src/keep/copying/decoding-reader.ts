@@ -1,7 +1,7 @@
 /** Reads a compressed file or a JSON document, a frame at a time and without a temporary file. It keeps whatever decodes. */
 
 import { crc32 } from "node:zlib";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
 import { completeBytes } from "../../tail/complete-records.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";

@@ -3,9 +3,9 @@
 import type { JsonForm } from "../../sources/decoding/json-converter.js";
 import { jsonFormOf } from "../../sources/decoding/json-form.js";
 import { isTar } from "../../sources/decoding/tar.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { kindOf } from "../../sources/follow/file-kind.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { compressionOf, isBinary, isParquet } from "../../sources/reading/known-bytes.js";
 import { type Coding, DecodedFile } from "./decoded-file.js";
 import { HEAD_BYTES } from "./stream-matcher.js";

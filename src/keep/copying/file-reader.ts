@@ -2,7 +2,7 @@
 
 import { isRotatedPath } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
-import type { Fingerprint } from "../../sources/follow/fingerprint.js";
+import type { Fingerprint } from "../../sources/files/fingerprint.js";
 import type { Outlook } from "../../tail/complete-records.js";
 import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges, joinSpans, outlineOf } from "../sameness/forgotten-text.js";

@@ -1,7 +1,7 @@
 /** Reads a file whose bytes are its text. */
 
 import { crc32 } from "node:zlib";
-import { type CheckedRead, readAfter } from "../../sources/follow/fingerprint.js";
+import { type CheckedRead, readAfter } from "../../sources/files/fingerprint.js";
 import { type LineEnd, lineEndOf, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import { SAMPLE_BYTES } from "../../sources/reading/sample.js";

@@ -4,7 +4,7 @@ import { basename, dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
 import { type Compared, type Nominee, type Subject, withKnownEnd } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";

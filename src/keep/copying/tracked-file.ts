@@ -3,8 +3,8 @@
 import { isRotatedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
 import { identityOf } from "../../sources/files/file-identity.js";
+import { type Fingerprint, fingerprintAt, hasFingerprint } from "../../sources/files/fingerprint.js";
 import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
-import { type Fingerprint, fingerprintAt, hasFingerprint } from "../../sources/follow/fingerprint.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { ListedLog } from "../streams/keeper-ports.js";
 import type { StreamCopy } from "../streams/stream-copy.js";

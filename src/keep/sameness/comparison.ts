@@ -2,7 +2,7 @@
 
 import { crc32 } from "node:zlib";
 import { unrotatedPath } from "../../base/rotated-names.js";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
 import type { Outline, TimeBounds } from "../segments/segment-format.js";
 import { coverageOf } from "../segments/stream-ranges.js";

@@ -4,7 +4,7 @@
  */
 
 import type { ByteRange } from "../../job/tree.js";
-import { CHECKED_BYTES, type Fingerprint } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES, type Fingerprint } from "../../sources/files/fingerprint.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
 import type { Footer, ForgottenSpan, Frame, KeptFile, Outline, Stream } from "../segments/segment-format.js";
 import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";

@@ -5,7 +5,7 @@
 
 import { dirname } from "node:path";
 import { unrotatedPath } from "../../base/rotated-names.js";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
 import {
   type Compared,

@@ -9,7 +9,7 @@ import type { Gap, GapTimes } from "../../job/gaps.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { PodMetadata, PodScope } from "../../job/pods.js";
 import type { ByteRange } from "../../job/tree.js";
-import type { Fingerprint } from "../../sources/follow/fingerprint.js";
+import type { Fingerprint } from "../../sources/files/fingerprint.js";
 import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";

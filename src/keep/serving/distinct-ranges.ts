@@ -5,7 +5,7 @@
 
 import { STORED_VIEW } from "../../job/stored-view.js";
 import type { ByteRange } from "../../job/tree.js";
-import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import { CHECKED_BYTES } from "../../sources/files/fingerprint.js";
 import { findingOf } from "../sameness/verdict.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
 import { intersect, subtract } from "../segments/stream-ranges.js";

@@ -2,9 +2,8 @@
 
 import { Cache } from "../../base/cache.js";
 import type { ManifestFile } from "../../job/manifest.js";
-import { isMark } from "../../sources/files/file-mark.js";
 
-type Version = Pick<ManifestFile, "path" | "generation">;
+type Version = Pick<ManifestFile, "path" | "generation" | "listedVersion">;
 
 interface Entry {
   readonly stream: string;
@@ -25,13 +24,16 @@ const versionsFor = (
   }),
 });
 
-const keyOf = (source: string, { path, generation }: Version): string => [source, path, generation].join("\0");
+function keyOf(source: string, { path, generation, listedVersion: listed }: Version): string {
+  if (listed === undefined || listed.kind === "generation") return [source, path, generation].join("\0");
+  return [source, path, listed.identity, listed.offset, listed.mtimeMs, listed.lastCrc32].join("\0");
+}
 
 export class StreamIds {
   /** A generation survives only appends, so all its sizes have the same stream. */
   readonly #generations = versionsFor(15 * 60_000, 16 * 1024 * 1024);
-  /** Each listing of a growing file has another mark, but its scan follows at once. */
-  readonly #marks = versionsFor(60_000, 8 * 1024 * 1024);
+  /** Each listing of a growing file has another version, but its scan follows at once. */
+  readonly #listed = versionsFor(60_000, 8 * 1024 * 1024);
 
   set(source: string, file: Version, stream: string | undefined): void {
     const entries = this.#entriesFor(file);
@@ -47,7 +49,7 @@ export class StreamIds {
   }
 
   expire(): void {
-    for (const { keepMs, entries } of [this.#generations, this.#marks]) {
+    for (const { keepMs, entries } of [this.#generations, this.#listed]) {
       for (const [version, { usedMs }] of entries) {
         if (performance.now() - usedMs < keepMs) break;
         entries.delete(version);
@@ -56,6 +58,6 @@ export class StreamIds {
   }
 
   #entriesFor(file: Version): Cache<string, Entry> {
-    return (isMark(file.generation) ? this.#marks : this.#generations).entries;
+    return (file.listedVersion ? this.#listed : this.#generations).entries;
   }
 }

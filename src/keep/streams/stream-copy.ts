@@ -4,7 +4,7 @@ import { assert } from "../../base/assert.js";
 import { countBefore } from "../../base/binary-search.js";
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { segmentsOf } from "../../job/format-segments.js";
-import type { Fingerprint } from "../../sources/follow/fingerprint.js";
+import type { Fingerprint } from "../../sources/files/fingerprint.js";
 import { textOfFrame } from "../../sources/kept/frame-reader.js";
 import { findDirectives } from "../../sources/sampling/find-directives.js";
 import { FRAME_BYTES, type Stream, type TimeBounds } from "../segments/segment-format.js";

@@ -97,9 +97,10 @@ const holdsFor = (file: ManifestFile, { end, version }: KnownZone): boolean =>
   version === undefined ? end < sealedEndOf(file) : version === versionOf(file);
 
 /** Returns a key that appends do not change, or undefined if the file has none. */
-function keyOf({ source, path, holeSize, isHeld, lineage, generation }: ManifestFile): string | undefined {
-  const text = isHeld ? lineage : generation;
-  return text === undefined || isKeptGeneration(generation) ? undefined : `${source}\0${path}\0${text}\0${holeSize}`;
+function keyOf({ source, path, holeSize, listedVersion, generation }: ManifestFile): string | undefined {
+  if (generation === undefined || isKeptGeneration(generation) || listedVersion?.kind === "generation")
+    return undefined;
+  return `${source}\0${path}\0${generation}\0${holeSize}`;
 }
 
 const sealedEndOf = ({ encoding, sealedSize }: ManifestFile): number => (encoding === undefined ? sealedSize : 0);

@@ -94,7 +94,7 @@ export class ZoneMaps {
     if (sinceMs === undefined || !excludesBefore(map, microsOf(Math.floor(sinceMs)))) return { ranges, passedOver };
     const rest = ranges.flatMap((range) => {
       const file = fileAt(manifest, range.fileIndex);
-      if (!file.isHeld || file.encoding !== undefined) return range;
+      if (file.listedVersion === undefined || file.encoding !== undefined) return range;
       const reading = readingOf(manifest, map, range.fileIndex);
       const start = this.#recent.endOfOld(file, reading, range.start, microsOf(Math.floor(sinceMs)));
       return start < range.end ? { ...range, start } : [];
@@ -168,8 +168,8 @@ function fieldsIn(manifest: Manifest, map: MapPlan, fileIndex: number): readonly
 }
 
 /** A query that runs once would only pay for the small pieces. */
-const usesRecentZones = (manifest: Manifest, { isHeld }: ManifestFile): boolean =>
-  isHeld === true || urgencyOf(manifest) !== "bulk";
+const usesRecentZones = (manifest: Manifest, { listedVersion }: ManifestFile): boolean =>
+  listedVersion !== undefined || urgencyOf(manifest) !== "bulk";
 
 /** By the result of {@link fieldsIn}, so that the files of one format share it. */
 const readings = new WeakMap<readonly string[], Reading>();

@@ -4,11 +4,11 @@
  */
 
 import { closeSync, openSync } from "node:fs";
+import { pathOfOpen } from "../files/descriptor-path.js";
 import { exactFstat } from "../files/file-identity.js";
-import { pathOfOpen } from "../files/pinned-files.js";
 import { localArchive, type OpenArchive, openArchive } from "./open-archive.js";
 
-/** As long as a job holds its other files: see `held-files.ts`. */
+/** As long as a job holds its other files: see `descriptor-pool.ts`. */
 const IDLE_MS = 3_600_000;
 const MAX_OPEN = 500;
 

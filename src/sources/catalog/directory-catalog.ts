@@ -6,6 +6,7 @@ import { Cache, type CacheSizes } from "../../base/cache.js";
 import { definedOnly } from "../../base/defined-only.js";
 import type { SourceOffer } from "../../cluster/member.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
+import type { DiskVersion } from "../../job/manifest-entry.js";
 import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
@@ -19,18 +20,19 @@ import type {
   SourceCatalog,
 } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
-import { exactFstat, identityOf } from "../files/file-identity.js";
-import { type FileMark, hasMark, markOf } from "../files/file-mark.js";
-import { PinnedFiles } from "../files/pinned-files.js";
+import { canReopen } from "../files/descriptor-path.js";
+import { exactFstat } from "../files/file-identity.js";
+import { hasVersion, isSameOrLonger } from "../files/file-version.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { InputError } from "../model/input-error.js";
 import { EMPTY_LISTING } from "../model/listing.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import type { UnreadableLog } from "../table/unreadable-logs.js";
-import { HeldFiles, isContentOf, openedAt } from "./held-files.js";
+import { DescriptorPool } from "./descriptor-pool.js";
 import type { MemberRequest } from "./inspector.js";
 import { TableClient } from "./table-client.js";
 import { TableThread } from "./table-thread.js";
+import { isAt, isContentOf, openedAt, openedIn, VerifiedFiles } from "./verified-files.js";
 
 export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "directory" | "excluded"> {
   /** The zone of timestamps that have none, unless a query names one. */
@@ -49,6 +51,8 @@ const SMALL_ARCHIVE = { bytes: 64 * 1024, everyMs: 10 * 60_000 };
 const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "path" | "size" | "mtimeMs">): string =>
   `${source}\0${path}\0${size}\0${mtimeMs}`;
 
+type Done = (outcome: OpenOutcome) => void;
+
 export class DirectoryCatalog implements SourceCatalog {
   /** Called when a job lists an encoded file for the first time, but only rarely for a small one. */
   onNewArchive: (() => void) | undefined;
@@ -58,8 +62,10 @@ export class DirectoryCatalog implements SourceCatalog {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #table: TableClient;
   #linkTargets: readonly string[] = [];
-  readonly #held: HeldFiles;
-  readonly #pinned = new PinnedFiles();
+  readonly #pool: DescriptorPool;
+  readonly #verified: VerifiedFiles;
+  /** A scan of one of these may have read another file, even if the pool has the right one by now. */
+  readonly #openedByPath = new WeakSet<DiskVersion>();
   /** The identity of the file behind each version that this node described. */
   readonly #described = new Cache<string, string>({
     name: "described-versions",
@@ -82,13 +88,13 @@ export class DirectoryCatalog implements SourceCatalog {
   ) {
     this.thread = new TableThread(dataDir, log);
     this.#table = new TableClient(this.thread);
-    this.#held = new HeldFiles((source, ...rest) => this.#table.digests(this.#isShared(source), ...rest), clock);
+    this.#pool = new DescriptorPool(clock);
+    this.#verified = new VerifiedFiles(this.#pool, (source, ...rest) =>
+      this.#table.digests(this.#isShared(source), ...rest),
+    );
     this.offer(sources, linkTargets);
     this.#clock = clock;
-    this.#idleTimer = setInterval(() => {
-      this.#held.closeIdle(clock.nowMs(), true);
-      this.#pinned.closeIdle(clock.nowMs());
-    }, CLOSE_IDLE_EVERY_MS).unref();
+    this.#idleTimer = setInterval(() => this.#pool.closeIdle(), CLOSE_IDLE_EVERY_MS).unref();
   }
 
   /** Replaces the sources and the `--follow-links` directories. */
@@ -135,11 +141,7 @@ export class DirectoryCatalog implements SourceCatalog {
     return logs instanceof Error ? undefined : logs;
   }
 
-  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
-    this.#inspect(request, done);
-  }
-
-  #inspect(
+  describe(
     { source, submitter, ...selection }: DescribeRequest | PruneRequest,
     done: (listing: Listing) => void,
   ): void {
@@ -149,7 +151,7 @@ export class DirectoryCatalog implements SourceCatalog {
       return;
     }
     const needsFiles = selection.detail !== "names";
-    const pinned = needsFiles ? this.#pinned.identities : new Set<string>();
+    const pinned = needsFiles ? this.#pool.pinned : new Set<string>();
     const call = this.#table.tableOf(this.#isShared(source));
     void call("describe", { ...scope, ...selection, source, pinned, wallMs: this.#clock.wallMs() }).then(
       (described) => {
@@ -159,13 +161,12 @@ export class DirectoryCatalog implements SourceCatalog {
           return done({ files: [unreadableFile(selection.glob, problem)], gaps: [] });
         }
         const { loan, gaps = [], ...listing } = described;
-        const nowMs = this.#clock.nowMs();
         for (const file of listing.files) {
-          if (needsFiles && file.identity !== undefined) this.#pinned.touch(file.identity, nowMs);
-          // A mark has the identity.
+          if (needsFiles) this.#pool.touch(this.#pool.get(file.identity), "listed");
+          // A listed version has the identity.
           if (selection.detail !== "sizes" || file.encoding !== undefined) this.#remember(source, file);
         }
-        for (const [identity, descriptor] of loan?.descriptors ?? []) this.#pinned.add(identity, descriptor, nowMs);
+        for (const [identity, descriptor] of loan?.descriptors ?? []) this.#pool.pin(identity, descriptor);
         if (loan === undefined) done({ ...listing, gaps });
         else void call("release", loan.id).then(() => done({ ...listing, gaps }));
       },
@@ -187,59 +188,59 @@ export class DirectoryCatalog implements SourceCatalog {
   }
 
   prune(request: PruneRequest, done: (listing: Listing) => void): void {
-    this.#inspect(request, done);
+    this.describe(request, done);
   }
 
-  open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {
+  open(file: ManifestFile, done: Done): void {
     const scope = this.scopeOf(file.source, file.linkedSource === undefined ? [] : [file.linkedSource]);
     if (scope === undefined || (file.encoding !== undefined && !isEncoding(file.encoding))) {
       done("not-holder");
       return;
     }
-    const nowMs = this.#clock.nowMs();
-    const mark = markOf(file);
-    if (mark !== undefined && this.#openPinned(file, mark, done)) return;
-    if (mark === undefined && this.#held.reopen(file, nowMs, done)) return;
+    const location = join(scope.directory, file.path);
+    const version = file.listedVersion?.kind === "generation" ? undefined : file.listedVersion;
+    const pooled = canReopen && version?.kind === "file" ? this.#pool.get(version.identity) : undefined;
+    if (version !== undefined && pooled !== undefined) {
+      const hasMoved = this.#openedByPath.has(version) && !isAt(location, pooled);
+      done(hasVersion(pooled.descriptor, version) ? openedIn(this.#pool, { pooled, hasMoved }, file) : "input-changed");
+      return;
+    }
+    if (version === undefined && this.#verified.reopen(file, location, done)) return;
     const directory = new ConfinedDirectory(scope);
     const member = directory.archiveOf(file.path);
     if (member !== undefined) {
-      const request = { ...scope, ...member, mark, fileBytes: file.scanSize, wallMs: this.#clock.wallMs() };
+      const request = { ...scope, ...member, version, fileBytes: file.scanSize, wallMs: this.#clock.wallMs() };
       this.#openMember(file, request, done);
-      return;
-    }
-    if (mark !== undefined) {
-      done(openByPath(file, mark, directory));
-      return;
-    }
-    const pinned = this.#pinned.open(this.#described.get(versionOf(file.source, file)) ?? "");
-    const opened = pinned === undefined ? directory.open(file.path) : { descriptor: pinned };
-    const descriptor = opened !== undefined && "descriptor" in opened ? opened.descriptor : undefined;
+    } else if (version !== undefined) {
+      this.#openedByPath.add(version);
+      done(openByPath(file, version, directory));
+    } else this.#openForJob(file, directory, location, done);
+  }
+
+  /** A file that this node described must still be the same one. Any other may be a copy, which has its own inode and times. */
+  #openForJob(file: ManifestFile, directory: ConfinedDirectory, location: string, done: Done): void {
+    const described = this.#described.get(versionOf(file.source, file));
+    const known = this.#pool.get(described);
+    const opened = known ?? directory.open(file.path);
     // No other node has a private file, so the job would wait for a deleted or shorter one until its deadline.
-    const isPrivate = this.#sources.some(({ name, shared }) => name === file.source && !shared);
-    if (descriptor === undefined) {
-      done(isPrivate && opened === undefined && directory.hasEntries() ? "input-changed" : "not-holder");
-    } else if (this.#wasReplaced(file, descriptor) || (isPrivate && exactFstat(descriptor).size < file.size)) {
-      closeSync(descriptor);
-      done("input-changed");
-    } else {
-      this.#held.hold(file, descriptor, join(scope.directory, file.path), nowMs, done);
+    const ifLost = this.#isShared(file.source) ? "not-holder" : "input-changed";
+    if (opened === undefined || opened instanceof InputError) {
+      done(opened === undefined && ifLost === "input-changed" && directory.hasEntries() ? ifLost : "not-holder");
+      return;
     }
+    const pooled = known ?? this.#pool.adopt(opened.descriptor);
+    const release = this.#pool.lease(pooled);
+    const now = exactFstat(pooled.descriptor);
+    if (described !== undefined && (pooled.identity !== described || !isSameOrLonger(now, file))) done("input-changed");
+    else if (now.size < file.size) done(ifLost);
+    else this.#verified.verify(file, pooled, location, done);
+    release();
   }
 
-  /** Returns false, without calling `done`, if the marked file is not open or is an archive. */
-  #openPinned(file: ManifestFile, mark: FileMark, done: (outcome: OpenOutcome) => void): boolean {
-    const pinned = mark.isArchive ? undefined : this.#pinned.get(mark.identity);
-    if (pinned === undefined) return false;
-    const { descriptor, lease } = pinned;
-    const isIntact = (): boolean => hasMark(descriptor, mark);
-    done(isIntact() ? { ...openedAt(file, `/proc/self/fd/${descriptor}`), lease, isIntact } : "input-changed");
-    return true;
-  }
-
-  #openMember(file: ManifestFile, request: MemberRequest, done: (outcome: OpenOutcome) => void): void {
+  #openMember(file: ManifestFile, request: MemberRequest, done: Done): void {
     void this.thread.inspector.call("member", request).then((found) => {
       if (found === undefined || found instanceof Error)
-        done(request.mark === undefined ? "not-holder" : "input-changed");
+        done(request.version === undefined ? "not-holder" : "input-changed");
       else if (!isContentOf(file, found.digests)) done("input-changed");
       else done({ locator: found.locator, ...(file.encoding === undefined ? {} : { encoding: file.encoding }) });
     });
@@ -249,29 +250,15 @@ export class DirectoryCatalog implements SourceCatalog {
   async close(): Promise<void> {
     clearInterval(this.#idleTimer);
     await this.#table.close();
-    this.#held.closeAll();
-    this.#pinned.closeAll();
-  }
-
-  /** Whether this node described the manifest's version, and the file has since changed by more than an append. */
-  #wasReplaced(file: ManifestFile, descriptor: number): boolean {
-    const described = this.#described.get(versionOf(file.source, file));
-    if (described === undefined) return false;
-    const now = exactFstat(descriptor);
-    return (
-      identityOf(now) !== described || now.size < file.size || (now.size === file.size && now.mtimeMs !== file.mtimeMs)
-    );
+    this.#pool.closeAll();
   }
 }
 
-/** Scans of a marked file that is not held open use its path. */
-function openByPath(file: ManifestFile, mark: FileMark, directory: ConfinedDirectory): OpenOutcome {
-  const isIntact = (): boolean => {
-    const opened = directory.open(file.path);
-    if (opened === undefined || opened instanceof InputError) return false;
-    const isSame = hasMark(opened.descriptor, mark);
-    closeSync(opened.descriptor);
-    return isSame;
-  };
-  return isIntact() ? { ...openedAt(file, directory.locate(file.path)), isIntact } : "input-changed";
+/** Scans of a listed file that is not held open use its path. */
+function openByPath(file: ManifestFile, version: DiskVersion, directory: ConfinedDirectory): OpenOutcome {
+  const opened = directory.open(file.path);
+  if (opened === undefined || opened instanceof InputError) return "input-changed";
+  const isSame = hasVersion(opened.descriptor, version);
+  closeSync(opened.descriptor);
+  return isSame ? openedAt(file, directory.locate(file.path)) : "input-changed";
 }

@@ -7,6 +7,7 @@ import { closeSync } from "node:fs";
 import { workerData } from "node:worker_threads";
 import { cacheSizes } from "../../base/cache.js";
 import type { Digest } from "../../base/ids.js";
+import type { DiskVersion } from "../../job/manifest-entry.js";
 import type { Locator } from "../../ports/executor.js";
 import { returnGarbage } from "../../runtime/return-memory.js";
 import { serveCalls } from "../../runtime/service-thread.js";
@@ -14,7 +15,7 @@ import { memberLocator } from "../archives/open-archive.js";
 import { OpenArchives } from "../archives/open-archives.js";
 import type { TarMember } from "../decoding/tar.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
-import { type FileMark, hasMark } from "../files/file-mark.js";
+import { hasVersion } from "../files/file-version.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import { digestsOf } from "../sampling/job-description.js";
@@ -31,7 +32,7 @@ export interface MemberRequest extends SourceScope {
   readonly member: string;
   readonly fileBytes: number;
   /** If set, it is checked instead of the digests. */
-  readonly mark: FileMark | undefined;
+  readonly version: DiskVersion | undefined;
   readonly wallMs: number;
 }
 
@@ -75,16 +76,16 @@ const operations = {
 
   /** Locates a member of an archive, and computes the digests of its first `fileBytes`. */
   async member(request: MemberRequest): Promise<{ locator: Locator; digests: readonly Digest[] } | undefined> {
-    const { archive, fileBytes, mark, wallMs } = request;
+    const { archive, fileBytes, version, wallMs } = request;
     const directory = new ConfinedDirectory(request);
     const file = directory.open(archive);
     if (file === undefined || file instanceof InputError) return undefined;
     try {
-      if (mark !== undefined && !hasMark(file.descriptor, mark)) return undefined;
+      if (version !== undefined && !hasVersion(file.descriptor, version)) return undefined;
       const open = await archives.open(archive, directory.locate(archive), file.descriptor, wallMs);
       const member = open.members.find(({ name }) => name === request.member);
       if (member === undefined || member.end - member.start < fileBytes) return undefined;
-      if (mark !== undefined) return { locator: memberLocator(open, member), digests: [] };
+      if (version !== undefined) return { locator: memberLocator(open, member), digests: [] };
       const known = memberDigests.get(member);
       const digests =
         known?.fileBytes === fileBytes

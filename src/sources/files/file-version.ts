@@ -1,17 +1,15 @@
-/**
- * Checks that files have not changed since a local query began. Appends are allowed, because the new lines are not
- * read. A rename or removal is an error: threads open files by path, so some may have read a different file.
- */
+/** Checks that a file has not changed since a query listed it. Appends are allowed, because the new lines are not read. */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { crc32Of } from "../../base/crc32.js";
+import { orElse } from "../../base/or-else.js";
+import type { DiskVersion } from "../../job/manifest-entry.js";
 import type { ExactStats, FileVersion } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
-import { exactFstat, exactStat } from "./file-identity.js";
-
-/** Enough to recognize a file that was truncated and has grown again, because its first timestamps differ. */
-export const HEAD_BYTES = 4 * 1024;
+import { exactFstat, exactStat, identityOf } from "./file-identity.js";
+import { CHECKED_BYTES, hasFingerprint, hasHead, pagesOf } from "./fingerprint.js";
+import { readerAt } from "./read-at.js";
 
 type ChangeTimes = Pick<ExactStats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
 
@@ -46,9 +44,9 @@ export class FileVersions {
 
 const VERSION_SLOTS = 6;
 
-/** `head` must hold the first {@link HEAD_BYTES} of the file, or all of a shorter file. */
+/** `head` must hold the first {@link CHECKED_BYTES} of the file, or all of a shorter file. */
 export function versionOf(file: ChangeTimes, head: Uint8Array): FileVersion {
-  const first = head.subarray(0, HEAD_BYTES);
+  const first = head.subarray(0, CHECKED_BYTES);
   return versionWith(file, crc32Of(first), first.length);
 }
 
@@ -59,7 +57,26 @@ export function versionWith(file: ChangeTimes, headCrc32: number, headBytes: num
   return { inode: ino, size, mtimeMs, changedMs, headCrc32, headBytes };
 }
 
-/** Throws an {@link InputError} for the first file that was replaced, removed, rewritten or truncated. */
+type SizeAndTime = Pick<ExactStats, "size" | "mtimeMs">;
+
+/** Whether the metadata of a file shows no change other than an append. */
+export const isSameOrLonger = (now: SizeAndTime, before: SizeAndTime): boolean =>
+  now.size === before.size ? now.mtimeMs === before.mtimeMs : now.size > before.size;
+
+/** Whether an open file still has the listed text. It is read only if it has grown. Never throws. */
+export function hasVersion(descriptor: number, version: DiskVersion): boolean {
+  const { identity, offset: size, mtimeMs } = version;
+  return orElse(() => {
+    const now = exactFstat(descriptor);
+    if (identityOf(now) !== identity || !isSameOrLonger(now, { size, mtimeMs })) return false;
+    return now.size === size || hasFingerprint(pagesOf(readerAt(descriptor)), version);
+  }, false);
+}
+
+/**
+ * Throws an {@link InputError} for the first file of a local query that was replaced, removed, rewritten or truncated. Even a rename
+ * is an error: threads open files by path, so some may have read a different file.
+ */
 export function refuseChanged(
   files: readonly { readonly path: string; readonly versionPath?: string; readonly version: FileVersion | undefined }[],
 ): void {
@@ -75,36 +92,25 @@ export function refuseChanged(
 
 function changeOf(path: string, before: FileVersion): string | undefined {
   if (isUntouched(path, before)) return undefined;
-  const now = currentVersion(path, before.headBytes);
-  if (now === undefined) return "was removed or renamed";
-  if (now.inode !== before.inode) return "was replaced by another file";
-  if (now.size < before.size) return `was truncated from ${before.size} to ${now.size} bytes`;
-  const isSame = now.size > before.size || now.mtimeMs === before.mtimeMs;
-  return isSame && now.headCrc32 === before.headCrc32 ? undefined : "was rewritten";
-}
-
-/** Whether the metadata alone proves that the file is unchanged. */
-function isUntouched(path: string, { inode, size, changedMs }: FileVersion): boolean {
-  try {
-    const now = exactStat(path);
-    return now.ino === inode && now.size === size && now.ctimeMs === changedMs;
-  } catch {
-    return false;
-  }
-}
-
-const headBuffer = new Uint8Array(HEAD_BYTES);
-
-function currentVersion(path: string, headBytes: number): FileVersion | undefined {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, "r");
-    return versionOf(exactFstat(descriptor), headBuffer.subarray(0, readSync(descriptor, headBuffer, 0, headBytes, 0)));
+    const now = exactFstat(descriptor);
+    if (now.ino !== before.inode) return "was replaced by another file";
+    if (now.size < before.size) return `was truncated from ${before.size} to ${now.size} bytes`;
+    const head = pagesOf(readerAt(descriptor)).read(0, before.headBytes);
+    return isSameOrLonger(now, before) && hasHead(head, before) ? undefined : "was rewritten";
   } catch (error) {
     const reason = asInputError(error, path);
-    if (reason instanceof InputError && reason.code === "missing") return undefined;
+    if (reason instanceof InputError && reason.code === "missing") return "was removed or renamed";
     throw reason;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
+}
+
+/** Whether the metadata alone proves that the file is unchanged. */
+function isUntouched(path: string, { inode, size, changedMs }: FileVersion): boolean {
+  const now = orElse(() => exactStat(path), undefined);
+  return now?.ino === inode && now.size === size && now.ctimeMs === changedMs;
 }

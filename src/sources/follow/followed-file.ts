@@ -6,8 +6,8 @@
 import type { Stats } from "node:fs";
 import { crc32 } from "node:zlib";
 import { identityOf } from "../files/file-identity.js";
+import { bytesBefore, CHECKED_BYTES, fingerprintAt, hasHead, readAfter } from "../files/fingerprint.js";
 import type { FileText } from "./file-text.js";
-import { bytesBefore, CHECKED_BYTES, fingerprintAt, hasHead, readAfter } from "./fingerprint.js";
 import type { ListedFile } from "./log-place.js";
 
 /** Everything that is needed to resume following a file. */

@@ -3,9 +3,9 @@
 import { closeSync, fstatSync } from "node:fs";
 import { basename } from "node:path";
 import type { GapTimes } from "../../job/gaps.js";
+import { hasHead, headSampleOf } from "../files/fingerprint.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { readerAt, readRange } from "../files/read-at.js";
-import { hasHead, headSampleOf } from "../follow/fingerprint.js";
 import { headOf, sampleText } from "../reading/encodings.js";
 import { stepOf } from "../reading/known-bytes.js";
 import { formatOf } from "../reading/sample.js";

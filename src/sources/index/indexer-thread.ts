@@ -7,7 +7,7 @@ import { messageOf } from "../../base/message-of.js";
 import { IndexBuilder } from "../../engine/front/text-index.js";
 import { lowerThreadPriority } from "../../runtime/thread-priority.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
-import { pathOfOpen } from "../files/pinned-files.js";
+import { pathOfOpen } from "../files/descriptor-path.js";
 import { readerAt, readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import { headOf, sampleText } from "../reading/encodings.js";

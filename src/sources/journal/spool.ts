@@ -9,7 +9,7 @@ import type { InputFile } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
 
-/** A descriptor number that is closed earlier could be reused while a span waits for a thread; see `held-files.ts`. */
+/** A descriptor number that is closed earlier could be reused while a span waits for a thread; see `descriptor-pool.ts`. */
 const CLOSE_DELAY_MS = 3_600_000;
 
 export class Spool {

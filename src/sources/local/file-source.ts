@@ -9,7 +9,8 @@ import { orElse } from "../../base/or-else.js";
 import type { Locator } from "../../ports/executor.js";
 import { platform } from "../../runtime/platform.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
-import { FileVersions, HEAD_BYTES, versionWith } from "../files/file-version.js";
+import { FileVersions, versionWith } from "../files/file-version.js";
+import { CHECKED_BYTES } from "../files/fingerprint.js";
 import { snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
 import { type Confinement, confinement, forbiddenInput } from "../model/confinement.js";
@@ -116,7 +117,7 @@ export class FileSource implements Source<InputFile> {
     readHeads(paths, stats, readers, (index, { format, crc32 }) => {
       const [path, stat] = [paths[index], stats[index]];
       if (path === undefined || stat === undefined) return;
-      versions.set(index, versionWith(stat, crc32, Math.min(stat.size, HEAD_BYTES)));
+      versions.set(index, versionWith(stat, crc32, Math.min(stat.size, CHECKED_BYTES)));
       inputs.set(path, new SmallFile(path, format, versions, index));
     });
     return inputs;

@@ -12,13 +12,13 @@ import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtim
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
 import { jsonFormOf } from "../decoding/json-form.js";
 import { isTar } from "../decoding/tar.js";
-import { HEAD_BYTES } from "../files/file-version.js";
+import { CHECKED_BYTES } from "../files/fingerprint.js";
 import { stepOf } from "../reading/known-bytes.js";
 import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 
 export interface FileHead {
   readonly format: string;
-  /** The CRC-32 of the first {@link HEAD_BYTES}. */
+  /** The CRC-32 of the first {@link CHECKED_BYTES}. */
   readonly crc32: number;
 }
 
@@ -158,7 +158,7 @@ function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead |
     );
     return hasInvalidUtf8 || offsetMinutes !== undefined || blankDoubtsOf(format, doubts).length > 0
       ? undefined
-      : { format, crc32: crc32(text.subarray(0, HEAD_BYTES)) };
+      : { format, crc32: crc32(text.subarray(0, CHECKED_BYTES)) };
   } catch {
     // The full description of the file reports the error.
     return undefined;

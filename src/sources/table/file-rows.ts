@@ -6,10 +6,10 @@ import type { Digest } from "../../base/ids.js";
 import { orElse } from "../../base/or-else.js";
 import { FormatError } from "../../engine/front/formats.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
+import { pathOfOpen } from "../files/descriptor-path.js";
 import { isSettled } from "../files/directory-state.js";
 import { exactStat, identityOf } from "../files/file-identity.js";
-import { endCrc32Of } from "../files/file-mark.js";
-import { pathOfOpen } from "../files/pinned-files.js";
+import { type Fingerprint, fingerprintAt, pagesOf } from "../files/fingerprint.js";
 import { readerAt } from "../files/read-at.js";
 import type { FileStat } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
@@ -38,8 +38,8 @@ export type RowRequest = Omit<FileRequest, "descriptor" | "excludesPartialLine">
 export interface DescribedRow {
   /** The file, or the members of an archive. */
   readonly files: readonly (FileDescription | InputError)[];
-  /** The size and time that `endCrc32` belongs to. See `FileMark`. */
-  readonly end: { readonly size: number; readonly mtimeMs: number; readonly endCrc32: number };
+  /** The file as it was described. Absent if the requested format does not fit. See `DiskVersion`. */
+  readonly end?: Fingerprint & { readonly mtimeMs: number };
   /** See `DescribedFile.prefix`. */
   readonly prefix?: string | undefined;
   /** Absent unless the file is long, and the table reads it itself. */
@@ -144,7 +144,7 @@ export class FileRows {
           : textStateOf({ ...request, stats: file, checksSample }, before?.text);
     } catch (error) {
       if (!(error instanceof FormatError)) throw error;
-      return { files: [formatProblem(path, error)], end: { size, mtimeMs, endCrc32: 0 } };
+      return { files: [formatProblem(path, error)] };
     }
     const slowBytes = staysSlow ? before.slowBytes : text === undefined ? size : 0;
     const presumedAtMs = text?.isPresumed ? (before?.presumedAtMs ?? request.wallMs) : undefined;
@@ -159,7 +159,7 @@ export class FileRows {
     const [first, ...others] = found.files;
     // The members of an archive are not stored, because the inspector must keep it open for their scans.
     const isWhole = others.length === 0 && !(first instanceof InputError) && first?.path === path && !first.problem;
-    if (isWhole && found.end.size === size && this.#rows.get(key) === row) {
+    if (isWhole && found.end?.offset === size && this.#rows.get(key) === row) {
       const described = [...row.described, [variantOf(request), found] as const].slice(-MAX_DESCRIPTIONS);
       this.#rows.set(key, { ...row, described });
     }
@@ -168,14 +168,15 @@ export class FileRows {
 
   async #describeText(text: TextState, { mtimeMs }: Version, request: FileRequest): Promise<DescribedRow> {
     const { descriptor, path, location, keySampleBytes, detail } = request;
-    const { size, scanSize, sealedSize, sampled, endCrc32, prefix, seeks } = text;
+    const { size, scanSize, sealedSize, sampled, headBytes, headCrc32, lastCrc32, prefix, seeks } = text;
     const locator = fileLocator(pathOfOpen(descriptor, location));
     const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
     const { format, isFullySampled } =
       keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
     const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
     const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
-    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix, seeks, paddedEnd: paddedEndOf(descriptor, file) };
+    const end = { offset: size, headBytes, headCrc32, lastCrc32, mtimeMs };
+    return { files: [file], end, prefix, seeks, paddedEnd: paddedEndOf(descriptor, file) };
   }
 
   async #digestsOf(descriptor: number, fileBytes: number): Promise<readonly Digest[]> {
@@ -194,7 +195,7 @@ export class FileRows {
     const own = first instanceof InputError || first?.path !== request.path || first.problem ? undefined : first;
     const { size, mtimeMs } = own ?? version;
     const paddedEnd = own && paddedEndOf(request.descriptor, own);
-    return { files, end: { size, mtimeMs, endCrc32: endCrc32Of(request.descriptor, size) }, paddedEnd };
+    return { files, end: { ...fingerprintAt(pagesOf(readerAt(request.descriptor)), size), mtimeMs }, paddedEnd };
   }
 
   /** Drops the rows that have not been used since the last sweep, and whose files are no longer where they were. */

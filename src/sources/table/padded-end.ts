@@ -5,7 +5,7 @@
 
 import { crc32 } from "node:zlib";
 import type { FileDescription } from "../../ports/source-catalog.js";
-import { MARK_BYTES } from "../files/file-mark.js";
+import { CHECKED_BYTES } from "../files/fingerprint.js";
 import { readerAt, readRange } from "../files/read-at.js";
 
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -19,7 +19,7 @@ export interface PaddedEnd {
 
 /** Returns the page at an offset, and the following ones up to the first NUL byte, because a line can be longer than a page. */
 function textAt(descriptor: number, offset: number): Buffer {
-  for (let length = MARK_BYTES; ; length *= 4) {
+  for (let length = CHECKED_BYTES; ; length *= 4) {
     const text = readRange(readerAt(descriptor), offset, length);
     if (text.length < length || text.includes(0) || length >= MAX_LINE_BYTES) return text;
   }

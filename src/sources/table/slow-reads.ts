@@ -10,7 +10,7 @@ import type { DescribeRequest, FileDescription } from "../../ports/source-catalo
 import { BufferPool } from "../../runtime/buffer-pool.js";
 import type { OpenArchives } from "../archives/open-archives.js";
 import { CompressedCopies, type CopyVerdict } from "../duplicates/compressed-copies.js";
-import { pathOfOpen } from "../files/pinned-files.js";
+import { pathOfOpen } from "../files/descriptor-path.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import { unreadableFile } from "../model/unreadable-file.js";

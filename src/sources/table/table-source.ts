@@ -10,11 +10,10 @@ import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/descriptor-path.js";
 import { isLocalDevice } from "../files/directory-state.js";
 import { identityOf } from "../files/file-identity.js";
-import { formatMark } from "../files/file-mark.js";
 import { versionWith } from "../files/file-version.js";
-import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/pinned-files.js";
 import type { IndexStore } from "../index/index-store.js";
 import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
@@ -142,17 +141,15 @@ export class TableSource implements Source<DirectoryFile> {
     inodeLineage: string | undefined,
     additionsTo: (file: FileDescription) => Partial<FileDescription>,
   ): Described {
-    const { detail, needsLineage } = this.#request;
-    const lineage = inodeLineage && paddedEnd ? digestOf(inodeLineage, JSON.stringify(paddedEnd)) : inodeLineage;
+    const generation = inodeLineage && paddedEnd ? digestOf(inodeLineage, JSON.stringify(paddedEnd)) : inodeLineage;
     const [identity, version] = [identityOf(stat), versionWith(stat, 0, 0)];
     return files.map((found) => {
       if (found instanceof InputError) return found;
-      const generation =
-        detail === "sizes" ? formatMark({ ...end, identity, isArchive: found.path !== path }) : lineage;
-      const description = {
+      const kind = found.path === path ? "file" : "member";
+      const description: FileDescription = {
         ...found,
         ...(generation !== undefined && { generation }),
-        ...(needsLineage && lineage !== undefined && { lineage }),
+        ...(this.#request.detail === "sizes" && end && { listedVersion: { kind, identity, ...end } }),
         ...additionsTo(found),
       };
       const { encoding, note } = found;

@@ -3,8 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { directiveOf, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
-import { MARK_BYTES } from "../files/file-mark.js";
-import { HEAD_BYTES } from "../files/file-version.js";
+import { CHECKED_BYTES, type Fingerprint, hasHead, headSampleOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
 import type { SampledFormat } from "../model/source.js";
@@ -21,17 +20,13 @@ const MAX_TAIL_BYTES = 20 * 1024;
 /** Enough to compare files with each other. See `growing-copies.ts`. */
 const PREFIX_BYTES = 256;
 
-export interface TextState {
+export interface TextState extends Omit<Fingerprint, "offset"> {
   readonly size: number;
   readonly scanSize: number;
   readonly sealedSize: number;
   readonly sampled: SampledFormat;
   /** The first bytes, as Latin-1. */
   readonly prefix: string;
-  /** The checksum of the first {@link HEAD_BYTES}. */
-  readonly headCrc32: number;
-  /** See `FileMark.endCrc32`. */
-  readonly endCrc32: number;
   readonly known: KnownFile;
   /** Absent for a short file, like `searched`. */
   readonly seeks?: KnownSeeks;
@@ -81,7 +76,7 @@ class Text {
 
   /** Returns the last page of the first `size` bytes. */
   pageBefore(size: number): Buffer {
-    return this.range(Math.max(0, size - MARK_BYTES), size);
+    return this.range(Math.max(0, size - CHECKED_BYTES), size);
   }
 
   #fromFile(start: number, end: number): Buffer {
@@ -102,17 +97,17 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const { path, descriptor, stats, format, excludesPartialLine } = request;
   const { size, mtimeMs, birthtimeMs: createdMs } = stats;
   const hasGrown = before !== undefined && before.scanSize > SAMPLE_BYTES && size > before.size;
-  const tailStart = Math.max(0, size - MAX_TAIL_BYTES, hasGrown ? before.size - MARK_BYTES : 0);
+  const tailStart = Math.max(0, size - MAX_TAIL_BYTES, hasGrown ? before.size - CHECKED_BYTES : 0);
   const text = new Text(descriptor, tailStart, size);
   const searchStart = Math.max(0, size - MAX_LINE_BYTES);
   const lineEnd = endOfLastLine((target, position) => text.read(target, searchStart + position), size - searchStart);
   if (lineEnd === 0 && searchStart > 0) return undefined;
   const sealedSize = searchStart + lineEnd;
   const scanSize = excludesPartialLine ? sealedSize : size;
-  const sizes = { size, scanSize, sealedSize, endCrc32: crc32(text.pageBefore(size)) };
-  const page = hasGrown && scanSize >= before.scanSize ? text.range(0, HEAD_BYTES) : undefined;
+  const sizes = { size, scanSize, sealedSize, lastCrc32: crc32(text.pageBefore(size)) };
+  const page = hasGrown && scanSize >= before.scanSize ? text.range(0, CHECKED_BYTES) : undefined;
   let census: SlidingCensus | undefined;
-  if (before && page && crc32(page) === before.headCrc32 && crc32(text.pageBefore(before.size)) === before.endCrc32) {
+  if (before && page && hasHead(page, before) && crc32(text.pageBefore(before.size)) === before.lastCrc32) {
     const isPresumed = !request.checksSample();
     census = (isPresumed && before.census) || new SlidingCensus(before.sampled.format);
     const hasSameHead = isPresumed || crc32(text.range(0, SAMPLE_BYTES)) === before.known.headCrc32;
@@ -137,7 +132,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     isPresumed: false,
     ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new SearchedLines() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
-    headCrc32: crc32(head.subarray(0, HEAD_BYTES)),
+    ...headSampleOf(head, size),
     ...(census && sampled.format === before?.sampled.format && { census }),
   };
 }

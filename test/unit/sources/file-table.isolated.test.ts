@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { crc32, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 import type { DescribeRequest, FileDescription } from "../../../src/ports/source-catalog.js";
 import { OpenArchives } from "../../../src/sources/archives/open-archives.js";
 import { identityOf } from "../../../src/sources/files/file-identity.js";
-import { endCrc32Of, hasMark, markOf } from "../../../src/sources/files/file-mark.js";
+import { hasVersion } from "../../../src/sources/files/file-version.js";
 import { isBeingWritten } from "../../../src/sources/model/quiet-time.js";
 import { KEY_SAMPLE_BYTES } from "../../../src/sources/sampling/sample-keys.js";
 import { FileRows } from "../../../src/sources/table/file-rows.js";
@@ -130,12 +130,16 @@ test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => index + 1)
         Date.now() + pick(random, [2000, 2000, 20_000]),
       ];
       const files = await list(detail, wallMs);
-      const plain = files.map(({ generation: _, identity: __, ...file }) => file);
+      const plain = files.map(({ generation: _, identity: __, listedVersion: ___, ...file }) => file);
       expect(plain, `step ${step}`).toEqual(await describeAfresh(detail, wallMs));
       for (const file of detail === "sizes" ? files : []) {
-        const [descriptor, mark] = [fs.openSync(join(logs, file.path), "r"), markOf(file)];
-        expect(mark && hasMark(descriptor, mark)).toBe(true);
-        expect(mark?.endCrc32).toBe(endCrc32Of(descriptor, file.size));
+        const descriptor = fs.openSync(join(logs, file.path), "r");
+        const bytes = fs.readFileSync(descriptor);
+        expect(hasVersion(descriptor, file.listedVersion)).toBe(true);
+        expect(file.listedVersion).toMatchObject({
+          headCrc32: crc32(bytes.subarray(0, 4096)),
+          lastCrc32: crc32(bytes.subarray(-4096)),
+        });
         fs.closeSync(descriptor);
       }
     }
@@ -210,7 +214,9 @@ const records = (first: number, count: number, more = ""): string =>
 async function agreedFormat(detail: DescribeRequest["detail"] = "sizes"): Promise<string | undefined> {
   settle();
   const wallMs = Date.now() - 59_500;
-  const files = (await list(detail, wallMs)).map(({ generation: _, identity: __, ...file }) => file);
+  const files = (await list(detail, wallMs)).map(
+    ({ generation: _, identity: __, listedVersion: ___, ...file }) => file,
+  );
   expect(files).toEqual(await describeAfresh(detail, wallMs));
   return files[0]?.format;
 }

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -6,7 +6,7 @@ import type { ManifestFile } from "../../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import type { OpenedFile, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
-import { MAX_PINNED_FILES } from "../../../src/sources/files/pinned-files.js";
+import { MAX_PINNED_FILES } from "../../../src/sources/files/descriptor-path.js";
 import { GENERATIONS_FILE } from "../../../src/sources/table/file-generations.js";
 import { catalog, clock, describeGlob, logs, parent } from "./catalog-fixture.js";
 
@@ -34,7 +34,8 @@ describe("the detail sizes", () => {
     expect(existsSync(join(parent, GENERATIONS_FILE))).toBe(false);
     const versions = await describeGlob("*");
     expect(versions[0]?.leafDigests).toHaveLength(3);
-    expect(sizes).toEqual(versions.map((file) => ({ ...file, leafDigests: [], generation: expect.any(String) })));
+    const listedVersion = expect.objectContaining({ kind: "file", offset: versions[0]?.size });
+    expect(sizes).toEqual(versions.map((file) => ({ ...file, leafDigests: [], generation: undefined, listedVersion })));
   });
 
   test.runIf(process.platform === "linux")("opens the same file after an append and a rotation", async () => {
@@ -43,9 +44,9 @@ describe("the detail sizes", () => {
     appendFileSync(path(), "more\n");
     renameSync(path(), path("a.log.1"));
     writeFileSync(path(), "new\n");
-    const { locator, isIntact } = await opened(file);
+    const { locator } = await opened(file);
     rmSync(path("a.log.1"));
-    expect([readFileSync(locator.path, "utf8"), isIntact?.()]).toEqual([`${TEXT}more\n`, true]);
+    expect([readFileSync(locator.path, "utf8"), (await opened(file)).locator]).toEqual([`${TEXT}more\n`, locator]);
   });
 
   test.each([
@@ -54,22 +55,46 @@ describe("the detail sizes", () => {
   ])("notices a file that is %s, before or after its scan", async (_, text) => {
     writeFileSync(path(), TEXT);
     const [file] = await listed();
-    const { isIntact } = await opened(file);
+    await opened(file);
     writeFileSync(path(), text);
-    expect([isIntact?.(), await open(file)]).toEqual([false, "input-changed"]);
+    expect(await open(file)).toBe("input-changed");
   });
+
+  test.each([0, 999])("notices an append that hides an edit of part %i of 1000", async (edited) => {
+    writeFileSync(path(), TEXT.repeat(1000));
+    const [file] = await listed();
+    writeFileSync(path(), TEXT.repeat(edited) + TEXT.toUpperCase() + TEXT.repeat(1000));
+    expect(await open(file)).toBe("input-changed");
+  });
+
+  test.runIf(process.platform === "linux")(
+    "reports the rotation of a file that a scan has opened by its path",
+    async () => {
+      for (let index = 0; index < MAX_PINNED_FILES; index += 1) writeFileSync(path(`${index}.log`), `${index}\n`);
+      writeFileSync(path(), TEXT);
+      utimesSync(path(), 5000, 5000);
+      const file = (await listed("*.log")).find(({ path }) => path === "a.log");
+      expect(await open(file)).not.toHaveProperty("lease");
+      renameSync(path(), path("a.log.1"));
+      writeFileSync(path(), TEXT.toUpperCase());
+      await listed("a.log.1");
+      const { locator, hasMoved } = await opened(file);
+      expect([readFileSync(locator.path, "utf8"), hasMoved]).toEqual([TEXT, true]);
+    },
+  );
 
   test("opens more files than it holds open, and notices if those are replaced", async () => {
     for (let index = 0; index < MAX_PINNED_FILES + 3; index += 1) writeFileSync(path(`${index}.log`), `${index}\n`);
-    const files = await Promise.all((await listed("*.log")).map(opened));
+    const all = await listed("*.log");
+    const files = await Promise.all(all.map(opened));
     const byPath = files.filter(({ lease }) => lease === undefined);
-    expect(files.every(({ isIntact }) => isIntact?.())).toBe(true);
     expect(byPath.length).toBeGreaterThanOrEqual(3);
     for (const { locator } of byPath) {
       writeFileSync(path("new"), readFileSync(locator.path));
       renameSync(path("new"), locator.path);
     }
-    expect(byPath.some(({ isIntact }) => isIntact?.())).toBe(false);
+    const areChanged = (await Promise.all(all.map(open))).map((outcome) => outcome === "input-changed");
+    expect(areChanged).toEqual(files.map((file) => byPath.includes(file)));
   });
 });
 
@@ -80,7 +105,7 @@ describe("the threads that list a directory", () => {
     process.on("worker", onThread);
     const files = await listed(glob).finally(() => process.off("worker", onThread));
     expect(files).toMatchObject([{ path: glob }]);
-    expect((await opened(files[0])).isIntact?.()).toBe(true);
+    expect(await open(files[0])).toHaveProperty("locator");
     return onThread.mock.calls.length;
   }
 

@@ -1,20 +1,26 @@
 /** Two samples of a text, which show cheaply that a file no longer has it. Equal samples do not prove that it does. */
 
 import { crc32 } from "node:zlib";
-import type { OpenText } from "./file-text.js";
+import { crc32Of } from "../../base/crc32.js";
+import type { Fingerprint } from "../../job/manifest-entry.js";
+import { type ReadAt, readInto } from "./read-at.js";
+
+export type { Fingerprint };
 
 /** Checksums cover this many bytes at the start of the text, and as many before the offset. */
 export const CHECKED_BYTES = 4096;
 
-export interface Fingerprint {
-  readonly offset: number;
-  /** The CRC-32 of the first `headBytes`, and that of the bytes before `offset`. */
-  readonly headBytes: number;
-  readonly headCrc32: number;
-  readonly lastCrc32: number;
+interface Text {
+  read(position: number, length: number): Buffer;
 }
 
-type Text = Pick<OpenText, "read">;
+/** Allocating a buffer costs more than filling it. */
+const page = Buffer.allocUnsafeSlow(CHECKED_BYTES);
+
+/** Reads the samples of a fingerprint. Each is valid until the next one is read. */
+export const pagesOf = (read: ReadAt): Text => ({
+  read: (position, length) => readInto(read, position, page.subarray(0, length)),
+});
 
 /** Returns the part of a text's first bytes that cannot change: after `offset`, a hole may still be filled. */
 function finalHead(head: Buffer, offset: number): Buffer {
@@ -36,7 +42,7 @@ export const hasFingerprint = (text: Text, { offset, headBytes, headCrc32, lastC
 export const hasHead = (
   start: Uint8Array,
   { headBytes, headCrc32 }: Pick<Fingerprint, "headBytes" | "headCrc32">,
-): boolean => start.length >= headBytes && crc32(start.subarray(0, headBytes)) === headCrc32;
+): boolean => start.length >= headBytes && crc32Of(start.subarray(0, headBytes)) === headCrc32;
 
 /** Returns the first sample of a text. */
 export function headSampleOf(start: Buffer, offset = 0): Pick<Fingerprint, "headBytes" | "headCrc32"> {
