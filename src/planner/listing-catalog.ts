@@ -1,6 +1,7 @@
 /** The holder's side of `job/listed-files.ts`: a catalog that keeps the lists of its files, and returns summaries of them. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { gather } from "../base/gather.js";
 import { groupsOf } from "../base/group-by.js";
 import type { Digest } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
@@ -59,17 +60,11 @@ export class ListingCatalog implements SourceCatalog {
 
   /** Like `describe`, but passes the lists to `keep`. */
   list({ summary, ...request }: DescribeRequest | StandInRequest, keep: KeepList, done: Done): void {
-    const [requests, responses]: [readonly DescribeRequest[], Listing[]] = [splitRequest(request), []];
-    let pending = requests.length;
-    for (const [index, one] of requests.entries()) {
-      callCatalog(this.#catalog, one, (response) => {
-        responses[index] = response;
-        pending -= 1;
-        if (pending > 0) return;
-        const listing = request.selections ? mergeResponses(responses) : response;
-        done(summary ? { ...listing, ...this.#withSummaries(listing.files, request, summary, keep) } : listing);
-      });
-    }
+    const ask = (one: DescribeRequest, answer: Done): void => callCatalog(this.#catalog, one, answer);
+    gather(splitRequest(request), ask, (responses) => {
+      const listing = (request.selections ? undefined : responses[0]) ?? mergeResponses(responses);
+      done(summary ? { ...listing, ...this.#withSummaries(listing.files, request, summary, keep) } : listing);
+    });
   }
 
   standIn(request: StandInRequest, done: Done): void {

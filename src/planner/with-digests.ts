@@ -1,6 +1,7 @@
 /** Gives the files of a small query the digests that a job needs to cache its work. They keep their sizes, so the snapshot holds. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { gather } from "../base/gather.js";
 import { groupBy } from "../base/group-by.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { foldDigests, samplePagesOf, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
@@ -20,30 +21,14 @@ export function withDigests(
   done: (files: readonly ManifestFile[]) => void,
 ): void {
   const byPath = groupBy(described, ({ path }) => path);
-  const files = [...list.files];
-  // The extra count keeps `done` from running before all files have been checked.
-  let pending = 1;
-  const settle = (): void => {
-    pending -= 1;
-    if (pending === 0) done(files);
-  };
-  for (const [index, file] of list.files.entries()) {
+  const digest = (file: ManifestFile, settle: (file: ManifestFile) => void): void => {
     const current = byPath.get(file.path)?.find((description) => hasSamePages(file, description));
-    if (current === undefined) continue;
-    if (file.listedVersion?.kind === "generation") {
-      files[index] = digested(file, current, list, nowMs);
-      continue;
-    }
-    pending += 1;
+    const conclude = (isSame: boolean): void => settle(current && isSame ? digested(file, current, list, nowMs) : file);
+    if (current === undefined || file.listedVersion?.kind === "generation") conclude(true);
     // If the file still has the listed text now, it also had it when its pages were read.
-    const onOpened: Parameters<SourceCatalog["open"]>[1] = (opened) => {
-      if (typeof opened !== "string" && opened.locator.kind !== "kept")
-        files[index] = digested(file, current, list, nowMs);
-      settle();
-    };
-    catalog.open(file, onOpened, true);
-  }
-  settle();
+    else catalog.open(file, (opened) => conclude(typeof opened !== "string" && opened.locator.kind !== "kept"), true);
+  };
+  gather(list.files, digest, done);
 }
 
 /** Whether a later description is of the same file, and samples the same pages of the listed text. */

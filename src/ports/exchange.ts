@@ -7,7 +7,7 @@
 
 import type { JobId, NodeId } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
-import type { PulledWant } from "../cluster/reduction/reduction-events.js";
+import type { PulledWant, VertexFailure, VertexProgress } from "../cluster/reduction/reduction-events.js";
 import type { FinishedVertex } from "../job/hash-bucket.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
@@ -33,37 +33,8 @@ export interface PullRequest {
   readonly vertexKey?: string;
 }
 
-export interface PullProgress {
-  readonly doneBytes: number;
-  /** Total bytes queued for scanning on the node. */
-  readonly queuedBytes: number;
-  /** The vertex is a span that is waiting for a thread. */
-  readonly isWaiting: boolean;
-  /** A counter that changes while the vertex progresses, or while it is queued on a node that is making progress. */
-  readonly activity: number;
-  /** Some nodes that have long made no progress on private files of the vertex. Absent if there are none. */
-  readonly stalled?: readonly NodeId[];
-  /** The node with the most work left below the vertex, if that is another one. It is only for display. */
-  readonly slowest?: NodeId;
-  /** The report stands for data of the reply that has arrived. */
-  readonly isTransfer?: true;
-}
-
-/**
- * - `unknown-job`: the node does not have the manifest yet.
- * - `not-holder`: it cannot read the file.
- * - `declined`: it has another semantics version or is shutting down.
- * - `input-changed`: the file no longer matches the manifest.
- * - `failed`: any other error.
- */
-export type PullFailure =
-  | "unknown-job"
-  | "not-holder"
-  | "declined"
-  | "input-changed"
-  | "failed"
-  | "code-failed"
-  | "unreachable";
+export type PullProgress = VertexProgress;
+export type PullFailure = VertexFailure;
 
 export interface PartialOrigin {
   /** The partial was cached. */

@@ -2,7 +2,7 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeFields, encodeJson } from "../../base/json-bytes.js";
 import {
   belongToSameCluster,
   type ClusterClaim,
@@ -96,12 +96,7 @@ export class OwnCluster {
 }
 
 function decodeStored(bytes: Uint8Array): StoredCluster | undefined {
-  try {
-    const value = decodeJson(bytes) as Partial<Record<keyof StoredCluster, unknown>> | null;
-    const { cluster, isGrown, metForMs } = value ?? {};
-    if (!isClusterName(cluster) || typeof isGrown !== "boolean") return undefined;
-    return { cluster, isGrown, ...(typeof metForMs === "number" ? { metForMs } : {}) };
-  } catch {
-    return undefined;
-  }
+  const { cluster, isGrown, metForMs } = decodeFields(bytes);
+  if (!isClusterName(cluster) || typeof isGrown !== "boolean") return undefined;
+  return { cluster, isGrown, ...(typeof metForMs === "number" ? { metForMs } : {}) };
 }

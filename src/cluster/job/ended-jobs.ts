@@ -1,6 +1,7 @@
 /** Retention of finished jobs: age and size limits, eviction and tombstones. */
 
 import { assert } from "../../base/assert.js";
+import { countBefore } from "../../base/binary-search.js";
 import type { JobId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
@@ -88,15 +89,7 @@ export class EndedJobs {
 
   /** Returns the index after all jobs that ended at or before this time. */
   #indexAfter(endedAtMs: number): number {
-    let low = 0;
-    let high = this.#retained.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const ended = this.#retained[middle];
-      if (ended !== undefined && ended.endedAtMs <= endedAtMs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.#retained, (ended) => ended.endedAtMs <= endedAtMs);
   }
 
   /** Returns the most recently finished jobs, newest first. */

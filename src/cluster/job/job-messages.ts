@@ -4,7 +4,7 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeFields, encodeJson } from "../../base/json-bytes.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { JOB_STATES, type JobActivity, type JobState } from "../../job/status.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
@@ -107,16 +107,12 @@ export const encodeJobMessage = (message: JobMessage): Uint8Array => encodeJson(
 
 /** Returns undefined for a malformed message. */
 export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
-  try {
-    const message = decodeJson(bytes) as (Partial<JobMessage> & object) | null;
-    if (message?.kind === "announce") return isAnnouncement(message) ? message : undefined;
-    if (message?.kind === "beacon") return isBeacon(message) ? message : undefined;
-    if (message?.kind === "retired") return isRetirement(message) ? message : undefined;
-    if (message?.kind === "offer" || message?.kind === "offer-reply") return isOffer(message) ? message : undefined;
-    return undefined;
-  } catch {
-    return undefined;
-  }
+  const message = decodeFields(bytes) as Partial<JobMessage>;
+  if (message.kind === "announce") return isAnnouncement(message) ? message : undefined;
+  if (message.kind === "beacon") return isBeacon(message) ? message : undefined;
+  if (message.kind === "retired") return isRetirement(message) ? message : undefined;
+  if (message.kind === "offer" || message.kind === "offer-reply") return isOffer(message) ? message : undefined;
+  return undefined;
 }
 
 /** Splits a node's beacon entries into messages that fit the gossip limit. */

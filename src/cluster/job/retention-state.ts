@@ -4,7 +4,7 @@
  */
 
 import type { JobId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeFields, encodeJson } from "../../base/json-bytes.js";
 
 /** Key in the store. */
 export const RETENTION_STATE_KEY = "jobs";
@@ -21,20 +21,11 @@ export const encodeRetentionState = ({ ages, tombstones }: RetentionState): Uint
 
 /** Skips malformed entries, which another version may have written. */
 export function decodeRetentionState(bytes: Uint8Array): RetentionState {
-  const { ages, tombstones } = fieldsOf(bytes);
+  const { ages, tombstones } = decodeFields(bytes);
   return {
     ages: new Map(pairsOf(ages, (age): age is number => typeof age === "number" && age >= 0)),
     tombstones: new Map(pairsOf(tombstones, (digest): digest is string => typeof digest === "string")),
   };
-}
-
-function fieldsOf(bytes: Uint8Array): { readonly ages?: unknown; readonly tombstones?: unknown } {
-  try {
-    const fields: unknown = decodeJson(bytes);
-    return typeof fields === "object" && fields !== null ? fields : {};
-  } catch {
-    return {};
-  }
 }
 
 function pairsOf<Value>(list: unknown, isValue: (value: unknown) => value is Value): readonly [JobId, Value][] {

@@ -3,7 +3,7 @@
  * same cluster, before they exchange any member records.
  */
 
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeValidJson, encodeJson } from "../../base/json-bytes.js";
 
 export interface Hello {
   readonly kind: "hello";
@@ -54,12 +54,7 @@ export const encodeHello = (hello: Hello): Uint8Array => encodeJson(hello);
 /** Returns undefined if the bytes are not a valid hello. */
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   if (bytes.length > MAX_BYTES) return undefined;
-  try {
-    const value: unknown = decodeJson(bytes);
-    return isHello(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  return decodeValidJson(bytes, isHello);
 }
 
 function isHello(value: unknown): value is Hello {

@@ -1,5 +1,6 @@
 /** All known members, the rule for merging two records of a member, and the digests used for anti-entropy. */
 
+import { countBefore } from "../../base/binary-search.js";
 import type { NodeId } from "../../base/ids.js";
 import { murmur3 } from "../../base/ring-hash.js";
 import type { Member, MemberState } from "../member.js";
@@ -116,14 +117,6 @@ export class MemberTable {
 
   /** Returns the index of a member, or its insertion point. */
   #indexOf(id: NodeId): number {
-    let low = 0;
-    let high = this.#order.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const member = this.#order[middle];
-      if (member !== undefined && member.id < id) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.#order, (member) => member.id < id);
   }
 }

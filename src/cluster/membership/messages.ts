@@ -1,7 +1,7 @@
 /** Membership messages, encoded as JSON. They are untrusted input, and invalid messages are ignored. */
 
 import { type NodeId, nodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeValidJson, encodeJson, isObject } from "../../base/json-bytes.js";
 import { MAX_REVISIONS } from "../../job/revisions.js";
 import { MAX_TWINS, type Member, type MemberState, type Retirement } from "../member.js";
 import { areBlockedPorts } from "../reachability/reach-messages.js";
@@ -109,17 +109,11 @@ export const encodeMembershipMessage = (message: MembershipMessage): Uint8Array 
 /** Returns undefined for a malformed or oversized message. */
 export function decodeMembershipMessage(bytes: Uint8Array): MembershipMessage | undefined {
   if (bytes.length > MAX_MESSAGE_BYTES) return undefined;
-  try {
-    const message: unknown = decodeJson(bytes);
-    return isObject(message) && isMessage(message) ? message : undefined;
-  } catch {
-    return undefined;
-  }
+  return decodeValidJson(bytes, (message): message is MembershipMessage => isObject(message) && isMessage(message));
 }
 
 type Fields = { readonly [name: string]: unknown };
 
-const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 const isText = (value: unknown): boolean => typeof value === "string" && value.length <= MAX_TEXT;
 const isCount = (value: unknown): boolean => typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 const isOptionalFlag = (value: unknown): boolean => value === undefined || typeof value === "boolean";

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeFields, decodeValidJson, encodeJson } from "../../base/json-bytes.js";
 import type { Member } from "../member.js";
 import { isMember } from "./messages.js";
 
@@ -18,22 +18,13 @@ export const encodeAbsences = (absentMs: ReadonlyMap<NodeId, number>): Uint8Arra
   encodeJson(Object.fromEntries(absentMs));
 
 export function decodeAbsences(bytes: Uint8Array): ReadonlyMap<NodeId, number> {
-  try {
-    const known = Object.entries(decodeJson(bytes) as object);
-    return new Map(known.flatMap(([id, ms]) => (typeof ms === "number" && ms >= 0 ? [[id as NodeId, ms]] : [])));
-  } catch {
-    return new Map();
-  }
+  const known = Object.entries(decodeFields(bytes));
+  return new Map(known.flatMap(([id, ms]) => (typeof ms === "number" && ms >= 0 ? [[id as NodeId, ms]] : [])));
 }
 
 export const encodeMembers = (members: readonly Member[]): Uint8Array => encodeJson(members);
 
 /** Skips malformed records, which another version may have written. */
 export function decodeMembers(bytes: Uint8Array): readonly Member[] {
-  try {
-    const members: unknown = decodeJson(bytes);
-    return Array.isArray(members) ? members.filter(isMember) : [];
-  } catch {
-    return [];
-  }
+  return decodeValidJson(bytes, Array.isArray)?.filter(isMember) ?? [];
 }

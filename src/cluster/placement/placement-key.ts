@@ -1,5 +1,6 @@
 /** Placement keys. Views with equal keys place every job identically. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Member, View } from "../member.js";
 import { isPlaced, weightOf } from "./ring.js";
 
@@ -8,21 +9,15 @@ const memberKeys = new WeakMap<Member, string>();
 /** Returns the fields of a member that affect placement, or an empty string if the member gets no work. */
 export function memberPlacementKey(member: Member | undefined): string {
   if (member === undefined || !isPlaced(member)) return "";
-  const known = memberKeys.get(member);
-  if (known !== undefined) return known;
-  const { id, state, demoted = false, semanticsVersion, revisions, sources, zone } = member;
-  const key = `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${JSON.stringify([sources, revisions, zone])}`;
-  memberKeys.set(member, key);
-  return key;
+  return getOrCreate(memberKeys, member, () => {
+    const { id, state, demoted = false, semanticsVersion, revisions, sources, zone } = member;
+    return `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${JSON.stringify([sources, revisions, zone])}`;
+  });
 }
 
 const viewKeys = new WeakMap<View, string>();
 
 /** Returns the placement key of a whole view. */
 export function viewPlacementKey(view: View): string {
-  const known = viewKeys.get(view);
-  if (known !== undefined) return known;
-  const key = `${view.self}\n${view.members.map(memberPlacementKey).join("\n")}`;
-  viewKeys.set(view, key);
-  return key;
+  return getOrCreate(viewKeys, view, () => `${view.self}\n${view.members.map(memberPlacementKey).join("\n")}`);
 }

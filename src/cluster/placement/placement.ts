@@ -1,5 +1,6 @@
 /** Assigns the vertices of one job to members, in order of preference, for one view. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { type HashBucket, hashBuckets } from "../../job/hash-bucket.js";
@@ -226,13 +227,9 @@ export class Placement {
   /** Returns every node with a shared source, or the one node with a private file. */
   #holders(file: ManifestEntry): readonly Member[] {
     const group = `${file.source}\0${file.node ?? ""}`;
-    const known = this.#eligible.get(group);
-    if (known !== undefined) return known;
-    const holders = this.#view.members.filter(
-      (member) => holds(member, file, this.#view.self) && this.#isCompatible(member),
+    return getOrCreate(this.#eligible, group, () =>
+      this.#view.members.filter((member) => holds(member, file, this.#view.self) && this.#isCompatible(member)),
     );
-    this.#eligible.set(group, holders);
-    return holders;
   }
 
   #isCompatible(member: Member): boolean {

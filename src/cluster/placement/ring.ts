@@ -4,6 +4,7 @@
  * Nodes with different views may duplicate work but produce the same result.
  */
 
+import { countBefore } from "../../base/binary-search.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member, View } from "../member.js";
@@ -132,14 +133,7 @@ class Points implements Ring {
   }
 
   #firstAtOrAfter(hash: number): number {
-    let low = 0;
-    let high = this.#hashes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#hashes[middle] ?? 0) < hash) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.#hashes, (point) => point < hash);
   }
 }
 

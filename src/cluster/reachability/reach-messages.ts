@@ -1,7 +1,7 @@
 /** Messages about unreachable ports, encoded as JSON. Invalid messages are ignored. */
 
 import type { NodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeValidJson, encodeJson, isObject } from "../../base/json-bytes.js";
 import type { PortKind, PortProblem } from "./blocked-port.js";
 
 export type ReachMessage =
@@ -20,7 +20,6 @@ const PORTS: readonly PortKind[] = ["peer-to-peer", "gRPC"];
 
 type Fields = { readonly [name: string]: unknown };
 
-const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 const isText = (value: unknown): boolean => typeof value === "string" && value.length <= MAX_TEXT;
 
 const isProblem = ({ port, address, why, cameFrom }: Fields): boolean =>
@@ -46,12 +45,7 @@ export const encodeReachMessage = (message: ReachMessage): Uint8Array => encodeJ
 
 export function decodeReachMessage(bytes: Uint8Array): ReachMessage | undefined {
   if (bytes.length > MAX_BYTES) return undefined;
-  try {
-    const message = decodeJson(bytes);
-    return isReachMessage(message) ? message : undefined;
-  } catch {
-    return undefined;
-  }
+  return decodeValidJson(bytes, isReachMessage);
 }
 
 const MAX_PORTS = 64;

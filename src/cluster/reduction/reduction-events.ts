@@ -30,6 +30,13 @@ export interface VertexProgress {
   readonly isTransfer?: true;
 }
 
+/**
+ * - `unknown-job`: the node does not have the manifest yet.
+ * - `not-holder`: it cannot read the file.
+ * - `declined`: it has another semantics version or is shutting down.
+ * - `input-changed`: the file no longer matches the manifest.
+ * - `failed`: any other error.
+ */
 export type VertexFailure =
   | "unknown-job"
   | "not-holder"

@@ -3,6 +3,7 @@
  * evaluated for all rows of a batch, unless it is the same in all of them. Values in rows that are not live are ignored, and never raise an error.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js";
 import type { Compilation } from "./calls/call-compiler.js";
@@ -61,11 +62,7 @@ export class ExpressionCompiler implements Compilation {
    */
   compile(expression: Expression): Column {
     const text = expressionText(expression);
-    const cached = this.#compiled.get(text);
-    if (cached !== undefined) return cached;
-    const column = this.#compileNew(expression);
-    this.#compiled.set(text, column);
-    return column;
+    return getOrCreate(this.#compiled, text, () => this.#compileNew(expression));
   }
 
   #compileNew(expression: Expression): Column {

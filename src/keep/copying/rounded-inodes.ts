@@ -1,22 +1,8 @@
-/** Releases up to 0.4 round large inode numbers. These conversions let a node resume after an upgrade or a rollback. */
+/** Releases up to 0.4 round large inode numbers. This conversion lets a node resume after an upgrade. */
 
 import { roundedIdentity } from "../../sources/files/file-identity.js";
 import type { ListedLog } from "../streams/keeper-ports.js";
 import type { TrackedFile } from "./tracked-file.js";
-
-/**
- * Returns the rounded identities to save for the files with large inode numbers. Of the files that share one, an older release
- * lists only the first path. The others get none, so that it reads their segments.
- */
-export function roundedIdentities(files: Iterable<TrackedFile>): ReadonlyMap<TrackedFile, string> {
-  const firsts = new Map<string, TrackedFile>();
-  for (const file of files) {
-    if (file.largeInode !== "exact" || !file.isListed) continue;
-    const rounded = roundedIdentity(file.identity);
-    if (file.path <= (firsts.get(rounded) ?? file).path) firsts.set(rounded, file);
-  }
-  return new Map([...firsts].map(([rounded, file]) => [file, rounded]));
-}
 
 /** Returns the exact identities of those files with a rounded one that are listed. Their text must still be verified. */
 export function exactIdentities(

@@ -1,12 +1,12 @@
 /** Converts tracked files to the positions in a footer, and back. Release 0.3 can resume from them, and so can this one from its. */
 
+import { roundedIdentity } from "../../sources/files/file-identity.js";
 import type { KeeperState, KeptFile } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodingReader } from "./decoding-reader.js";
 import { decodingErrorOf } from "./file-endings.js";
 import { PlainReader } from "./plain-reader.js";
-import { roundedIdentities } from "./rounded-inodes.js";
 import { TrackedFile } from "./tracked-file.js";
 
 /** Returns one position for each stream. A file that has gone stays among them for a while, as the witness of a move. */
@@ -21,14 +21,13 @@ export function savedFiles(
       (file.role.kind === "omitted" && file.role.covers !== undefined ? `${file.role.covers}-age` : undefined);
     if (id !== undefined && !byStream.get(id)?.isListed) byStream.set(id, file);
   }
-  const rounded = roundedIdentities(byStream.values());
   return [...byStream].map(([stream, file], index): KeptFile => {
     const { role, reader, copy, path, stat, readAtMs, isSettled } = file;
     const own = role.kind === "new" ? role.former : reader;
     const isIgnored = own?.isDecoded ?? true;
     const fingerprint = (role.kind === "new" && !isIgnored && copy?.stream.fingerprint) || file.fingerprint;
     const exactIdentity = file.isListed && file.largeInode === "exact" ? file.identity : undefined;
-    const identity = rounded.get(file) ?? (file.isListed && exactIdentity === undefined ? file.identity : "");
+    const identity = file.isListed ? roundedIdentity(file.identity) : "";
     const isImported = reader instanceof DecodingReader && !reader.hasUnread && reader.error === undefined;
     const isArchive = own instanceof DecodingReader && own.coding.compression !== undefined;
     return {

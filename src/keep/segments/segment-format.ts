@@ -136,7 +136,7 @@ export interface Repeat {
 /** What the keeper needs to resume with a file. */
 export interface KeptFile {
   readonly position: FilePosition & { readonly stream: string };
-  /** Replaces `position.identity` if the inode number is 2^53 or more. Releases up to 0.4 expect it to be rounded there. */
+  /** Replaces `position.identity` if the inode number is 2^53 or more. It is rounded there, as in releases up to 0.4. */
   readonly exactIdentity?: string | undefined;
   /** The end of the stream's text in the segments. */
   readonly keptBytes: number;

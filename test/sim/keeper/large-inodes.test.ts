@@ -3,7 +3,7 @@ import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { SimulatedKeeper } from "./simulated-keeper.js";
 import { toyParser } from "./simulated-ports.js";
 
-test("positions with rounded inode numbers resume, and are saved so that older releases can read them", async () => {
+test("positions with rounded inode numbers resume, and are saved with their exact ones", async () => {
   await loadZstd();
   const node = new SimulatedKeeper(await toyParser(), false);
   const lines: string[] = [];
@@ -22,5 +22,8 @@ test("positions with rounded inode numbers resume, and are saved so that older r
   }
   const set = node.keeper?.options.archive.set;
   expect(set?.streams.size).toBe(2);
-  expect(set?.state?.files.map(({ position }) => position.identity)).toEqual([`1 ${2 ** 63}`, ""]);
+  expect(set?.state?.files.map(({ exactIdentity }) => exactIdentity)).toEqual([
+    "1 9223372036854775810",
+    "1 9223372036854775811",
+  ]);
 });

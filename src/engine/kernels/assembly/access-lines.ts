@@ -5,6 +5,7 @@
  */
 
 import { AccessLine, takeHeadSlow, takeHostsFast } from "./access-heads";
+import { bitsOf } from "./bytes";
 import { CLF_TIME_BYTES, microsFromCached, storeCachedText, takeClfTimeSlow } from "./clf-time";
 import { parseDigitWord, takeIntegerSlow } from "./integers";
 import { quotesAt, takeQuotedSlow } from "./tokenizer";
@@ -77,11 +78,11 @@ export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, 
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     if (start >= end) break;
-    let ends = u64(spacesAt(start, space));
+    let ends = u64(bitsOf(start, space));
     let last = ends & (ends - 1);
     last &= last - 1;
     if (last == 0) {
-      ends |= u64(spacesAt(start + 32, space)) << 32;
+      ends |= u64(bitsOf(start + 32, space)) << 32;
       last = ends & (ends - 1);
       last &= last - 1;
       if (last == 0) break;
@@ -169,14 +170,5 @@ export function takeAccessLineSlow(line: usize, row: u32, access: AccessLine, is
     takeQuotedSlow(line, SPACE, 1, 0, access.request, row) +
     takeIntegerSlow(line, SPACE, 0, access.status, row) +
     takeIntegerSlow(line, SPACE, 1, access.bytes, row)
-  );
-}
-
-/** Returns a bitmask of the spaces in the next 32 bytes. */
-@inline
-function spacesAt(at: usize, space: v128): u32 {
-  return (
-    u32(i8x16.bitmask(i8x16.eq(v128.load(at), space))) |
-    (u32(i8x16.bitmask(i8x16.eq(v128.load(at, 16), space))) << 16)
   );
 }

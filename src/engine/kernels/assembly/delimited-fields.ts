@@ -1,5 +1,6 @@
 /** Consumes several delimited fields at once, following the contract in tokenizer.ts. */
 
+import { bitsOf } from "./bytes";
 import { setNoToken, setToken, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -22,7 +23,7 @@ export function takeDelimited(lines: usize, rows: u32, first: u32, second: u32, 
     const end = load<u32>(line, 4);
     let isTaken = false;
     if (start < end) {
-      const hits = endsAt(start, delimiter);
+      const hits = bitsOf(start, delimiter);
       let last = hits;
       if (count > 1) last &= last - 1;
       if (count > 2) last &= last - 1;
@@ -37,15 +38,6 @@ export function takeDelimited(lines: usize, rows: u32, first: u32, second: u32, 
     if (!isTaken) failed += takeDelimitedSlow(line, first, second, count, outs, u32(line - lines) >> 3);
   }
   return failed;
-}
-
-/** Returns a bitmask of the delimiters in the next 32 bytes. */
-@inline
-function endsAt(at: usize, delimiter: v128): u32 {
-  return (
-    u32(i8x16.bitmask(i8x16.eq(v128.load(at), delimiter))) |
-    (u32(i8x16.bitmask(i8x16.eq(v128.load(at, 16), delimiter))) << 16)
-  );
 }
 
 @inline
@@ -96,7 +88,7 @@ export function takeDelimitedSlow(line: usize, first: u32, second: u32, count: u
  */
 export function findEnd(start: usize, end: usize, delimiter: v128, follower: u32): usize {
   for (let block = start; block < end; block += WINDOW_BYTES) {
-    let hits = endsAt(block, delimiter);
+    let hits = bitsOf(block, delimiter);
     while (hits != 0) {
       const at = block + ctz(hits);
       if (at >= end) return end;

@@ -82,16 +82,6 @@ function mayBeKey(start: usize, end: usize): bool {
   return end < textEnd && (before == 0x3c || before == COLON || before == DOT || byteAt(skipWhitespace(end)) == EQUALS);
 }
 
-@inline
-export function isDigit(byte: u32): bool {
-  return byte - 0x30 < 10;
-}
-
-@inline
-export function isLetter(byte: u32): bool {
-  return (byte | 0x20) - 0x61 < 26;
-}
-
 /** Whether the name, from `rest` on, starts with the text from `start` to `end`. */
 export function hasPrefix(rest: usize, start: usize, end: usize): bool {
   if (rest + (end - start) > nameEnd) return false;

@@ -1,7 +1,8 @@
 /** Finds the address of the client in a message. formats/interpreter/find-client.ts defines the rules. */
 
+import { isDigit, isHex, isLetter } from "./ascii";
 import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine } from "./actor-words";
-import { APOSTROPHE, byteAt, COLON, COMMA, DOT, EQUALS, isDigit, isLetter, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
+import { APOSTROPHE, byteAt, COLON, COMMA, DOT, EQUALS, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
 import { isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const DASH: u32 = 0x2d;
@@ -18,11 +19,6 @@ export function findClients(text: Vector, live: usize, words: usize, readsPairs:
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
-}
-
-@inline
-function isHex(byte: u32): bool {
-  return isDigit(byte) || (byte | 0x20) - 0x61 < 6;
 }
 
 @inline

@@ -1,7 +1,8 @@
 /** Finds the name of the user in a message. formats/interpreter/find-user.ts defines the rules. */
 
+import { isDigit, isLetter } from "./ascii";
 import { ACCOUNT, AFTER_NAME, ATTRIBUTE, BEFORE_USER, COMMAND, isInWord, ORDINARY, PLACEHOLDER, PREPOSITION, REJECTED, rolesOf, SIGN_IN, useFirstLine, USER } from "./actor-words";
-import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, has, isDigit, isLetter, QUOTE, SPACE, textEnd, textStart, useText } from "./field-text";
+import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, has, QUOTE, SPACE, textEnd, textStart, useText } from "./field-text";
 import { setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const REACH: usize = 160;

@@ -1,7 +1,8 @@
 /** Finds the clauses in which `key: value` is a field. formats/interpreter/labeled-values.ts defines them. */
 
+import { isDigit } from "./ascii";
 import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, isCloser, isDigit, isInLine, isKeyStart, isOpener, isPrevious, isSeparator, keep, startsPair, textStart, trimEnd } from "./field-text";
+import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isPrevious, isSeparator, keep, startsPair, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
 import { isWordByte } from "./vector";
 

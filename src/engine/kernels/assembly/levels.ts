@@ -1,5 +1,6 @@
 /** Finds log levels and headers within messages. formats/interpreter/message-derivations.ts is the reference. */
 
+import { isLetter } from "./ascii";
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 import { isLevelName } from "./message-prefix";
 import { findTime, timeEnd, timeStart } from "./time-layouts";
@@ -69,11 +70,6 @@ let isLevelMarked = false;
 @inline
 function byteAt(at: usize, start: usize, end: usize): u32 {
   return at >= start && at < end ? u32(load<u8>(at)) : 0;
-}
-
-@inline
-function isLetter(byte: u32): bool {
-  return (byte | 0x20) - 0x61 < 26;
 }
 
 /** Finds the level of each string. `search` is a `LevelSearch`. */

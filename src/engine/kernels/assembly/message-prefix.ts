@@ -2,6 +2,7 @@
  * Parses the fields that precede a log message, such as level, host and program. Follows the contract in tokenizer.ts.
  */
 
+import { isDigit } from "./ascii";
 import { failLine } from "./tokens";
 import { isWordByte, setNoToken, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -14,11 +15,6 @@ function take(line: usize, row: u32, from: usize, to: usize, next: usize, out: u
   if (out == 0) return;
   if (from < to) setToken(changetype<Vector>(out), row, from, to);
   else setNoToken(changetype<Vector>(out), row);
-}
-
-@inline
-function isDigit(byte: u32): bool {
-  return byte - 0x30 < 10;
 }
 
 /** The first byte of a range, and the distance to its last. */

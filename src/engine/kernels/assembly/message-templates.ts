@@ -1,7 +1,8 @@
 /** Computes `message_template` for ASCII text. The reference implementation is functions/scalar/message-template.ts. */
 
+import { isDigit } from "./ascii";
 import { copyBytes } from "./bytes";
-import { endOfDate, endOfValue, isDigit } from "./template-values";
+import { endOfDate, endOfValue } from "./template-values";
 import { copyNulls, i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const MAX_LENGTH: u32 = 500;

@@ -1,5 +1,6 @@
 /** Derives normalized fields from raw ones. See formats/model/text-derivation.ts. */
 
+import { isDigit } from "./ascii";
 import { copyBytes, equalBytes } from "./bytes";
 import { parseTime, timeEnd } from "./time-layouts";
 import { f64At, i64At, isNull, setF64, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -14,11 +15,6 @@ const POINT: u32 = 0x2e;
 const COLON: u32 = 0x3a;
 const OPEN: u32 = 0x5b;
 const CLOSE: u32 = 0x5d;
-
-@inline
-function isDigit(byte: u32): bool {
-  return byte - 0x30 < 10;
-}
 
 @inline
 function isSeparator(byte: u32): bool {

@@ -3,6 +3,7 @@
  * `at` in a line that ends at `end`, or 0. They follow the patterns in functions/scalar/message-template.ts.
  */
 
+import { isDigit } from "./ascii";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { isWordByte } from "./vector";
 
@@ -11,11 +12,6 @@ const DASH: u32 = 0x2d;
 const SLASH: u32 = 0x2f;
 const SPACE: u32 = 0x20;
 const COMMA: u32 = 0x2c;
-
-@inline
-export function isDigit(byte: u32): bool {
-  return byte - 0x30 < 10;
-}
 
 @inline
 function byteAt(at: usize, end: usize): u32 {

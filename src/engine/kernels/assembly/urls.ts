@@ -2,6 +2,7 @@
  * Extracts hosts and routes from URLs. A route is a path in which numbers, UUIDs and other IDs are replaced with `:id`.
  */
 
+import { isDigit, isHex, isLetter } from "./ascii";
 import { copyBytes, copyRun } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -15,21 +16,6 @@ const MAX_EXTENSION_BYTES: usize = 6;
 const MIN_DIGEST_BYTES: usize = 8;
 const MIN_TOKEN_BYTES: usize = 20;
 const UUID_LENGTH: usize = 36;
-
-@inline
-function isDigit(byte: u32): bool {
-  return byte - 0x30 < 10;
-}
-
-@inline
-function isLetter(byte: u32): bool {
-  return (byte | 0x20) - 0x61 < 26;
-}
-
-@inline
-function isHex(byte: u32): bool {
-  return isDigit(byte) || (byte | 0x20) - 0x61 < 6;
-}
 
 /** Returns a bitmask of the lanes that equal `byte`. */
 @inline

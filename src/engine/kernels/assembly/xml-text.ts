@@ -1,6 +1,7 @@
 /** The markup of XML, and the decoding of its values. See formats/interpreter/xml-fields.ts. */
 
-import { APOSTROPHE, byteAt, has, isDigit, NEWLINE, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
+import { isDigit } from "./ascii";
+import { APOSTROPHE, byteAt, has, NEWLINE, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
 
 /** The kinds of a value until `decodeXml` has run. */
 export const IN_CONTENT: u32 = 0xfe;

@@ -6,7 +6,7 @@ import type { CallExpression, Expression } from "../../plan.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
-import { END, repaired, rewrittenColumn, sliceColumn } from "./text-columns.js";
+import { END, repaired, rewrittenColumn, sliceColumn, textKernel } from "./text-columns.js";
 
 const ASCII = 0x80;
 /** One invalid byte expands to at most this many bytes of U+FFFD. */
@@ -157,15 +157,6 @@ function compileReverse(compiler: Compilation, call: CallExpression): Column {
   });
 }
 
-function compileStrlen(compiler: Compilation, call: CallExpression): Column {
-  const { batch } = compiler;
-  // An invalid sequence counts as U+FFFD, as it does after grouping, where strings are already decoded.
-  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) => batch.kernels.call.countBytes(text.vector, out.vector, rows));
-  return out;
-}
-
 /** `concat` treats NULL as an empty string. */
 function compileConcat(compiler: Compilation, call: CallExpression): Column {
   const empty: Expression = { kind: "literal", type: "string", value: "" };
@@ -191,6 +182,6 @@ export const SUBSTRINGS: Readonly<Record<string, CallCompiler>> = {
   replace: compileReplace,
   translate: compileTranslate,
   strpos: compileStrpos,
-  strlen: compileStrlen,
+  strlen: textKernel("countBytes", "i64"),
   concat: compileConcat,
 };

@@ -6,7 +6,7 @@ import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Needles } from "../../regex/needles.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { storeNeedles } from "../stored-needles.js";
-import type { Compilation } from "./call-compiler.js";
+import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** Concatenates two columns. The result is NULL if either input is NULL. */
 export function joinColumns(compiler: Compilation, left: Column, right: Column): Column {
@@ -88,3 +88,13 @@ export function candidates(compiler: Compilation, text: Column, needles: Needles
   compiler.addStep((rows) => batch.kernels.call.keepCandidates(text.vector, stored, out.vector, rows));
   return out;
 }
+
+/** Compiles a function of one string. An invalid sequence counts as U+FFFD, as it does after grouping, where strings are already decoded. */
+export const textKernel =
+  (kernel: "countBytes" | "measureStrings" | "urlPaths" | "hashStrings", type: "i64" | "string"): CallCompiler =>
+  (compiler, call) => {
+    const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
+    const out = compiler.batch.newColumn(type);
+    compiler.addStep((rows) => compiler.batch.kernels.call[kernel](text.vector, out.vector, rows));
+    return out;
+  };

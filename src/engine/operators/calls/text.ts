@@ -1,18 +1,17 @@
 /** Compiles string functions. Case conversion covers only ASCII letters. */
 
-import type { Batch, Column } from "../../batches/batch.js";
+import type { Batch } from "../../batches/batch.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
-import type { CallExpression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import { literalText } from "../literals.js";
 import { maskStep } from "../mask-step.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
-import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { argumentOf, type CallCompiler } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
-import { candidates, joinColumns, repaired } from "./text-columns.js";
+import { candidates, joinColumns, textKernel } from "./text-columns.js";
 
 /** A LIKE pattern split at each `%`. */
 interface LikeSegments {
@@ -83,13 +82,6 @@ const search =
     return out;
   };
 
-function compileLength(compiler: Compilation, call: CallExpression): Column {
-  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-  const out = compiler.batch.newColumn("i64");
-  compiler.addStep((rows) => compiler.batch.kernels.call.measureStrings(text.vector, out.vector, rows));
-  return out;
-}
-
 const folding =
   (firstLetter: string): CallCompiler =>
   (compiler, call) => {
@@ -136,7 +128,7 @@ export const TEXT: Readonly<Record<string, CallCompiler>> = {
   starts_with: search(MATCH_MODE.starts_with),
   ends_with: search(MATCH_MODE.ends_with),
   join: compileConcatenation,
-  length: compileLength,
+  length: textKernel("measureStrings", "i64"),
   lower: folding("A"),
   message_template: compileTemplate,
   pattern_of: compilePattern,

@@ -7,7 +7,7 @@ import type { CallExpression } from "../../plan.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
-import { repaired, rewrittenColumn } from "./text-columns.js";
+import { rewrittenColumn, textKernel } from "./text-columns.js";
 
 /** Maximum expansion of a route: `7` becomes `:id`. */
 const MAX_GROWTH = 3;
@@ -16,14 +16,6 @@ function compileRoute(compiler: Compilation, call: CallExpression): Column {
   const { urlRoutes } = compiler.batch.kernels.call;
   const url = compiler.compile(argumentOf(call, 0));
   return rewrittenColumn(compiler, url, (bytes, rows) => MAX_GROWTH * bytes + rows + LOAD_SLACK_BYTES, urlRoutes);
-}
-
-function compilePath(compiler: Compilation, call: CallExpression): Column {
-  const { batch } = compiler;
-  const url = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-  const out = batch.newColumn("string");
-  compiler.addStep((rows) => batch.kernels.call.urlPaths(url.vector, out.vector, rows));
-  return out;
 }
 
 const sameSize = (bytes: number): number => bytes;
@@ -88,14 +80,6 @@ function lowerRows({ kernels }: Batch, column: Column, list: Address, count: num
   }
 }
 
-function compileHash(compiler: Compilation, call: CallExpression): Column {
-  const { batch } = compiler;
-  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
-  const out = batch.newColumn("i64");
-  compiler.addStep((rows) => batch.kernels.call.hashStrings(text.vector, out.vector, rows));
-  return out;
-}
-
 /** Invalid UTF-8 is not repaired first, because most strings have no escapes and are not copied. */
 function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
@@ -112,10 +96,10 @@ function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
 export const URLS: Readonly<Record<string, CallCompiler>> = {
   url_host: compileHost,
   url_route: compileRoute,
-  url_path: compilePath,
+  url_path: textKernel("urlPaths", "string"),
   url_param: compileParameter,
   url_decode: compileDecoded,
   decode_escapes: compileUnescaped,
-  hash: compileHash,
+  hash: textKernel("hashStrings", "i64"),
   md5: compileDigest,
 };
