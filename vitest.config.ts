@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BUNDLES, bundleTests } from "./test/support/bundle-tests.js";
 import { hideExtraCertificates } from "./test/support/certificates.js";
+import { LongestFirst } from "./test/support/longest-first.js";
 import { isInSuite, sharesProcess } from "./test/support/suites.js";
 
 hideExtraCertificates();
@@ -17,9 +18,12 @@ const files = ["test", "scripts/test"]
   )
   .filter((file) => file.endsWith(".test.ts") && isInSuite(file, suite));
 
+// On a busy machine, tests that restart nodes repeatedly take minutes. In CI, simulations get only the CPU time that is left over.
+const timeoutMs = suite === "sim" ? 1_800_000 : 300_000;
+
 export default defineConfig({
   // The quick suite loads the modules only once per process, and has snapshots that need their source positions.
-  plugins: suite === "slow" || suite === "long" ? [bundleTests(import.meta.dirname)] : [],
+  plugins: ["sim", "slow", "long"].includes(suite) ? [bundleTests(import.meta.dirname)] : [],
   test: {
     server: { deps: { external: [BUNDLES] } },
     // Saves most of the time of a test file that is run again. A whole suite transforms each module only once anyway.
@@ -28,9 +32,11 @@ export default defineConfig({
     pool: "forks",
     // Many slow tests spend much of their time waiting for other processes.
     maxWorkers: suite === "slow" ? 4 : 2,
-    // On a busy machine, tests that restart nodes repeatedly take minutes.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    sequence: { sequencer: LongestFirst },
+    // Simulations allocate mostly short-lived objects.
+    execArgv: suite === "sim" ? ["--max-semi-space-size=64"] : [],
+    testTimeout: timeoutMs,
+    hookTimeout: timeoutMs,
     projects: [
       { extends: true, test: { name: "shared", include: files.filter(sharesProcess), isolate: false } },
       { extends: true, test: { name: "isolated", include: files.filter((file) => !sharesProcess(file)) } },

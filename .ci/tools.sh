@@ -83,9 +83,13 @@ install_python_packages() {
 export LOGMR_TEST_PYTHON=$tools/python/bin/python
 
 install_tools() {
-  install_conda_tools
+  install_conda_tools &
+  local conda=$!
+  install_python_packages &
+  local python=$!
   install_debian_tools
-  install_python_packages
+  wait $conda
+  wait $python
   has_browser || fail Chromium
   for tool in goaccess logrotate age zstd journalctl systemd-journal-remote consul grpcurl "${servers[@]}"; do works "$tool" || fail "$tool"; done
 }

@@ -1,6 +1,6 @@
 /**
  * `npm test`: builds, runs tests, and prints the totals on one line. Runs the quick suite unless the arguments name test files
- * or start with `--suite=slow`, `long`, `root` or `full`. All other arguments go to vitest. If `LOGMR_EXPECTED_SKIPS` names a
+ * or start with `--suite=sim`, `slow`, `long`, `root` or `full`. All other arguments go to vitest. If `LOGMR_EXPECTED_SKIPS` names a
  * list, any other skipped test is a failure.
  */
 
@@ -11,12 +11,15 @@ import { join } from "node:path";
 import { root, setUp } from "./build/setup.mjs";
 import { slowestFiles, unexpectedSkips } from "./build/test-report.mjs";
 
+/** CI lists all files. */
+const SLOWEST_FILES = 10;
+
 setUp();
 const args = process.argv.slice(2);
 // Imported after setUp, which installs the packages.
 const { parseCLI } = await import("vitest/node");
 let suite;
-if (/^--suite=(?:slow|long|root|full)$/.test(args[0] ?? "")) suite = args.shift().split("=")[1];
+if (/^--suite=(?:sim|slow|long|root|full)$/.test(args[0] ?? "")) suite = args.shift().split("=")[1];
 else if (parseCLI(["vitest", "run", ...args]).filter.length === 0) suite = "quick";
 
 const results = mkdtempSync(join(tmpdir(), "logmr-test-"));
@@ -30,7 +33,8 @@ const vitest = [
 ];
 const outcome = spawnSync(process.execPath, [...vitest, ...args], {
   cwd: root,
-  env: { ...process.env, LOGMR_SUITE: suite },
+  // With fewer garbage collections, esbuild bundles the test files faster.
+  env: { GOGC: "400", ...process.env, LOGMR_SUITE: suite },
   stdio: "inherit",
 });
 const report = existsSync(summary) ? JSON.parse(readFileSync(summary, "utf8")) : undefined;
@@ -40,7 +44,8 @@ if (report === undefined) {
   process.exit(outcome.status || 1);
 }
 
-if (suite !== undefined) process.stdout.write(`The slowest files:\n${slowestFiles(report, root).join("\n")}\n`);
+const times = slowestFiles(report, root).slice(0, process.env.CI ? undefined : SLOWEST_FILES);
+if (suite !== undefined) process.stdout.write(`The slowest files:\n${times.join("\n")}\n`);
 process.stdout.write(
   `${report.numPassedTests} passed, ${report.numFailedTests} failed, ${report.numPendingTests} skipped\n`,
 );

@@ -22,7 +22,8 @@ jobs:
           - { stages: static quick release windows, shard: 1/1 }
           - { stages: e2e, shard: 1/2 }
           - { stages: e2e, shard: 2/2 }
-          - { stages: long, shard: 1/1 }
+          - { stages: long sim, shard: 1/1 }
+          - { stages: differential invariance soak, shard: 1/1 }
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
       - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0

@@ -2,14 +2,11 @@
 
 import { relative } from "node:path";
 
-const SLOWEST_FILES = 10;
-
-/** Returns one line for each of the slowest test files, with its duration in seconds. */
+/** Returns one line for each test file, slowest first, with its duration in seconds. */
 export function slowestFiles(report, root) {
   return report.testResults
     .map(({ name, startTime, endTime }) => ({ file: relative(root, name), seconds: (endTime - startTime) / 1000 }))
     .sort((a, b) => b.seconds - a.seconds)
-    .slice(0, SLOWEST_FILES)
     .map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`);
 }
 

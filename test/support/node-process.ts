@@ -1,7 +1,6 @@
 /** Runs nodes and clients as processes of the built package, and cleans up everything that a test started. */
 
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { builtFile } from "../../src/base/package-root.js";
 import { type Finished, runInHost } from "./command-hosts.js";
@@ -18,6 +17,7 @@ export interface NodeProcess extends Ready {
   readonly ended: Promise<number | null>;
 }
 
+export { freePort } from "./ports.js";
 export type { Finished };
 
 /** Starts processes. `close` stops them all. */
@@ -96,13 +96,4 @@ function run(file: string, flags: readonly string[], variables: NodeJS.ProcessEn
       resolve({ code: child.exitCode, stdout, stderr });
     });
   });
-}
-
-/** Returns a loopback port that is currently free. */
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === "object" && address !== null ? address.port : 0;
 }

@@ -2,14 +2,19 @@
 
 const QUICK_DIRECTORIES = ["unit", "property", "contract", "query-cases", "interaction", "fuzz"];
 
+/** The slow files in these directories only compute, in one process and without waiting for real time. */
+const SIMULATED = /^test\/(?:sim|property)\//;
+
 const hasTag = (file: string, tag: string): boolean => file.includes(`.${tag}.`);
 
 function suiteOf(file: string): string {
   const tagged = ["quick", "slow", "long"].find((suite) => hasTag(file, suite));
-  return tagged ?? (QUICK_DIRECTORIES.some((directory) => file.startsWith(`test/${directory}/`)) ? "quick" : "slow");
+  const suite =
+    tagged ?? (QUICK_DIRECTORIES.some((directory) => file.startsWith(`test/${directory}/`)) ? "quick" : "slow");
+  return suite === "slow" && SIMULATED.test(file) ? "sim" : suite;
 }
 
-/** `file` is relative to the package root. Each file is in exactly one of the suites `quick`, `slow` and `long`. */
+/** `file` is relative to the package root. Each file is in exactly one of the suites `quick`, `sim`, `slow` and `long`. */
 export function isInSuite(file: string, suite: string): boolean {
   if (suite === "full") return true;
   return suite === "root" ? hasTag(file, "root") : suiteOf(file) === suite;

@@ -11,6 +11,7 @@ import { isTerminal, type JobStatus } from "../../../src/job/status.js";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../support/logs/generator/log-generator.js";
 import { type NodeProcess, Processes } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedAddresses } from "../../support/ports.js";
 
 const BYTES = 10_000_000;
 const NAMES = ["one", "two", "three"] as const;
@@ -24,13 +25,13 @@ beforeAll(async () => {
   mkdirSync(logs);
   const blocks = [...generateLog({ ...DEFAULT_LOG_OPTIONS, length: { bytes: BYTES } })];
   writeFileSync(join(logs, "access.log"), Buffer.concat(blocks.map((block) => Buffer.from(block))));
-  for (const name of NAMES) nodes.push(await processes.nodeWith(flagsOf(name, ANY_PORT, nodes[0]?.listen)));
+  for (const name of NAMES)
+    nodes.push(await processes.nodeWith(flagsOf(name, await reservedAddresses(), nodes[0]?.listen)));
   await allAlive();
 });
 afterAll(() => processes.close());
 
 type Addresses = Pick<NodeProcess, "listen" | "grpc" | "http">;
-const ANY_PORT: Addresses = { listen: "127.0.0.1:0", grpc: "127.0.0.1:0", http: "127.0.0.1:0" };
 
 const flagsOf = (name: string, { listen, grpc, http }: Addresses, seed: string | undefined): readonly string[] => [
   ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name],

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedAddresses } from "../../support/ports.js";
 
 const MIB = 1024 * 1024;
 
@@ -17,15 +18,13 @@ const flagsOf = (name: string, seed: string, { listen, grpc, http }: Pick<NodePr
   ...["--shared-logs", `web=${logs}`, "--threads", "1"],
 ];
 
-const ANY_PORT = { listen: "127.0.0.1:0", grpc: "127.0.0.1:0", http: "127.0.0.1:0" };
-
 test("After all nodes are killed, they reconnect and finish a job even though their seed stays down", async () => {
   mkdirSync(logs);
   const line = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "-" "agent"\n';
   writeFileSync(join(logs, "access.log"), line.repeat(5000));
   const seed = await processes.node(["--name", "seed", "--shared-logs", `web=${logs}`, "--threads", "1"]);
-  const two = await processes.nodeWith(flagsOf("two", seed.listen, ANY_PORT));
-  const three = await processes.nodeWith(flagsOf("three", seed.listen, ANY_PORT));
+  const two = await processes.nodeWith(flagsOf("two", seed.listen, await reservedAddresses()));
+  const three = await processes.nodeWith(flagsOf("three", seed.listen, await reservedAddresses()));
   const alive = async (grpc: string, names: readonly string[]): Promise<void> => {
     await eventually(async () => {
       const { stdout } = await runClient(["members", "--node", grpc, "--output", "json"]);

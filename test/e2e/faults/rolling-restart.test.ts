@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedAddresses } from "../../support/ports.js";
 
 const NAMES = ["one", "two", "three"] as const;
 const LINES = [1000, 200, 30];
 const ALL_LINES = 1230;
 const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "-" "agent"\n';
-const ANY_PORT = { listen: "127.0.0.1:0", grpc: "127.0.0.1:0", http: "127.0.0.1:0" };
 const COUNT = "SELECT count(*) AS lines FROM 'web:*.log'";
 
 const processes = new Processes();
@@ -36,7 +36,7 @@ beforeAll(async () => {
   for (const [index, name] of NAMES.entries()) {
     mkdirSync(join(processes.directory, `logs-${name}`));
     writeFileSync(join(processes.directory, `logs-${name}`, "access.log"), LINE.repeat(LINES[index] ?? 0));
-    nodes.push(await start(index, ANY_PORT));
+    nodes.push(await start(index, await reservedAddresses()));
   }
   for (const index of NAMES.keys()) {
     await eventually(async () => {

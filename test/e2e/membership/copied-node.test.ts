@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { untilProblems } from "../../support/doctor.js";
 import { Processes, runClient, runNode } from "../../support/node-process.js";
+import { reservedListeners } from "../../support/ports.js";
 import { freeListeners } from "../../support/spawn-node.js";
 
 const processes = new Processes();
@@ -11,7 +12,7 @@ afterAll(() => processes.close());
 test("Of two nodes with copies of one data directory, the newer exits and names the other's address", async () => {
   const original = join(processes.directory, "original");
   const copy = join(processes.directory, "copy");
-  const first = await processes.node(["--name", "web-1", "--data-dir", original]);
+  const first = await processes.nodeWith([...(await reservedListeners()), "--name", "web-1", "--data-dir", original]);
   first.process.kill("SIGTERM");
   await first.ended;
   cpSync(original, copy, { recursive: true });

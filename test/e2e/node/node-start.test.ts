@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Processes, runClient, runNode } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedListeners } from "../../support/ports.js";
 import { freeListeners } from "../../support/spawn-node.js";
 
 const processes = new Processes();
@@ -124,7 +125,7 @@ describe("logmr-node", () => {
   });
 
   test("with --join rejects jobs until it has reached a peer, and joins when the peer starts", async () => {
-    const seed = await processes.node(["--name", "seed", "--logs", `web=${logs}`]);
+    const seed = await processes.nodeWith([...(await reservedListeners()), "--name", "seed", "--logs", `web=${logs}`]);
     seed.process.kill("SIGKILL");
     await seed.ended;
     const lone = await processes.node(["--name", "lone", "--join", seed.listen]);

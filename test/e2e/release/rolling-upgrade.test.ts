@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedAddresses } from "../../support/ports.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
@@ -40,7 +41,7 @@ const dataDirOf = (name: string) => join(directory, name);
 
 /** A restart reuses the node's addresses. */
 async function start(name: string, version: "released" | "this", more: readonly string[] = []) {
-  const { listen = "127.0.0.1:0", grpc = "127.0.0.1:0", http = "127.0.0.1:0" } = nodes.get(name) ?? {};
+  const { listen, grpc, http } = nodes.get(name) ?? (await reservedAddresses());
   const flags = [
     ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1"],
     ...["--data-dir", dataDirOf(name), "--logs", `web=${join(directory, `logs-${name}`)}`, ...more],

@@ -7,6 +7,7 @@ import { packageVersion } from "../../../src/base/package-root.js";
 import { buildNextRelease, NEXT_VERSION } from "../../support/next-release.js";
 import { type Finished, type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedAddresses } from "../../support/ports.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
 const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET /a HTTP/1.1" 200 7 "-" "agent"\n';
@@ -33,7 +34,7 @@ async function rowsAt(name: Name, ...args: string[]): Promise<unknown> {
 
 /** Starts a node, at its previous addresses if it has any, and waits until both nodes list it as alive. */
 async function start(name: Name, program: string): Promise<void> {
-  const { listen = "127.0.0.1:0", grpc = "127.0.0.1:0", http = "127.0.0.1:0" } = nodes.get(name) ?? {};
+  const { listen, grpc, http } = nodes.get(name) ?? (await reservedAddresses());
   const node = await processes.command(process.execPath, [
     ...[program, "--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1"],
     ...[

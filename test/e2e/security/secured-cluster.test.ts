@@ -7,6 +7,7 @@ import { makeCluster } from "../../../src/credentials/cluster-file.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { type NodeProcess, Processes, runClient, runNode } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
+import { reservedListeners } from "../../support/ports.js";
 import { freeListeners } from "../../support/spawn-node.js";
 
 const processes = new Processes();
@@ -20,8 +21,17 @@ beforeAll(() => {
 });
 afterAll(() => processes.close());
 
-const start = (name: string, ...flags: string[]): Promise<NodeProcess> =>
-  processes.node(["--name", name, "--data-dir", directory(name), "--logs", `web=${logs}`, ...flags]);
+const start = async (name: string, ...flags: string[]): Promise<NodeProcess> =>
+  processes.nodeWith([
+    ...(await reservedListeners()),
+    "--name",
+    name,
+    "--data-dir",
+    directory(name),
+    "--logs",
+    `web=${logs}`,
+    ...flags,
+  ]);
 
 async function tokenOf(name: string, ...flags: string[]): Promise<string> {
   const { code, stdout, stderr } = await runClient(["cluster", "token", "--data-dir", directory(name), ...flags]);

@@ -11,6 +11,7 @@ import { MarkerSearch } from "../../support/find-marker.js";
 import { JournalWriter, missingJournalTools } from "../../support/logs/journal-writer.js";
 import { type Finished, freePort, Processes, runClient } from "../../support/node-process.js";
 import { until } from "../../support/polling.js";
+import { reservedListeners } from "../../support/ports.js";
 
 const MISSING = missingJournalTools();
 const HOUR_MS = 3_600_000;
@@ -246,7 +247,7 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     const flags = ["--data-dir", path("node"), "--threads", "1", "--logs", `journal=journal:${journal.directory}`];
     writeFileSync(path("data.key"), "1".repeat(64), { mode: 0o600 });
     flags.push("--encryption-key-file", path("data.key"));
-    const first = await processes.node(flags, "127.0.0.1", variables);
+    const first = await processes.nodeWith([...flags, ...(await reservedListeners())], variables);
     const node = ["--node", first.grpc];
     takeCalls();
     expect(await countOf("journal:nginx", "--since", "2025-03-03T12:00Z", ...node)).toBe(4);

@@ -110,7 +110,7 @@ test("An edit copies none of the forgotten lines, and all the others", async () 
   // A line with the size and the time of a forgotten one takes its place.
   failures.push(await editAfterForgetting(2_269));
   expect(failures.filter((failure) => failure !== undefined)).toEqual([]);
-}, 300_000);
+});
 
 test.each([
   ["the first line", (n: number) => n === 0],

@@ -11,7 +11,7 @@ import { toyParser } from "./simulated-ports.js";
 const [FIRST, LAST] = [1, 300];
 
 test(`The keeper agrees with the ledger for the seeds ${FIRST} to ${LAST}`, {
-  timeout: 1_000 * (LAST - FIRST + 300),
+  timeout: 3_000 * (LAST - FIRST + 300),
 }, async () => {
   for (let seed = FIRST; seed <= LAST; seed += 1) expect(await simulateKeeper(seed)).toBeUndefined();
 });
