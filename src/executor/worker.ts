@@ -48,6 +48,8 @@ const PROGRESS_MS = 200;
 const SHRINK_BYTES = 48 * MIB;
 /** A large memory is replaced after a pause in the tasks, or else after a time. That costs about 50 ms. */
 const SHRINK_MS = { idle: 500, busy: 10_000 };
+/** A thread that waits this long for another large job also replaces a smaller memory. */
+const RELEASE_MS = 40_000;
 
 type RequestOf<Kind extends ThreadRequest["kind"]> = Extract<ThreadRequest, { readonly kind: Kind }>;
 
@@ -95,6 +97,10 @@ class RequestHandler {
     this.#accumulators = this.#newAccumulators();
     [this.#stageBytes, this.#resultBytes] = [0, 0];
     collectGarbage();
+  }
+
+  get hasLowPriority(): boolean {
+    return this.#hasLowPriority;
   }
 
   lowerPriority(): void {
@@ -288,7 +294,11 @@ export function serveThread(port: MessagePort): void {
       if ("chunks" in request && needsParquet(request.chunks)) await loadParquet();
       handler.handle(request);
       if (request.kind === "finish-task") port.close();
-      if (message.isLongLived !== true || !handler.isLarge) return;
+      if (message.isLongLived !== true) return;
+      if (!handler.isLarge) {
+        if (handler.hasLowPriority) shrinkTimer = setTimeout(() => handler.shrink(), RELEASE_MS).unref();
+        return;
+      }
       // The tasks of a large job reuse the memory.
       if (request.isSmall && monotonicMs() - smallAtMs > SHRINK_MS.busy) handler.shrink();
       else shrinkTimer = setTimeout(() => handler.shrink(), SHRINK_MS.idle).unref();

@@ -12,7 +12,7 @@ import { CELL_BYTES, type ColumnChunk, type Decompress, type MeasuredCells, Parq
 import type { Parts, SeekableBytes } from "./parts.js";
 import { loadBlockDecompressor } from "./unzstd.js";
 
-/** Limit on the dictionary entries that a batch refers to, counting each use. */
+/** Approximate limit on the values of a batch, counting each use of a dictionary entry. */
 const MAX_BATCH_BYTES = 32 * 2 ** 20;
 const PRINTED_ROWS = 512;
 /** The size of `PrintedColumn` in assembly/cells.ts. */

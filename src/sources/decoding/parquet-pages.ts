@@ -67,6 +67,8 @@ export class ParquetPages {
   #dictionary: Dictionary | undefined;
   /** Set if the current page uses it. */
   #pageDictionary: Dictionary | undefined;
+  /** The longest entry of that dictionary, or else the mean size of the values. */
+  #valueBytes = 0;
   /** The rest of the current page. */
   #page = { cells: 0, nulls: 0, rows: 0 };
 
@@ -88,10 +90,10 @@ export class ParquetPages {
     this.#unread = { start, end: start + bytes };
   }
 
-  /** Returns how many rows `take` can return, so that a dictionary expands to about `maxBytes` at most. Invalidates earlier cells. */
+  /** Returns how many rows `take` can return, so that their values have about `maxBytes` at most. Invalidates earlier cells. */
   prepare(maxBytes: number): number {
     while (this.#page.rows === 0) this.#readPage();
-    return Math.min(this.#page.rows, Math.ceil(maxBytes / (this.#pageDictionary?.longestBytes ?? 0)));
+    return Math.min(this.#page.rows, Math.ceil(maxBytes / this.#valueBytes));
   }
 
   take(rows: number): MeasuredCells {
@@ -217,6 +219,7 @@ export class ParquetPages {
     else call.clearMemory(nulls, Math.ceil(rows / 16) * 16);
     this.#check(count >= 0, "definition levels");
     this.#pageDictionary = undefined;
+    this.#valueBytes = (values.end - values.start) / Math.max(1, count);
     if (count > 0) this.#decodeValues(encoding, values, cells, count);
     call.spreadCells(cells, count, nulls, rows);
     this.#unreadRows -= rows;
@@ -235,6 +238,7 @@ export class ParquetPages {
         "dictionary index",
       );
       this.#pageDictionary = this.#dictionary;
+      this.#valueBytes = this.#dictionary?.longestBytes ?? 0;
     } else if (encoding === ENCODING.rle && bits === 1) {
       const [runs, truths] = [this.#afterLength(page), this.#buffers.take("prefixes", 2 * CELL_BYTES)];
       new BigInt64Array(memory.bytes.buffer, truths, 2).set([0n, 1n]);
@@ -279,6 +283,7 @@ export class ParquetPages {
     const bytes = call.prefixedBytes(prefixes, cells, count);
     this.#check(bytes >= 0, "prefixes");
     if (bytes > MAX_GROUP_BYTES) throw new UnsupportedDataError("a page of more than 1 GiB");
+    this.#valueBytes = bytes / count;
     call.prependPrefixes(prefixes, cells, count, this.#buffers.take("strings", bytes));
   }
 }
