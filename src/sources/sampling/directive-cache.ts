@@ -39,6 +39,7 @@ export class DirectiveCache {
     if (directive === undefined || file.bytes === 0) return format;
     const { bytes: size, mtimeMs } = file;
     const pages = pagesOf(boundedReader(file).read);
+    const fingerprint = fingerprintAt(pages, size);
     const known = this.#files.get(file.key);
     const hasOnlyGrown =
       known !== undefined &&
@@ -46,7 +47,7 @@ export class DirectiveCache {
       hasFingerprint(pages, known);
     const cached = hasOnlyGrown ? known : { offset: 0, directives: [] };
     const directives = [...cached.directives, ...findDirectives(boundedReader(file), directive, cached.offset)];
-    this.#files.set(file.key, { ...fingerprintAt(pages, size), mtimeMs, directives });
+    this.#files.set(file.key, { ...fingerprint, mtimeMs, directives });
     return formatFrom(format, directives);
   }
 }

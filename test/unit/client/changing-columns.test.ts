@@ -71,8 +71,8 @@ describe("the directives of a growing file", () => {
     reads.length = 0;
     const changed = `changing:[[0,"${first}"],[${offset},"w3c:sc-bytes c-ip sc-status"]]`;
     expect(known.formatOf(wholeLines(TEXT, reads), first)).toBe(changed);
-    // The other reads are of the first page, and of the pages before the former and the new end.
-    expect(Math.min(...reads.slice(2, -1))).toBe(offset);
+    // The first four reads sample the new and the old version of the file.
+    expect(Math.min(...reads.slice(4))).toBe(offset);
     expect(known.formatOf(wholeLines(TEXT, reads), first)).toBe(changed);
   });
 
