@@ -41,13 +41,13 @@ const [rows, runs, threads] = [
 ];
 const logProgress = (text: string): void => void process.stderr.write(`${text}\n`);
 
-function prepare(runner: string, codec: string): string {
+function prepare(runner: string, codec: string, count: number = rows): string {
   const directory = join(packageRoot(), ".cache/bench");
-  const path = join(directory, `flows-${rows}-${codec}.parquet`);
+  const path = join(directory, `flows-${count}-${codec}.parquet`);
   if (existsSync(path)) return path;
   logProgress(`generating ${path} …`);
   mkdirSync(directory, { recursive: true });
-  execFileSync(process.execPath, [runner, writeFlowLogs(`${path}.part`, rows, codec), "1"]);
+  execFileSync(process.execPath, [runner, writeFlowLogs(`${path}.part`, count, codec), "1"]);
   renameSync(`${path}.part`, path);
   return path;
 }
@@ -99,10 +99,10 @@ function measure(runner: string, codec: string): void {
   process.stdout.write(`${textTable(header, lines)}\n`);
   if (ratios.length > 0) process.stdout.write(`geometric mean, without ${ONE_HOUR.name}: ${mean.toFixed(2)}\n`);
   if (process.platform !== "linux") return;
-  const share = bytesReadBy(contendersOf(runner, ONE_HOUR, path)[0]) / statSync(path).size;
-  process.stdout.write(
-    `${ONE_HOUR.name} reads ${(100 * share).toFixed(1)}% of the file's size, including logmr's code\n\n`,
-  );
+  const readsOf = (file: string): number => bytesReadBy(contendersOf(runner, ONE_HOUR, file)[0]);
+  // A tiny file shows how much of that is code, except for the code of further threads.
+  const share = (readsOf(path) - readsOf(prepare(runner, codec, 10))) / statSync(path).size;
+  process.stdout.write(`${ONE_HOUR.name} reads at most ${(100 * share).toFixed(1)}% of the file\n\n`);
 }
 
 await run("bench-parquet", async () => {
