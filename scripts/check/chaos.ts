@@ -1,5 +1,5 @@
 /**
- * Injects seeded faults into a cluster of real processes. The faults are kills, freezes, cut and slow links, full and
+ * Injects seeded faults into a cluster of real processes. The faults are kills, freezes, cut and slow links, blocked ports, full and
  * corrupt disks, and changing logs. Every result must be exact or correctly marked as incomplete. At the first violation,
  * prints a command to replay it and exits with code 1.
  *
@@ -25,6 +25,7 @@ const HELP = `Usage: npm run tool -- chaos [options]
   --schedules N    number of schedules; schedule i uses the seed S + i (default 1)
   --seed S         seed for the queries and faults (default 1)
   --lives N        number of schedules per cluster (default 10)
+  --nodes N        number of nodes, from 3 to ${NODE_NAMES.length} (default ${NODE_NAMES.length})
   --only KINDS     comma-separated kinds of fault: ${FAULT_KINDS.map(({ kind }) => kind).join(", ")}
   --credentials X  yes or no: whether clusters are secured (default: every other cluster)
   --loopback       run all nodes on 127.0.0.1, without link or disk faults
@@ -46,6 +47,7 @@ function parseOptions() {
     schedules: { type: "string", default: "1" },
     seed: { type: "string", default: "1" },
     lives: { type: "string", default: "10" },
+    nodes: { type: "string", default: `${NODE_NAMES.length}` },
     only: { type: "string" },
     credentials: { type: "string" },
     loopback: { type: "boolean", default: false },
@@ -61,7 +63,10 @@ function parseOptions() {
   if (credentials !== undefined && credentials !== "yes" && credentials !== "no") {
     refuse(`--credentials ${credentials}: must be yes or no`);
   }
+  const nodes = wholeNumber("--nodes", values.nodes, 3);
+  if (nodes > NODE_NAMES.length) refuse(`--nodes ${nodes}: must be at most ${NODE_NAMES.length}`);
   return {
+    nodes,
     schedules: wholeNumber("--schedules", values.schedules, 1),
     seed: wholeNumber("--seed", values.seed, 0),
     schedulesPerCluster: wholeNumber("--lives", values.lives, 1),
@@ -84,19 +89,20 @@ const kindsOf = ({ only }: Options, { links }: Host): readonly string[] =>
 /** Returns true if no schedule had a violation. Writes {@link KEPT} if the directory should be kept. */
 async function runCampaign(options: Options, directory: string): Promise<boolean> {
   const { schedules, seed, schedulesPerCluster, only, credentials, continueOnViolation, loopback, keep } = options;
-  const names = [...NODE_NAMES];
+  const names = NODE_NAMES.slice(0, options.nodes);
   const host =
     insideDirectory() === undefined
       ? await openLoopback(names.length + 1)
       : await openNamespaces(join(directory, "net"), names.length + 1);
   const inputs = await Inputs.create(CACHE, join(directory, "logs"), names, CHAOS_SIZES);
   const onlyFlag = only === undefined ? "" : ` --only "${only.join(",")}"`;
-  const replayFlags = `${onlyFlag}${loopback ? " --loopback" : ""}`;
+  const replayFlags = `${onlyFlag} --nodes ${names.length}${loopback ? " --loopback" : ""}`;
   const campaign = new Campaign(directory, host, inputs, {
     ...{ seed, schedules, schedulesPerCluster, only, credentials, continueOnViolation, print, replayFlags },
     nodes: names.length,
   });
   const kinds = kindsOf(options, host);
+  if (kinds.length === 0) refuse("the faults in --only need network namespaces");
   const printSummary = async (): Promise<void> => {
     await campaign.close();
     print(`\n${summaryOf(campaign.reports, kinds, cpuSeconds())}`);

@@ -34,6 +34,7 @@ test("A short schedule of kills, freezes and growing logs leaves every result ex
   const report = await runSchedule(arena, new Oracle(oracleDirectory), schedule);
   expect(report.violations).toEqual([]);
   expect([...new Set(report.faults)].sort()).toEqual([...KINDS].sort());
+  expect(report.searches.length).toBeGreaterThan(schedule.searches.length);
   expect(report.verdicts).toContain("exact");
   expect(report.verdicts).toHaveLength(schedule.queries.length + 1);
 });

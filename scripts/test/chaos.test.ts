@@ -9,6 +9,7 @@ import { LiveLog } from "../check/chaos/live-log.js";
 import type { Oracle } from "../check/chaos/oracle.js";
 import { countedMs } from "../check/chaos/paced-clock.js";
 import { describeSchedule, drawSchedule } from "../check/chaos/schedule.js";
+import { outputProblem } from "../check/chaos/searches.js";
 import type { SubmittedQuery } from "../check/chaos/submitted-query.js";
 import { type Expectations, type JobEnd, judge } from "../check/chaos/verdict.js";
 
@@ -182,5 +183,27 @@ describe("A live log", () => {
     expect(was(FIRST, 5, 12)).toContain(before);
     expect(log.isChangedBetween(9, 11)).toBe(true);
     expect(log.isChangedBetween(11, 12)).toBe(false);
+  });
+});
+
+describe("With the required lines 1, 2 and 5 and an optional file of 3 and 4, the output of a search", () => {
+  const line = (second: number): string => `::1 - - [01/Mar/2026:10:00:0${second} +0000] "GET /" 404 1 "-" "-"`;
+  const matches = { required: [1, 2, 5].map(line), optional: [[3, 4].map(line)] };
+
+  test.each([
+    ["count", [3], true],
+    ["count", [4], false],
+    ["count", [5], true],
+    ["all", [1, 2, 5], true],
+    ["all", [1, 3, 4, 5], false],
+    ["all", [1, 2, 2, 5], false],
+    [2, [2, 5], true],
+    [2, [4, 5], true],
+    [2, [1, 5], false],
+    [2, [5], false],
+    [2, [1, 2, 5], false],
+  ] as const)("for %s may be %j: %s", (wanted, shown, isRight) => {
+    const stdout = shown.map((value) => `${wanted === "count" ? value : line(value)}\n`).join("");
+    expect(outputProblem(wanted, stdout, matches) === undefined).toBe(isRight);
   });
 });

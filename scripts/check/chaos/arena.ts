@@ -1,8 +1,10 @@
 /** The cluster under test: five nodes, a sixth that may join, and their links, disks and logs. */
 
-import { mkdirSync, rmSync } from "node:fs";
+import type { ChildProcess } from "node:child_process";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeClient } from "../../../src/client/remote/node-client.js";
+import { signedInOf } from "../../../src/client/remote/signed-in.js";
 import { socketAddress } from "../../../src/transport/grpc/node-address.js";
 import { adminSocket } from "../../../src/transport/local/admin-socket.js";
 import { ChaosNode } from "./chaos-node.js";
@@ -27,6 +29,8 @@ export class Arena {
   readonly inputs: Inputs;
   readonly clock: PacedClock;
   readonly capabilities: ReadonlySet<Capability>;
+  /** The commands that are running. Their wait for a CPU stops the clock too. */
+  readonly commands = new Set<ChildProcess>();
   readonly #directory: string;
   readonly #clients = new Map<string, NodeClient>();
   /** Data directories that are on a private disk. */
@@ -45,7 +49,7 @@ export class Arena {
     const all = names.map((name, index) => this.#nodeOf(name, index, names.length));
     this.nodes = all.slice(0, size);
     this.joiner = all[size] ?? this.#nodeOf(JOINER_NAME, size, names.length);
-    this.clock = new PacedClock(() => all.flatMap(({ pid }) => pid ?? []));
+    this.clock = new PacedClock(() => [...all, ...this.commands].flatMap(({ pid }) => pid ?? []));
   }
 
   get isSecured(): boolean {
@@ -57,9 +61,24 @@ export class Arena {
     return this.isSecured ? CHAOS_USER : undefined;
   }
 
+  /** `XDG_CONFIG_HOME` for commands, with the user's credentials. */
+  get configHome(): string {
+    return join(this.#directory, "config");
+  }
+
   /** Starts the nodes on empty disks. */
   async open(): Promise<void> {
     this.clock.start();
+    const { client } = this.#credentials ?? {};
+    if (client !== undefined) {
+      const directory = join(this.configHome, "logmr");
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
+      writeFileSync(
+        join(directory, `${signedInOf(client).cluster}.pem`),
+        client.key + client.certificate + client.issuer,
+        { mode: 0o600 },
+      );
+    }
     for (const { dataDir } of [...this.nodes, this.joiner]) {
       if (await this.host.mountDisk(dataDir, DISK_BYTES)) this.#disks.push(dataDir);
     }
@@ -69,6 +88,8 @@ export class Arena {
   /** Kills every node and removes its data directory. The nodes' own log output is kept. */
   async close(): Promise<void> {
     this.clock.stop();
+    for (const command of this.commands) command.kill("SIGKILL");
+    rmSync(this.configHome, { recursive: true, force: true });
     for (const client of this.#clients.values()) client.close();
     this.#clients.clear();
     for (const node of [...this.nodes, this.joiner]) await node.kill();

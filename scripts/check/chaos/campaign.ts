@@ -117,12 +117,13 @@ export class Campaign {
 }
 
 function lineOf(
-  { seed, isSecured, faults, verdicts, refusals, endMs, settleMs, violations }: ScheduleReport,
+  { seed, isSecured, faults, verdicts, searches, refusals, endMs, settleMs, violations }: ScheduleReport,
   seconds: number,
 ): string {
   const descriptions = [
     `schedule ${seed}${isSecured ? " with credentials" : ""}: ${faults.join(", ") || "no fault"}`,
     `${tally(verdicts)}`,
+    `searches: ${tally(searches)}`,
     ...(refusals.length === 0 ? [] : [`rejected at first: ${tally(refusals)}`]),
     `ends ${(Math.max(0, ...endMs) / 1000).toFixed(1)} s and views ${(settleMs / 1000).toFixed(1)} s after the last fault`,
     `${seconds.toFixed(0)} s${violations.length === 0 ? "" : ", VIOLATED"}`,
@@ -162,6 +163,10 @@ export function summaryOf(
     ["schedules with credentials", `${reports.filter(({ isSecured }) => isSecured).length}`],
     ...kinds.map((kind) => [`fault: ${kind}`, `${faults.get(kind) ?? 0}`]),
     ...[...verdicts].map(([kind, count]) => [`queries: ${kind}`, `${count}`]),
+    ...[...counts(reports.flatMap((report) => report.searches))].map(([kind, count]) => [
+      `searches: ${kind}`,
+      `${count}`,
+    ]),
     ...[...refusals].map(([reason, count]) => [`submissions rejected: ${reason}`, `${count}`]),
     ["last fault to end, p50", percentile(endMs, 50)],
     ["last fault to end, p99", percentile(endMs, 99)],

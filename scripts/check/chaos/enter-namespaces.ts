@@ -14,7 +14,7 @@ const UNSHARE = ["--net", "--mount", "--pid", "--fork", "--kill-child=SIGKILL", 
 /** Operations that the run needs. They are tried before the program is re-executed. */
 const PROBE = [
   "ip link set lo up",
-  "ip rule add from 10.77.1.2 to 10.77.2.2 blackhole",
+  "ip rule add from 10.77.1.2 to 10.77.2.2 ipproto tcp dport 7401 blackhole",
   "ip link add trial0 type veth peer name trial1",
   "tc qdisc add dev trial0 root tbf rate 1mbit burst 32kb latency 400ms",
   "echo 1 > /proc/sys/net/ipv4/ip_forward",

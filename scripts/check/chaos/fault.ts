@@ -26,6 +26,8 @@ export interface DrawnFault {
   readonly detail: string;
   /** Whether a node may lose stored data. */
   readonly losesDisk: boolean;
+  /** If a schedule has only such faults, they last until its jobs and searches have ended. */
+  readonly isFirewall?: boolean;
   /** Injects the fault and returns a function that ends it. Faults may end in any order. */
   begin(context: FaultContext): Promise<() => Promise<void>>;
 }

@@ -1,5 +1,6 @@
 import type { FaultKind } from "./fault.js";
 import { appendLog } from "./faults/append-log.js";
+import { blockGossip, blockGrpc } from "./faults/block-port.js";
 import { changeLog } from "./faults/change-log.js";
 import { corruptStore } from "./faults/corrupt-store.js";
 import { fillDisk } from "./faults/fill-disk.js";
@@ -22,6 +23,8 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   splitNetwork,
   oneWayCut,
   partialCut,
+  blockGrpc,
+  blockGossip,
   slowLink,
   fillDisk,
   corruptStore,

@@ -2,9 +2,9 @@
 
 /** Controls the network between nodes, which are identified by their index in the arena. */
 export interface Links {
-  /** Drops all packets from one node to another, including those of open connections. */
-  cut(from: number, to: number): Promise<void>;
-  restore(from: number, to: number): Promise<void>;
+  /** Drops the packets from one node to another, or only to its `port`, including those of open connections. */
+  cut(from: number, to: number, port?: keyof NodeAddresses): Promise<void>;
+  restore(from: number, to: number, port?: keyof NodeAddresses): Promise<void>;
   /** Limits the node's bandwidth in both directions. */
   limitBandwidth(node: number, bitsPerSecond: number): Promise<void>;
   restoreBandwidth(node: number): Promise<void>;

@@ -98,6 +98,16 @@ export class LiveLog {
     });
   }
 
+  /** Returns each version of the log during an interval: its text at the start, and what may have been written since. */
+  between(fromMs: number, untilMs: number): readonly Readonly<Record<"before" | "appended", Buffer>>[] {
+    return this.#generations.flatMap(({ content, growth, untilMs: endMs }) => {
+      if ((growth[0]?.fromMs ?? 0) > untilMs || endMs < fromMs) return [];
+      const endAt = (atMs: number): number =>
+        endOfLines(content, growth.findLast((step) => step.fromMs <= atMs)?.lines ?? 0);
+      return { before: content.subarray(0, endAt(fromMs)), appended: content.subarray(endAt(fromMs), endAt(untilMs)) };
+    });
+  }
+
   /** Checks whether the log was rotated, truncated or rewritten during an interval. */
   isChangedBetween(fromMs: number, untilMs: number): boolean {
     return this.#changesMs.some((atMs) => atMs >= fromMs && atMs <= untilMs);

@@ -66,8 +66,11 @@ async function openLink(node: number, namespace: string): Promise<void> {
 }
 
 function linksOf(namespaceOf: (node: number) => string): Links {
-  const rule = (verb: "add" | "del", from: number, to: number): Promise<string> =>
-    runCommand("ip", ["rule", verb, "from", hostOf(from), "to", hostOf(to), "blackhole"]);
+  const selectorOf = (from: number, to: number, port?: keyof typeof PORTS): string => {
+    // Deleting a rule matches only the given fields, so without a priority it could remove the rule for a port.
+    const only = port === undefined ? "priority 1" : `priority 2 ipproto tcp dport ${PORTS[port]}`;
+    return `from ${hostOf(from)} to ${hostOf(to)} ${only}`;
+  };
   const shaping = (node: number, end: "router" | "node", verb: "replace" | "del", bucket: readonly string[]) => {
     const device = end === "router" ? deviceOf(node) : "eth0";
     const shape = ["tc", "qdisc", verb, "dev", device, "root", ...bucket];
@@ -76,18 +79,18 @@ function linksOf(namespaceOf: (node: number) => string): Links {
   };
   /** Number of active faults that cut each direction. */
   const cuts = new Map<string, number>();
-  const count = (from: number, to: number, step: number): number => {
-    const name = `${from} ${to}`;
-    cuts.set(name, (cuts.get(name) ?? 0) + step);
-    return cuts.get(name) ?? 0;
+  let changing: Promise<unknown> = Promise.resolve();
+  const change = async (verb: "add" | "del", selector: string): Promise<void> => {
+    const before = cuts.get(selector) ?? 0;
+    const after = before + (verb === "add" ? 1 : -1);
+    cuts.set(selector, after);
+    if (before === 0 || after === 0)
+      changing = changing.then(() => runCommand("ip", ["rule", verb, ...selector.split(" "), "blackhole"]));
+    await changing;
   };
   return {
-    cut: async (from, to) => {
-      if (count(from, to, 1) === 1) await rule("add", from, to);
-    },
-    restore: async (from, to) => {
-      if (count(from, to, -1) === 0) await rule("del", from, to);
-    },
+    cut: (...link) => change("add", selectorOf(...link)),
+    restore: (...link) => change("del", selectorOf(...link)),
     limitBandwidth: async (node, bitsPerSecond) => {
       const bucket = ["tbf", "rate", `${bitsPerSecond}bit`, "burst", `${BURST_BYTES}`, "latency", `${QUEUE_MS}ms`];
       await shaping(node, "router", "replace", bucket);

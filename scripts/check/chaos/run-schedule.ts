@@ -7,7 +7,9 @@ import { ExpectedResults } from "./expected-results.js";
 import type { FaultContext, Retirements } from "./fault.js";
 import { LiveLog } from "./live-log.js";
 import type { Oracle } from "./oracle.js";
+import { runSearch, type SearchVerdict } from "./run-search.js";
 import type { PlannedFault, PlannedQuery, Schedule, Trigger } from "./schedule.js";
+import type { Search } from "./searches.js";
 import { END_MS, SubmittedQuery } from "./submitted-query.js";
 import { judge, type Verdict } from "./verdict.js";
 
@@ -17,6 +19,7 @@ export interface ScheduleReport {
   /** Kinds of the injected faults. */
   readonly faults: readonly string[];
   readonly verdicts: readonly Verdict["kind"][];
+  readonly searches: readonly SearchVerdict["kind"][];
   /** The reason for each rejected submission. */
   readonly refusals: readonly string[];
   /** Time from the end of the last fault to the end of each job, on the paced clock. */
@@ -38,6 +41,10 @@ const LAST_QUERY: Omit<PlannedQuery, "number" | "via"> = {
   cancelAfterMs: undefined,
 };
 
+const LAST_SEARCH: Search = { source: "app", status: 200, minBytes: 0, wanted: "count" };
+/** Once the views agree again, searches must be complete within this time. */
+const RECOVERY_MS = 15_000;
+
 /** Maximum time that a fault waits for its trigger. */
 const TRIGGER_MS = 4_000;
 
@@ -54,11 +61,15 @@ class ScheduleRun {
   readonly #injected: string[] = [];
   readonly #violations: string[] = [];
   readonly #retirements: Retirements = new Map();
+  readonly #searches: SearchVerdict["kind"][] = [];
+  /** Set if all faults are firewalls. It has the functions that open them. */
+  readonly #firewalls: (() => Promise<void>)[] | undefined;
   #lostDisks = 0;
 
   constructor(arena: Arena, oracle: Oracle, schedule: Schedule) {
     this.#arena = arena;
     this.#schedule = schedule;
+    this.#firewalls = schedule.faults.every(({ fault }) => fault.isFirewall) ? [] : undefined;
     const path = join(arena.inputs.live, `live-${schedule.seed}.log`);
     this.#liveLog = new LiveLog(path, arena.inputs.liveSeed, () => performance.now());
     this.#expected = new ExpectedResults(oracle, arena.inputs, this.#liveLog, this.#retirements);
@@ -67,11 +78,21 @@ class ScheduleRun {
 
   async run(): Promise<ScheduleReport> {
     const { clock } = this.#arena;
+    const searching = this.#runSearches();
     await Promise.all([
       clock.sleep(this.#schedule.durationMs),
       ...this.#tracked.map((tracked) => this.#runQuery(tracked)),
       ...this.#schedule.faults.map((fault) => this.#injectFault(fault)),
     ]);
+    if (this.#firewalls !== undefined) {
+      await Promise.all([
+        searching,
+        ...this.#tracked.map((tracked) => tracked.followBehindFirewall(this.#nodeAt(tracked.planned.via))),
+      ]);
+      // The first searches have met an unknown block, and these meet a known one.
+      await this.#runSearches();
+      for (const open of this.#firewalls) await open();
+    }
     await this.#startAll();
     const healedAtMs = clock.nowMs();
     const [settleMs, ...ends] = await Promise.all([
@@ -80,8 +101,10 @@ class ScheduleRun {
     ]);
     const verdicts: Verdict[] = [];
     for (const tracked of this.#tracked) verdicts.push(await this.#judge(tracked));
+    await searching;
     // All nodes are back, so results must be complete from here on.
     this.#retirements.clear();
+    await this.#runLastSearch(healedAtMs + settleMs + RECOVERY_MS);
     verdicts.push(await this.#runLastQuery());
     this.#checkUnexpectedExits();
     return {
@@ -89,11 +112,35 @@ class ScheduleRun {
       isSecured: this.#arena.isSecured,
       faults: this.#injected,
       verdicts: verdicts.map(({ kind }) => kind),
+      searches: this.#searches,
       refusals: this.#tracked.flatMap(({ refusals }) => refusals),
       endMs: ends.flatMap((ms) => ms ?? []),
       settleMs,
       violations: this.#violations,
     };
+  }
+
+  async #runSearches(): Promise<void> {
+    const { clock } = this.#arena;
+    await Promise.all(
+      this.#schedule.searches.map(({ atMs, via, search }) => clock.sleep(atMs).then(() => this.#search(search, via))),
+    );
+  }
+
+  async #runLastSearch(completeFromMs: number): Promise<void> {
+    for (;;) {
+      const faults = this.#arena.clock.nowMs() < completeFromMs ? this.#injected : [];
+      const { kind } = await this.#search(LAST_SEARCH, this.#schedule.seed, faults);
+      if (kind === "exact" || kind === "violation") return;
+    }
+  }
+
+  async #search(search: Search, via: number, faults: readonly string[] = this.#injected): Promise<SearchVerdict> {
+    const context = { arena: this.#arena, liveLog: this.#liveLog, retirements: this.#retirements, faults };
+    const verdict = await runSearch(search, this.#nodeAt(via) ?? this.#arena.joiner, context);
+    this.#searches.push(verdict.kind);
+    if (verdict.kind === "violation") this.#violations.push(verdict.what);
+    return verdict;
   }
 
   async #runLastQuery(): Promise<Verdict> {
@@ -130,6 +177,10 @@ class ScheduleRun {
     this.#injected.push(fault.kind);
     for (const node of this.#arena.nodes) node.note(`${fault.kind}, ${fault.detail}, for ${durationMs} ms`);
     const end = await fault.begin(context);
+    if (this.#firewalls !== undefined) {
+      this.#firewalls.push(end);
+      return;
+    }
     await clock.sleep(durationMs);
     await end();
     for (const node of this.#arena.nodes) node.note(`end of ${fault.kind}, ${fault.detail}`);

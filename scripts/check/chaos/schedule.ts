@@ -5,6 +5,7 @@ import type { DrawnFault, FaultKind } from "./fault.js";
 import { FAULT_KINDS } from "./faults.js";
 import type { Capability } from "./host.js";
 import { drawQuery, type Query, type SourceName } from "./queries.js";
+import { drawSearch, type Search, searchArguments } from "./searches.js";
 
 /** A fault starts at a fixed time, when a query is acknowledged, or when a query has made progress. */
 export type Trigger =
@@ -23,6 +24,10 @@ export interface PlannedQuery {
   readonly cancelAfterMs: number | undefined;
 }
 
+interface PlannedSearch extends Pick<PlannedQuery, "atMs" | "via"> {
+  readonly search: Search;
+}
+
 export interface PlannedFault {
   readonly trigger: Trigger;
   readonly durationMs: number;
@@ -33,6 +38,7 @@ export interface Schedule {
   readonly seed: number;
   readonly durationMs: number;
   readonly queries: readonly PlannedQuery[];
+  readonly searches: readonly PlannedSearch[];
   readonly faults: readonly PlannedFault[];
 }
 
@@ -45,6 +51,7 @@ export interface ScheduleLimits {
 
 const DURATION_MS = [4_000, 7_000] as const;
 const QUERIES = [4, 7] as const;
+const SEARCHES = [3, 5] as const;
 const FAULTS = [2, 5] as const;
 /** Each kind of fault is disabled in this many out of ten schedules. */
 const ABSENT_OF_TEN = 3;
@@ -59,13 +66,18 @@ export function drawSchedule(seed: number, { nodes, capabilities, only }: Schedu
   const queries = Array.from({ length: queryRandom.between(...QUERIES) }, (_, number) =>
     drawPlannedQuery(queryRandom, number, nodes, durationMs),
   );
+  const searches = Array.from({ length: queryRandom.between(...SEARCHES) }, () => ({
+    atMs: queryRandom.below(durationMs),
+    via: queryRandom.below(nodes),
+    search: drawSearch(queryRandom),
+  }));
   const kinds = FAULT_KINDS.filter(
     ({ kind, needs }) =>
       needs.every((capability) => capabilities.has(capability)) && (only === undefined || only.includes(kind)),
   );
   const present = kinds.filter(() => faultRandom.below(10) >= ABSENT_OF_TEN);
   const faults = drawFaults(faultRandom, present.length === 0 ? kinds : present, queries.length, nodes, durationMs);
-  return { seed, durationMs, queries, faults };
+  return { seed, durationMs, queries, searches, faults };
 }
 
 function drawPlannedQuery(random: SeededRandom, number: number, nodes: number, durationMs: number): PlannedQuery {
@@ -113,7 +125,7 @@ function drawTrigger(random: SeededRandom, queries: number, durationMs: number):
 }
 
 /** Formats a schedule for display. */
-export function describeSchedule({ seed, durationMs, queries, faults }: Schedule): string {
+export function describeSchedule({ seed, durationMs, queries, searches, faults }: Schedule): string {
   const queryLines = queries.map(({ number, atMs, via, query, allowIncomplete, durability, cancelAfterMs }) => {
     const flags = [
       ...(allowIncomplete ? ["incomplete allowed"] : []),
@@ -122,9 +134,12 @@ export function describeSchedule({ seed, durationMs, queries, faults }: Schedule
     ];
     return `  ${atMs} ms: query ${number} at node ${via}, ${query.source}: ${query.sql} ${flags.join(", ")}`;
   });
+  const searchLines = searches.map(
+    ({ atMs, via, search }) => `  ${atMs} ms: at node ${via}: ${searchArguments(search).join(" ")}`,
+  );
   const faultLines = faults.map(({ trigger, durationMs: faultMs, fault }) => {
     const when = trigger.kind === "time" ? `${trigger.atMs} ms` : `query ${trigger.queryIndex} in ${trigger.kind}`;
     return `  ${when}: ${fault.kind}, ${fault.detail}, for ${faultMs} ms`;
   });
-  return [`schedule ${seed}, ${durationMs} ms`, ...queryLines, ...faultLines].join("\n");
+  return [`schedule ${seed}, ${durationMs} ms`, ...queryLines, ...searchLines, ...faultLines].join("\n");
 }

@@ -15,12 +15,22 @@ import type { JobEnd } from "./verdict.js";
 const WAITING_DEADLINE_MS = 12_000;
 
 /** Rejections that are expected during or shortly after a fault. */
-const REFUSALS: ReadonlySet<string> = new Set(["NOT_JOINED", "LEAVING", "TOO_FEW_COPIES", "HOLDERS_MISSING", "FULL"]);
+const REFUSALS: ReadonlySet<string> = new Set([
+  "NOT_JOINED",
+  "LEAVING",
+  "TOO_FEW_COPIES",
+  "HOLDERS_MISSING",
+  "REACHED_ELSEWHERE",
+  "FULL",
+]);
 /** Expected while the live log is being rotated. */
 const NO_FILES = "NO_FILES";
 
 /** Deadline for a query to be accepted after the last fault, and again for its job to end. */
 export const END_MS = 60_000;
+
+/** While a firewall stays closed, a job ends within its deadline plus this time after its last progress. */
+const GRACE_MS = 15_000;
 
 export class SubmittedQuery {
   readonly planned: PlannedQuery;
@@ -108,6 +118,26 @@ export class SubmittedQuery {
       .clientOf(node)
       .status(this.id)
       .catch(() => undefined);
+  }
+
+  /** Follows the query on its node, which keeps running, and records a problem unless it is refused or ends in time. */
+  async followBehindFirewall(node: ChaosNode | undefined): Promise<void> {
+    const { clock } = this.#arena;
+    const limitMs = Math.min(this.#request.deadlineMs + GRACE_MS, END_MS);
+    const isAnswered = await clock.until(async () => this.#unanswered === 0 || undefined, limitMs);
+    if (isAnswered === undefined) this.problems.push("its submission got no response behind a firewall");
+    for (let bytesDone = 0; this.isAcknowledged; ) {
+      const status = await clock.until(async () => {
+        const now = await this.status(node);
+        return now !== undefined && (isTerminal(now.state) || now.bytesDone > bytesDone) ? now : undefined;
+      }, limitMs);
+      if (status === undefined)
+        this.problems.push(
+          `it has made no progress for ${limitMs / 1000} s behind a firewall: ${await this.describeStatus()}`,
+        );
+      if (status === undefined || isTerminal(status.state)) return;
+      ({ bytesDone } = status);
+    }
   }
 
   /** Retries on each node in turn until one accepts the query. Returns false on timeout. */

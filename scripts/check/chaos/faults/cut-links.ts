@@ -1,6 +1,7 @@
 /** Cuts directed links for the duration of a fault. */
 
 import type { Arena } from "../arena.js";
+import type { NodeAddresses } from "../host.js";
 
 export type Cut = readonly [from: number, to: number];
 
@@ -9,10 +10,14 @@ export const bothWays = (from: number, to: number): readonly Cut[] => [
   [to, from],
 ];
 
-export async function cutAll({ host }: Arena, cuts: readonly Cut[]): Promise<() => Promise<void>> {
-  for (const [from, to] of cuts) await host.links?.cut(from, to);
+export async function cutAll(
+  { host }: Arena,
+  cuts: readonly Cut[],
+  port?: keyof NodeAddresses,
+): Promise<() => Promise<void>> {
+  for (const [from, to] of cuts) await host.links?.cut(from, to, port);
   return async () => {
-    for (const [from, to] of cuts) await host.links?.restore(from, to);
+    for (const [from, to] of cuts) await host.links?.restore(from, to, port);
   };
 }
 
