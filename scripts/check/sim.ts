@@ -6,9 +6,10 @@
  */
 
 import { type ExecFileSyncOptionsWithStringEncoding, execFileSync } from "node:child_process";
-import { ClusterSimulation, type SimReport } from "../../test/sim/cluster-simulation.js";
+import type { SimReport } from "../../test/sim/cluster-simulation.js";
 import type { NamedMutation } from "../../test/sim/mutation.js";
 import { MUTATIONS } from "../../test/sim/mutations.js";
+import { simulate, WITH_SEARCHES } from "../../test/sim/search-simulation.js";
 import { shrink } from "../../test/sim/shrink.js";
 import { optionsOf, type SimOptions } from "../../test/sim/sim-options.js";
 import { Tally } from "../../test/sim/tally.js";
@@ -16,7 +17,7 @@ import { readFlags, refuse, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run sim -- [options]
 
-  --seeds N         number of runs (default 1)
+  --seeds N         number of seeds; each runs jobs, and then searches (default 1)
   --seed S          seed of the first run (default 1)
   --set JSON        override the options drawn from the seed (test/sim/sim-options.ts)
   --mutation NAME   inject a bug: ${Object.keys(MUTATIONS).join(", ")}
@@ -95,7 +96,7 @@ function report(run: SimReport): void {
   failures += 1;
   console.log(`seed ${run.seed} failed at commit ${commit}: ${run.failure}`);
   console.log(
-    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; replay with: ${replayOf(run.seed, set)}`,
+    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; replay with: ${replayOf(run.seed, { ...set, searches: run.options.searches })}`,
   );
   if (!values.shrink) return;
   const { options, runs } = shrink(run.seed, run.options, mutation ?? {});
@@ -103,14 +104,16 @@ function report(run: SimReport): void {
 }
 
 for (let seed = first; seed < first + count; seed += 1) {
-  const run = new ClusterSimulation(seed, mutation, changes, trace).run();
-  report(run);
+  for (const workload of changes.searches === undefined && mutation === undefined ? [{}, WITH_SEARCHES] : [{}]) {
+    const run = simulate(seed, mutation, { ...workload, ...changes }, trace);
+    report(run);
+    if (seed % REPEAT_EVERY !== 0) continue;
+    const again = simulate(seed, mutation, { ...workload, ...changes });
+    if (again.traceHash === run.traceHash) continue;
+    failures += 1;
+    console.log(`seed ${seed} is not deterministic: traces ${run.traceHash} and ${again.traceHash}`);
+  }
   if ((seed - first + 1) % PROGRESS_EVERY === 0) console.error(`${seed - first + 1} seeds, ${failures} failures`);
-  if (seed % REPEAT_EVERY !== 0) continue;
-  const again = new ClusterSimulation(seed, mutation, changes).run();
-  if (again.traceHash === run.traceHash) continue;
-  failures += 1;
-  console.log(`seed ${seed} is not deterministic: traces ${run.traceHash} and ${again.traceHash}`);
 }
 
 const percentile = (share: number): string =>

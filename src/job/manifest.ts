@@ -183,8 +183,6 @@ export interface Manifest extends FileSnapshot, ScanHeader {
   readonly precedingFiles?: number;
   /** Set if the files are those of one listed entry: the digest of the job's manifest. Only their holder has such a manifest. */
   readonly expandedFrom?: Digest;
-  /** The record stays in the memory of `planner`, which computes the root. See `JobRequest.series`. */
-  readonly isTransient?: boolean;
   /** Set for the later jobs of a series. Their client reads the result at once, so a large one is not retained for long. */
   readonly isFollowUp?: boolean;
   /** Number of restarts, either to widen types or to add a subquery result. Absent if zero. */

@@ -16,8 +16,8 @@ export interface JobRequest {
   /** An earlier job whose snapshot of the files this job reuses. */
   readonly continues?: JobId;
   /**
-   * The first job of the series that this one continues. The client resubmits this job if it is lost, so it need not be
-   * replicated. If `continues` is lost, the first job takes its place. Like `dropsHolders`, it is not part of the digest.
+   * The first job of the series that this one continues. If `continues` is lost, the first job takes its place.
+   * Like `dropsHolders`, it is not part of the digest.
    */
   readonly series?: JobId;
   /** Name of the format. If absent, it is detected per file. */

@@ -16,7 +16,6 @@ import type { View } from "../cluster/member.js";
 import { indexNeedlesOf, MISFIT_PART, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
-import { usesExcerpts } from "../job/excerpt.js";
 import { covers, type Extent } from "../job/extent.js";
 import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
@@ -236,11 +235,9 @@ export class SourcePlanner implements Planner {
   }
 }
 
-/** Marks the later jobs of a series as follow-ups, and as transient if they need no record on other nodes. */
+/** Marks the later jobs of a series as follow-ups. */
 const withLifetime = (manifest: Manifest, { request, earlier }: PlanJob): Manifest =>
-  earlier && request.series && request.durability === undefined
-    ? { ...manifest, isFollowUp: true, ...(usesExcerpts(manifest) && { isTransient: true }) }
-    : manifest;
+  earlier && request.series && request.durability === undefined ? { ...manifest, isFollowUp: true } : manifest;
 
 /** A series of jobs that may drop holders waits only once for each, even if it lists the files again. */
 function viewForListing({ view, request, earlier }: PlanJob): View {

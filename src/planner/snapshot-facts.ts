@@ -14,8 +14,8 @@ export interface SnapshotFacts {
   readonly traits: FormatTraits;
   /** The stored size of the files. */
   readonly bytes: number;
-  /** The number of files. Absent if a node before 0.6 has listed them. */
-  readonly files?: number;
+  /** The number of files. */
+  readonly files: number;
   /** One per node for a private source, and one for a shared source. */
   readonly holders: number;
   /** The sources that have files or missing holders. */

@@ -10,7 +10,7 @@ export const openedToWire = ({ id, isGuess, runsJobs, facts }: OpenedSnapshot): 
   fields: [...facts.fields],
   traits: facts.traits,
   bytes: BigInt(facts.bytes),
-  files: facts.files ?? 0,
+  files: facts.files,
   holdersTotal: facts.holders,
   sources: [...facts.sources],
   runsJobs,

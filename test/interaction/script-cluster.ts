@@ -3,6 +3,8 @@
  * nodes written below each command. Probes and their responses are omitted.
  *
  *   files LEAVES…            the sizes of the shared files, in MiB
+ *   logs NODE LEAVES         a private file; the nodes then run the production planner
+ *   search NODE KEY          runs the next query of that snapshot
  *   leaf MS                  scan time per MiB for nodes started afterward (30)
  *   start NODE [join NODE…]  starts a node
  *   run MS                   advances simulated time
@@ -23,6 +25,7 @@ import { oracleTable } from "../sim/oracle.js";
 import type { ExchangeServers } from "../sim/simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "../sim/simulated-network.js";
 import { addressOf, SimulatedNode } from "../sim/simulated-node.js";
+import { type Connection, connectionTo, SimulatedSnapshot } from "../sim/simulated-snapshot.js";
 import { SimulatedDisk } from "../sim/simulated-store.js";
 import { SimulatedTime } from "../sim/simulated-time.js";
 import { Tally } from "../sim/tally.js";
@@ -39,6 +42,7 @@ export class ScriptCluster {
   readonly #servers: ExchangeServers = new Map();
   readonly #nodes = new Map<string, SimulatedNode>();
   readonly #names = new Map<string, string>();
+  readonly #snapshots = new Map<string, SimulatedSnapshot>();
   readonly #lines: string[] = [];
   #files: readonly ToyFile[] = [];
   #leafMs = 30;
@@ -62,6 +66,15 @@ export class ScriptCluster {
           node: null,
           sizeBytes: Number(leaves) * LEAF_BYTES,
         }));
+        break;
+      case "logs":
+        this.#files = [
+          ...this.#files,
+          { source: "web", path: first, node: nodeId(first), sizeBytes: Number(second) * LEAF_BYTES },
+        ];
+        break;
+      case "search":
+        this.#search(first, second);
         break;
       case "leaf":
         this.#leafMs = Number(first);
@@ -118,6 +131,26 @@ export class ScriptCluster {
     }
   }
 
+  #search(node: string, key: string): void {
+    const connection: Connection = (call, done) => {
+      this.#say(`the client calls ${node}: its snapshot is ${snapshot.machine.state}`);
+      connectionTo(() => this.#nodes.get(node))(call, done);
+    };
+    const snapshot = this.#snapshots.get(key) ?? new SimulatedSnapshot(connection, key, false);
+    this.#snapshots.set(key, snapshot);
+    for (const query of [1, 2, 3]) this.#name(`${key} ${query}`);
+    snapshot.query((outcome) => {
+      if (outcome.kind !== "result") return this.#say(`${node} answers: ${outcome.kind}`);
+      const { status, table } = outcome.job;
+      const present = this.#files.filter((file) => !status.absentHolders.includes(file.node));
+      const rows =
+        table !== undefined && textOf(table) === textOf(oracleTable(present)) ? "the oracle's rows" : "wrong rows";
+      this.#say(
+        `${node} answers (${outcome.way}): ${status.state}, ${rows} for ${present.map((file) => file.node).join(" and ")}`,
+      );
+    });
+  }
+
   #cut(one: number, other: number): void {
     const both = [
       [one, other],
@@ -148,6 +181,10 @@ export class ScriptCluster {
         protocol: protocolWith(),
         toy: { files: this.#files, spanLevel: { kind: "range", level: 0 }, taskMs: (leaves) => leafMs * leaves },
         threads: 1,
+        ...(this.#files.some((file) => file.node !== null) && {
+          plansSources: true,
+          description: { sources: [{ name: "web", shared: false }] },
+        }),
         decorate: (ports) => this.#listenIn(id, ports),
       });
     this.#nodes.set(name, node);
@@ -183,6 +220,12 @@ export class ScriptCluster {
       exchange: {
         start: (handlers) => exchange.start(handlers),
         describe: (from, question, done) => exchange.describe(from, question, done),
+        ask: (holder, request, events) => {
+          this.#say(
+            `${self} → ${holder.id}: ${request.action}${request.action === "list" && request.header ? " and scan" : ""}`,
+          );
+          return exchange.ask(holder, request, events);
+        },
         pull: (from, request, events) => {
           this.#say(`${self} → ${from.id}: pull ${request.vertex} (${request.kind})`);
           return exchange.pull(from, request, {

@@ -47,6 +47,20 @@ const OBSERVE_MS = 250;
 /** Two nodes scan the same span if their views differ briefly, as when they have just met. */
 const CALM_WORK = 1.25;
 
+/** Calls `play` with the mutation in place, and returns what it has thrown. */
+export function failureOf(mutation: Mutation, play: () => void): string | undefined {
+  const restore = mutation.patch?.();
+  try {
+    play();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return error instanceof InvariantError ? error.message : (error.stack ?? error.message);
+  } finally {
+    restore?.();
+  }
+}
+
 export class ClusterSimulation {
   readonly #time = new SimulatedTime();
   readonly #tally = new Tally();
@@ -88,16 +102,7 @@ export class ClusterSimulation {
 
   /** Runs to completion. Failures are in the report, and reproduce from its seed. */
   run(): SimReport {
-    const restore = this.#cluster.mutation.patch?.();
-    let failure: string | undefined;
-    try {
-      this.#play();
-    } catch (error) {
-      if (!(error instanceof Error)) throw error;
-      failure = error instanceof InvariantError ? error.message : (error.stack ?? error.message);
-    } finally {
-      restore?.();
-    }
+    const failure = failureOf(this.#cluster.mutation, () => this.#play());
     const { options, seed } = this.#cluster;
     const completed = this.#clients.promised.filter((job) => job.state === "COMPLETED");
     return {

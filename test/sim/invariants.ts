@@ -99,7 +99,7 @@ export class Invariants {
 }
 
 /** Whether no key has a higher count in the first table than in the second. */
-function isWithin(first: ResultTable, second: ResultTable): boolean {
+export function isWithin(first: ResultTable, second: ResultTable): boolean {
   const max = new Map(second.rows.map(([key, count]) => [key, BigInt(String(count))]));
   return first.rows.every(([key, count]) => BigInt(String(count)) <= (max.get(key ?? null) ?? 0n));
 }

@@ -24,12 +24,13 @@ test.each(SELECTING_JOBS)("The record of a $name does not grow with the files", 
   expect(many).toBeLessThan(1.5 * few);
 });
 
-test("A later job of a series takes one request per holder, and any member finds it", () => {
+test("A later job of a series takes one request per holder and its replicas, and any member finds it", () => {
   const fleet = new SimulatedFleet({ members: 8, filesEach: 20 });
   const first = fleet.run("first", {}, 10_000).job.status.id;
   const second = fleet.run("second", { continues: first, series: first }, 10_000);
   fleet.checkResult(second, []);
-  expect(fleet.traffic.requests).toBe(7);
+  // Each successor gets a lookup and two versions of the record.
+  expect(fleet.traffic.requests).toBe(7 + 3 * 3);
   const states = [];
   for (const { driver } of fleet.nodes) driver.status(second.job.status.id, (status) => states.push(status?.state));
   fleet.time.runUntil(fleet.time.nowMs + 3000);

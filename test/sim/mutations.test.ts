@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ClusterSimulation } from "./cluster-simulation.js";
 import { MUTATIONS } from "./mutations.js";
+import { simulate } from "./search-simulation.js";
 import { NO_ZONES } from "./sim-options.js";
 
 describe("The simulator finds known fatal bugs", () => {
@@ -10,10 +10,10 @@ describe("The simulator finds known fatal bugs", () => {
     // `withinSeeds` was measured without zones.
     const options = { ...NO_ZONES, ...mutation.options };
     for (let seed = 1; seed <= mutation.withinSeeds; seed += 1) {
-      const { failure } = new ClusterSimulation(seed, mutation, options).run();
+      const { failure } = simulate(seed, mutation, options);
       if (failure === undefined) continue;
       expect(failure).toMatch(mutation.found);
-      const baseline = new ClusterSimulation(seed, {}, options).run();
+      const baseline = simulate(seed, {}, options);
       expect(baseline.failure, "passes without the mutation").toBeUndefined();
       return;
     }

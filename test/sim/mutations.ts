@@ -8,10 +8,12 @@ import { MEMBERSHIP_MUTATIONS } from "./membership-mutations.js";
 import type { NamedMutation } from "./mutation.js";
 import { RECORD_MUTATIONS } from "./record-mutations.js";
 import { SCENARIOS } from "./scenarios.js";
+import { SEARCH_MUTATIONS } from "./search-mutations.js";
 
 export const MUTATIONS: { readonly [name: string]: NamedMutation } = {
   ...RECORD_MUTATIONS,
   ...MEMBERSHIP_MUTATIONS,
   ...ENGINE_MUTATIONS,
+  ...SEARCH_MUTATIONS,
   ...SCENARIOS,
 };

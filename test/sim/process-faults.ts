@@ -59,11 +59,13 @@ export const gone: Begin = (cluster, random) => {
 };
 
 /**
- * SIGTERM, followed by a restart. A file's only holder is exempt, because its files are not required once it has left.
+ * SIGTERM, followed by a restart. For the toy planner, a file's only holder is exempt, because it does not wait for one.
  */
 export const leaves: Begin = (cluster, random) => {
   const { nodes, trace } = cluster;
-  const candidates = nodes.filter((node) => node.isReachable && !cluster.holdsPrivateFiles(node));
+  const candidates = nodes.filter(
+    (node) => node.isReachable && (cluster.options.searches > 0 || !cluster.holdsPrivateFiles(node)),
+  );
   if (candidates.length === 0) return undefined;
   const node = random.pick(candidates);
   trace.event(`leave ${node.id}`);

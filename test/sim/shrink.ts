@@ -3,9 +3,9 @@
  * the same way. Separate random streams keep the rest unchanged.
  */
 
-import { ClusterSimulation } from "./cluster-simulation.js";
 import { faultsOf } from "./fault-plan.js";
 import type { Mutation } from "./mutation.js";
+import { simulate } from "./search-simulation.js";
 import { FAILPOINTS, FAULT_KINDS, NUISANCES, type SimOptions } from "./sim-options.js";
 
 export interface Shrunk {
@@ -24,7 +24,7 @@ export function shrink(seed: number, options: SimOptions, mutation: Mutation): S
   let runs = 0;
   const failureOf = (tried: SimOptions): string | undefined => {
     runs += 1;
-    return kindOf(new ClusterSimulation(seed, mutation, tried).run().failure);
+    return kindOf(simulate(seed, mutation, tried).failure);
   };
   const failure = failureOf(options);
   let smallest = options;

@@ -59,6 +59,8 @@ export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: 
   /** Consecutive spans are scanned as runs, which stop after half a second. */
   readonly hasRuns: boolean;
   readonly jobs: number;
+  /** If not 0, clients run this many snapshots over private files instead of the jobs. See `search-simulation.ts`. */
+  readonly searches: number;
   /** Jobs that a client cancels. */
   readonly cancels: number;
   /** Some files are private to one node. */
@@ -103,6 +105,7 @@ export function optionsOf(seed: number): SimOptions {
     maxFileLeaves: random.pick([1, 4, 20, 40]),
     hasRuns: stream("runs").chance(0.5),
     jobs: random.integer(1, 3),
+    searches: 0,
     cancels: random.chance(0.1) ? 1 : 0,
     hasPrivateFiles: otherVersions === 0 && (gone > 0 || random.chance(0.5)),
     inlineBytes: sometimes("inlineBytes", (drawn) => drawn.pick([1, 1, 170])),

@@ -138,6 +138,13 @@ export class SimulatedCluster {
   #makeFiles(): readonly ToyFile[] {
     const random = this.stream("files");
     const { nodes, files, gone, hasPrivateFiles, maxFileLeaves, otherVersions } = this.options;
+    if (this.options.searches > 0)
+      return Array.from({ length: 2 * files }, (_, index) => ({
+        source: "web",
+        path: `access-${index}.log`,
+        node: nodeId(`n${random.integer(otherVersions, nodes - 1)}`),
+        sizeBytes: random.integer(1, Math.ceil(maxFileLeaves / 2)) * LEAF_BYTES - random.integer(0, 1000),
+      }));
     // The node that fails permanently is usually the last one, so its files are the ones that go missing.
     const holder = (): number => (gone > 0 && random.chance(0.5) ? nodes - 1 : random.integer(0, nodes - 1));
     return Array.from({ length: files }, (_, index) => ({
@@ -188,6 +195,7 @@ export class SimulatedCluster {
         threads: random.integer(1, 4),
         incarnationOf: this.mutation.incarnationOf ?? ((generation) => generation * INCARNATIONS_PER_GENERATION),
         decorate: ports,
+        plansSources: this.options.searches > 0,
       });
     });
   }
@@ -199,12 +207,13 @@ export class SimulatedCluster {
     if (skewMs > 0) this.tally.add("skewMs");
     const isOther = index < otherVersions;
     if (isOther) this.tally.add("otherVersions");
+    const sources = this.sources.files.some(({ node }) => node === `n${index}`) ? [{ name: "web", shared: false }] : [];
     const semantics = isOther ? SEMANTICS_VERSION + 1 : SEMANTICS_VERSION;
     return {
       random: this.stream(`node ${index}`),
       lateness: this.stream(`lateness ${index}`),
       skewMs: skew,
-      description: { zone: zones === 0 ? "" : `z${index % zones}` },
+      description: { zone: zones === 0 ? "" : `z${index % zones}`, ...(this.options.searches > 0 && { sources }) },
       disk: new SimulatedDisk(this.time, this.stream(`disk ${index}`), { fsyncMs, tornWrites, ...this.mutation.disk }),
       semantics,
       ...(this.mutation.saysAnyVersion === true && { reportedSemantics: SEMANTICS_VERSION }),

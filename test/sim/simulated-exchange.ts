@@ -157,7 +157,7 @@ export class SimulatedExchange implements Exchange {
       events.reply(reply);
     };
     const keepAlive = this.#process.guard(() => {
-      if (this.#time.nowMs - heardMs >= CHANNEL_KEEPALIVE_MS) end("unreachable");
+      if (this.#time.nowMs >= heardMs + CHANNEL_KEEPALIVE_MS) end("unreachable");
       else if (!isOver) this.#time.schedule(heardMs + CHANNEL_KEEPALIVE_MS - this.#time.nowMs, keepAlive);
     });
     this.#time.schedule(CHANNEL_KEEPALIVE_MS, keepAlive);

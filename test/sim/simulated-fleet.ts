@@ -13,11 +13,8 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "
 import { inMemory } from "../../src/job/result.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
-import type { NodeDriver } from "../../src/node/driver/node-driver.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { FinishedJob } from "../../src/node/node-service.js";
-import { SmallQueries } from "../../src/node/small/small-queries.js";
-import { planningPorts } from "../../src/planner/planning-ports.js";
 import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { PeerNetworkHandlers } from "../../src/ports/peer-network.js";
 import { RandomStream } from "../support/random-stream.js";
@@ -85,9 +82,6 @@ export class SimulatedFleet {
   readonly traffic = new FleetTraffic();
   readonly network: SimulatedNetwork;
   readonly #handlers = new Map<NodeId, PeerNetworkHandlers>();
-  readonly #attach = new Map<NodeId, (driver: NodeDriver) => void>();
-  /** Those of each member's latest generation. */
-  readonly smallQueries = new Map<NodeId, SmallQueries>();
   readonly files: readonly ToyFile[];
   readonly nodes: readonly SimulatedNode[];
   /** The name of the file of each finished scan. */
@@ -133,8 +127,8 @@ export class SimulatedFleet {
             zone: `zone-${index % zones}`,
             revisions: hasOldMember && index === members - 1 ? OLD_REVISIONS : OWN_REVISIONS,
           },
-          decorate: (ports) => this.#decorate(ports, { id, zone: `zone-${index % zones}`, threads: 2 }),
-          onDriver: (driver) => this.#attach.get(id)?.(driver),
+          decorate: (ports) => this.#decorate(ports, { id }),
+          plansSources: true,
         }),
     );
     for (const node of this.nodes) node.start();
@@ -151,7 +145,7 @@ export class SimulatedFleet {
     }
   }
 
-  #decorate(ports: DriverPorts, self: Pick<Member, "id" | "zone" | "threads">): DriverPorts {
+  #decorate(ports: DriverPorts, self: Pick<Member, "id">): DriverPorts {
     const { catalog: sources, peerNetwork } = ports;
     assert(peerNetwork !== null, "a simulated node has a network");
     const open = sources.open.bind(sources);
@@ -167,19 +161,7 @@ export class SimulatedFleet {
       this.#handlers.set(self.id, handlers);
       peerNetwork.start({ ...handlers, onMessage: counted(handlers.onMessage), onGossip: counted(handlers.onGossip) });
     };
-    const all = {
-      ...ports,
-      exchange,
-      peerNetwork: { ...peerNetwork, start },
-      ...planningPorts(self, { ...ports, sources, exchange }),
-    };
-    this.#attach.set(self.id, (node) => {
-      this.smallQueries.set(
-        self.id,
-        node.withSmallQueries((driver) => new SmallQueries({ ...all, driver, secret: () => "" })),
-      );
-    });
-    return all;
+    return { ...ports, exchange, peerNetwork: { ...peerNetwork, start } };
   }
 
   /** Submits a new count to a member, and waits up to `limitMs` of simulated time for its result. */

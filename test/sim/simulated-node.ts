@@ -9,6 +9,9 @@ import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
+import { SmallQueries } from "../../src/node/small/small-queries.js";
+import { planningPorts } from "../../src/planner/planning-ports.js";
+import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { RandomStream } from "../support/random-stream.js";
 import { type ExchangeServers, SimulatedExchange } from "./simulated-exchange.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
@@ -43,8 +46,8 @@ export interface NodeSetup {
   readonly incarnationOf: (generation: number) => number;
   /** Wraps the ports of a generation, for example to observe the calls. */
   readonly decorate?: (ports: DriverPorts, self: NodeId) => DriverPorts;
-  /** Called before the driver of a generation starts. */
-  readonly onDriver?: (driver: NodeDriver) => void;
+  /** Whether it runs the production planner and small queries, instead of the toy planner. */
+  readonly plansSources?: boolean;
 }
 
 /** The name in its credentials. */
@@ -56,6 +59,7 @@ export class SimulatedNode {
   readonly id: NodeId;
   readonly process: SimulatedProcess;
   driver: NodeDriver | undefined;
+  small: SmallQueries | undefined;
   /** The number of starts. */
   lives = 0;
   /** It crashed and is never restarted. */
@@ -125,7 +129,7 @@ export class SimulatedNode {
     this.lives += 1;
     const toy = this.#toyOptions();
     this.#exchange = new SimulatedExchange(id, this.#setup.time, network, this.process, this.#setup.servers);
-    const ports: DriverPorts = {
+    const made: DriverPorts = {
       clock: toy.clock,
       random,
       peerNetwork: network.peerNetwork(id),
@@ -135,33 +139,42 @@ export class SimulatedNode {
       catalog: new ToyCatalog(toy),
       planner: new ToyPlanner(toy),
     };
-    this.driver = new NodeDriver(this.#setup.decorate?.(ports, id) ?? ports, {
-      self: {
-        id,
-        name: id,
-        incarnation: incarnationOf(this.lives),
-        listen: addressOf(id),
-        grpc: `${id}:7401`,
-        http: `${id}:7402`,
-        threads,
-        zone: "",
-        sources: [{ name: "web", shared: true }],
-        protocolVersion: PROTOCOL_VERSION,
-        semanticsVersion: this.#setup.reportedSemantics ?? this.semantics,
-        revisions: { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 },
-        ...this.#setup.description,
+    const ports = this.#setup.decorate?.(made, id) ?? made;
+    const planning = this.#setup.plansSources
+      ? planningPorts({ id, zone: this.zone, threads }, { ...ports, sources: ports.catalog })
+      : undefined;
+    this.driver = new NodeDriver(
+      { ...ports, ...planning },
+      {
+        self: {
+          id,
+          name: id,
+          incarnation: incarnationOf(this.lives),
+          listen: addressOf(id),
+          grpc: `${id}:7401`,
+          http: `${id}:7402`,
+          threads,
+          zone: "",
+          sources: [{ name: "web", shared: true }],
+          protocolVersion: PROTOCOL_VERSION,
+          semanticsVersion: this.#setup.reportedSemantics ?? this.semantics,
+          revisions: planning ? OWN_REVISIONS : { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 },
+          ...this.#setup.description,
+        },
+        seeds,
+        ...(this.#setup.all && { cluster: CLUSTER, epoch: this.#epoch }),
+        protocol,
+        scanSlots: 2,
+        isDurable: true,
+        onRetired: () => {
+          this.isRetired = true;
+          this.leave();
+        },
       },
-      seeds,
-      ...(this.#setup.all && { cluster: CLUSTER, epoch: this.#epoch }),
-      protocol,
-      scanSlots: 2,
-      isDurable: true,
-      onRetired: () => {
-        this.isRetired = true;
-        this.leave();
-      },
-    });
-    this.#setup.onDriver?.(this.driver);
+    );
+    this.small =
+      planning &&
+      this.driver.withSmallQueries((driver) => new SmallQueries({ ...ports, ...planning, driver, secret: () => "" }));
     this.driver.start();
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterSimulation } from "./cluster-simulation.js";
+import { simulate, WITH_SEARCHES } from "./search-simulation.js";
 import { Tally } from "./tally.js";
 
 const SEEDS = 300;
@@ -14,6 +15,14 @@ describe("A simulated cluster", () => {
       const run = new ClusterSimulation(seed).run();
       const replay = `npm run sim -- --seed ${seed} --trace; trace ${run.traceHash}, ${JSON.stringify(run.options)}`;
       expect(run.failure, replay).toBeUndefined();
+      tally.addAll(run.tally);
+    }
+  });
+
+  it("answers searches exactly, or names what they lack", () => {
+    for (let seed = 1; seed <= 2 * BATCH; seed += 1) {
+      const run = simulate(seed, {}, WITH_SEARCHES);
+      expect(run.failure, `npm run sim -- --seed ${seed}`).toBeUndefined();
       tally.addAll(run.tally);
     }
   });

@@ -6,8 +6,9 @@ import { jobIdOf } from "../../src/job/request.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
 import { VertexKeys } from "../../src/job/vertex-key.js";
 import { QUERY_LIMITS } from "../../src/node/small/limits.js";
-import { FleetSearch, searchRequest } from "./fleet-search.js";
+import { FleetSearch } from "./fleet-search.js";
 import { SimulatedFleet } from "./simulated-fleet.js";
+import { searchRequest } from "./simulated-snapshot.js";
 
 const COUNT = "SELECT _raw, count(*) FROM 'web:**' GROUP BY 1";
 
@@ -19,7 +20,7 @@ function warmFleet(members: number, filesEach = 3): SimulatedFleet {
   return fleet;
 }
 
-const smallOf = (fleet: SimulatedFleet, index = 0) => fleet.smallQueries.get(fleet.nodes[index].id);
+const smallOf = (fleet: SimulatedFleet, index = 0) => fleet.nodes[index].small;
 const pass = ({ time }: SimulatedFleet, ms: number) => time.runUntil(time.nowMs + ms);
 
 test.each([3, 17, 60])("With %i members, a search is one request per holder, and computes no key", (members) => {
@@ -150,7 +151,7 @@ test("A query whose client has gone stops on all holders", () => {
   expect(smallOf(fleet, 29).isServing).toBe(true);
   withdraw();
   pass(fleet, 5000);
-  expect([fleet.scanned, [...fleet.smallQueries.values()].some(({ isServing }) => isServing)]).toEqual([[], false]);
+  expect([fleet.scanned, fleet.nodes.some(({ small }) => small.isServing)]).toEqual([[], false]);
 });
 
 test("Any member lists a slow query, counts it for its user, and cancels it", () => {

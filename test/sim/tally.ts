@@ -13,6 +13,12 @@ const OUTCOMES = [
   "vertices",
   "slices",
   "parts",
+  "COMPLETED small queries",
+  "INCOMPLETE small queries",
+  "COMPLETED jobs of snapshots",
+  "INCOMPLETE jobs of snapshots",
+  "guessed snapshots",
+  "refuted snapshots",
 ];
 
 export const EXPECTED: readonly string[] = [...FAULT_KINDS, ...FAILPOINTS, ...NUISANCES, ...OUTCOMES];

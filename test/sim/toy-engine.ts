@@ -219,6 +219,7 @@ export class ToyPlanner implements Planner {
 /** Opens shared toy files and this node's private ones. */
 export class ToyCatalog implements SourceCatalog {
   readonly #options: ToyOptions;
+  readonly #sources: ToySources;
   readonly #held: HeldToyFiles;
   /** Paths to report as changed. */
   readonly changed = new Set<string>();
@@ -226,19 +227,21 @@ export class ToyCatalog implements SourceCatalog {
 
   constructor(options: ToyOptions) {
     this.#options = options;
-    this.#held = new HeldToyFiles(sourcesOf(options));
+    this.#sources = sourcesOf(options);
+    this.#held = new HeldToyFiles(this.#sources);
   }
 
   describe({ glob }: { readonly glob: string }, done: (listing: Listing) => void): void {
     const { matches } = compileGlob(glob);
     const own = this.#options.files.filter(({ node, path }) => node === this.#options.self && matches(path));
     done({
-      files: own.map(({ source, path, sizeBytes: size, format = "plain" }) => {
-        const content = { name: nameOf({ source, path }), generation: 0, sizeBytes: size };
+      files: own.map(({ source, path, format = "plain" }) => {
+        const content = this.#sources.named(nameOf({ source, path }));
+        const { sizeBytes: size, mtimeMs } = content;
         const leafDigests = Array.from({ length: Math.ceil(size / LEAF_BYTES) }, (_, leaf) =>
           leafDigest(content, leaf),
         );
-        return { path, size, scanSize: size, sealedSize: size, mtimeMs: 1, format, leafDigests };
+        return { path, size, scanSize: size, sealedSize: size, mtimeMs, format, leafDigests };
       }),
     });
   }

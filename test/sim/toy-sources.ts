@@ -36,6 +36,8 @@ export const leafDigest = ({ name, generation }: ToyContent, leaf: number): Dige
 
 export class ToySources {
   readonly files: readonly ToyFile[];
+  /** The content that files had before each change, and when it ended. */
+  readonly #past: (ToyContent & { readonly untilMs: number })[] = [];
   readonly #inodes: Inode[] = [];
   readonly #names = new Map<string, Inode>();
   /** When each file was last modified other than by appending. */
@@ -63,7 +65,13 @@ export class ToySources {
     return this.#changedAtMs.get(name) ?? Number.NEGATIVE_INFINITY;
   }
 
+  /** Returns each content that a file has had since that time. */
+  versionsSince(name: string, sinceMs: number): readonly ToyContent[] {
+    return [...this.#past.filter((past) => past.name === name && past.untilMs >= sinceMs), { ...this.named(name) }];
+  }
+
   append(name: string, bytes: number, nowMs: number): void {
+    this.#past.push({ ...this.named(name), untilMs: nowMs });
     const inode = this.named(name);
     inode.sizeBytes += bytes;
     inode.mtimeMs = nowMs;
@@ -71,6 +79,7 @@ export class ToySources {
 
   /** Replaces the file with a new one, which may be shorter or longer. */
   rotate(name: string, sizeBytes: number, nowMs: number): void {
+    this.#past.push({ ...this.named(name), untilMs: nowMs });
     this.#create(name, sizeBytes, this.named(name).generation + 1, nowMs);
     this.#changedAtMs.set(name, nowMs);
   }
@@ -86,6 +95,7 @@ export class ToySources {
 
   #change(name: string, nowMs: number): Inode {
     const inode = this.named(name);
+    this.#past.push({ ...inode, untilMs: nowMs });
     inode.generation += 1;
     inode.mtimeMs = nowMs;
     this.#changedAtMs.set(name, nowMs);

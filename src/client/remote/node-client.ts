@@ -119,7 +119,8 @@ export interface SmallCall {
     | {
         readonly key: string;
         readonly request: JobRequest;
-        readonly state: Buffer | undefined;
+        readonly state: Uint8Array | undefined;
+        readonly isForJobs: boolean;
         readonly mayGuess: boolean;
       }
     | undefined;
@@ -127,8 +128,7 @@ export interface SmallCall {
 
 export interface SmallCallEvents {
   readonly signal?: AbortSignal | undefined;
-  readonly onOpened?: (snapshot: OpenedSnapshot) => void;
-  readonly onState?: (state: Buffer) => void;
+  readonly onSnapshot?: (part: { readonly opened: OpenedSnapshot } | { readonly state: Uint8Array }) => void;
 }
 
 /** `opened` answers a call without a request. A node before 0.6 has `declined`. */
@@ -197,10 +197,10 @@ export class NodeClient {
     });
   }
 
-  /** Runs a small query. `onOpened` is called first if the call opens its snapshot, even if the query then fails. */
+  /** Runs a small query. `onSnapshot` is called first if the call opens its snapshot, even if the query then fails. */
   query(
     { clientKey, request, snapshot }: SmallCall,
-    { signal, onOpened, onState }: SmallCallEvents = {},
+    { signal, onSnapshot }: SmallCallEvents = {},
   ): Promise<SmallAnswer> {
     const call = this.#jobs.query({
       clientKey,
@@ -208,7 +208,7 @@ export class NodeClient {
       snapshot: snapshot && {
         ...snapshot,
         request: requestToWire(snapshot.request),
-        state: snapshot.state ?? Buffer.alloc(0),
+        state: Buffer.from(snapshot.state ?? []),
       },
     });
     const cancel = (): void => call.cancel();
@@ -219,8 +219,8 @@ export class NodeClient {
       readStream(
         call,
         ({ part }) => {
-          if (part?.$case === "opened") onOpened?.(openedFromWire(part.value));
-          if (part?.$case === "state") onState?.(part.value);
+          if (part?.$case === "opened") onSnapshot?.({ opened: openedFromWire(part.value) });
+          if (part?.$case === "state") onSnapshot?.({ state: part.value });
           if (part?.$case === "result") collected.push(part.value);
           if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
         },

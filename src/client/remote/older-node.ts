@@ -2,7 +2,7 @@
 
 import { packageVersion } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
-import { isCurrent, outdatedMembers, PREVIOUS_RELEASE, remedyFor, type VersionedMember } from "../../job/releases.js";
+import { isCurrent, isOutdated, outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { RoamingClient } from "./roaming-client.js";
 
@@ -10,11 +10,12 @@ import type { RoamingClient } from "./roaming-client.js";
  * Throws if an outdated member makes the node plan for that member's release, which may misread the SQL of this client. A node
  * of this release leaves such members out instead.
  */
-export async function refuseOutdatedPlanner(client: RoamingClient, members: readonly VersionedMember[]): Promise<void> {
+export async function refuseOutdatedPlanner(client: RoamingClient): Promise<void> {
+  const { self, members } = await client.cluster();
   const outdated = outdatedMembers(members);
-  if (outdated.length === 0) return;
-  const cluster = await client.cluster();
-  if (cluster.members.some((member) => member.id === cluster.self && isCurrent(member))) return;
+  if (outdated.length === 0 || members.some((member) => member.id === self && isCurrent(member))) return;
+  if (members.some((member) => member.id === self && isOutdated(member)))
+    throw await olderNodeError(client, "run this command");
   const problem = `the node at ${client.address} plans for a version older than ${PREVIOUS_RELEASE}, which this client does not support`;
   throw new CommandError(EXIT.failed, `${problem}; ${safeText(remedyFor(outdated))}`);
 }
@@ -32,7 +33,7 @@ export async function refuseOlderFields(client: RoamingClient, format: string | 
 const checkedClients = new WeakSet<RoamingClient>();
 
 /** Names the versions of the node and of this client. `action` completes "which cannot …". */
-export async function olderNodeError(client: RoamingClient, action: string): Promise<CommandError> {
+async function olderNodeError(client: RoamingClient, action: string): Promise<CommandError> {
   const cluster = await client.cluster().catch(() => undefined);
   const version = cluster?.members.find(({ id }) => id === cluster.self)?.version;
   const theirs = version ? `version ${safeText(version)}` : "an older version";

@@ -1,18 +1,15 @@
 /** A snapshot of a cluster's source: each query continues the previous one, so all read the files that the first found. */
 
 import { type Note, noMatchNote } from "../../job/note.js";
-import { queryErrorOf } from "../../job/query-error-details.js";
 import type { SnapshotFacts } from "../../planner/snapshot-facts.js";
-import { parseSuppliedFields, SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import { withClockNote } from "./client-clock.js";
 import { queryResultOf } from "./job-result.js";
 import { type JobQuery, jobRequestOf } from "./jobs.js";
 import { NodeClientError, type ResultOfJob } from "./node-client.js";
-import { olderNodeError, refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
-import { JobSeries, maySkipJobs, SmallSeries } from "./small-queries.js";
+import { SnapshotCalls } from "./small-queries.js";
 
 /** Nodes refuse longer titles. */
 const MAX_TITLE_BYTES = 256;
@@ -50,68 +47,22 @@ export async function withRemoteSnapshot<Output>(
   use: (snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
   const title = titleOf(label, options.inputs.join(" "));
-  const { needsNoKeys = false, seekMs: sinceMs, mayRepeatUse = false } = options;
+  const { needsNoKeys = false, seekMs: sinceMs } = options;
   const listing = {
     sql: `SELECT ${needsNoKeys ? "1" : "*"} FROM logs LIMIT 1`,
     title,
     ...(sinceMs !== undefined && { seek: { sinceMs } }),
   };
-  const small = maySkipJobs(options)
-    ? new SmallSeries(client, options, await jobRequestOf(client, options, listing))
-    : undefined;
-  const useSmall = (series: SmallSeries, facts: SnapshotFacts): Promise<Output> =>
-    use(snapshotOf(client, options, facts, (query) => series.run({ ...query, title })));
-  let opened = await small?.open(mayRepeatUse);
-  if (small !== undefined && opened?.isGuess === true) {
-    const attempt = useSmall(small, opened.facts);
+  const calls = new SnapshotCalls(client, options, await jobRequestOf(client, options, listing));
+  for (;;) {
+    const attempt = use(snapshotOf(client, options, await calls.open(), (query) => calls.run({ ...query, title })));
     const hasFailedOnNode = await attempt.then(
       () => false,
       (error: unknown) => error instanceof NodeClientError,
     );
-    if (!small.isGuessWrong && (hasFailedOnNode || small.opened?.isGuess === false)) return await attempt;
-    opened = await small.open(false);
+    // If the files could not be listed, a second attempt would fail in the same way.
+    if ((hasFailedOnNode && calls.machine.state === "guessed") || !calls.machine.dropGuess()) return await attempt;
   }
-  if (small !== undefined && opened !== undefined) return await useSmall(small, opened.facts);
-  return await use(await snapshotOfJobs(client, options, title));
-}
-
-/** The first job finds the fields. It works with nodes of every release. */
-async function snapshotOfJobs(client: RoamingClient, options: ClientOptions, title: string): Promise<Snapshot> {
-  const series = new JobSeries(client, options);
-  const run: Run = async (request) => {
-    const job = await series.run({ ...request, title });
-    if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
-    throw await olderNodeError(client, "combine queries in one job");
-  };
-  const firstRow = (showsAll: boolean, sinceMs?: number): Promise<ResultOfJob> =>
-    run({
-      sql: `SELECT "${SUPPLIED_FIELDS}"${showsAll ? ", *" : ""} FROM logs LIMIT 1`,
-      ...(sinceMs !== undefined && { seek: { sinceMs } }),
-    }).catch(async (error: unknown) => {
-      throw queryErrorOf(error)?.column === SUPPLIED_FIELDS ? await olderNodeError(client, "run this command") : error;
-    });
-  const { needsNoKeys = false, seekMs } = options;
-  const startedMs = performance.now();
-  const first = await firstRow(!needsNoKeys, seekMs);
-  const { bytesTotal: bytes, holdersTotal: holders, sources } = first.status;
-  let { table } = first;
-  // The time range may leave no row. This aggregate has one, and reads nothing.
-  if (table.rows.length === 0 && bytes > 0)
-    ({ table } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", count(*) FROM records() WHERE _offset < 0` }));
-  else if (table.rows.length === 0 && needsNoKeys) ({ table } = await firstRow(true));
-  const members = await client.membersSince(startedMs);
-  await refuseOutdatedPlanner(client, members);
-  const [[listed] = []] = table.rows;
-  // Without any row, only the columns of the result are known.
-  const supplied: readonly string[] =
-    typeof listed === "string" ? JSON.parse(listed) : table.columns.slice(1).map(({ name }) => name);
-  const { fields, traits } = parseSuppliedFields(supplied);
-  return snapshotOf(client, options, { fields: [...fields], traits, bytes, holders, sources }, async (request) => {
-    const job = await run(request);
-    // The client may have moved to another node.
-    await refuseOutdatedPlanner(client, members);
-    return job;
-  });
 }
 
 function snapshotOf(

@@ -71,7 +71,6 @@ export class RoamingClient {
   #current: NodeCalls;
   #hasResponded = false;
   #discovery: Promise<void> | undefined;
-  #discovered: { readonly members: readonly ListedMember[]; readonly atMs: number } | undefined;
 
   /** Connects on the first call. Throws a RangeError unless the address is `HOST:PORT`. */
   constructor(address: string, others: readonly string[] = [], access: NodeAccess = OVER_GRPC) {
@@ -115,13 +114,6 @@ export class RoamingClient {
     const members = await this.#call((node) => node.members());
     this.#access.learn?.(members);
     return members;
-  }
-
-  /** Like {@link members}, but accepts a list that has arrived since this time of `performance.now()`. */
-  async membersSince(sinceMs: number): Promise<readonly ListedMember[]> {
-    return this.#discovered !== undefined && this.#discovered.atMs >= sinceMs
-      ? this.#discovered.members
-      : await this.members();
   }
 
   async cluster(all = false): Promise<ListedCluster> {
@@ -242,7 +234,6 @@ export class RoamingClient {
     this.#discovery ??= this.#current.members().then(
       (members) => {
         this.#hasResponded = true;
-        this.#discovered = { members, atMs: performance.now() };
         this.#access.learn?.(members);
         const alive = members.filter((member) => member.state === "alive" && member.grpc !== this.#current.address);
         this.#others = [...new Set([...alive.map((member) => member.grpc), ...this.#others])];

@@ -2,21 +2,17 @@
 
 import { randomUUID } from "node:crypto";
 import type { JobRequest } from "../../job/request.js";
-import type { OpenedSnapshot, SnapshotFacts } from "../../planner/snapshot-facts.js";
+import type { SnapshotFacts } from "../../planner/snapshot-facts.js";
+import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions } from "../query-client.js";
 import { type JobQuery, jobRequestOf, runJob, runRequest } from "./jobs.js";
-import { NodeClientError, type ResultOfJob, type SmallAnswer } from "./node-client.js";
+import { NodeClientError, type ResultOfJob, type SmallCall } from "./node-client.js";
+import { refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
+import { MAX_STEPS, SnapshotMachine, type SnapshotReply, type SnapshotStep } from "./snapshot-machine.js";
 
 /** Searches, console pages and MCP ask for an answer now, rather than for a job that someone can wait for or look up later. */
-export const maySkipJobs = ({
-  dropsHolders,
-  clientKey,
-  durability,
-  priority,
-  waitMs = 0,
-  observer,
-}: ClientOptions): boolean =>
+const maySkipJobs = ({ dropsHolders, clientKey, durability, priority, waitMs = 0, observer }: ClientOptions): boolean =>
   dropsHolders === true && (clientKey ?? durability ?? priority ?? observer?.onJob) === undefined && waitMs === 0;
 
 export async function runSingleQuery(
@@ -31,121 +27,99 @@ export async function runSingleQuery(
   return typeof answer === "string" ? await runRequest(client, options, query, request, clientKey) : answer;
 }
 
-/** Runs the queries of a snapshot as jobs, each of which continues the previous one. */
-export class JobSeries {
-  readonly #client: RoamingClient;
-  readonly #options: ClientOptions;
-  #previous: Pick<JobRequest, "continues" | "series"> = {};
-
-  constructor(client: RoamingClient, options: ClientOptions) {
-    this.#client = client;
-    this.#options = options;
-  }
-
-  get hasStarted(): boolean {
-    return this.#previous.series !== undefined;
-  }
-
-  /** `small` is the query that the job takes over from, with the snapshot that the first job continues. */
-  async run(
-    query: JobQuery,
-    small?: { readonly request: JobRequest; readonly clientKey: string },
-  ): Promise<ResultOfJob> {
-    const continued = { ...query, ...this.#previous };
-    const job = await (small === undefined
-      ? runJob(this.#client, this.#options, continued)
-      : runRequest(this.#client, this.#options, { ...small.request, ...query }, small.request, small.clientKey));
-    this.#previous = { continues: job.status.id, series: this.#previous.series ?? job.status.id };
-    return job;
-  }
-}
-
-/** The queries of a snapshot were written for facts that have turned out to be wrong. */
+/** Ends the code that has written its queries for a wrong guess. */
 class WrongGuess extends Error {}
 
-/** Only the choice between equivalent queries depends on the size of a snapshot, so a guess may be off by this factor. */
-const SIZE_TOLERANCE = 2;
-
-const haveSameLogs = (guess: SnapshotFacts, facts: SnapshotFacts): boolean =>
-  JSON.stringify({ ...guess, bytes: 0, files: 0 }) === JSON.stringify({ ...facts, bytes: 0, files: 0 }) &&
-  guess.bytes > 0 === facts.bytes > 0;
-
-const haveSimilarSizes = (guess: SnapshotFacts, facts: SnapshotFacts): boolean =>
-  Math.max(guess.bytes, facts.bytes) <= SIZE_TOLERANCE * Math.min(guess.bytes, facts.bytes);
-
-/** Runs the queries of a snapshot as small ones. Once one needs a job, the rest continue that job. */
-export class SmallSeries {
-  /** Undefined until {@link open} has succeeded. */
-  opened: OpenedSnapshot | undefined;
-  /** While it is set, every query throws {@link WrongGuess}. */
-  isGuessWrong = false;
+/** Carries out the steps of a {@link SnapshotMachine}. */
+export class SnapshotCalls {
+  readonly machine: SnapshotMachine;
   readonly #client: RoamingClient;
   readonly #options: ClientOptions;
-  readonly #jobs: JobSeries;
-  readonly #key = randomUUID();
-  readonly #listing: JobRequest;
-  #state: Buffer | undefined;
+  readonly #snapshot: { readonly key: string; readonly request: JobRequest; readonly isForJobs: boolean };
 
   /** `listing` is the query for which the files are listed. */
   constructor(client: RoamingClient, options: ClientOptions, listing: JobRequest) {
+    const { mayRepeatUse = false, waitMs = 0 } = options;
     this.#client = client;
     this.#options = options;
-    this.#jobs = new JobSeries(client, options);
-    this.#listing = listing;
-  }
-
-  /** Returns undefined if the node runs no small queries. After a wrong guess, it returns the snapshot that has shown that. */
-  async open(mayGuess: boolean): Promise<OpenedSnapshot | undefined> {
-    const answer = this.opened?.isGuess === false ? "opened" : await this.#call(randomUUID(), undefined, { mayGuess });
-    this.isGuessWrong = false;
-    return answer === "declined" ? undefined : this.opened;
-  }
-
-  async run(query: JobQuery, mayRetry = true): Promise<ResultOfJob> {
-    if (this.isGuessWrong) throw new WrongGuess();
-    if (this.#jobs.hasStarted) return await this.#jobs.run(query);
-    const [clientKey, request] = [randomUUID(), await jobRequestOf(this.#client, this.#options, query)];
-    query.signal?.throwIfAborted();
-    const isForJob = this.opened?.runsJobs === true && mayRetry;
-    const answer = isForJob ? "job" : await this.#callAndCheck(clientKey, request, query);
-    if (typeof answer !== "string") return answer;
-    if (this.opened?.isGuess !== false) throw new WrongGuess();
-    const continued = answer === "job" ? { ...request, continues: this.opened.id } : request;
-    return await this.#jobs.run(query, { request: continued, clientKey }).catch((error: unknown) => {
-      // The node that had the snapshot may have failed. Another one takes it over.
-      if (mayRetry && error instanceof NodeClientError && error.reason === "INVALID_ARGUMENT")
-        return this.run(query, false);
-      throw error;
+    this.#snapshot = { key: randomUUID(), request: listing, isForJobs: !maySkipJobs(options) };
+    this.machine = new SnapshotMachine({
+      mayGuess: mayRepeatUse && maySkipJobs(options),
+      waits: waitMs > 0,
+      hasStartTime: listing.seek !== undefined,
     });
   }
 
-  /** Throws {@link WrongGuess} if the call has listed other logs than were guessed, whether or not its query failed. */
-  async #callAndCheck(clientKey: string, request: JobRequest, query: JobQuery): Promise<SmallAnswer> {
-    const guess = this.opened?.isGuess === true ? this.opened.facts : undefined;
-    const calling = this.#call(clientKey, request, query);
-    const answer = await calling.catch(() => "failed");
-    if (guess !== undefined && this.opened?.isGuess === false) {
-      const { facts } = this.opened;
-      // The size of kept logs depends on the time range. With a start time, it decides nothing once the first query is answered.
-      const isSizeNeeded = typeof answer === "string" || this.#listing.seek === undefined;
-      this.isGuessWrong = !haveSameLogs(guess, facts) || (isSizeNeeded && !haveSimilarSizes(guess, facts));
+  async open(): Promise<SnapshotFacts> {
+    for (let steps = 0; this.machine.facts === undefined; steps += 1) {
+      const step = this.#next(steps);
+      await (step.kind === "call" ? this.#call(step, { clientKey: randomUUID() }) : this.#wait());
     }
-    if (this.isGuessWrong) throw new WrongGuess();
-    return await calling;
+    return this.machine.facts;
   }
 
-  #call(
-    clientKey: string,
-    request: JobRequest | undefined,
-    { signal, mayGuess = false }: { readonly signal?: AbortSignal; readonly mayGuess?: boolean },
-  ): Promise<SmallAnswer> {
-    const snapshot = { key: this.#key, request: this.#listing, state: this.#state, mayGuess };
-    const onOpened = (opened: OpenedSnapshot): void => {
-      this.opened = opened;
+  async run(query: JobQuery): Promise<ResultOfJob> {
+    const call = { clientKey: randomUUID(), request: await jobRequestOf(this.#client, this.#options, query) };
+    for (let steps = 0; ; steps += 1) {
+      query.signal?.throwIfAborted();
+      const step = this.#next(steps);
+      let result: ResultOfJob | undefined;
+      if (step.kind === "rewrite") throw new WrongGuess();
+      if (step.kind === "wait") await this.#wait(query.signal);
+      if (step.kind === "call") result = await this.#call(step, call, query.signal);
+      if (step.kind === "submit") result = await this.#submit(step, call, query, steps < MAX_STEPS / 2);
+      if (result !== undefined && this.machine.state !== "refuted") return result;
+    }
+  }
+
+  #next(steps: number): SnapshotStep {
+    if (steps < MAX_STEPS) return this.machine.next();
+    const problem = `the node at ${this.#client.address} keeps losing contact with the nodes that have these logs`;
+    throw new CommandError(EXIT.failed, `${problem}; run logmr doctor, and try again`);
+  }
+
+  async #wait(signal?: AbortSignal): Promise<void> {
+    const { request } = this.#snapshot;
+    await refuseOutdatedPlanner(this.#client);
+    await runRequest(this.#client, this.#options, { sql: request.sql, ...(signal && { signal }) }, request);
+    this.machine.waited();
+  }
+
+  async #call(
+    { state, mayGuess }: Extract<SnapshotStep, { kind: "call" }>,
+    call: SmallCall,
+    signal?: AbortSignal,
+  ): Promise<ResultOfJob | undefined> {
+    let reply: SnapshotReply = { kind: "failed" };
+    const onSnapshot = (part: Partial<SnapshotReply>): void => {
+      reply = { ...reply, ...part };
     };
-    const onState = (state: Buffer): void => {
-      this.#state = state;
-    };
-    return this.#client.query({ clientKey, request, snapshot }, { signal, onOpened, onState });
+    try {
+      const snapshot = { ...this.#snapshot, state, mayGuess };
+      const answer = await this.#client.query({ ...call, snapshot }, { signal, onSnapshot });
+      onSnapshot({ kind: typeof answer === "string" ? answer : "result" });
+      return typeof answer === "string" ? undefined : answer;
+    } finally {
+      this.machine.replied(reply);
+    }
+  }
+
+  async #submit(
+    { fields }: Extract<SnapshotStep, { kind: "submit" }>,
+    { clientKey, request }: { readonly clientKey: string; readonly request: JobRequest },
+    query: JobQuery,
+    mayRetry: boolean,
+  ): Promise<ResultOfJob | undefined> {
+    try {
+      const continued = { ...request, ...fields };
+      const job = await runRequest(this.#client, this.#options, { ...query, ...fields }, continued, clientKey);
+      this.machine.jobEnded(job.status.id);
+      return job;
+    } catch (error) {
+      const isRefused = error instanceof NodeClientError && error.reason === "INVALID_ARGUMENT";
+      if (!isRefused || !mayRetry || fields.series !== undefined) throw error;
+      this.machine.handoverLost();
+      return undefined;
+    }
   }
 }

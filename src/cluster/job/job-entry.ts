@@ -48,8 +48,6 @@ export interface JobEntry {
   changedAtMs: number;
   /** The requested durability, cached because every tick needs it and decoding the record is expensive. */
   durability: number;
-  /** See `Manifest.isTransient`. */
-  isTransient: boolean;
   /** The version visible to clients and peers. A terminal record becomes visible only once it is replicated. */
   shown: JobRecord;
   /** Whether this node stores and replicates the record. Otherwise it only works on the job. */
@@ -115,7 +113,6 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     record,
     changedAtMs: nowMs,
     durability,
-    isTransient: record.manifest.isTransient === true,
     shown: record,
     kept: false,
     isOriginator: false,
@@ -190,7 +187,6 @@ export const requiredReplicas = (entry: JobEntry, view: View, protocol: Protocol
 
 /** Returns the nodes that should store the record and have not refused it. */
 function ableNodes(entry: JobEntry, view: View, protocol: Protocol): readonly NodeId[] {
-  if (entry.isTransient) return [];
   const targets = new Set([view.self, ...successorsOf(entry.id, view, replicaTargets(entry, protocol))]);
   return [...targets].filter((id) => !entry.refusals.has(id) && !isEphemeral(id, view));
 }
@@ -226,7 +222,7 @@ export const isTimeDependent = (entry: JobEntry): boolean =>
  * only once. Such jobs fill most of the table, so repairing them would slow down queries after every failure and restart.
  */
 export function isUnderReplicated(entry: JobEntry, view: View): boolean {
-  if (!entry.kept || entry.isTransient) return false;
+  if (!entry.kept) return false;
   if (entry.isReadImmediately && !isTimeDependent(entry)) return entry.settledIn === undefined;
   return entry.settledIn !== replicaPlacementKey(view);
 }

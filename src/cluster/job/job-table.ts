@@ -133,13 +133,11 @@ export class JobTable {
     return this.all().every((entry) => !isUnderReplicated(entry, this.view));
   }
 
-  /** Whether only this node has the record or some files of a running job. */
+  /** Whether only this node has some files of a running job. */
   get isNeeded(): boolean {
     const { self } = this.view;
     return this.active().some(
-      (entry) =>
-        isRunning(entry) &&
-        ((entry.isTransient && entry.rootHere) || entry.record.manifest.files.some(({ node }) => node === self)),
+      (entry) => isRunning(entry) && entry.record.manifest.files.some(({ node }) => node === self),
     );
   }
 
@@ -182,13 +180,11 @@ export class JobTable {
 
   #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, progressedAtMs, mergedAtMs }: JobEntry): boolean {
     const { rankDelayMs } = this.#protocol;
-    const { isTransient = false, planner } = record.manifest;
-    if (isTransient && planner === this.view.self) return true;
     const isRootAlive = this.view.members.some((member) => member.id === root && member.state === "alive");
     const isRootActive = isRootAlive && root !== this.view.self && nowMs - beaconAtMs < rankDelayMs;
     // Another root would wait for the same holder.
     if (isRootActive && lacksHolder(record.manifest, this.view)) return false;
-    const isElsewhere = isRootActive || isTransient || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
+    const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const semantics = record.manifest;
     const grownAtMs = Math.max(progressedAtMs, mergedAtMs ?? progressedAtMs);
     return isRootDue({ id, isElsewhere, semantics }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
@@ -222,7 +218,6 @@ export class JobTable {
     if (entry.record === before) return;
     if (isTerminal(before.state)) this.#corrections.add(entry.id, nowMs);
     entry.durability = durabilityOf(entry.record);
-    entry.isTransient = entry.record.manifest.isTransient === true;
     entry.changedAtMs = nowMs;
     entry.sentAtMs.clear();
     entry.offers = undefined;

@@ -7,9 +7,8 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
-import { usesExcerpts } from "../../job/excerpt.js";
 import type { Manifest } from "../../job/manifest.js";
-import { type JobRequest, requestDigest } from "../../job/request.js";
+import { requestDigest } from "../../job/request.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { Protocol } from "../protocol.js";
 import { AbsentHolders } from "./absent-holders.js";
@@ -160,8 +159,7 @@ export class SubmitHandler {
       if (planning === undefined || submit === undefined) continue;
       this.#inProgress.add(id);
       const { jobId, clientKey, request } = submit;
-      if (this.#isInLocalSeries(request)) planning.isUnknown = true;
-      else this.#table.effects.push(...this.#lookups.start(jobId, "successors", this.#table.view, nowMs));
+      this.#table.effects.push(...this.#lookups.start(jobId, "successors", this.#table.view, nowMs));
       this.#table.effects.push({
         kind: "plan",
         jobId,
@@ -170,12 +168,6 @@ export class SubmitHandler {
         waitsForMissing: planning.holders.shouldWait(nowMs),
       });
     }
-  }
-
-  /** The successors would not have such a job, because it is transient. */
-  #isInLocalSeries({ series }: JobRequest): boolean {
-    const first = series && this.#table.get(series)?.record.manifest;
-    return first !== undefined && first.planner === this.#table.view.self && usesExcerpts(first);
   }
 
   /** Each user's jobs are planned one at a time, which gives gossip about that user's other jobs time to arrive. */

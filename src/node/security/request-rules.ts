@@ -79,7 +79,13 @@ const query = message<jobs.JobRequest>({
   repeats: option,
 });
 
-const snapshot = message<jobs.SnapshotRequest>({ key: option, request: query, state: earlierWork, mayGuess: option });
+const snapshot = message<jobs.SnapshotRequest>({
+  key: option,
+  request: query,
+  state: earlierWork,
+  mayGuess: option,
+  isForJobs: option,
+});
 
 const tailQuery = message<tail.TailQuery>({
   inputs: (inputs) => [{ kind: "logs", query: { sql: "SELECT * FROM logs", inputs } }],

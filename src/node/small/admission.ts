@@ -59,8 +59,8 @@ export class Admission {
       this.#running += 1;
       onAdmitted();
     };
-    onEntered(leave);
     queue.add(start);
+    onEntered(leave);
     this.#admit();
     if (!isUrgent && queue.has(start))
       stopTimer = this.#clock.setTimer(maxWaitMs, () => queue.delete(start) && onRefused());

@@ -9,13 +9,12 @@ import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "./admission.js";
 import { combineReplies } from "./combine-replies.js";
+import { Lifetime } from "./lifetime.js";
 import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type Done = (reply: HolderReply) => void;
-/** Adds a function to call if the request is withdrawn. */
-type OnCancel = (cancel: Cancel) => void;
 
 const NO_REPLY: HolderReply = { holders: [], scan: "unscanned" };
 
@@ -31,7 +30,7 @@ export class HolderTree {
   }
 
   /** Calls `done` once, unless the request is withdrawn. The reply omits the holders that did not respond. */
-  ask(request: HolderRequest, done: Done, onCancel: OnCancel): void {
+  ask(request: HolderRequest, done: Done, lifetime: Lifetime): void {
     const { self, members } = this.#ports.driver.view();
     const zones = new Map(request.tasks.length > FAN_OUT ? members.map(({ id, zone }) => [id, zone]) : []);
     const others = request.tasks
@@ -46,8 +45,8 @@ export class HolderTree {
       [...groups, ...own],
       (work, replied: Done) =>
         "holder" in work
-          ? this.#runOwn(request, work, replied, onCancel)
-          : this.#delegate({ ...request, tasks: work }, replied, onCancel),
+          ? this.#runOwn(request, work, replied, lifetime)
+          : this.#delegate({ ...request, tasks: work }, replied, lifetime),
       (replies) => done(combineReplies(replies)),
     );
   }
@@ -55,35 +54,27 @@ export class HolderTree {
   /** Serves the request of another node. */
   serve(request: HolderRequest, events: HolderEvents): Cancel {
     const { clock, driver } = this.#ports;
-    const cancels: Cancel[] = [];
-    let isOver = false;
-    const end = (): void => {
-      if (isOver) return;
-      isOver = true;
-      this.serving -= 1;
-      stopHeartbeat();
-      for (const cancel of cancels) cancel();
-    };
+    const lifetime = new Lifetime();
     const beat = (): void => {
       events.heartbeat();
       stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
     };
     let stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
     this.serving += 1;
-    const onCancel: OnCancel = (cancel) => (isOver ? cancel() : void cancels.push(cancel));
-    const reply: Done = (outcome) => {
-      if (!isOver) events.reply(outcome);
-      end();
-    };
+    lifetime.own(() => {
+      this.serving -= 1;
+      stopHeartbeat();
+    });
+    const reply: Done = lifetime.endWith((outcome) => events.reply(outcome));
     this.ask(
       request,
-      request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, onCancel),
-      onCancel,
+      request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, lifetime),
+      lifetime,
     );
-    return end;
+    return lifetime.end;
   }
 
-  #merge({ header }: HolderRequest, { holders, scan }: HolderReply, done: Done, onCancel: OnCancel): void {
+  #merge({ header }: HolderRequest, { holders, scan }: HolderReply, done: Done, lifetime: Lifetime): void {
     const plan = header && orElse(() => this.#ports.planner.planOfHeader(header), undefined);
     if (typeof scan === "string" || scan.partials.length < 2 || plan === undefined) {
       done({ holders, scan });
@@ -95,29 +86,18 @@ export class HolderTree {
       onDone: (handle: { encoded(): Uint8Array }) => onMerged(handle.encoded()),
       onFailed: () => done({ holders, scan: "too-large" }),
     };
-    onCancel(this.#ports.executor.merge(plan.map, scan.partials, events, { urgency: "small" }));
+    lifetime.own(this.#ports.executor.merge(plan.map, scan.partials, events, { urgency: "small" }));
   }
 
-  #runOwn(request: HolderRequest, task: HolderTask, done: Done, onCancel: OnCancel): void {
-    const own = new OwnTask(this.#ports, request, task);
-    let leave: Cancel = () => undefined;
-    const onAdmitted = (): void =>
-      own.run((reply) => {
-        leave();
-        done(reply);
-      });
+  #runOwn(request: HolderRequest, task: HolderTask, done: Done, lifetime: Lifetime): void {
+    const ofTask = new Lifetime(lifetime);
+    const onAdmitted = (): void => new OwnTask(this.#ports, request, task, ofTask).run(ofTask.endWith(done));
     const onRefused = (): void => done({ holders: [], scan: "busy" });
-    this.#admission.enter({ isUrgent: isEvaluation(request), onAdmitted, onRefused }, (cancel) => {
-      leave = cancel;
-      onCancel(() => {
-        own.cancel();
-        cancel();
-      });
-    });
+    this.#admission.enter({ isUrgent: isEvaluation(request), onAdmitted, onRefused }, ofTask.own);
   }
 
   /** Sends a request to one of its holders. If that fails, the next one serves the rest. */
-  #delegate(request: HolderRequest, done: Done, onCancel: OnCancel): void {
+  #delegate(request: HolderRequest, done: Done, lifetime: Lifetime): void {
     const view = this.#ports.driver.view();
     let relay: Member | undefined;
     for (const { holder } of request.tasks) {
@@ -130,30 +110,24 @@ export class HolderTree {
       return;
     }
     const rest = { ...request, tasks: request.tasks.filter(({ holder }) => holder !== relay.id) };
-    const onFailed = (): void => this.#delegate(rest, (reply) => done(combineReplies([NO_REPLY, reply])), onCancel);
-    onCancel(this.#call(relay, request, (reply) => (reply === "unreachable" ? onFailed() : done(reply))));
+    const onFailed = (): void => this.#delegate(rest, (reply) => done(combineReplies([NO_REPLY, reply])), lifetime);
+    this.#call(relay, request, (reply) => (reply === "unreachable" ? onFailed() : done(reply)), new Lifetime(lifetime));
   }
 
   /**
    * A listing waits for a silent holder until it is declared dead, since the result would lack its logs. Other requests give up
    * sooner, because the query then continues as a job.
    */
-  #call(member: Member, request: HolderRequest, done: (reply: HolderReply | "unreachable") => void): Cancel {
+  #call(
+    member: Member,
+    request: HolderRequest,
+    done: (reply: HolderReply | "unreachable") => void,
+    lifetime: Lifetime,
+  ): void {
     const { clock, driver, exchange } = this.#ports;
     const { pullSilenceMs, idleTickMs } = driver.protocol;
     let silentChecks = 0;
-    let isOver = false;
-    let withdraw: Cancel | undefined;
-    const cancel = (): void => {
-      isOver = true;
-      stopChecking();
-      withdraw?.();
-    };
-    const end: typeof done = (reply) => {
-      if (isOver) return;
-      cancel();
-      done(reply);
-    };
+    const end = lifetime.endWith(done);
     // Counting the checks, rather than the time, does not blame the holder for a stall of this node.
     const check = (): void => {
       silentChecks += 1;
@@ -166,7 +140,7 @@ export class HolderTree {
     const heartbeat = (): void => {
       silentChecks = 0;
     };
-    withdraw = exchange.ask(member, request, { heartbeat, reply: end });
-    return cancel;
+    lifetime.own(() => stopChecking());
+    lifetime.own(exchange.ask(member, request, { heartbeat, reply: end }));
   }
 }

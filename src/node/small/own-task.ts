@@ -12,10 +12,10 @@ import { isRepeated } from "../../planner/choose-spans.js";
 import type { HeldList } from "../../planner/held-lists.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
-import type { Cancel } from "../../ports/clock.js";
 import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
+import type { Lifetime } from "./lifetime.js";
 import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
@@ -26,30 +26,24 @@ export class OwnTask {
   readonly #ports: SmallPorts;
   readonly #request: HolderRequest;
   readonly #task: HolderTask;
-  readonly #cancels: Cancel[] = [];
-  #isCanceled = false;
+  readonly #lifetime: Lifetime;
 
-  constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask) {
+  constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask, lifetime: Lifetime) {
+    this.#lifetime = lifetime;
     this.#ports = ports;
     this.#request = request;
     this.#task = task;
   }
 
-  /** Calls `done` once, unless the task is canceled. */
+  /** `done` must end the lifetime, and ignore later calls. */
   run(done: (reply: HolderReply) => void): void {
     const { action, isOfSnapshot, questions } = this.#request;
     const { holder, lists } = this.#task;
     const { members } = this.#ports.driver.view();
-    const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void => {
-      if (this.#isCanceled) return;
-      this.cancel();
+    const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void =>
       done({ holders: [{ holder, listings }], scan });
-    };
-    const giveUp = (): void => {
-      this.cancel();
-      done({ holders: [], scan: "unscanned" });
-    };
-    this.#cancels.push(this.#ports.clock.setTimer(MAX_TASK_MS, giveUp));
+    const giveUp = (): void => done({ holders: [], scan: "unscanned" });
+    this.#lifetime.own(this.#ports.clock.setTimer(MAX_TASK_MS, giveUp));
     const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
     if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source))) giveUp();
     else if (action === "scan") this.#scan(lists, reply);
@@ -59,19 +53,14 @@ export class OwnTask {
         asked,
         (question, listed: (listing: Listing) => void) =>
           this.#ports.lists.list(question, { isOfSnapshot, members }, listed),
-        (listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings)),
+        this.#lifetime.guard((listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings))),
       );
-  }
-
-  cancel(): void {
-    this.#isCanceled = true;
-    for (const cancel of this.#cancels.splice(0)) cancel();
   }
 
   /** A job can also read a list that is not stored yet, although it then caches nothing. */
   #store(done: () => void): void {
     const { clock, lists } = this.#ports;
-    this.#cancels.push(clock.setTimer(MAX_SCAN_MS, done));
+    this.#lifetime.own(clock.setTimer(MAX_SCAN_MS, done));
     gather<List, void>(
       this.#task.lists,
       ({ entry }, stored) => lists.store(entry, this.#request.submitter, stored),
@@ -102,15 +91,16 @@ export class OwnTask {
       header && lists && computes(header)(driver.self)
         ? orElse(() => planner.planOfHeader(header), undefined)
         : undefined;
-    if (header === undefined || lists === undefined || plan === undefined || this.#isCanceled) {
+    if (header === undefined || lists === undefined || plan === undefined) {
       done("unscanned");
       return;
     }
-    this.#cancels.push(clock.setTimer(MAX_SCAN_MS, () => done("too-large")));
+    this.#lifetime.own(clock.setTimer(MAX_SCAN_MS, () => done("too-large")));
     gather(
       lists,
-      (list, scanned: ScanDone) =>
+      this.#lifetime.guard((list: List, scanned: ScanDone) =>
         this.#scanList(header, plan, list, (scan) => (typeof scan === "string" ? done(scan) : scanned(scan))),
+      ),
       (scans) => done(combineScans(scans)),
     );
   }
@@ -122,9 +112,14 @@ export class OwnTask {
       header.request.ignoresIndexes || hasClauses(list.entry)
         ? undefined
         : orElse(() => indexNeedlesOf(plan.map, scannedFormats({ ...header, files: [] })), undefined);
-    if (held === undefined || this.#isCanceled) done("unscanned");
+    if (held === undefined) done("unscanned");
     else if (needles === undefined) this.#scanFiles(header, list, { ...held, ruledOutBytes: 0 }, done);
-    else lists.narrow(held, needles, (rest) => this.#scanFiles(header, list, { ...held, ...rest }, done));
+    else
+      lists.narrow(
+        held,
+        needles,
+        this.#lifetime.guard((rest) => this.#scanFiles(header, list, { ...held, ...rest }, done)),
+      );
   }
 
   #scanFiles(
@@ -134,7 +129,7 @@ export class OwnTask {
     done: ScanDone,
   ): void {
     const { files, ruledOutBytes } = held;
-    const manifest = this.#isCanceled ? undefined : this.#ports.planner.expandHeld(header, entry, held, slots.first);
+    const manifest = this.#ports.planner.expandHeld(header, entry, held, slots.first);
     if (manifest === undefined || files.length === 0) {
       done(manifest === undefined ? "unscanned" : { ...NOTHING_SCANNED, ruledOutBytes });
       return;
@@ -151,8 +146,7 @@ export class OwnTask {
       onTooLarge: () => done("too-large"),
       onFailed: () => done("unscanned"),
     });
-    if (this.#isCanceled) cancel();
-    else this.#cancels.push(cancel);
+    this.#lifetime.own(cancel);
   }
 }
 

@@ -20,6 +20,7 @@ import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
 import { Admission } from "./admission.js";
 import { Forecasts } from "./forecasts.js";
 import { HolderTree } from "./holder-tree.js";
+import { Lifetime } from "./lifetime.js";
 import { QUERY_LIMITS } from "./limits.js";
 import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
@@ -76,32 +77,21 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
       sources: sourcesOf(shown),
       submittedMs: clock.wallMs(),
     };
-    let query: SmallQuery | undefined;
-    let leave: Cancel | undefined;
-    let isOver = false;
+    const lifetime = new Lifetime();
     const stop = (outcome?: SmallOutcome): void => {
-      isOver = true;
-      query?.stop();
       remove(endOf(outcome, clock.wallMs()));
-      leave?.();
+      lifetime.end();
     };
-    const end = (outcome: SmallOutcome): void => {
-      if (isOver) return;
+    const end = lifetime.guard((outcome: SmallOutcome) => {
       stop(outcome);
       if ("status" in outcome) onEnded?.(outcome.status);
       done(outcome);
-    };
-    const remove = this.#running.add(running, () => end({ kind: "canceled", status: this.#canceledStatus(running) }));
-    const onAdmitted = (): void =>
-      driver.whenCaughtUp(() => {
-        if (isOver) return;
-        query = new SmallQuery(this.#context, terms, end);
-        query.start();
-      });
-    const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
-    this.#admission.enter({ isUrgent: isEvaluation(shown), onAdmitted, onRefused }, (cancel) => {
-      leave = cancel;
     });
+    const remove = this.#running.add(running, () => end({ kind: "canceled", status: this.#canceledStatus(running) }));
+    const start = lifetime.guard(() => new SmallQuery(this.#context, terms, lifetime, end).start());
+    const onAdmitted = (): void => driver.whenCaughtUp(start);
+    const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
+    this.#admission.enter({ isUrgent: isEvaluation(shown), onAdmitted, onRefused }, lifetime.own);
     return () => stop();
   }
 

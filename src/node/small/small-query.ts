@@ -17,7 +17,6 @@ import type { LazyResultTable } from "../../job/result.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
 import { mayBeSmall } from "../../planner/planner.js";
 import { factsOf, type OpenedSnapshot } from "../../planner/snapshot-facts.js";
-import type { Cancel } from "../../ports/clock.js";
 import type {
   HolderReply,
   HolderRequest,
@@ -28,6 +27,7 @@ import type {
 } from "../../ports/holder-requests.js";
 import type { Forecasts } from "./forecasts.js";
 import type { HolderTree } from "./holder-tree.js";
+import type { Lifetime } from "./lifetime.js";
 import { MAX_HEADER_CHARACTERS } from "./limits.js";
 import { type Guess, ListingRound } from "./listing-round.js";
 import type { SmallPorts } from "./small-ports.js";
@@ -51,7 +51,22 @@ export interface QueryTerms {
   readonly snapshot: (SnapshotTerms & { readonly id: JobId }) | undefined;
 }
 
-type Planned = (manifest: Manifest, round: ListingRound) => void;
+type Snapshot = NonNullable<QueryTerms["snapshot"]>;
+
+/** What a query is waiting for. It returns from `finishing` to `scanning` for each subquery, and after type widening. */
+type State =
+  /** The holders list the files of a new snapshot. */
+  | { readonly name: "opening"; readonly snapshot: Snapshot }
+  /** The planner lists the files, unless those of the snapshot will do. `opening` may already have scanned them. */
+  | { readonly name: "planning"; readonly request: JobRequest; readonly opening?: ListingRound }
+  | { readonly name: "scanning"; readonly manifest: Manifest }
+  /** The executor turns the partials into rows. */
+  | { readonly name: "finishing"; readonly manifest: Manifest; readonly scanned: Scanned }
+  /** The holders store their lists, so that a job can read the same snapshot. */
+  | { readonly name: "storing"; readonly manifest: Manifest; readonly snapshot: Snapshot }
+  | { readonly name: "ended"; readonly outcome: SmallOutcome };
+
+const ended = (outcome: SmallOutcome): State => ({ name: "ended", outcome });
 
 const BUSY = {
   code: "full",
@@ -63,18 +78,19 @@ export class SmallQuery {
   readonly #terms: QueryTerms;
   readonly #onEnd: (outcome: SmallOutcome) => void;
   readonly #nowMs: number;
-  readonly #cancels: Cancel[] = [];
+  readonly #lifetime: Lifetime;
   /** The manifest that the query continues, if it has a snapshot. */
   #earlier: Manifest | undefined;
   /** The snapshot's manifest, if this call has changed it. */
   #changed: Manifest | undefined;
   #opened: OpenedSnapshot | undefined;
-  #isOver = false;
 
-  constructor(context: QueryContext, terms: QueryTerms, onEnd: (outcome: SmallOutcome) => void) {
+  /** `onEnd` must end the `lifetime`, which withdraws the requests to the holders. */
+  constructor(context: QueryContext, terms: QueryTerms, lifetime: Lifetime, onEnd: (outcome: SmallOutcome) => void) {
     const state = terms.snapshot?.state;
     this.#context = context;
     this.#terms = terms;
+    this.#lifetime = lifetime;
     this.#onEnd = onEnd;
     this.#earlier = state && decodeSnapshotState(state, context.secret());
     this.#nowMs = this.#earlier?.nowMs ?? context.clock.wallMs();
@@ -82,64 +98,60 @@ export class SmallQuery {
 
   start(): void {
     const { request, snapshot } = this.#terms;
-    const { driver, forecasts } = this.#context;
-    if (request !== undefined && this.#earlier !== undefined) this.#continue(request, this.#earlier);
-    else if (snapshot !== undefined) this.#open(snapshot);
-    else if (
-      request === undefined ||
-      !mayBeSmall({ request, view: driver.view() }) ||
-      forecasts.skips(request, this.#nowMs)
-    )
-      this.#end({ kind: "job" });
-    else
-      this.#plan(request, this.#guessFor(request), (manifest, round) => this.#scan(manifest, round.scanOf(manifest)));
+    if (request !== undefined && this.#earlier !== undefined) this.#enter({ name: "planning", request });
+    else if (snapshot !== undefined) this.#enter({ name: "opening", snapshot });
+    else if (request === undefined || this.#context.forecasts.skips(request, this.#nowMs))
+      this.#enter(ended({ kind: "job" }));
+    else this.#enter({ name: "planning", request });
   }
 
-  /** Withdraws the requests to the holders. */
-  stop(): void {
-    this.#isOver = true;
-    for (const cancel of this.#cancels.splice(0)) cancel();
+  /** Starts the work of a state. Its outcome determines the next one. */
+  #enter(state: State): void {
+    if (state.name === "opening") this.#open(state.snapshot);
+    else if (state.name === "planning") this.#planQuery(state.request, state.opening);
+    else if (state.name === "scanning") this.#scan(state.manifest);
+    else if (state.name === "finishing") this.#finish(state.manifest, state.scanned);
+    else if (state.name === "storing") this.#store(state.manifest, state.snapshot);
+    else {
+      const signed = this.#changed && encodeSnapshotState(this.#changed, this.#context.secret());
+      this.#onEnd({ ...state.outcome, opened: this.#opened, state: signed });
+    }
   }
 
-  #end(outcome: SmallOutcome): void {
-    if (this.#isOver) return;
-    this.stop();
-    const state = this.#changed && encodeSnapshotState(this.#changed, this.#context.secret());
-    this.#onEnd({ ...outcome, opened: this.#opened, state });
+  /** Returns a callback that enters the state that `next` returns, unless the query has ended. */
+  #then<Outcome>(next: (outcome: Outcome) => State): (outcome: Outcome) => void {
+    return this.#lifetime.guard((outcome) => this.#enter(next(outcome)));
   }
 
-  /** Lists the files of a snapshot. If the query will read those lists, the holders scan in the same request. */
-  #open(snapshot: NonNullable<QueryTerms["snapshot"]>): void {
+  /** If the query will read the snapshot's lists, the holders scan in the same request. */
+  #open(snapshot: Snapshot): void {
     const { request } = this.#terms;
     const isSameSeek =
       request?.seek === undefined || canonicalJson(request.seek) === canonicalJson(snapshot.request.seek ?? null);
     const guess = request && isSameSeek ? this.#guessFor(snapshot.request, request) : undefined;
     const { driver, forecasts, handovers } = this.#context;
-    const isSmall = mayBeSmall({ request: snapshot.request, view: driver.view() });
-    const onPlanned: Planned = (manifest, round) => {
+    const isSmall = !snapshot.isForJobs && mayBeSmall({ request: snapshot.request, view: driver.view() });
+    this.#earlier = undefined;
+    this.#plan(snapshot.request, guess, isSmall, (manifest, opening) => {
       const runsJobs = !isSmall || !allFilesOf(manifest).every(isListing);
-      const facts = (round.hasListed ? forecasts.get(snapshot.request)?.facts : undefined) ?? factsOf(manifest);
+      const facts = (opening.hasListed ? forecasts.get(snapshot.request)?.facts : undefined) ?? factsOf(manifest);
       this.#opened = { id: snapshot.id, facts, isGuess: false, runsJobs };
       this.#earlier = manifest;
       if (runsJobs) handovers.set(snapshot.id, manifest);
       else this.#changed = manifest;
-      if (request === undefined) this.#end({ kind: "opened" });
-      else if (runsJobs) this.#end({ kind: "job" });
-      else this.#continue(request, manifest, round);
-    };
-    this.#earlier = undefined;
-    this.#plan(snapshot.request, guess, onPlanned, isSmall);
+      if (request === undefined) return ended({ kind: "opened" });
+      return runsJobs ? ended({ kind: "job" }) : { name: "planning", request, opening };
+    });
   }
 
-  /** The planner lists the files again if the query needs others, or seeks to another place. */
-  #continue(request: JobRequest, earlier: Manifest, opening?: ListingRound): void {
-    const onPlanned: Planned = (manifest, round) => {
-      if (round.hasListed) this.#keep(manifest);
-      this.#scan(manifest, (round.hasListed ? round : (opening ?? round)).scanOf(manifest));
-    };
-    if (mayBeSmall({ request, view: this.#context.driver.view() }))
-      this.#plan(request, this.#guessFor(request), onPlanned);
-    else this.#continueAsJob(earlier);
+  #planQuery(request: JobRequest, opening: ListingRound | undefined): void {
+    if (!mayBeSmall({ request, view: this.#context.driver.view() })) this.#enter(this.#asJob(this.#earlier));
+    else
+      this.#plan(request, this.#guessFor(request), true, (manifest, round) => {
+        if (round.hasListed) this.#keep(manifest);
+        const guessed = (round.hasListed ? round : (opening ?? round)).scanOf(manifest);
+        return guessed === "unscanned" ? { name: "scanning", manifest } : this.#afterScan(manifest, guessed);
+      });
   }
 
   /** Makes the later queries of the snapshot continue this manifest. */
@@ -158,26 +170,28 @@ export class SmallQuery {
     return JSON.stringify(header).length <= MAX_HEADER_CHARACTERS ? { header, forecast } : undefined;
   }
 
-  #plan(request: JobRequest, guess: Guess | undefined, done: Planned, isSmall = true): void {
+  #plan(
+    request: JobRequest,
+    guess: Guess | undefined,
+    isSmall: boolean,
+    next: (manifest: Manifest, round: ListingRound) => State,
+  ): void {
     const { driver, planner, forecasts } = this.#context;
     const { id: jobId, clientKey } = this.#terms;
     const round = new ListingRound((asked, replied) => this.#ask(asked, replied), guess);
     const [view, earlier] = [driver.view(), this.#earlier];
     const job = { jobId, clientKey, request, view, nowMs: this.#nowMs, relayFor: driver.relayFor };
-    planner.plan({ ...job, ...(earlier && { earlier }), ...(isSmall && { small: round }) }, (planned) => {
-      if (this.#isOver) return;
-      if ("code" in planned) return this.#refuse(planned, request);
+    const onPlanned = this.#then((planned: Manifest | PlanRefusal) => {
+      if ("code" in planned) {
+        // A job waits for holders that are about to return.
+        const mayWait = planned.absent !== undefined && !request.allowIncomplete;
+        return mayWait ? this.#asJob(earlier) : ended({ kind: "refused", refusal: planned });
+      }
       if (round.hasListed) forecasts.learn(request, planned);
-      done(planned, round);
+      return next(planned, round);
     });
+    planner.plan({ ...job, ...(earlier && { earlier }), ...(isSmall && { small: round }) }, onPlanned);
     round.send();
-  }
-
-  /** A job waits for holders that are about to return. */
-  #refuse(refusal: PlanRefusal, request: JobRequest): void {
-    if (refusal.absent === undefined || request.allowIncomplete) this.#end({ kind: "refused", refusal });
-    else if (this.#earlier === undefined) this.#end({ kind: this.#terms.snapshot ? "declined" : "job" });
-    else this.#continueAsJob(this.#earlier);
   }
 
   #ask(
@@ -185,76 +199,66 @@ export class SmallQuery {
     done: (reply: HolderReply) => void,
   ): void {
     const { request, snapshot } = this.#terms;
-    if (this.#isOver) return;
-    this.#context.tree.ask(
-      { ...asked, isOfSnapshot: snapshot !== undefined, submitter: (request ?? snapshot?.request)?.submitter },
-      (reply) => {
-        if (reply.scan === "busy" && asked.action !== "store") this.#end({ kind: "refused", refusal: BUSY });
-        else if (!this.#isOver) done(reply);
-      },
-      (cancel) => (this.#isOver ? cancel() : this.#cancels.push(cancel)),
-    );
+    const common = { isOfSnapshot: snapshot !== undefined, submitter: (request ?? snapshot?.request)?.submitter };
+    const onReply = (reply: HolderReply): void =>
+      reply.scan === "busy" && asked.action !== "store"
+        ? this.#enter(ended({ kind: "refused", refusal: BUSY }))
+        : done(reply);
+    this.#context.tree.ask({ ...asked, ...common }, this.#lifetime.guard(onReply), this.#lifetime);
   }
 
-  /** `guessed` is what the holders have already scanned. */
-  #scan(manifest: Manifest, guessed: Scanned | NotScanned): void {
-    const take = (scan: Scanned | NotScanned): void => {
-      if (typeof scan === "string") this.#continueAsJob(manifest, scan === "too-large");
-      else this.#finish(manifest, scan);
-    };
-    if (guessed !== "unscanned") {
-      take(guessed);
-      return;
-    }
+  #scan(manifest: Manifest): void {
     const header = scanHeaderOf(manifest);
+    const onReply = this.#then(({ scan }: Pick<HolderReply, "scan">) => this.#afterScan(manifest, scan));
     if (!allFilesOf(manifest).every(isListing) || JSON.stringify(header).length > MAX_HEADER_CHARACTERS)
-      take("too-large");
-    else this.#ask({ action: "scan", questions: [], header, tasks: tasksOf(manifest) }, ({ scan }) => take(scan));
+      onReply({ scan: "too-large" });
+    else this.#ask({ action: "scan", questions: [], header, tasks: tasksOf(manifest) }, onReply);
+  }
+
+  #afterScan(manifest: Manifest, scanned: Scanned | NotScanned): State {
+    if (scanned === "too-large" && this.#terms.snapshot === undefined)
+      this.#context.forecasts.learnSize(manifest.request, this.#nowMs, true);
+    return typeof scanned === "string" ? this.#asJob(manifest) : { name: "finishing", manifest, scanned };
   }
 
   #finish(manifest: Manifest, { partials, ...omitted }: Scanned): void {
     const { planner, executor } = this.#context;
-    const onDone = (table: LazyResultTable): void => {
+    const onDone = this.#then((table: LazyResultTable) => {
       const { findings = [] } = table.counters;
       const next =
         (findings.length === 0 ? undefined : planner.widen(manifest, findings)) ?? planner.proceed(manifest, table);
-      if (next === undefined) this.#answer(manifest, table, omitted);
-      else if ("files" in next) this.#scan(next, "unscanned");
-      else if (next.code === "invalid-query") this.#end({ kind: "refused", refusal: next });
-      else this.#continueAsJob(manifest);
-    };
-    const events = { onDone, onFailed: () => this.#continueAsJob(manifest) };
-    this.#cancels.push(
+      if (next === undefined) return this.#answer(manifest, table, omitted);
+      if ("files" in next) return { name: "scanning", manifest: next };
+      return next.code === "invalid-query" ? ended({ kind: "refused", refusal: next }) : this.#asJob(manifest);
+    });
+    const events = { onDone, onFailed: this.#then(() => this.#asJob(manifest)) };
+    this.#lifetime.own(
       executor.finish(planner.queryPlanOf(manifest), partials, events, manifest.request.maxResultBytes, "small"),
     );
   }
 
-  #answer(planned: Manifest, rows: LazyResultTable, omitted: OmittedBytes): void {
+  #answer(planned: Manifest, rows: LazyResultTable, omitted: OmittedBytes): State {
     const { driver, clock, forecasts } = this.#context;
     const view = driver.view();
     if (planned.widenings !== undefined) this.#keep(planned);
     if (this.#terms.snapshot === undefined) forecasts.learnSize(planned.request, this.#nowMs, false);
     const manifest = { ...planned, ...storeNotes([...loadNotes(planned), ...driver.clusterNotes(view)]) };
     const table = manifest.parts === undefined ? rows : { ...rows, counters: totalCountersOf(manifest, rows.counters) };
-    this.#end({
-      kind: "result",
-      table,
-      status: endedStatus(manifest, { table, ...omitted, endedMs: clock.wallMs() }, view),
-    });
+    const status = endedStatus(manifest, { table, ...omitted, endedMs: clock.wallMs() }, view);
+    return ended({ kind: "result", table, status });
   }
 
-  /** The job of a snapshot reads the same lists, so the holders store them first. That of a single query lists the files again. */
-  #continueAsJob(manifest: Manifest, isLarge = false): void {
+  /** The job of a snapshot reads the lists of `manifest`. That of a single query lists the files again. */
+  #asJob(manifest: Manifest | undefined): State {
     const { snapshot } = this.#terms;
-    const { forecasts, handovers } = this.#context;
-    if (snapshot === undefined && isLarge) forecasts.learnSize(manifest.request, this.#nowMs, true);
-    if (snapshot === undefined) {
-      this.#end({ kind: "job" });
-      return;
-    }
+    if (snapshot === undefined) return ended({ kind: "job" });
+    return manifest === undefined ? ended({ kind: "declined" }) : { name: "storing", manifest, snapshot };
+  }
+
+  #store(manifest: Manifest, { id }: Snapshot): void {
     this.#ask({ action: "store", questions: [], tasks: tasksOf({ ...manifest, files: allFilesOf(manifest) }) }, () => {
-      handovers.set(snapshot.id, manifest);
-      this.#end({ kind: "job" });
+      this.#context.handovers.set(id, manifest);
+      this.#enter(ended({ kind: "job" }));
     });
   }
 }

@@ -15,6 +15,8 @@ export interface SnapshotTerms {
   readonly request: JobRequest;
   /** The latest `SmallOutcome.state`. Without it, the files are listed. */
   readonly state?: Uint8Array | undefined;
+  /** Whether its queries are jobs, even if they are small. */
+  readonly isForJobs?: boolean;
 }
 
 export interface SmallRequest {
@@ -31,7 +33,7 @@ export interface SmallRequest {
 
 /**
  * - `job`: submit the request as a job, with the same key. It may continue the snapshot.
- * - `declined`: this node runs no small queries now, as during an upgrade. Use jobs for everything.
+ * - `declined`: this node cannot list the files now. A job waits until it can, or says why not.
  */
 export type SmallOutcome = (
   | { readonly kind: "opened" | "job" | "declined" }

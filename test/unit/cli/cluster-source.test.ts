@@ -1,4 +1,4 @@
-/** A report on a cluster submits one job per scan, each over the files of the first. */
+/** A report on a cluster submits one job per scan, each over the files of its snapshot. */
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
@@ -18,8 +18,8 @@ const QUERIES = {
   also: ["SELECT max(bytes) FROM logs", "SELECT min(bytes) FROM logs"],
 };
 const TABLE: ResultTable = {
-  columns: [{ name: "supplied fields", type: "string" }],
-  rows: [['["url"]']],
+  columns: [{ name: "url", type: "string" }],
+  rows: [["/"]],
   counters: NO_COUNTERS,
 };
 
@@ -29,22 +29,35 @@ beforeEach(async () => {
 });
 afterEach(() => server.stop(0));
 
-/** A node that answers all queries of a job, or only the first if it is old. Returns the requests that it received. */
-function serve(knowsSeveral: boolean): readonly JobRequest[] {
+const SNAPSHOT = "99".padStart(20, "0");
+
+/** A node that declines to open the snapshot so many times. Returns the jobs that it received. */
+function serve(declines = 0): readonly JobRequest[] {
   const requested: JobRequest[] = [];
-  answerWith(server, {
-    submit: (_key, request, done) => {
-      requested.push(request);
-      done({ jobId: `${requested.length}`.padStart(20, "0") as JobId, copies: 1 });
+  const facts = { fields: ["url"], traits: undefined, bytes: 1, files: 1, holders: 1, sources: ["web"] };
+  const run = ({ snapshot }, done) => {
+    const opened = { id: SNAPSHOT, facts, isGuess: false, runsJobs: snapshot.isForJobs };
+    done(requested.length < declines ? { kind: "declined" } : { kind: "opened", opened });
+    return () => undefined;
+  };
+  answerWith(
+    server,
+    {
+      submit: (_key, request, done) => {
+        requested.push(request);
+        done({ jobId: `${requested.length}`.padStart(20, "0") as JobId, copies: 1 });
+      },
+      result: (id, done) => {
+        const { sql, also } = requested[Number(id) - 1] as JobRequest;
+        const table = { ...TABLE, groups: 7 };
+        const status: JobStatus = { ...runningStatus, id, sql, state: "COMPLETED" };
+        done({ status, table: also !== undefined ? { ...table, also: also.map(() => table) } : TABLE });
+        return () => undefined;
+      },
     },
-    result: (id, done) => {
-      const { sql, also } = requested[Number(id) - 1] as JobRequest;
-      const table = { ...TABLE, groups: 7 };
-      const status: JobStatus = { ...runningStatus, id, sql, state: "COMPLETED" };
-      done({ status, table: knowsSeveral && also !== undefined ? { ...table, also: also.map(() => table) } : TABLE });
-      return () => undefined;
-    },
-  });
+    undefined,
+    { run },
+  );
   return requested;
 }
 
@@ -52,7 +65,7 @@ const withSnapshot = (source: string, use: (snapshot: Snapshot) => Promise<unkno
   new RemoteQueryClient({ inputs: [source], node: server.address }).snapshot("report", use);
 
 test("the queries of a scan are one job, which continues the previous one", async () => {
-  const requested = serve(true);
+  const requested = serve();
   await withSnapshot("web:*", async ({ query, fields }) => {
     expect([...fields]).toEqual(["url", "_node"]);
     const { stats, also } = await query(QUERIES);
@@ -62,26 +75,29 @@ test("the queries of a scan are one job, which continues the previous one", asyn
   expect(
     requested.map(({ sql, also, continues, title }) => ({ sql, also, continues: Number(continues), title })),
   ).toEqual([
-    {
-      sql: `SELECT "supplied fields", * FROM 'web:*' LIMIT 1`,
-      also: undefined,
-      continues: Number.NaN,
-      title: "report of web:*",
-    },
-    { sql: "SELECT count(*) FROM 'web:*'", also: QUERIES.also, continues: 1, title: "report of web:*" },
-    { sql: "SELECT sum(bytes) FROM 'web:*'", also: undefined, continues: 2, title: "report of web:*" },
+    { sql: "SELECT count(*) FROM 'web:*'", also: QUERIES.also, continues: 99, title: "report of web:*" },
+    { sql: "SELECT sum(bytes) FROM 'web:*'", also: undefined, continues: 1, title: "report of web:*" },
   ]);
 });
 
 test("a title is shortened to the nodes' limit, however long the source is", async () => {
-  const requested = serve(true);
-  await withSnapshot(`web:{${"ä.log,".repeat(100)}}`, async () => undefined);
+  const requested = serve();
+  await withSnapshot(`web:{${"ä.log,".repeat(100)}}`, ({ query }) => query(QUERIES));
   expect(requested.map(({ title }) => title?.slice(0, 20))).toEqual(["report of web:{ä.log"]);
 });
 
-test("an older node that answers only the first query is detected, and no report is built", async () => {
-  serve(false);
-  await expect(withSnapshot("web:*", ({ query }) => query(QUERIES))).rejects.toThrow(/older version, .* upgrade it/);
+test("if the node cannot list the files yet, a job waits, and the snapshot is then opened", async () => {
+  const requested = serve(1);
+  await withSnapshot("web:*", ({ query }) => query(QUERIES));
+  expect(requested.map(({ sql, continues }) => [sql, continues])).toEqual([
+    ["SELECT * FROM 'web:*' LIMIT 1", undefined],
+    ["SELECT count(*) FROM 'web:*'", SNAPSHOT],
+  ]);
+});
+
+test("a node that never opens the snapshot is not asked forever", async () => {
+  serve(Number.POSITIVE_INFINITY);
+  await expect(withSnapshot("web:*", ({ query }) => query(QUERIES))).rejects.toThrow("run logmr doctor");
 });
 
 test("a listing shows only the last of a chain of jobs, unless another user continued one", () => {

@@ -5,6 +5,7 @@ import type { GrpcServer } from "../../../src/node/adapters/grpc/services/server
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
 import type { Trust } from "../../../src/node/security/trust.js";
+import type { SmallService } from "../../../src/node/small/small-service.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";
 import { processClock } from "../../../src/runtime/clock.js";
 import { TableThread } from "../../../src/sources/catalog/table-thread.js";
@@ -15,7 +16,12 @@ const unexpectedCall = (): never => {
 };
 
 /** Serves a cluster without members that gives these responses, and fails any other request. */
-export function answerWith(server: GrpcServer, answers: Partial<NodeService>, trust?: Trust): void {
+export function answerWith(
+  server: GrpcServer,
+  answers: Partial<NodeService>,
+  trust?: Trust,
+  small?: SmallService,
+): void {
   const node: NodeService = {
     submit: unexpectedCall,
     status: unexpectedCall,
@@ -48,6 +54,7 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>, tr
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };
   server.serve({
     node,
+    small,
     finder,
     tails,
     alerts,

@@ -188,8 +188,8 @@ export interface JobRequest {
     | boolean
     | undefined;
   /**
-   * With continues, the ID of the first job of the series, which takes the place of a lost one. The new job may then stay in
-   * the memory of this node without replicas, and the client must resubmit it if it is lost.
+   * With continues, the ID of the first job of the series, which takes the place of a lost one. A large result of the new job
+   * is retained only briefly. A node of version 0.6 may not replicate it, so the client must resubmit it if it is lost.
    */
   series?:
     | string
@@ -294,6 +294,8 @@ export interface SnapshotRequest {
   state: Buffer;
   /** Without a query, the node may describe an earlier snapshot of the same inputs instead of listing the files. */
   mayGuess: boolean;
+  /** Its queries will be submitted as jobs, even if they are small. A node of version 0.6 ignores this. */
+  isForJobs: boolean;
 }
 
 export interface QueryResponse {
@@ -1343,7 +1345,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
 };
 
 function createBaseSnapshotRequest(): SnapshotRequest {
-  return { key: "", request: undefined, state: Buffer.alloc(0), mayGuess: false };
+  return { key: "", request: undefined, state: Buffer.alloc(0), mayGuess: false, isForJobs: false };
 }
 
 export const SnapshotRequest: MessageFns<SnapshotRequest> = {
@@ -1359,6 +1361,9 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
     }
     if (message.mayGuess !== false) {
       writer.uint32(32).bool(message.mayGuess);
+    }
+    if (message.isForJobs !== false) {
+      writer.uint32(40).bool(message.isForJobs);
     }
     return writer;
   },
@@ -1406,6 +1411,14 @@ export const SnapshotRequest: MessageFns<SnapshotRequest> = {
             }
 
             message.mayGuess = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isForJobs = reader.bool();
             continue;
           }
         }

@@ -70,6 +70,6 @@ function checkQuery(
     request,
     maxJobs,
     mayGuess: snapshot.mayGuess,
-    snapshot: { key: snapshot.key, request: listed, state },
+    snapshot: { key: snapshot.key, request: listed, state, isForJobs: snapshot.isForJobs },
   };
 }

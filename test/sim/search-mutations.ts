@@ -1,0 +1,57 @@
+/** Bugs in small queries and in the client's snapshot. */
+
+import { SnapshotMachine } from "../../src/client/remote/snapshot-machine.js";
+import { NOTHING_SCANNED } from "../../src/node/small/combine-replies.js";
+import { HolderTree } from "../../src/node/small/holder-tree.js";
+import { type NamedMutation, replaceMethod } from "./mutation.js";
+import { WITH_SEARCHES } from "./search-simulation.js";
+import { CALM } from "./sim-options.js";
+
+export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
+  "a failed scan of a small query counts as empty": {
+    patch: () =>
+      replaceMethod(
+        HolderTree,
+        "ask",
+        (ask) =>
+          function (this: HolderTree, request, done, lifetime) {
+            const hidden: typeof done = (reply) =>
+              done(
+                request.action === "scan" && reply.scan === "unscanned" ? { ...reply, scan: NOTHING_SCANNED } : reply,
+              );
+            ask.call(this, request, hidden, lifetime);
+          },
+      ),
+    options: { ...CALM, ...WITH_SEARCHES, crashes: 4 },
+    found: /has a wrong result/,
+    withinSeeds: 20,
+  },
+  "a small query waits forever for a silent holder": {
+    patch: () =>
+      replaceMethod(
+        HolderTree,
+        "ask",
+        (ask) =>
+          function (this: HolderTree, request, done, lifetime) {
+            ask.call(this, request, (reply) => reply.holders.length === request.tasks.length && done(reply), lifetime);
+          },
+      ),
+    options: { ...CALM, ...WITH_SEARCHES, crashes: 4 },
+    found: /has not ended/,
+    withinSeeds: 20,
+  },
+  "each query of a snapshot lists the files again": {
+    patch: () =>
+      replaceMethod(
+        SnapshotMachine,
+        "replied",
+        (replied) =>
+          function (this: SnapshotMachine, reply) {
+            replied.call(this, { ...reply, state: undefined });
+          },
+      ),
+    options: { ...CALM, ...WITH_SEARCHES, appends: 6 },
+    found: /has a wrong result/,
+    withinSeeds: 20,
+  },
+};
