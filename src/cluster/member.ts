@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../base/ids.js";
 import type { Revisions } from "../job/revisions.js";
-import type { BlockedPort } from "./reachability/blocked-port.js";
+import type { BlockedPort, PortProblem } from "./reachability/blocked-port.js";
 
 /** Version of the messages between nodes. Raise it when an older node would not understand them. */
 export const PROTOCOL_VERSION = 3;
@@ -133,6 +133,20 @@ export interface View {
   readonly members: readonly Member[];
   /** Absent members that are expected back soon. Omitted if there are none. */
   readonly awaited?: ReadonlySet<NodeId>;
+  /** The running members that this node cannot call directly. Omitted if there are none. */
+  readonly obstacles?: ReadonlyMap<NodeId, Obstacle>;
+}
+
+export interface Obstacle {
+  readonly problem: PortProblem;
+  /** The member that carries this node's calls. Without one, they fail at once. */
+  readonly relay: Member | undefined;
+}
+
+/** Returns why this node cannot call a running member at all, or undefined if it may. */
+export function blockageOf({ obstacles }: Pick<View, "obstacles">, id: NodeId): PortProblem | undefined {
+  const obstacle = obstacles?.get(id);
+  return obstacle?.relay === undefined ? obstacle?.problem : undefined;
 }
 
 /** Looks up a member to call. Returns undefined for a retired member, which has no addresses. */

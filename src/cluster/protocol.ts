@@ -58,11 +58,18 @@ export const PROTOCOL_SETTINGS = {
     "interval between port checks: detects a blocked port within 30 s at 0.1 calls per second",
   ),
   reachRetryMs: ms(1000, "delay before retrying an unreachable port, prior to reporting it"),
+  blockedAfterMs: ms(
+    5000,
+    "a port that fails this long is blocked, and is retried at this interval; a crashed member is suspect sooner",
+  ),
   recordCopies: count(3, "ring successors that store a job's record, enough to survive two lost disks"),
   acknowledgeCopies: count(2, "durable replicas that a submission waits for without --durability"),
   acknowledgeMs: ms(1000, "after this time, a submission is acknowledged with fewer replicas"),
   zoneReplicaMs: ms(5000, "timeout for a replica in a second zone; by then an unreachable successor is suspect"),
-  durabilityMs: ms(10_000, "timeout for --durability N; the submission then fails, but the job remains"),
+  durabilityMs: ms(
+    10_000,
+    "timeout for --durability N, after which the submission fails but the job remains, and for a result's second replica",
+  ),
   replicateMs: ms(2000, "interval for resending records to successors that have not confirmed them"),
   concurrentResends: count(32, "background replicas in flight per member, so that a returning member is not flooded"),
   copiesBytes: bytes(

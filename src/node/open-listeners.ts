@@ -33,6 +33,7 @@ interface ListenerOptions {
 
 interface OpenListeners {
   readonly exchange: GrpcExchange;
+  readonly dialer: GrpcExchange["dialer"];
   readonly grpc: GrpcServer;
   readonly http: StatusServer;
   readonly network: PeerNetwork;
@@ -78,7 +79,7 @@ export async function openListeners(
     twins = handler;
     network.serveTwins(handler);
   };
-  return { exchange, grpc, http, network: shared, sso, bound, serveTwins };
+  return { exchange, dialer: exchange.dialer, grpc, http, network: shared, sso, bound, serveTwins };
 }
 
 async function explainListenError<Opened>(

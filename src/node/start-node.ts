@@ -147,7 +147,7 @@ async function assemble(
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, audit } = opened;
   const listeners = await openListeners(wanted, opened, () => self.grpc, closers);
-  const { exchange, grpc, http, network, sso, bound } = listeners;
+  const { exchange, dialer, grpc, http, network, sso, bound } = listeners;
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
   const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
@@ -172,7 +172,7 @@ async function assemble(
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, ...planning },
     exchange: meteredExchange(watched, metrics),
-    ...{ memberCheck: new MemberCheckOverTcp(trust), jobGuard, log },
+    ...{ memberCheck: new MemberCheckOverTcp(trust, exchange), jobGuard, log },
     executor: meteredExecutor(executor, metrics),
   };
   const settings = {
@@ -207,10 +207,10 @@ async function assemble(
   closers.push(startJournal(journal, driver, diskUse), twins.start());
   const stopping = new AbortController();
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
-  const clearCache = cacheClearer(driver, { store, kept, files }, trust, log);
-  const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
-  const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse });
-  const calls = { tails: { feeds, trust, stopping: stopping.signal }, alerts, clearCache, forget, health };
+  const clearCache = cacheClearer(driver, { store, kept, files }, dialer, log);
+  const forget = forgetHandler({ ...shared, dialer, node: driver, catalog: kept, alerts, clearCaches: clearCache });
+  const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse }, dialer);
+  const calls = { tails: { feeds, trust, dialer, stopping: stopping.signal }, alerts, clearCache, forget, health };
   const served = { node: driver, small, finder: planning.finder, revocations, clocks, diskUse, ...calls };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view(), sso);
@@ -222,6 +222,7 @@ async function assemble(
 }
 
 const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
+  clock: processClock,
   view: () => driver().view(),
   onMissed: ({ id }) => driver().reach.take({ kind: "missed", member: id }),
   onCalled: () => firstCall.called(),

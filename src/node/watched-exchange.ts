@@ -1,9 +1,11 @@
-import type { Member, View } from "../cluster/member.js";
+import { blockageOf, type Member, type View } from "../cluster/member.js";
+import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 
 const DEATH_CHECK_MS = 250;
 
 interface Watch {
+  readonly clock: Pick<Clock, "setTimer">;
   readonly view: () => View;
   /** A call to the member failed to connect. */
   readonly onMissed: (member: Member) => void;
@@ -11,17 +13,23 @@ interface Watch {
   readonly onCalled: () => void;
 }
 
-/** Wraps an exchange to observe which members are reachable. A listing fails once its holder is declared dead. */
-export function watchedExchange(exchange: Exchange, { view, onMissed, onCalled }: Watch): Exchange {
+/**
+ * Wraps an exchange to observe which members are reachable. A call to a member that is known to be blocked fails at once, and a
+ * listing fails once its holder is declared dead.
+ */
+export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onCalled }: Watch): Exchange {
   const observe =
     <Outcome>(member: Member, done: (outcome: Outcome | "unreachable") => void) =>
     (outcome: Outcome | "unreachable"): void => {
       if (outcome === "unreachable") onMissed(member);
       done(outcome);
     };
+  const failIfBlocked = ({ id }: Member, fail: (outcome: "unreachable") => void): Cancel | undefined =>
+    blockageOf(view(), id) && clock.setTimer(0, () => fail("unreachable"));
   return {
     start: (handlers) => exchange.start(watchedHandlers(handlers, onCalled)),
     pull: (from, request, events) =>
+      failIfBlocked(from, (failure) => events.onFailure(failure, `${from.grpc} is blocked`)) ??
       exchange.pull(from, request, {
         ...events,
         onFailure: (failure, detail) => {
@@ -29,11 +37,14 @@ export function watchedExchange(exchange: Exchange, { view, onMissed, onCalled }
           events.onFailure(failure, detail);
         },
       }),
-    replicate: (to, record, done) => exchange.replicate(to, record, observe(to, done)),
-    fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, observe(from, done)),
+    replicate: (to, record, done) => failIfBlocked(to, done) ?? exchange.replicate(to, record, observe(to, done)),
+    fetchRecord: (from, jobId, done) =>
+      failIfBlocked(from, done) ?? exchange.fetchRecord(from, jobId, observe(from, done)),
     describe: (from, describeRequest, done) =>
-      exchange.describe(from, describeRequest, observe(from, untilDead(from, view, done))),
+      failIfBlocked(from, done) ??
+      exchange.describe(from, describeRequest, observe(from, untilDead(from, { clock, view }, done))),
     ask: (holder, request, events) =>
+      failIfBlocked(holder, events.reply) ??
       exchange.ask(holder, request, { ...events, reply: observe(holder, events.reply) }),
   };
 }
@@ -41,20 +52,22 @@ export function watchedExchange(exchange: Exchange, { view, onMissed, onCalled }
 /** A frozen member is declared dead in half the time that a call and its retry take to fail. One that is away may still answer. */
 function untilDead<Outcome>(
   member: Member,
-  view: () => View,
+  { clock, view }: Pick<Watch, "clock" | "view">,
   done: (outcome: Outcome | "unreachable") => void,
 ): (outcome: Outcome | "unreachable") => void {
   let isOver = false;
   const end: typeof done = (outcome) => {
     if (isOver) return;
     isOver = true;
-    clearInterval(timer);
+    stopTimer();
     done(outcome);
   };
-  const timer = setInterval(() => {
+  const check = (): void => {
     const current = view().members.find(({ id }) => id === member.id);
     if (current?.state === "dead" && current.away === undefined) end("unreachable");
-  }, DEATH_CHECK_MS).unref();
+    else stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
+  };
+  let stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
   return end;
 }
 
@@ -66,6 +79,7 @@ function watchedHandlers(handlers: ExchangeHandlers, onCalled: () => void): Exch
       return handle(...given);
     };
   return {
+    ...handlers,
     onWho: called(handlers.onWho),
     onPull: called(handlers.onPull),
     onReplicate: called(handlers.onReplicate),

@@ -31,6 +31,7 @@ import {
   isReadable,
   missingFilesRefusal,
   missingInputOf,
+  unreachedNotes,
   versionNotes,
 } from "./missing-files.js";
 import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
@@ -104,6 +105,7 @@ export function draftManifest(
     ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
+    ...inputs.flatMap(unreachedNotes),
     ...noteOnSkipped(skippedFiles(skipped)),
     ...formatNotes(stateOf(draft, noted), {
       nameOf: (file) => fileName(noted[file]),

@@ -6,6 +6,7 @@ import { nameList } from "../base/name-list.js";
 import { shellWord } from "../base/shell-word.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
+import { blockageRemedy, blockageText } from "../cluster/reachability/blocked-port.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
 import { isOutdated, PREVIOUS_RELEASE } from "../job/releases.js";
@@ -64,6 +65,25 @@ export function versionNotes(inputs: readonly Pick<FoundInput, "found">[]): read
   return names.size === 0 ? [] : [noteOf("node-skipped", text)];
 }
 
+/** Says why holders that have not stopped are missing from an incomplete result. */
+export const unreachedNotes = ({ source, found }: FoundInput): readonly Note[] =>
+  found.unreachable.flatMap(({ members, isUntried, blockage }) => {
+    const { name, grpc } = members.find((member) => member.grpc === blockage?.address) ?? members[0] ?? {};
+    const problem = isUntried ? `is new, and no member has reached ${grpc} yet` : blockage && blockageText(blockage);
+    const remedy = blockage === undefined ? "" : `; ${blockageRemedy(blockage)}`;
+    return problem ? noteOf("node-skipped", `${name} ${problem}: its "${source}" logs were skipped${remedy}`) : [];
+  });
+
+/** A holder that has never been reached blocks no query that has other files. */
+function withoutUntried(input: FoundInput): FoundInput {
+  const { found } = input;
+  const unreachable = found.unreachable.filter(({ isUntried }) => !isUntried);
+  const holders = found.holders - found.unreachable.length + unreachable.length;
+  return hasReadableFiles(found) || unreachable.length > 0
+    ? { ...input, found: { ...found, unreachable, holders } }
+    : input;
+}
+
 function unreachablePart(source: string, glob: string, holder: UnreachableHolder): MissingFileSet {
   const { node, remembered: cached = [], mayHaveMore } = holder;
   const names = holder.members.map((member) => member.name).join(" or ");
@@ -73,7 +93,8 @@ function unreachablePart(source: string, glob: string, holder: UnreachableHolder
 }
 
 /** Returns undefined if nothing is missing, or if the result may be incomplete and some files are readable. */
-export function missingFilesRefusal(input: FoundInput, job: PlanJob): PlanRefusal | undefined {
+export function missingFilesRefusal(given: FoundInput, job: PlanJob): PlanRefusal | undefined {
+  const input = withoutUntried(given);
   const { found } = input;
   const { request, waitsForMissing, relayFor } = job;
   const missing = missingInputOf([input], request);
@@ -106,11 +127,19 @@ function commonRelay({ unreachable }: FoundFiles, relayOf: PlanJob["relayFor"]):
 /** Says what is missing and what to do about it. `unknown` is the number of expected holders that the cluster lacks. */
 function missingMessage({ source, found }: FoundInput, unknown: number, allowIncomplete: boolean): string {
   const holdersThatAre = (why: UnreachableHolder["why"]): readonly string[] =>
-    found.unreachable.filter((holder) => holder.why === why).flatMap((holder) => describeHolder(source, holder));
+    found.unreachable
+      .filter((holder) => holder.why === why && !holder.blockage)
+      .flatMap((holder) => describeHolder(source, holder));
   const silent = holdersThatAre("silent");
   const incompatible = holdersThatAre("version");
   const unreadable = noteOnUnreadable(found.files);
-  const absent = found.unreachable.flatMap(({ why, members }) => (why === "silent" ? members : []));
+  const absent = found.unreachable.flatMap(({ why, members, blockage }) =>
+    why === "silent" && !blockage ? members : [],
+  );
+  const blocked = found.unreachable.flatMap(({ members, blockage }) =>
+    blockage ? members.filter(({ grpc }) => grpc === blockage.address).map(({ name }) => ({ name, blockage })) : [],
+  );
+  const [firstBlocked] = blocked;
   const unavailable = (holders: readonly string[], singular: string, plural: string): string =>
     holders.length === 1
       ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
@@ -128,11 +157,19 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   const problems = [
     silent.length > 0 && unavailable(silent, "is not responding", "are not responding"),
     incompatible.length > 0 && unavailable(incompatible, `does not support ${version}`, `do not support ${version}`),
+    firstBlocked !== undefined &&
+      unavailable(
+        blocked.map(({ name }) => name),
+        blockageText(firstBlocked.blockage),
+        "are running, but their gRPC ports are unreachable",
+      ),
     ...unreadable,
     unknown > 0 && `expected ${found.holders + unknown} holders of "${source}", but found ${found.holders}`,
   ].filter((problem) => problem !== false);
   const remedies = [
     outdated.length > 0 && `upgrade ${nameList(outdated.map(({ name }) => name))} to ${PREVIOUS_RELEASE} or later`,
+    firstBlocked !== undefined &&
+      blockageRemedy({ ...firstBlocked.blockage, address: nameList(blocked.map(({ blockage }) => blockage.address)) }),
     refusesCode && "start every node with --allow-code",
     incompatible.length > 0 && !refusesCode && outdated.length === 0 && "run the same version of logmr on all nodes",
     (absent.some((member) => !isOutdated(member)) || unknown > 0) &&

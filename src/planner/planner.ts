@@ -340,7 +340,8 @@ function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));
   const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);
-  const isCompleteEnough = lacking === undefined || request.allowIncomplete;
+  // A strict job lacks only holders that it could do without.
+  const isCompleteEnough = lacking === undefined || request.allowIncomplete || !before.allowIncomplete;
   const own = { semanticsVersion: SEMANTICS_VERSION, revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS } };
   const isCompatible = request.format === before.format && computes(earlier)(own);
   return hasSameInputs && hasSameFilter && hasEnoughHolders && isCompleteEnough && isCompatible;

@@ -7,12 +7,13 @@ import { compare } from "../base/compare.js";
 import { preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
-import type { Member, View } from "../cluster/member.js";
+import { blockageOf, type Member, type View } from "../cluster/member.js";
+import type { PortProblem } from "../cluster/reachability/blocked-port.js";
 import type { SourceGaps } from "../job/gap-summaries.js";
 import { type Note, noteOf } from "../job/note.js";
 import { isOutdated } from "../job/releases.js";
 import { storedGlobOf } from "../job/stored-view.js";
-import { isEvaluation, type Sources } from "../job/submitter.js";
+import type { Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { Describe } from "../ports/planner.js";
@@ -72,6 +73,10 @@ export interface UnreachableHolder {
   readonly mayHaveMore?: boolean;
   /** `version` means that the running holders are outdated or have another semantics version, and would decline the job. */
   readonly why: "silent" | "version";
+  /** Set if the holder is running, but this node cannot call it. */
+  readonly blockage?: PortProblem;
+  /** The holder is new, and has never been reached. The result is incomplete without it, but is not refused. */
+  readonly isUntried?: boolean;
   /** The functions and formats on which they differ from this node. Absent if the semantics version differs. */
   readonly disagreements?: readonly string[];
   /** Set if a stand-in has described the logs that the holder kept before this time, in Unix milliseconds. */
@@ -191,33 +196,28 @@ export class SourceFinder {
         { view, describe },
         request,
         present,
-        { files, unreachable, holders: listings.length - untriedHolders, notes },
+        { files, unreachable, holders: listings.length, notes },
         done,
       );
-    let untriedHolders = 0;
     let waiting = listings.length;
     if (waiting === 0) finish();
     for (const { node, holders: offering } of listings) {
       const holders = offering.filter((holder) => computes(holder) && !isOutdated(holder));
       const part = { source, node, permitted };
       this.#describe({ view, describe }, node, holders, request, (described) => {
-        // Nobody reads the notes of a rule's job, so it requires every holder.
-        const maySkip = described === "unreachable" && !isEvaluation(request);
-        const untried = maySkip ? this.#untriedHolder(source, node, offering) : undefined;
-        if (untried !== undefined) {
-          untriedHolders += 1;
-          const text = `${untried.name} is new, and no member has reached ${untried.grpc} yet: its "${source}" logs were skipped`;
-          notes.push(noteOf("node-skipped", text));
-        } else if (described === "unreachable") {
+        if (described === "unreachable") {
           // After a restart of the whole cluster, an awaited member's stored record may predate its upgrade.
           const isSeen = (holder: Member): boolean => isRunning(holder) && view.awaited?.has(holder.id) !== true;
           const why = holders.length === 0 && offering.some(isSeen) ? "version" : "silent";
+          const [blockage] = holders.flatMap(({ id }) => blockageOf(view, id) ?? []);
           unreachable.push({
             members: offering,
             node,
             remembered: this.#listings.filesOf(part, glob),
             mayHaveMore: !this.#listings.includes(part, glob, request.extent),
             why,
+            ...(blockage && { blockage }),
+            ...(this.#isUntried(source, node, offering) && { isUntried: true }),
           });
         } else {
           const listed = { files: described.files, lists: described.own?.listing.lists ?? [] };
@@ -327,9 +327,8 @@ export class SourceFinder {
    * A new node whose port has never been reachable must not block all queries. Once it has been reached, its files are
    * required. This node may have listed them before the new node announced that it was reached.
    */
-  #untriedHolder(source: string, node: NodeId | null, [holder]: readonly Member[]): Member | undefined {
-    const isUntried = node !== null && holder?.isUntried === true && !this.#listings.hasListed(source, node);
-    return isUntried ? holder : undefined;
+  #isUntried(source: string, node: NodeId | null, [holder]: readonly Member[]): boolean {
+    return node !== null && holder?.isUntried === true && !this.#listings.hasListed(source, node);
   }
 
   /** A directory that has become empty may be a missing mount. */

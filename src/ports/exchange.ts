@@ -84,6 +84,8 @@ export interface NodeIdentity {
 }
 
 export interface ExchangeHandlers {
+  /** Returns the gRPC address of a running member, to which a peer's connection may be relayed. */
+  readonly onCarry?: (member: string) => string | undefined;
   onWho(): NodeIdentity;
   /** Returns a function to call when the puller disconnects. */
   onPull(request: PullRequest, responder: PullResponder): Cancel;

@@ -14,8 +14,8 @@ import {
 } from "./simulated-snapshot.js";
 import { SnapshotOracle } from "./snapshot-oracle.js";
 
-/** A search accepts guessed fields, a page does not, and a report is strict and runs jobs. */
-export const COMMANDS = ["search", "search", "page", "report"] as const;
+/** A search accepts guessed fields, a page does not, and a report runs jobs. Only a lenient one may be incomplete. */
+export const COMMANDS = ["search", "search", "page", "report", "lenient report"] as const;
 export type Command = (typeof COMMANDS)[number];
 
 export const REPORT_DEADLINE_MS = 10_000;
@@ -33,28 +33,28 @@ export class SearchClient {
   readonly #random: RandomStream;
   readonly #snapshot: SimulatedSnapshot;
   readonly #oracle: SnapshotOracle;
-  #node: SimulatedNode;
+  node: SimulatedNode;
   #queriesLeft: number;
   #failovers = 0;
 
-  constructor(cluster: SimulatedCluster, name: string, command: Command) {
+  constructor(cluster: SimulatedCluster, name: string, command: Command, node?: SimulatedNode) {
     this.name = name;
     this.command = command;
     this.#cluster = cluster;
     this.#random = cluster.stream(name);
     this.#oracle = new SnapshotOracle(cluster.sources, cluster.time.nowMs);
-    this.#node = this.#pickNode();
+    this.node = node ?? this.#pickNode();
     this.#queriesLeft = this.#random.integer(1, 3);
-    const { dropsHolders: _, ...strict } = {
+    const { dropsHolders: _, ...report } = {
       ...searchRequest(LISTING_SQL),
-      allowIncomplete: false,
+      allowIncomplete: command !== "report",
       deadlineMs: REPORT_DEADLINE_MS,
     };
     this.#snapshot = new SimulatedSnapshot(
       this.#connection,
       name,
       command === "search",
-      command === "report" ? strict : undefined,
+      command.endsWith("report") ? report : undefined,
     );
     this.#begin("open");
   }
@@ -65,14 +65,14 @@ export class SearchClient {
 
   readonly #connection: Connection = (call, done) => {
     const { time, sources, trace } = this.#cluster;
-    const node = this.#node;
+    const node = this.node;
     const isRunning = node.process.life();
     let state: "pending" | "answered" | "abandoned" = "pending";
     const watch = (): void => {
       if (state === "answered") return;
       if (state === "pending" && isRunning()) return void time.schedule(RETRY_MS, watch);
       this.#failovers += 1;
-      this.#node = this.#pickNode();
+      this.node = this.#pickNode();
       if (this.#failovers > MAX_FAILOVERS) this.end = { code: "no-node", message: "" };
       else this.#connection(call, done);
     };

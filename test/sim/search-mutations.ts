@@ -3,11 +3,29 @@
 import { SnapshotMachine } from "../../src/client/remote/snapshot-machine.js";
 import { NOTHING_SCANNED } from "../../src/node/small/combine-replies.js";
 import { HolderTree } from "../../src/node/small/holder-tree.js";
-import { type NamedMutation, replaceMethod } from "./mutation.js";
+import { type Mutation, type NamedMutation, replaceMethod } from "./mutation.js";
 import { WITH_SEARCHES } from "./search-simulation.js";
 import { CALM } from "./sim-options.js";
 
+/** Callers assume that a live member can be called, and wait for its replica without a limit. */
+const ALIVE_MEANS_REACHABLE: Mutation = {
+  protocol: { durabilityMs: Number.POSITIVE_INFINITY },
+  decorate: ({ memberCheck: _, ...ports }) => ports,
+};
+
 export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
+  "a result waits for a replica behind a firewall": {
+    ...ALIVE_MEANS_REACHABLE,
+    options: { ...CALM, ...WITH_SEARCHES, firewall: "only-gossip" },
+    found: /has not ended/,
+    withinSeeds: 10,
+  },
+  "no member relays the calls in a blocked direction": {
+    ...ALIVE_MEANS_REACHABLE,
+    options: { ...CALM, ...WITH_SEARCHES, firewall: "one-direction", nodes: 3, otherVersions: 0 },
+    found: /another member reaches each holder|has not ended/,
+    withinSeeds: 20,
+  },
   "a failed scan of a small query counts as empty": {
     patch: () =>
       replaceMethod(
@@ -22,7 +40,7 @@ export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
             ask.call(this, request, hidden, lifetime);
           },
       ),
-    options: { ...CALM, ...WITH_SEARCHES, crashes: 4 },
+    options: { ...CALM, ...WITH_SEARCHES, firewall: "none", crashes: 4 },
     found: /has a wrong result/,
     withinSeeds: 20,
   },
@@ -36,7 +54,7 @@ export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
             ask.call(this, request, (reply) => reply.holders.length === request.tasks.length && done(reply), lifetime);
           },
       ),
-    options: { ...CALM, ...WITH_SEARCHES, crashes: 4 },
+    options: { ...CALM, ...WITH_SEARCHES, firewall: "none", crashes: 4 },
     found: /has not ended/,
     withinSeeds: 20,
   },
@@ -50,7 +68,7 @@ export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
             replied.call(this, { ...reply, state: undefined });
           },
       ),
-    options: { ...CALM, ...WITH_SEARCHES, appends: 6 },
+    options: { ...CALM, ...WITH_SEARCHES, firewall: "none", appends: 6 },
     found: /has a wrong result/,
     withinSeeds: 20,
   },

@@ -3,16 +3,20 @@
  * the clients run the production `SnapshotMachine`. Every result must be exact or name what it lacks, and every query must end.
  */
 
+import type { NodeId } from "../../src/base/ids.js";
 import { decodeRecord } from "../../src/cluster/job/record-codec.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { ClusterSimulation, failureOf, type SimReport } from "./cluster-simulation.js";
 import { Failpoints } from "./failpoints.js";
 import { planFaults } from "./fault-plan.js";
+import { raiseFirewall } from "./firewalls.js";
 import { InvariantError } from "./invariants.js";
 import { type Mutation, replacing } from "./mutation.js";
-import { COMMANDS, SearchClient } from "./search-client.js";
-import { type Failpoint, optionsOf, type SimOptions } from "./sim-options.js";
+import { COMMANDS, type Command, REPORT_DEADLINE_MS, SearchClient } from "./search-client.js";
+import { type Failpoint, type Firewall, optionsOf, type SimOptions } from "./sim-options.js";
 import { SimulatedCluster } from "./simulated-cluster.js";
+import { NO_NUISANCE } from "./simulated-network.js";
+import type { SimulatedNode } from "./simulated-node.js";
 import { SimulatedTime } from "./simulated-time.js";
 import { Tally } from "./tally.js";
 import { Trace } from "./trace.js";
@@ -23,6 +27,11 @@ export const WITH_SEARCHES = { searches: 5 } as const;
 /** After the last fault, a query may still wait a minute for a member that is expected back, and then run. */
 const QUERY_GRACE_MS = 100_000;
 const VIEW_GRACE_MS = 35_000;
+/** With a firewall as the only fault, a search ends within 30 s, and a job within 15 s of its deadline. */
+const BLOCKED_LIMIT_MS = { search: 30_000, report: REPORT_DEADLINE_MS + 15_000 };
+/** Time for a node that has missed a call to find a relay, or to conclude that there is none. */
+const REROUTE_MS = 15_000;
+const REOPEN_MS = 15_000;
 const STEP_MS = 250;
 
 /** Runs the workload that the options select. */
@@ -32,6 +41,7 @@ export const simulate = (...given: ConstructorParameters<typeof ClusterSimulatio
 class SearchSimulation {
   readonly #cluster: SimulatedCluster;
   readonly #failpoints: Failpoints;
+  #isBehindFirewall = false;
   readonly #clients: SearchClient[] = [];
 
   constructor(
@@ -88,22 +98,59 @@ class SearchSimulation {
     cluster.endFaults();
     this.#awaitClients();
     this.#run(VIEW_GRACE_MS, () => cluster.viewsAgree());
+    this.#run(options.faultsEndMs + REOPEN_MS - time.nowMs);
     this.#checkRecovery();
+    if (options.firewall !== "none") this.#playFirewall(options.firewall);
     const serving = () => cluster.nodes.filter(({ isUp, small }) => isUp && small?.isServing).map(({ id }) => id);
     this.#run(QUERY_GRACE_MS, () => serving().length === 0);
     if (serving().length > 0) throw new InvariantError(`all clients have ended, but ${serving()} still serve a query`);
   }
 
-  /** Once the faults are over, a search may lack only what is lost for good. */
-  #checkRecovery(): void {
+  /** The ports close while commands run, and stay closed until those have ended. */
+  #playFirewall(kind: Firewall): void {
     const cluster = this.#cluster;
-    const last = new SearchClient(cluster, "last search", "search");
-    this.#clients.push(last);
+    const { network, time, sources } = cluster;
+    const random = cluster.stream("firewall");
+    network.options = NO_NUISANCE;
+    // A member that is expected back is awaited for longer than these limits.
+    this.#isBehindFirewall = cluster.remaining.every(({ driver }) => driver?.view().awaited === undefined);
+    time.schedule(random.pick([0, 10, 100, 1000]) * random.next(), () => raiseFirewall(cluster, kind, random));
+    for (const command of ["search", "report"] as const)
+      this.#clients.push(new SearchClient(cluster, `early ${command}`, command));
+    this.#run(1000);
+    const { node } = this.#runCommand("first blocked search", "search");
+    this.#run(REROUTE_MS);
+    const { end } = this.#runCommand("blocked report", "report", node);
+    const isOpen = (from: NodeId, to: NodeId | null): boolean =>
+      to !== null && network.isUp(to) && network.canConnect(from, to, "gRPC");
+    const hasRoutes = sources.files.every((file) =>
+      cluster.remaining.some(({ id }) => isOpen(node.id, id) && isOpen(id, file.node)),
+    );
+    if (kind === "one-direction" && hasRoutes && end?.code !== "COMPLETED" && cluster.tally.of("grayLinks") === 0)
+      throw new InvariantError(
+        `another member reaches each holder, but a report ended as ${end?.code}: ${end?.message}`,
+      );
+    this.#runCommand("blocked job", "lenient report", node);
+    network.unblockAll();
+    this.#run(REOPEN_MS);
+    this.#checkRecovery(node);
+  }
+
+  #runCommand(name: string, command: Command, node?: SimulatedNode): SearchClient {
+    const client = new SearchClient(this.#cluster, name, command, node);
+    this.#clients.push(client);
     this.#awaitClients();
+    return client;
+  }
+
+  /** Once the faults are over, a search may lack only what is lost for good. */
+  #checkRecovery(via?: SimulatedNode): void {
+    const cluster = this.#cluster;
+    const { name, end } = this.#runCommand(`the search after the ${via ? "firewall" : "faults"}`, "search", via);
     const isLasting =
       cluster.tally.of("grayLinks") > 0 || cluster.nodes.some((node) => node.isGone && cluster.holdsPrivateFiles(node));
-    if (last.end?.code !== "COMPLETED" && !isLasting)
-      throw new InvariantError(`a search after the last fault ended as ${last.end?.code}: ${last.end?.message}`);
+    if (end?.code !== "COMPLETED" && !isLasting)
+      throw new InvariantError(`${name} ended as ${end?.code}: ${end?.message}`);
   }
 
   #awaitClients(): void {
@@ -114,10 +161,13 @@ class SearchSimulation {
     const { time, options } = this.#cluster;
     for (const endMs = time.nowMs + durationMs; time.nowMs < endMs && !isOver(); ) {
       time.runUntil(Math.min(endMs, time.nowMs + STEP_MS));
-      for (const { name, end, waitingSinceMs = time.nowMs } of this.#clients) {
+      for (const { name, command, end, waitingSinceMs = time.nowMs } of this.#clients) {
+        const limitMs = this.#isBehindFirewall
+          ? BLOCKED_LIMIT_MS[command.endsWith("report") ? "report" : "search"]
+          : QUERY_GRACE_MS;
         if (end?.code === "invalid-query") throw new InvariantError(`${name} was refused: ${end.message}`);
-        if (end === undefined && time.nowMs - Math.max(waitingSinceMs, options.faultsEndMs) > QUERY_GRACE_MS)
-          throw new InvariantError(`a query of ${name} has not ended after ${QUERY_GRACE_MS} ms`);
+        if (end === undefined && time.nowMs - Math.max(waitingSinceMs, options.faultsEndMs) > limitMs)
+          throw new InvariantError(`a query of ${name} has not ended after ${limitMs} ms`);
       }
     }
   }

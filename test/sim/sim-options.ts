@@ -48,6 +48,16 @@ export const NUISANCES = [
 ] as const;
 export type Nuisance = (typeof NUISANCES)[number];
 
+export const FIREWALLS = [
+  "only-gossip",
+  "one-direction",
+  "closed-port",
+  "no-inbound",
+  "no-outbound",
+  "random",
+] as const;
+export type Firewall = (typeof FIREWALLS)[number];
+
 export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: number } & {
   readonly nodes: number;
   /** Nodes are dealt to this many zones. 0 leaves them without a zone. */
@@ -61,6 +71,8 @@ export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: 
   readonly jobs: number;
   /** If not 0, clients run this many snapshots over private files instead of the jobs. See `search-simulation.ts`. */
   readonly searches: number;
+  /** The ports that are blocked in the last phase of those searches. */
+  readonly firewall: Firewall | "none";
   /** Jobs that a client cancels. */
   readonly cancels: number;
   /** Some files are private to one node. */
@@ -106,6 +118,7 @@ export function optionsOf(seed: number): SimOptions {
     hasRuns: stream("runs").chance(0.5),
     jobs: random.integer(1, 3),
     searches: 0,
+    firewall: stream("firewall").pick(FIREWALLS),
     cancels: random.chance(0.1) ? 1 : 0,
     hasPrivateFiles: otherVersions === 0 && (gone > 0 || random.chance(0.5)),
     inlineBytes: sometimes("inlineBytes", (drawn) => drawn.pick([1, 1, 170])),

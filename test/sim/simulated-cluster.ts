@@ -165,7 +165,7 @@ export class SimulatedCluster {
       { kind: "range", level: 1 },
       { kind: "files", level: 1 },
     ] as const);
-    const leafMs = random.pick([1, 20, 200]);
+    const leafMs = random.pick([1, 20, this.options.searches > 0 ? 50 : 200]);
     const { sources, protocol } = this;
     const toy = {
       files: sources.files,
@@ -195,6 +195,7 @@ export class SimulatedCluster {
         threads: random.integer(1, 4),
         incarnationOf: this.mutation.incarnationOf ?? ((generation) => generation * INCARNATIONS_PER_GENERATION),
         decorate: ports,
+        checksPorts: this.options.searches > 0,
         plansSources: this.options.searches > 0,
       });
     });

@@ -1,15 +1,18 @@
 /** The exchange over the simulated network. Each call consists of messages, any of which can be lost. */
 
 import type { NodeId } from "../../src/base/ids.js";
+import type { Member, Obstacle } from "../../src/cluster/member.js";
 import type { Cancel } from "../../src/ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../src/ports/exchange.js";
 import type { HolderRequest } from "../../src/ports/holder-requests.js";
+import type { MemberCheck } from "../../src/ports/member-check.js";
 import type { DescribeRequest } from "../../src/ports/source-catalog.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedTime } from "./simulated-time.js";
 
 const REFUSED_MS = 1;
+const CONNECT_TIMEOUT_MS = 5000;
 /** The keepalive timeout of production servers, after which a lost puller is always detected. */
 const KEEPALIVE_MS = 20_000;
 /** A production channel detects a frozen server after 7 s, and the planner's second call fails after 4 s. This is their mean. */
@@ -18,12 +21,13 @@ const CHANNEL_KEEPALIVE_MS = 5500;
 /** The handlers of all nodes, by address. */
 export type ExchangeServers = Map<NodeId, ExchangeHandlers>;
 
-export class SimulatedExchange implements Exchange {
+export class SimulatedExchange implements Exchange, MemberCheck {
   readonly #self: NodeId;
   readonly #time: SimulatedTime;
   readonly #network: SimulatedNetwork;
   readonly #process: SimulatedProcess;
   readonly #servers: ExchangeServers;
+  #obstacles: ReadonlyMap<NodeId, Obstacle> = new Map();
   /** Pulls of this generation that have neither ended nor been withdrawn. */
   openPulls = 0;
 
@@ -43,6 +47,33 @@ export class SimulatedExchange implements Exchange {
 
   start(handlers: ExchangeHandlers): void {
     this.#servers.set(this.#self, handlers);
+  }
+
+  check({ id, grpc, listen }: Member, done: Parameters<MemberCheck["check"]>[1]): void {
+    const reply = this.#process.guard(done);
+    const isClosed = (port: "gRPC" | "gossip"): boolean => !this.#network.canConnect(this.#self, id, port);
+    const port =
+      isClosed("gRPC") || !this.#network.isUp(id)
+        ? ({ port: "gRPC", address: grpc } as const)
+        : ({ port: "peer-to-peer", address: listen } as const);
+    if (isClosed("gRPC") || isClosed("gossip"))
+      this.#time.schedule(CONNECT_TIMEOUT_MS, () => reply({ ...port, why: "timeout" }));
+    else this.#time.schedule(REFUSED_MS, () => reply(port.port === "gRPC" ? { ...port, why: "refused" } : undefined));
+  }
+
+  reroute(obstacles: ReadonlyMap<NodeId, Obstacle>): void {
+    this.#obstacles = obstacles;
+  }
+
+  /** Delivers a message of one of this node's calls, in either direction. */
+  #transmit(from: NodeId, to: NodeId, deliver: () => void): void {
+    const network = this.#network;
+    const peer = from === this.#self ? to : from;
+    const relay = this.#obstacles.get(peer)?.relay?.id;
+    if (network.isBlocked(this.#self, relay ?? peer, "gRPC")) return;
+    if (relay === undefined) network.transmit(from, to, deliver);
+    else if (!network.isBlocked(relay, peer, "gRPC"))
+      network.transmit(from, relay, () => network.transmit(relay, to, deliver));
   }
 
   pull(from: { readonly id: NodeId }, request: PullRequest, events: PullEvents): Cancel {
@@ -65,7 +96,7 @@ export class SimulatedExchange implements Exchange {
       if (!isOver) deliver();
     });
     const result = (deliver: () => void): void => {
-      this.#network.transmit(from.id, this.#self, () => receive(deliver));
+      this.#transmit(from.id, this.#self, () => receive(deliver));
     };
     const end = (deliver: () => void): void =>
       result(() => {
@@ -100,7 +131,7 @@ export class SimulatedExchange implements Exchange {
     return () => {
       if (isOver) return;
       close();
-      this.#network.transmit(this.#self, from.id, () => {
+      this.#transmit(this.#self, from.id, () => {
         isWithdrawn = true;
         stop();
       });
@@ -111,8 +142,7 @@ export class SimulatedExchange implements Exchange {
     const finish = this.#once(done);
     this.#call(
       to.id,
-      (server) =>
-        server.onReplicate(record, (durable) => this.#network.transmit(to.id, this.#self, () => finish(durable))),
+      (server) => server.onReplicate(record, (durable) => this.#transmit(to.id, this.#self, () => finish(durable))),
       () => finish("unreachable"),
     );
   }
@@ -125,8 +155,7 @@ export class SimulatedExchange implements Exchange {
     const finish = this.#once(done);
     this.#call(
       from.id,
-      (server) =>
-        server.onFetchRecord(jobId, (record) => this.#network.transmit(from.id, this.#self, () => finish(record))),
+      (server) => server.onFetchRecord(jobId, (record) => this.#transmit(from.id, this.#self, () => finish(record))),
       () => finish("unreachable"),
     );
   }
@@ -138,7 +167,7 @@ export class SimulatedExchange implements Exchange {
       from.id,
       (server) =>
         server.onDescribe(request, (files) =>
-          this.#network.transmit(from.id, this.#self, () => finish(files === "forbidden" ? "unreachable" : files)),
+          this.#transmit(from.id, this.#self, () => finish(files === "forbidden" ? "unreachable" : files)),
         ),
       () => finish("unreachable"),
     );
@@ -161,8 +190,7 @@ export class SimulatedExchange implements Exchange {
       else if (!isOver) this.#time.schedule(heardMs + CHANNEL_KEEPALIVE_MS - this.#time.nowMs, keepAlive);
     });
     this.#time.schedule(CHANNEL_KEEPALIVE_MS, keepAlive);
-    const respond = (deliver: () => void): void =>
-      this.#network.transmit(holder.id, this.#self, () => receive(deliver));
+    const respond = (deliver: () => void): void => this.#transmit(holder.id, this.#self, () => receive(deliver));
     this.#call(
       holder.id,
       (server) => {
@@ -179,7 +207,7 @@ export class SimulatedExchange implements Exchange {
     return () => {
       if (isOver) return;
       isOver = true;
-      this.#network.transmit(this.#self, holder.id, () => {
+      this.#transmit(this.#self, holder.id, () => {
         isServed = true;
         stop();
       });
@@ -188,11 +216,13 @@ export class SimulatedExchange implements Exchange {
 
   /** A reachable host without the process refuses immediately. Otherwise, the call is delivered or silently lost. */
   #call(to: NodeId, serve: (server: ExchangeHandlers) => void, onRefused: () => void): void {
-    if (this.#network.isReachable(this.#self, to) && !this.#network.isUp(to)) {
+    if (this.#network.isBlocked(this.#self, to, "gRPC") && !this.#obstacles.has(to))
+      this.#time.schedule(CHANNEL_KEEPALIVE_MS, this.#process.guard(onRefused));
+    else if (this.#network.isReachable(this.#self, to) && !this.#network.isUp(to)) {
       this.#time.schedule(REFUSED_MS, this.#process.guard(onRefused));
       return;
     }
-    this.#network.transmit(this.#self, to, () => {
+    this.#transmit(this.#self, to, () => {
       const server = this.#servers.get(to);
       if (server !== undefined) serve(server);
     });

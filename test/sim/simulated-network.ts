@@ -24,6 +24,8 @@ export interface NetworkOptions {
 /** One direction of the link between two hosts, by host number. */
 export type Direction = readonly [from: number, to: number];
 
+export type Port = "gossip" | "gRPC";
+
 /** What a node presents before it is admitted. */
 export interface Member {
   readonly process: SimulatedProcess;
@@ -67,6 +69,8 @@ export class SimulatedNetwork {
   readonly #byAddress = new Map<string, Host>();
   /** The number of faults that block each direction. */
   readonly #cuts = new Map<number, number>();
+  /** The firewall's rules, each of which drops the connections that one host opens to one port of another. */
+  readonly #blocks = new Set<string>();
   options: NetworkOptions;
   /** Whether messages from an older issuer are delivered. This is an injected bug for mutation tests. */
   deliversOldIssuers = false;
@@ -137,6 +141,25 @@ export class SimulatedNetwork {
     return () => {
       for (const [from, to] of directions) this.#addCut(from, to, -1);
     };
+  }
+
+  block(from: NodeId, to: NodeId, port: Port): void {
+    this.#trace.event(`block ${from} to ${to} ${port}`);
+    this.#blocks.add(`${from} ${to} ${port}`);
+    if (port === "gossip") this.#unlink(this.numberOf(from), this.numberOf(to));
+  }
+
+  unblockAll(): void {
+    this.#trace.event("unblock all ports");
+    this.#blocks.clear();
+  }
+
+  isBlocked(from: NodeId, to: NodeId, port: Port): boolean {
+    return this.#blocks.size > 0 && this.#blocks.has(`${from} ${to} ${port}`);
+  }
+
+  canConnect(from: NodeId, to: NodeId, port: Port): boolean {
+    return this.isReachable(from, to) && this.isReachable(to, from) && !this.isBlocked(from, to, port);
   }
 
   /** Binds a callback to the current generation of the host's process. */
@@ -263,7 +286,7 @@ export class SimulatedNetwork {
       to.handlers.onConnected(from.id);
     });
     this.#time.schedule(this.#delayMs(from, to) * 3, () => {
-      if (this.#isOpen(from.number, to.number) && this.#isOpen(to.number, from.number)) arrived();
+      if (this.canConnect(from.id, to.id, "gossip")) arrived();
       else this.#time.schedule(DIAL_TIMEOUT_MS, () => failed("timed out"));
     });
   }

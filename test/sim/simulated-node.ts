@@ -10,6 +10,7 @@ import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
 import { SmallQueries } from "../../src/node/small/small-queries.js";
+import { watchedExchange } from "../../src/node/watched-exchange.js";
 import { planningPorts } from "../../src/planner/planning-ports.js";
 import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { RandomStream } from "../support/random-stream.js";
@@ -48,6 +49,8 @@ export interface NodeSetup {
   readonly decorate?: (ports: DriverPorts, self: NodeId) => DriverPorts;
   /** Whether it runs the production planner and small queries, instead of the toy planner. */
   readonly plansSources?: boolean;
+  /** Whether it tracks whom it can call. */
+  readonly checksPorts?: boolean;
 }
 
 /** The name in its credentials. */
@@ -134,6 +137,7 @@ export class SimulatedNode {
       random,
       peerNetwork: network.peerNetwork(id),
       exchange: this.#exchange,
+      ...(this.#setup.checksPorts && this.#portChecks(this.#exchange)),
       store: disk.open(this.process),
       executor: new ToyExecutor(toy),
       catalog: new ToyCatalog(toy),
@@ -200,6 +204,16 @@ export class SimulatedNode {
     driver?.stop(() => {
       if (this.driver === driver) this.crash();
     });
+  }
+
+  #portChecks(exchange: SimulatedExchange): Pick<DriverPorts, "exchange" | "memberCheck"> {
+    const watched = watchedExchange(exchange, {
+      clock: this.process.clock(),
+      view: () => this.driver?.view() ?? { self: this.id, members: [] },
+      onMissed: ({ id }) => this.driver?.reach.take({ kind: "missed", member: id }),
+      onCalled: () => undefined,
+    });
+    return { exchange: watched, memberCheck: exchange };
   }
 
   #toyOptions(): ToyOptions {

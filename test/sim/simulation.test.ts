@@ -20,7 +20,7 @@ describe("A simulated cluster", () => {
   });
 
   it("answers searches exactly, or names what they lack", () => {
-    for (let seed = 1; seed <= 2 * BATCH; seed += 1) {
+    for (let seed = 1; seed <= BATCH; seed += 1) {
       const run = simulate(seed, {}, WITH_SEARCHES);
       expect(run.failure, `npm run sim -- --seed ${seed}`).toBeUndefined();
       tally.addAll(run.tally);

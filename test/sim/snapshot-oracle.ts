@@ -53,7 +53,7 @@ export class SnapshotOracle {
       (choices, file) => {
         const read = this.#read.get(nameOf(file));
         const versions = read ? [read] : this.#sources.versionsSince(nameOf(file), this.#startMs);
-        const including = choices.flatMap((choice) => versions.map((version) => [...choice, version]));
+        const including: Choice[] = choices.flatMap((choice) => versions.map((version) => [...choice, version]));
         return this.unknown.has(file.node) && read === undefined ? including.concat(choices) : including;
       },
       [[]],

@@ -1,6 +1,6 @@
 /** Counts events over any number of runs, and reports expected events that never occurred. */
 
-import { FAILPOINTS, FAULT_KINDS, NUISANCES } from "./sim-options.js";
+import { FAILPOINTS, FAULT_KINDS, FIREWALLS, NUISANCES } from "./sim-options.js";
 
 /** Client-visible outcomes. A run without results has checked nothing. */
 const OUTCOMES = [
@@ -21,7 +21,7 @@ const OUTCOMES = [
   "refuted snapshots",
 ];
 
-export const EXPECTED: readonly string[] = [...FAULT_KINDS, ...FAILPOINTS, ...NUISANCES, ...OUTCOMES];
+export const EXPECTED: readonly string[] = [...FAULT_KINDS, ...FAILPOINTS, ...NUISANCES, ...FIREWALLS, ...OUTCOMES];
 
 export class Tally {
   readonly #counts = new Map<string, number>();

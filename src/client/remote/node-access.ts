@@ -24,6 +24,8 @@ const QUICK_FAILURE_MS = 2_000;
 export class SignedAccess implements NodeAccess {
   readonly #signedIn = allSignedIn();
   readonly #byAddress = new Map<string, SignedIn>();
+  /** A client connects while its address is probed, which saves three round trips. It sends nothing unless the probe succeeds. */
+  readonly #connecting = new Map<string, NodeClient>();
   readonly #warn: (line: string) => void;
   readonly #superseded = new Set(this.#signedIn.filter(({ isSuperseded }) => isSuperseded));
   /** A person is never served through the admin socket or in plaintext. */
@@ -38,7 +40,11 @@ export class SignedAccess implements NodeAccess {
 
   readonly open = (address: string): NodeClient => {
     this.#chosen ??= this.#byAddress.get(address);
-    return new NodeClient(address, isSocketAddress(address) && !this.#isForPerson ? undefined : this.#chosen);
+    const connecting = this.#connecting.get(address);
+    this.#connecting.delete(address);
+    return (
+      connecting ?? new NodeClient(address, isSocketAddress(address) && !this.#isForPerson ? undefined : this.#chosen)
+    );
   };
 
   readonly find = (addresses: readonly string[]): ReturnType<typeof findNode> =>
@@ -46,7 +52,15 @@ export class SignedAccess implements NodeAccess {
       const problem = await this.#lastingProblemAt(address, signal);
       const isOwn = problem === certificateRequiredText(address) && hasOwnNode();
       return isOwn ? `${problem}. To use the local node without a certificate, omit --node` : problem;
+    }).then((found) => {
+      for (const address of this.#connecting.keys()) if (address !== found) this.#disconnect(address);
+      return found;
     });
+
+  #disconnect(address: string): void {
+    this.#connecting.get(address)?.close();
+    this.#connecting.delete(address);
+  }
 
   /** Saves the current members' addresses for later commands. */
   readonly learn = (members: readonly ListedMember[]): void => {
@@ -84,6 +98,9 @@ export class SignedAccess implements NodeAccess {
     const { cluster, expiresAt } = signedIn;
     if (expiresAt.getTime() < Date.now()) return expiredText(expiresAt);
     if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
+    this.#disconnect(address);
+    if (!signal.aborted) this.#connecting.set(address, new NodeClient(address, signedIn));
+    this.#connecting.get(address)?.connect();
     const probe = await probeTls(address, signedIn, signal);
     if (probe.kind === "refused" && probe.cluster === cluster && probe.issuerNumber > signedIn.issuerNumber) {
       this.#superseded.add(signedIn);

@@ -175,6 +175,11 @@ export class NodeClient {
     this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
   }
 
+  /** Starts to connect before the first call. */
+  connect(): void {
+    this.#jobs.getChannel().getConnectivityState(true);
+  }
+
   /** Times out, unless the node reports that it is waiting for other nodes. */
   submit(clientKey: string, request: JobRequest, { waitMs, onWaiting }: SubmitOptions = {}): Promise<SubmittedJob> {
     const message = {

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import type { View } from "../member.js";
+import { blockageOf, type View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { JobInput } from "./job-events.js";
@@ -61,7 +61,8 @@ export class AbsentHolders {
     return true;
   }
 
-  #isWorthWaiting(nowMs: number, groups: Groups, { members, awaited }: View): boolean {
+  #isWorthWaiting(nowMs: number, groups: Groups, view: View): boolean {
+    const { members, awaited } = view;
     const { request, waitLimits = {} } = this.#submit;
     if (nowMs - this.#sinceMs >= (waitLimits.timeoutMs ?? Number.POSITIVE_INFINITY)) return false;
     if (waitLimits.waitMs !== undefined) return this.shouldWait(nowMs);
@@ -73,7 +74,7 @@ export class AbsentHolders {
     }
     if (nowMs - this.#awayUntilMs >= this.#protocol.silentHolderMs) return false;
     const mayAnswer = (id: NodeId): boolean =>
-      isAwaited(id) || members.some((member) => member.id === id && isPlaced(member));
+      isAwaited(id) || members.some((member) => member.id === id && isPlaced(member) && !blockageOf(view, id));
     return groups.every((group) => group.some(mayAnswer));
   }
 }

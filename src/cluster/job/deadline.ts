@@ -1,5 +1,6 @@
 /** Ends a job at its deadline, either with an incomplete result or with an error that names the unreadable files. */
 
+import { nameList } from "../../base/name-list.js";
 import { isDropped, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { fileName, plannedFraction } from "../../job/missing-input.js";
 import { isOutdatedFor } from "../../job/releases.js";
@@ -10,6 +11,7 @@ import { isRetired, type View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { isPlaced } from "../placement/ring.js";
 import type { CoverAnswer } from "./job-events.js";
+import { blockedHolderText } from "./job-holders.js";
 import { failedRecord, incompleteRecord, type JobFailure, type JobRecord } from "./job-record.js";
 import { endedRecord } from "./skipped-record.js";
 
@@ -76,7 +78,17 @@ function deadlineFailure(manifest: Manifest, missing: readonly number[], view: V
     const advice = "raise --deadline or restart the holders";
     return { code: "DEADLINE", message: `${passed} while no member could read ${namesOf(unreadable)}; ${advice}` };
   }
+  const blocked = blockedHolderText(manifest, view);
+  if (blocked !== undefined) return { code: "DEADLINE", message: `${passed}: ${blocked}` };
   if (missing.length === 0) return { code: "DEADLINE", message: `${passed} before the job finished; raise --deadline` };
   const advice = "resubmit with a new --id if the files were truncated or replaced, or raise --deadline";
-  return { code: "DEADLINE", message: `${passed} before any member had read all of ${namesOf(missing)}; ${advice}` };
+  const nodes = new Set(missing.map((index) => manifest.files[index]?.node));
+  const holders = view.members.flatMap(({ id, name, grpc }) =>
+    nodes.has(id) && id !== view.self ? `${name} (${grpc})` : [],
+  );
+  const check = holders.length === 0 ? "" : `. logmr doctor checks the connection to ${nameList(holders)}`;
+  return {
+    code: "DEADLINE",
+    message: `${passed} before any member had read all of ${namesOf(missing)}; ${advice}${check}`,
+  };
 }

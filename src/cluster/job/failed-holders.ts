@@ -5,14 +5,14 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { type FailedHolder, mayDropHolders } from "../../job/dropped-holders.js";
-import type { Member, View } from "../member.js";
+import { blockageOf, type Member, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
 import { holderNames, membersOfHolder, neededHolders } from "./job-holders.js";
 
 export class FailedHolders {
   readonly #protocol: Protocol;
-  /** When each member that is not alive counts as failed. For a suspect, that may be in the future. */
+  /** When each member that is blocked or not alive counts as failed. For a suspect, that may be in the future. */
   readonly #failsAtMs = new Map<NodeId, number>();
   /** When each member that was away returned. */
   readonly #returnedAtMs = new Map<NodeId, number>();
@@ -28,7 +28,7 @@ export class FailedHolders {
     this.#failsAtMs.clear();
     for (const { id, state } of view.members) {
       if (state === "alive" && this.#view.awaited?.has(id)) this.#returnedAtMs.set(id, nowMs);
-      if (state === "alive" || view.awaited?.has(id)) continue;
+      if ((state === "alive" && !blockageOf(view, id)) || view.awaited?.has(id)) continue;
       const atMs = state === "suspect" ? nowMs + this.#protocol.failedHolderMs : nowMs;
       this.#failsAtMs.set(id, Math.min(atMs, before.get(id) ?? atMs));
     }
@@ -55,7 +55,7 @@ export class FailedHolders {
     { record, changedAtMs, progressedAtMs, stalled }: JobEntry,
   ): boolean {
     const { failedHolderMs, stalledHolderMs } = this.#protocol;
-    if (state === "alive") {
+    if (state === "alive" && !blockageOf(this.#view, id)) {
       const sinceMs = Math.max(progressedAtMs, this.#returnedAtMs.get(id) ?? progressedAtMs);
       return stalled.includes(id) && nowMs - sinceMs >= stalledHolderMs;
     }

@@ -2,7 +2,8 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { type Holder, holderOf, isDropped, type Manifest } from "../../job/manifest.js";
-import type { Member, View } from "../member.js";
+import { blockageOf, type Member, type View } from "../member.js";
+import { blockageRemedy, blockageText } from "../reachability/blocked-port.js";
 
 /** Both are cached, because every tick of a stalled job needs them. */
 const holdersIn = new WeakMap<Manifest, readonly Holder[]>();
@@ -34,6 +35,18 @@ export const holderNames = (holder: Holder, view: View): string =>
     .map(({ name }) => name)
     .join(" or ") || "unknown";
 
-/** Tests whether the job needs files that no alive member has. */
+/** Tests whether the job needs files that no alive and reachable member has. */
 export const lacksHolder = (manifest: Manifest, view: View): boolean =>
-  neededHolders(manifest).some((holder) => membersOfHolder(holder, view).every(({ state }) => state !== "alive"));
+  neededHolders(manifest).some((holder) =>
+    membersOfHolder(holder, view).every(({ id, state }) => state !== "alive" || blockageOf(view, id)),
+  );
+
+/** Describes the first private holder of a job that this node cannot call, with the remedy. */
+export function blockedHolderText(manifest: Manifest, view: View): string | undefined {
+  for (const holder of view.obstacles === undefined ? [] : neededHolders(manifest)) {
+    const problem = holder.node === null ? undefined : blockageOf(view, holder.node);
+    if (problem !== undefined)
+      return `${holderNames(holder, view)} ${blockageText(problem)}; ${blockageRemedy(problem)}`;
+  }
+  return undefined;
+}

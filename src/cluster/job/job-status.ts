@@ -35,7 +35,7 @@ import { bytesOf, rootOf } from "../../job/tree.js";
 import type { View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { type JobEntry, replicaCount } from "./job-entry.js";
-import { holderNames } from "./job-holders.js";
+import { blockedHolderText, holderNames } from "./job-holders.js";
 
 /** Returns the bytes scanned per node, as tracked by a local root. */
 export type DoneByNode = (id: JobId) => ReadonlyMap<NodeId, number>;
@@ -145,7 +145,10 @@ function waitingNote(manifest: Manifest, unread: readonly number[], view: View):
   const isAwaited = ({ node }: ManifestEntry): boolean =>
     !mayDropHolders(manifest) || (node !== null && view.awaited?.has(node) === true);
   const blocked = unread.flatMap((index) => manifest.files[index] ?? []).filter(isAwaited);
-  if (blocked.length === 0) return [];
+  if (blocked.length === 0) {
+    const text = mayDropHolders(manifest) ? undefined : blockedHolderText(manifest, view);
+    return text === undefined ? [] : [noteOf("waiting-for-nodes", `The job may be waiting for a node: ${text}.`)];
+  }
   const oneFilePerHolder = new Map(blocked.map((file) => [holderOf(file), file])).values();
   const holders = nameList([...new Set([...oneFilePerHolder].map((file) => holderNames(file, view)))]);
   const names = [...new Set(blocked.flatMap(fileNames))];

@@ -187,7 +187,13 @@ export class JobTable {
     const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const semantics = record.manifest;
     const grownAtMs = Math.max(progressedAtMs, mergedAtMs ?? progressedAtMs);
-    return isRootDue({ id, isElsewhere, semantics }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
+    return isRootDue(
+      { id, isElsewhere, semantics, planner: semantics.planner },
+      this.view,
+      this.joined,
+      nowMs - grownAtMs,
+      this.#protocol,
+    );
   }
 
   work({ id, record, rootHere, isNew }: JobEntry): void {

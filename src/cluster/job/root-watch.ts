@@ -5,7 +5,7 @@
  * job.
  */
 
-import type { JobId } from "../../base/ids.js";
+import type { JobId, NodeId } from "../../base/ids.js";
 import { computes, type Semantics } from "../../job/revisions.js";
 import type { View } from "../member.js";
 import { rootRanks } from "../placement/successors.js";
@@ -20,6 +20,7 @@ interface Watched {
   readonly id: JobId;
   readonly isElsewhere: boolean;
   readonly semantics: Semantics;
+  readonly planner?: NodeId;
 }
 
 /**
@@ -27,7 +28,7 @@ interface Watched {
  * longest. A node with other semantics never starts it.
  */
 export function isRootDue(
-  { id, isElsewhere, semantics }: Watched,
+  { id, isElsewhere, semantics, planner }: Watched,
   view: View,
   joined: boolean,
   stalledForMs: number,
@@ -36,6 +37,9 @@ export function isRootDue(
   const compatible = new Set(view.members.filter(computes(semantics)).map((member) => member.id));
   if (!compatible.has(view.self)) return false;
   const ranks = rootRanks(id, view).filter((member) => compatible.has(member));
+  // The first member on the ring may be cut off from the holders or from the client, whereas the planner has reached both.
+  if (view.obstacles !== undefined || view.members.some(({ state, blocked }) => state === "alive" && blocked?.length))
+    ranks.sort((left, right) => Number(right === planner) - Number(left === planner));
   const rank = ranks.indexOf(view.self) + Number(isElsewhere);
   const delayMs = rank < Number(isElsewhere) || !joined ? protocol.rankDelayMaxMs : rootDelayMs(rank, protocol);
   // While another root is running, each further rank waits twice as long, so a stalled job has few roots in a large cluster.

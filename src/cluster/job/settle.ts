@@ -41,10 +41,12 @@ export function settle(
   return effects;
 }
 
-/** Makes a terminal record visible once it can survive the loss of one disk or zone, or no more members can store it. */
+/** Makes a terminal record visible once it can survive the loss of one disk or zone, or no more members can store it in time. */
 function show(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, effects: JobEffect[]): void {
   if (entry.shown === entry.record) return;
-  if (!isRunning(entry) && replicaCount(entry, view) < requiredReplicas(entry, view, protocol)) return;
+  const awaited = nowMs - entry.changedAtMs < protocol.durabilityMs ? protocol.acknowledgeCopies : 1;
+  if (!isRunning(entry) && replicaCount(entry, view) < Math.min(awaited, requiredReplicas(entry, view, protocol)))
+    return;
   if (!isRunning(entry) && awaitsSecondZone(entry, view, protocol, nowMs)) return;
   entry.shown = entry.record;
   if (isTerminal(entry.shown.state) && entry.isOriginator) {

@@ -3,10 +3,10 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { isOutdated } from "../../job/releases.js";
-import type { View } from "../member.js";
+import { blockageOf, type View } from "../member.js";
 import { ringOf } from "./ring.js";
 
-/** The alive members of a view, apart from outdated ones. */
+/** The alive members of a view, apart from outdated and blocked ones. */
 interface Eligible {
   /** The zone of each member that is not ephemeral. */
   readonly durable: ReadonlyMap<NodeId, string>;
@@ -21,7 +21,8 @@ function eligibleOf(view: View): Eligible {
   const known = eligibleIn.get(view);
   if (known !== undefined) return known;
   const alive = view.members.filter(
-    (member) => member.state === "alive" && (member.id === view.self || !isOutdated(member)),
+    (member) =>
+      member.state === "alive" && !blockageOf(view, member.id) && (member.id === view.self || !isOutdated(member)),
   );
   const durable = new Map(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id, zone }) => [id, zone]));
   const ephemeral = new Set(alive.filter(({ id }) => !durable.has(id)).map(({ id }) => id));

@@ -64,3 +64,13 @@ export function blockedText(blocked: BlockedPort, members: NamedMembers): string
     ? `${problem}: is it blocked?`
     : `${problem}; this node's connections come from ${cameFrom}: start it with --advertise ${cameFrom}, or open the port`;
 }
+
+/** Completes a sentence that starts with the name of a running member that this node cannot call. */
+export const blockageText = ({ address, why }: PortProblem): string =>
+  `is running, but its gRPC port ${address} is unreachable (${why})`;
+
+/** Returns a clause such as `open 10.0.0.7:7401 in the firewall …`. */
+export const blockageRemedy = ({ address, why }: PortProblem): string =>
+  why === LARGE_PACKETS_DROPPED
+    ? `lower the MTU on the path to ${address}`
+    : `open ${address} in the firewall or correct that node's --advertise`;

@@ -3,14 +3,15 @@
  * ones, so SWIM can report a member as alive although no node can pull data from it.
  *
  * Each node checks one member per `reachIntervalMs`. It checks new members, and members that missed a call,
- * immediately. After a failure it retries and asks two other members to try; clients are redirected to one that
- * succeeds. After a second failure it notifies the member until the port is reachable, and the member publishes the
+ * immediately. After a failure it retries and asks two other members to try; one that succeeds relays its
+ * calls. After a second failure it notifies the member until the port is reachable, and the member publishes the
  * problem in its record.
  */
 
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
-import { generationOf, type Member, type View } from "../member.js";
+import { isCurrent } from "../../job/releases.js";
+import { generationOf, type Member, type Obstacle, type View } from "../member.js";
 import { Pace } from "../pace.js";
 import type { Protocol } from "../protocol.js";
 import { type BlockedPort, blockedPorts, isSameProblem, type PortProblem } from "./blocked-port.js";
@@ -21,14 +22,21 @@ export type ReachInput =
   | { readonly kind: "tick" }
   /** A call to the member failed to connect. */
   | { readonly kind: "missed"; readonly member: NodeId }
-  /** A check finished. `problem` is undefined on success. */
-  | { readonly kind: "checked"; readonly member: NodeId; readonly problem: PortProblem | undefined }
+  /** A check finished. `problem` is undefined on success. `isConnected` means that an older connection still works. */
+  | {
+      readonly kind: "checked";
+      readonly member: NodeId;
+      readonly problem: PortProblem | undefined;
+      readonly isConnected?: boolean | undefined;
+    }
   | { readonly kind: "message"; readonly from: NodeId; readonly message: ReachMessage };
 
 export type ReachEffect =
   /** Open new connections to the member's ports and report the outcome. A routine check has no reason to expect a problem. */
   | { readonly kind: "check"; readonly member: Member; readonly isRoutine: boolean }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: ReachMessage }
+  /** The members that this node cannot call directly have changed. */
+  | { readonly kind: "obstacles"; readonly obstacles: ReadonlyMap<NodeId, Obstacle> }
   /** Publish this list of this node's blocked ports. */
   | { readonly kind: "blocked"; readonly ports: readonly BlockedPort[] };
 
@@ -36,8 +44,11 @@ interface Failure {
   problem: PortProblem;
   retryAtMs: number;
   isReported: boolean;
-  /** Another member that can connect. */
-  reachedBy?: NodeId;
+  sinceMs: number;
+  /** `working` if only gossip is affected, or an older connection carries them. `failing` may also be a crash. */
+  calls: "working" | "failing" | "blocked";
+  /** Another member that can connect, and how many requests to confirm that it has not answered. */
+  relay?: { readonly id: NodeId; unanswered: number } | undefined;
 }
 
 interface UnreachableReport {
@@ -47,6 +58,8 @@ interface UnreachableReport {
 
 /** Number of members asked to repeat a failed check. */
 const HELPERS = 2;
+/** One lost message does not end a relay. */
+const MAX_UNANSWERED = 2;
 /** Approximate number of members that check a new member immediately. */
 const NEWCOMER_CHECKERS = 8;
 /** A complaint expires if it is not repeated within this many intervals. */
@@ -66,11 +79,13 @@ export class Reachability {
   readonly #inProgress = new Set<NodeId>();
   /** Members queued for a check, one per tick. */
   readonly #next = new Set<NodeId>();
-  /** For each member checked on request, the nodes that asked. These checks are not delegated further. */
+  /** For each member checked on request, the nodes that asked. */
   readonly #requesters = new Map<NodeId, Set<NodeId>>();
   #round: NodeId[] = [];
   #checkedAtMs: number | undefined;
   #effects: ReachEffect[] = [];
+  /** Identifies the obstacles that were last reported. */
+  #obstaclesKey = "";
 
   constructor(self: NodeId, protocol: Protocol) {
     this.#self = self;
@@ -93,16 +108,33 @@ export class Reachability {
         this.#onTick(nowMs, random);
         break;
       case "missed":
-        if (!this.#failures.has(input.member)) this.#next.add(input.member);
+        if (this.#mayCall(input.member)) this.#next.add(input.member);
         break;
       case "checked":
-        this.#onChecked(nowMs, random, input.member, input.problem);
+        this.#onChecked(nowMs, random, input);
         break;
       case "message":
         this.#onMessage(nowMs, input.from, input.message);
         break;
     }
+    if (input.kind !== "tick") this.#reportObstacles();
     return this.#effects;
+  }
+
+  #mayCall(id: NodeId): boolean {
+    return (this.#failures.get(id)?.calls ?? "working") === "working";
+  }
+
+  #reportObstacles(): void {
+    const obstacles = new Map<NodeId, Obstacle>();
+    for (const [id, { problem, calls }] of this.#failures) {
+      const helper = calls === "working" ? undefined : this.relayFor(id);
+      const relay = helper && isCurrent(helper) ? helper : undefined;
+      if (calls === "blocked" || relay !== undefined) obstacles.set(id, { problem, relay });
+    }
+    const key = Array.from(obstacles, ([id, { problem, relay }]) => [id, problem.why, relay?.id, relay?.grpc]).join();
+    if (key !== this.#obstaclesKey) this.#effects.push({ kind: "obstacles", obstacles });
+    this.#obstaclesKey = key;
   }
 
   #onView({ members }: View): void {
@@ -119,9 +151,17 @@ export class Reachability {
         known.grpc !== member.grpc ||
         known.listen !== member.listen ||
         generationOf(known.incarnation) !== generationOf(member.incarnation);
-      if (isNew && this.#isChosenFor(member.id, members.length)) this.#next.add(member.id);
+      const hadFailed = isNew && this.#failures.delete(member.id);
+      // The first complaint of another member makes every node check, before a query has to find out.
+      const isAccused = Boolean(member.blocked?.length) && !known?.blocked?.length && !this.#failures.has(member.id);
+      if (hadFailed || isAccused || (isNew && this.#isChosenFor(member.id, members.length))) this.#next.add(member.id);
     }
-    for (const id of this.#failures.keys()) if (!this.#members.has(id)) this.#failures.delete(id);
+    for (const id of this.#failures.keys()) if (!this.#isTracked(id)) this.#failures.delete(id);
+  }
+
+  /** A suspicion explains recent failures, but does not open a port that is known to be blocked. */
+  #isTracked(id: NodeId): boolean {
+    return this.#members.has(id) || (this.#known.has(id) && this.#failures.get(id)?.calls === "blocked");
   }
 
   /** Tests whether this node is one of the few that check a new member immediately. */
@@ -165,24 +205,47 @@ export class Reachability {
     this.#effects.push({ kind: "check", member, isRoutine });
   }
 
-  #onChecked(nowMs: number, random: number, id: NodeId, problem: PortProblem | undefined): void {
+  #onChecked(
+    nowMs: number,
+    random: number,
+    { member: id, problem, isConnected }: Extract<ReachInput, { kind: "checked" }>,
+  ): void {
     this.#inProgress.delete(id);
     const failure = this.#failures.get(id);
     const requesters = this.#requesters.get(id);
     this.#requesters.delete(id);
-    if (problem === undefined || !this.#members.has(id)) {
+    if (problem?.port !== "gRPC") for (const to of requesters ?? []) this.#send(to, { kind: "reaches", target: id });
+    if (problem === undefined || !this.#isTracked(id)) {
       this.#failures.delete(id);
       if (failure?.isReported === true) this.#send(id, { kind: "reached" });
-      if (problem === undefined) for (const to of requesters ?? []) this.#send(to, { kind: "reaches", target: id });
       return;
     }
+    const { reachRetryMs, blockedAfterMs } = this.#protocol;
     const isFirst = failure === undefined;
-    const pauseMs = isFirst ? this.#protocol.reachRetryMs : this.#protocol.reachIntervalMs;
-    this.#failures.set(id, { ...failure, problem, retryAtMs: nowMs + pauseMs, isReported: !isFirst });
+    const sinceMs = failure?.problem.port === problem.port ? failure.sinceMs : nowMs;
+    const calls =
+      problem.port !== "gRPC" || isConnected ? "working" : nowMs - sinceMs < blockedAfterMs ? "failing" : "blocked";
+    const retryAtMs = nowMs + (isFirst ? reachRetryMs : blockedAfterMs);
+    const next: Failure = { relay: failure?.relay, problem, retryAtMs, isReported: !isFirst, sinceMs, calls };
+    this.#failures.set(id, next);
     if (!isFirst) this.#send(id, { kind: "unreached", ...problem });
-    if (requesters !== undefined || this.relayFor(id) !== undefined) return;
-    const helpers = this.#shuffled(random).filter((helper) => helper !== id);
-    for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target: id });
+    if (problem.port === "gRPC") this.#findRelay(id, next, random);
+  }
+
+  /** Has the relay confirm that it still reaches the member, or else asks others. */
+  #findRelay(target: NodeId, failure: Failure, random: number): void {
+    if (this.relayFor(target) === undefined || failure.relay?.unanswered === MAX_UNANSWERED) failure.relay = undefined;
+    if (failure.relay !== undefined) failure.relay.unanswered += 1;
+    const helpers = failure.relay
+      ? [failure.relay.id]
+      : this.#shuffled(random).filter((id) => this.#mayRelay(id, target));
+    for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target });
+  }
+
+  #mayRelay(helper: NodeId, target: NodeId): boolean {
+    const { blocked = [] } = this.#known.get(target) ?? {};
+    const isBlockedToo = blocked.some(({ port, from }) => port === "gRPC" && from.includes(helper));
+    return helper !== target && !isBlockedToo && this.#failures.get(helper)?.problem.port !== "gRPC";
   }
 
   #send(to: NodeId, message: ReachMessage): void {
@@ -191,22 +254,21 @@ export class Reachability {
 
   /** Returns a member that is known to reach one that this node cannot. */
   relayFor(id: NodeId): Member | undefined {
-    const { reachedBy } = this.#failures.get(id) ?? {};
-    const { blocked = [] } = this.#members.get(id) ?? {};
-    const isBlocked = reachedBy === undefined || blocked.some(({ from }) => from.includes(reachedBy));
-    return isBlocked ? undefined : this.#members.get(reachedBy);
+    const relay = this.#failures.get(id)?.relay?.id;
+    return relay !== undefined && this.#mayRelay(relay, id) ? this.#known.get(relay) : undefined;
   }
 
   #onMessage(nowMs: number, from: NodeId, message: ReachMessage): void {
     switch (message.kind) {
       case "try":
-        if (this.#failures.has(message.target)) return;
+        if (!this.#members.has(message.target) || this.#failures.get(message.target)?.problem.port === "gRPC") return;
         this.#requesters.set(message.target, (this.#requesters.get(message.target) ?? new Set()).add(from));
         this.#check(message.target);
         return;
       case "reaches": {
         const failure = this.#failures.get(message.target);
-        if (failure !== undefined) failure.reachedBy = from;
+        if (failure !== undefined && (this.relayFor(message.target)?.id ?? from) === from)
+          failure.relay = { id: from, unanswered: 0 };
         return;
       }
       case "reached":

@@ -220,6 +220,11 @@ export class JobEffects {
     this.#inbox.membership({ kind: "catch-up", number: this.#lastPlan });
   }
 
+  /** Passes the waiting plans to the membership of a new epoch. */
+  resumeWaiting(): void {
+    for (const number of [...this.#plans.keys()]) this.#inbox.membership({ kind: "catch-up", number });
+  }
+
   /** Starts the plans that were waiting for an up-to-date member list. */
   caughtUp(numbers: readonly number[]): void {
     for (const number of numbers) take(this.#plans, number)?.();

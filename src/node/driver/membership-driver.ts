@@ -15,7 +15,7 @@ import { encodeControl } from "./wire.js";
 
 /** Receives the effects that concern other parts of the driver. */
 export interface MembershipListener {
-  onView(view: View): void;
+  onView(view: View, joined: boolean): void;
   onCaughtUp(numbers: readonly number[]): void;
 }
 
@@ -117,11 +117,11 @@ export class MembershipDriver {
     });
   }
 
-  #onView(view: View): void {
+  #onView(view: View, joined: boolean): void {
     const hasSuspect = view.members.some(({ state }) => state === "suspect");
     const settledAtMs = this.#ports.clock.nowMs() + this.#config.protocol.viewLagMs;
     this.#quietFromMs = hasSuspect ? Number.POSITIVE_INFINITY : settledAtMs;
-    this.#listener.onView(view);
+    this.#listener.onView(view, joined);
   }
 
   #run(effect: MembershipEffect): void {
@@ -143,8 +143,7 @@ export class MembershipDriver {
         peerNetwork?.publish(encodeControl({ core: "membership", message: effect.message }));
         return;
       case "view-changed":
-        this.#inbox.job({ kind: "view", view: effect.view, joined: effect.joined });
-        this.#onView(effect.view);
+        this.#onView(effect.view, effect.joined);
         return;
       case "placement-changed":
         this.#inbox.reduction({ kind: "view", view: effect.view });

@@ -76,8 +76,13 @@ export class NodeDriver implements NodeService {
       (input) => this.#handle(input),
       () => this.#setTimer(),
     );
+    const shareView = (): void => this.#inbox.job({ kind: "view", view: this.view(), joined: !this.isJoining() });
+    this.reach = new ReachCalls(ports, config, (blocked) => this.updateDescription({ blocked }), shareView);
     this.#membership = new MembershipDriver(ports, config, this.#inbox, {
-      onView: (view) => this.reach.take({ kind: "view", view }),
+      onView: (view, joined) => {
+        this.#inbox.job({ kind: "view", view: this.reach.withObstacles(view), joined });
+        this.reach.take({ kind: "view", view });
+      },
       onCaughtUp: (numbers) => this.#jobEffects.caughtUp(numbers),
     });
     this.#reduction = new ReductionCore(this.#membership.state.view, {
@@ -100,7 +105,7 @@ export class NodeDriver implements NodeService {
       compact: (record) => this.#jobEffects.compact(record),
       wallMsAt: (atMs = ports.clock.nowMs()) => ports.clock.wallMs() - (ports.clock.nowMs() - atMs),
     });
-    const view = (): View => this.#membership.state.view;
+    const view = (): View => this.view();
     this.#jobEffects = new JobEffects(ports, config, this.#inbox, {
       view,
       audience: () => this.#membership.state.audience,
@@ -137,7 +142,6 @@ export class NodeDriver implements NodeService {
       hasJob: (id) => this.#jobs.shownRecord(id) !== undefined,
     });
     this.#peers = new PeerCalls(parts, ports.catalog, () => this.#membership.cluster);
-    this.reach = new ReachCalls(ports, config, (blocked) => this.updateDescription({ blocked }));
   }
 
   #nextNumber(): number {
@@ -229,7 +233,9 @@ export class NodeDriver implements NodeService {
 
   /** Starts the epoch of a new issuer. Jobs continue, and membership is rebuilt as after a restart. */
   begin(epoch: Epoch): void {
-    if (this.#state === "running") this.#membership.begin(epoch);
+    if (this.#state !== "running") return;
+    this.#membership.begin(epoch);
+    this.#jobEffects.resumeWaiting();
   }
 
   /** Replaces the seeds. */
@@ -307,7 +313,7 @@ export class NodeDriver implements NodeService {
   }
 
   view(): View {
-    return this.#membership.state.view;
+    return this.reach.withObstacles(this.#membership.state.view);
   }
 
   isReady(): boolean {

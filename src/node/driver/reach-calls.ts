@@ -1,11 +1,13 @@
 /** Drives the core that checks whether members can reach each other's ports. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { parseHostPort } from "../../base/host-port.js";
 import type { NodeId } from "../../base/ids.js";
-import type { Member } from "../../cluster/member.js";
+import type { Member, Obstacle, View } from "../../cluster/member.js";
 import type { BlockedPort } from "../../cluster/reachability/blocked-port.js";
 import type { ReachMessage } from "../../cluster/reachability/reach-messages.js";
 import { Reachability, type ReachInput } from "../../cluster/reachability/reachability.js";
+import { isCurrent } from "../../job/releases.js";
 import type { MemberCheck } from "../../ports/member-check.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { ownPortAdvice } from "./own-port-advice.js";
@@ -17,13 +19,19 @@ export class ReachCalls {
   readonly #self: DriverConfig["self"];
   readonly #core: Reachability;
   readonly #onBlocked: (ports: readonly BlockedPort[]) => void;
+  readonly #onRerouted: () => void;
+  #obstacles: ReadonlyMap<NodeId, Obstacle> = new Map();
+  /** Placement is cached per view, so each view is extended only once. */
+  #views = new WeakMap<View, View>();
 
   /** `onBlocked` receives this node's blocked ports whenever they change. */
   constructor(
     ports: DriverPorts,
     { self, protocol }: DriverConfig,
     onBlocked: (ports: readonly BlockedPort[]) => void,
+    onRerouted: () => void,
   ) {
+    this.#onRerouted = onRerouted;
     this.#ports = ports;
     this.#check = ports.memberCheck;
     this.#self = self;
@@ -41,13 +49,19 @@ export class ReachCalls {
           const { id } = effect.member;
           check.check(
             effect.member,
-            (problem) => this.take({ kind: "checked", member: id, problem }),
+            (problem, isConnected) => this.take({ kind: "checked", member: id, problem, isConnected }),
             effect.isRoutine,
           );
           break;
         }
         case "send":
           peerNetwork?.send(effect.to, encodeControl({ core: "reach", message: this.#withHost(effect) }));
+          break;
+        case "obstacles":
+          this.#obstacles = effect.obstacles;
+          this.#views = new WeakMap();
+          check.reroute(effect.obstacles);
+          this.#onRerouted();
           break;
         case "blocked":
           this.#logBlocked(effect.ports);
@@ -57,9 +71,17 @@ export class ReachCalls {
     }
   }
 
-  /** Returns a member that is known to reach one that this node cannot. */
+  /** Adds to a view whom this node cannot call. */
+  withObstacles(view: View): View {
+    return this.#obstacles.size === 0
+      ? view
+      : getOrCreate(this.#views, view, () => ({ ...view, obstacles: this.#obstacles }));
+  }
+
+  /** Returns a member of the previous release that reaches one that this node cannot. It relays no calls, so clients must move there. */
   relayFor(member: NodeId): Member | undefined {
-    return this.#core.relayFor(member);
+    const relay = this.#core.relayFor(member);
+    return relay && !isCurrent(relay) ? relay : undefined;
   }
 
   /** Adds the peer's source address, which helps to diagnose a wrong advertised address. */

@@ -75,6 +75,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Exchange/FetchRecord": NODES,
   "/logmr.v1.Exchange/Describe": NODES,
   "/logmr.v1.Exchange/Ask": NODES,
+  "/logmr.v1.Exchange/Carry": NODES,
   "/logmr.v1.Admin/CreateToken": LOCAL,
   "/logmr.v1.Admin/FirstSeen": LOCAL,
   "/logmr.v1.Admin/Renew": LOCAL,

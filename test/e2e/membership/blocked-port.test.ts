@@ -65,7 +65,7 @@ test("members reports an unreachable gRPC port until it is opened", async () => 
       "json",
     ]);
   const without = await runQuery();
-  expect([without.code, JSON.parse(without.stdout)]).toEqual([0, [{ n: 10 }]]);
+  expect([without.code, JSON.parse(without.stdout)]).toEqual([4, [{ n: 10 }]]);
   expect(without.stderr).toContain(
     `second is new, and no member has reached ${second.grpc} yet: its "web" logs were skipped`,
   );

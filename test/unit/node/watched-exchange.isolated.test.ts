@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { watchedExchange } from "../../../src/node/watched-exchange.js";
+import { processClock } from "../../../src/runtime/clock.js";
 import { member } from "../cluster/membership-node.js";
 
 afterEach(() => vi.useRealTimers());
@@ -13,7 +14,11 @@ test.each([
   const slow = { describe: (_from, _request, answer) => setTimeout(answer, 5000, { files: [] }) };
   const view = () => ({ self: member("a").id, members: [member("a"), record] });
   const done = vi.fn();
-  watchedExchange(slow, { view, onMissed: vi.fn(), onCalled: vi.fn() }).describe(member("b"), {}, done);
+  watchedExchange(slow, { clock: processClock, view, onMissed: vi.fn(), onCalled: vi.fn() }).describe(
+    member("b"),
+    {},
+    done,
+  );
   vi.runAllTimers();
   expect(done.mock.calls).toEqual([[expected]]);
 });

@@ -144,7 +144,7 @@ describe("a plan with a missing holder", () => {
     const newcomer = { name: "two", own: ["web"], silent: true };
     const one = { name: "one", own: ["web"], files: { web: [file("a.log")] } };
     const manifest = expectManifest(await clusterOf([one, { ...newcomer, isUntried: true }]).plan(COUNT));
-    expect(manifest.lacking).toBeUndefined();
+    expect(manifest.lacking).toMatchObject({ holders: 2, parts: [{ holder: "two" }] });
     expect(manifest.notes).toEqual(['two is new, and no member has reached two:7401 yet: its "web" logs were skipped']);
     const later = await clusterOf([one, { ...newcomer, isUntried: false }]).plan(COUNT);
     expect(later).toMatchObject({ code: "holders-missing" });

@@ -58,6 +58,16 @@ export namespace PullFailureCode {
   export type UNRECOGNIZED = typeof PullFailureCode.UNRECOGNIZED;
 }
 
+export interface CarryRequest {
+  /** The ID of the target. Only in the first message. */
+  member: string;
+  data: Buffer;
+}
+
+export interface CarryResponse {
+  data: Buffer;
+}
+
 export interface AskRequest {
   /** Deflated JSON; see src/ports/holder-requests.ts. */
   request: Buffer;
@@ -550,6 +560,109 @@ export interface FileDescription {
   /** The indexes of the request's selections that match the file, or any file of the list. */
   selectedBy: number[];
 }
+
+function createBaseCarryRequest(): CarryRequest {
+  return { member: "", data: Buffer.alloc(0) };
+}
+
+export const CarryRequest: MessageFns<CarryRequest> = {
+  encode(message: CarryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.member !== "") {
+      writer.uint32(10).string(message.member);
+    }
+    if (message.data.length !== 0) {
+      writer.uint32(18).bytes(message.data);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CarryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCarryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.member = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.data = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCarryResponse(): CarryResponse {
+  return { data: Buffer.alloc(0) };
+}
+
+export const CarryResponse: MessageFns<CarryResponse> = {
+  encode(message: CarryResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.data.length !== 0) {
+      writer.uint32(10).bytes(message.data);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CarryResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCarryResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.data = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseAskRequest(): AskRequest {
   return { request: Buffer.alloc(0) };
@@ -4234,6 +4347,19 @@ export const ExchangeService = {
     responseSerialize: (value: WhoResponse): Buffer => Buffer.from(WhoResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): WhoResponse => WhoResponse.decode(value),
   },
+  /**
+   * Relays one TCP connection to the gRPC port of another member. In a secured cluster, its bytes are encrypted from end to
+   * end. NOT_FOUND unless the target is a running member. Only nodes of version 0.7 or later have it.
+   */
+  carry: {
+    path: "/logmr.v1.Exchange/Carry" as const,
+    requestStream: true as const,
+    responseStream: true as const,
+    requestSerialize: (value: CarryRequest): Buffer => Buffer.from(CarryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CarryRequest => CarryRequest.decode(value),
+    responseSerialize: (value: CarryResponse): Buffer => Buffer.from(CarryResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CarryResponse => CarryResponse.decode(value),
+  },
 } as const;
 
 export interface ExchangeServer extends UntypedServiceImplementation {
@@ -4260,6 +4386,11 @@ export interface ExchangeServer extends UntypedServiceImplementation {
   ask: handleServerStreamingCall<AskRequest, AskResponse>;
   /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who: handleUnaryCall<WhoRequest, WhoResponse>;
+  /**
+   * Relays one TCP connection to the gRPC port of another member. In a secured cluster, its bytes are encrypted from end to
+   * end. NOT_FOUND unless the target is a running member. Only nodes of version 0.7 or later have it.
+   */
+  carry: handleBidiStreamingCall<CarryRequest, CarryResponse>;
 }
 
 export interface ExchangeClient extends Client {
@@ -4326,6 +4457,13 @@ export interface ExchangeClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: WhoResponse) => void,
   ): ClientUnaryCall;
+  /**
+   * Relays one TCP connection to the gRPC port of another member. In a secured cluster, its bytes are encrypted from end to
+   * end. NOT_FOUND unless the target is a running member. Only nodes of version 0.7 or later have it.
+   */
+  carry(): ClientDuplexStream<CarryRequest, CarryResponse>;
+  carry(options: Partial<CallOptions>): ClientDuplexStream<CarryRequest, CarryResponse>;
+  carry(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<CarryRequest, CarryResponse>;
 }
 
 export const ExchangeClient = makeGenericClientConstructor(ExchangeService, "logmr.v1.Exchange") as unknown as {

@@ -97,11 +97,8 @@ function meteredPull(events: PullEvents, metrics: NodeMetrics): PullEvents {
 }
 
 const meteredHandlers = (handlers: ExchangeHandlers, metrics: NodeMetrics): ExchangeHandlers => ({
-  onWho: () => handlers.onWho(),
+  ...handlers,
   onPull: (request, responder) => handlers.onPull(request, meteredResponder(responder, metrics)),
-  onReplicate: (record, done) => handlers.onReplicate(record, done),
-  onFetchRecord: (jobId, done) => handlers.onFetchRecord(jobId, done),
-  onDescribe: (describeRequest, done) => handlers.onDescribe(describeRequest, done),
   onAsk: (request, events) => {
     metrics.smallRequests.inc();
     return handlers.onAsk(request, {

@@ -47,6 +47,7 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Exchange/Replicate": ["local", "node"],
   "/logmr.v1.Exchange/FetchRecord": ["local", "node"],
   "/logmr.v1.Exchange/Describe": ["local", "node"],
+  "/logmr.v1.Exchange/Carry": ["local", "node"],
   "/logmr.v1.Exchange/Ask": ["local", "node"],
   "/logmr.v1.Admin/CreateToken": ["local"],
   "/logmr.v1.Admin/FirstSeen": ["local"],

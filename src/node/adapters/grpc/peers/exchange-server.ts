@@ -21,6 +21,7 @@ import { extentFromWire } from "../../../../wire/wire-extent.js";
 import { submitterFromWire } from "../../../../wire/wire-submitter.js";
 import { PROCESS_START } from "./process-start.js";
 import { servePull, servePulls } from "./serve-pulls.js";
+import { serveCarry } from "./tunnel.js";
 
 /** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
 const RECORD_TIMEOUT_MS = 60_000;
@@ -37,6 +38,7 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
       if (serving === undefined) callback(NOT_STARTED);
       else callback(null, { ...serving.onWho(), start: PROCESS_START.id, runningMs: runningMs() });
     },
+    carry: (call) => serveCarry(call, (member) => handlers()?.onCarry?.(member)),
     pull: (call) => {
       const serving = handlers();
       if (serving === undefined) call.emit("error", NOT_STARTED);

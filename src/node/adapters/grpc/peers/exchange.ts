@@ -4,7 +4,7 @@
  * limit.
  */
 
-import { connectivityState, status } from "@grpc/grpc-js";
+import { Metadata, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
@@ -12,9 +12,8 @@ import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing, PruneRequest, StandInRequest } from "../../../../ports/source-catalog.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
-import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { DescriptionJoiner } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
@@ -22,6 +21,7 @@ import { isWellFormedListing } from "../../../../wire/listing-shapes.js";
 import { extentToWire } from "../../../../wire/wire-extent.js";
 import { submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { Trust } from "../../../security/trust.js";
+import { cancelUnlessConnected, Dialer, isConnected } from "./dialer.js";
 import { exchangeServer } from "./exchange-server.js";
 import { startPull, type TransferEvents } from "./pull-client.js";
 import { SharedPulls } from "./shared-pulls.js";
@@ -31,8 +31,15 @@ const CALL_TIMEOUT_MS = 60_000;
 
 /** A frozen machine accepts connections but never responds, and gRPC would wait 20 s for it. */
 const CONNECT_TIMEOUT_MS = 4_000;
+/** The kernel retries a connection ever more rarely, so one that has not succeeded by then is replaced. */
+const REDIAL_MS = 10_000;
+const VERIFY_TIMEOUT_MS = 2_000;
 
 interface PeerChannel {
+  /** That of the member, or of a tunnel. */
+  readonly address: string;
+  /** When a call first found the channel without a connection. */
+  unconnectedSinceMs: number | undefined;
   /** The id and generation of the node that the channel was opened to. */
   readonly id: NodeId;
   readonly generation: number;
@@ -45,11 +52,11 @@ interface PeerChannel {
 export class GrpcExchange implements Exchange {
   /** Keyed by address. */
   readonly #channels = new Map<string, PeerChannel>();
-  readonly #trust: Trust | undefined;
+  readonly dialer: Dialer;
   #handlers: ExchangeHandlers | undefined;
 
   constructor(trust?: Trust) {
-    this.#trust = trust;
+    this.dialer = new Dialer(trust);
     trust?.onRenewed(() => this.#closeChannels());
   }
 
@@ -84,11 +91,14 @@ export class GrpcExchange implements Exchange {
 
   replicate(to: Member, record: Uint8Array, done: (durable: boolean | "declined" | "unreachable") => void): void {
     let open = true;
-    const call = this.#channel(to).client.replicate(withTimeout(), (error, response) => {
+    const { client } = this.#channel(to);
+    const call = client.replicate(withTimeout(), (error, response) => {
+      stopTimer();
       open = false;
       if (error !== null) done("unreachable");
       else done(response.declined ? "declined" : response.durable);
     });
+    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
     writeAll(
       call,
       framesOf(record),
@@ -100,13 +110,16 @@ export class GrpcExchange implements Exchange {
 
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void {
     const joiner = new FrameJoiner(MAX_RECORD_BYTES);
-    const call = this.#channel(from).client.fetchRecord({ jobId }, withTimeout());
+    const { client } = this.#channel(from);
+    const call = client.fetchRecord({ jobId }, withTimeout());
+    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
     readStream(
       call,
       ({ data }) => {
         if (!joiner.push(data)) call.cancel();
       },
       (error) => {
+        stopTimer();
         if (error === null) done(joiner.join());
         else done(error.code === status.NOT_FOUND ? undefined : "unreachable");
       },
@@ -141,7 +154,7 @@ export class GrpcExchange implements Exchange {
     };
     const { client } = this.#channel(from);
     const call = client.describe(describeRequest, withTimeout());
-    const stopTimer = cancelUnlessConnected(client, call);
+    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
     readStream(
       call,
       ({ file }) => {
@@ -159,7 +172,7 @@ export class GrpcExchange implements Exchange {
     const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(holder);
     const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout());
-    const stopTimer = cancelUnlessConnected(client, call);
+    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
     let isOver = false;
     readStream(
       call,
@@ -180,9 +193,27 @@ export class GrpcExchange implements Exchange {
     };
   }
 
+  /** Resolves with whether an established, direct connection to the member still works. One that does not is closed. */
+  async verify({ id, grpc }: Member): Promise<boolean> {
+    const channel = this.#channels.get(grpc);
+    if (channel?.address !== grpc || channel.id !== id) return false;
+    const { client } = channel;
+    const options = { deadline: Date.now() + VERIFY_TIMEOUT_MS };
+    const responds =
+      isConnected(client) &&
+      (await new Promise<boolean>((resolve) =>
+        client.who({ twin: undefined }, new Metadata(), options, (error, who) =>
+          resolve(error === null && who.id === id),
+        ),
+      ));
+    if (!responds && this.#channels.get(grpc) === channel && this.#channels.delete(grpc)) client.close();
+    return responds;
+  }
+
   /** Closes the channels. In-flight calls fail as unreachable. */
   close(): void {
     this.#handlers = undefined;
+    this.dialer.reroute(new Map());
     this.#closeChannels();
   }
 
@@ -194,12 +225,17 @@ export class GrpcExchange implements Exchange {
   #channel(member: Member): PeerChannel {
     const generation = generationOf(member.incarnation);
     const known = this.#channels.get(member.grpc);
-    if (known !== undefined && known.id === member.id && known.generation >= generation) return known;
+    const [address, nowMs] = [this.dialer.addressOf(member), monotonicMs()];
+    if (known?.id === member.id && known.generation >= generation && known.address === address) {
+      known.unconnectedSinceMs = isConnected(known.client) ? undefined : (known.unconnectedSinceMs ?? nowMs);
+      if (nowMs - (known.unconnectedSinceMs ?? nowMs) < REDIAL_MS) return known;
+    }
     // Replace the channel to a restarted node, because the old one may be in a reconnect backoff of several seconds.
     known?.client.close();
-    const { credentials, options } = channelSecurity(this.#trust?.credential, member.id);
-    const client = new ExchangeClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+    const client = this.dialer.open(ExchangeClient, member);
     const channel = {
+      address,
+      unconnectedSinceMs: nowMs,
       id: member.id,
       generation,
       client,
@@ -212,10 +248,3 @@ export class GrpcExchange implements Exchange {
 }
 
 const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
-
-function cancelUnlessConnected(client: ExchangeClient, call: { cancel(): void }): Cancel {
-  const timer = setTimeout(() => {
-    if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) call.cancel();
-  }, CONNECT_TIMEOUT_MS);
-  return () => clearTimeout(timer);
-}

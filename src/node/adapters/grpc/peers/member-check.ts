@@ -7,6 +7,7 @@ import { monotonicMs } from "../../../../runtime/clock.js";
 import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort } from "../../../../transport/grpc/probe-port.js";
 import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
 import type { Trust } from "../../../security/trust.js";
+import type { GrpcExchange } from "./exchange.js";
 import { identityAt } from "./node-identity.js";
 
 /** Readable names for common error codes. */
@@ -19,24 +20,35 @@ const ROUTINE_INTERVAL_MS = 120_000;
 
 export class MemberCheckOverTcp implements MemberCheck {
   readonly #trust: Trust | undefined;
+  readonly #exchange: GrpcExchange | undefined;
   /** Keyed by record, so a member that restarts or moves is identified again. */
   readonly #identifiedUntilMs = new WeakMap<Member, number>();
   #lastIdentifiedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(trust?: Trust) {
+  constructor(trust?: Trust, exchange?: GrpcExchange) {
+    this.#exchange = exchange;
     this.#trust = trust;
   }
 
-  check(member: Member, done: (problem: PortProblem | undefined) => void, isRoutine = false): void {
-    this.#check(member, isRoutine).then(done, () => done(undefined));
+  check(member: Member, done: Parameters<MemberCheck["check"]>[1], isRoutine = false): void {
+    const report = async (problem: PortProblem | undefined): Promise<void> => {
+      // A small reply proves nothing on a path that drops large packets.
+      const mayBeConnected = problem?.port === "gRPC" && problem.why !== LARGE_PACKETS_DROPPED;
+      done(problem, mayBeConnected && (await this.#exchange?.verify(member)));
+    };
+    this.#check(member, isRoutine).then(report, () => done(undefined));
   }
+
+  readonly reroute: MemberCheck["reroute"] = (obstacles) => this.#exchange?.dialer.reroute(obstacles);
 
   async #check(member: Member, isRoutine: boolean): Promise<PortProblem | undefined> {
     const { listen, grpc } = member;
-    const peer = await connectionProblem(listen, LIBP2P_PREFACE);
-    if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
-    const data = await connectionProblem(grpc, HTTP2_PREFACE);
+    const [peer, data] = await Promise.all([
+      connectionProblem(listen, LIBP2P_PREFACE),
+      connectionProblem(grpc, HTTP2_PREFACE),
+    ]);
     if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
+    if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
     // Both ports share the path, but it is the data that needs large packets.
     if (!isRoutine && (await dropsLargePackets(listen)))
       return { port: "gRPC", address: grpc, why: LARGE_PACKETS_DROPPED };

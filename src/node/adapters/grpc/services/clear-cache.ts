@@ -10,10 +10,8 @@ import {
   ClusterClient,
 } from "../../../../generated/logmr/v1/cluster.js";
 import type { Log } from "../../../../ports/log.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
-import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import type { NodeDriver } from "../../../driver/node-driver.js";
-import type { Trust } from "../../../security/trust.js";
+import type { Dialer } from "../peers/dialer.js";
 
 /** Shorter than the client's own timeout, so that the client receives the names of the nodes that did not respond. */
 const FORWARD_TIMEOUT_MS = 20_000;
@@ -30,7 +28,7 @@ interface StoredCaches {
 export function cacheClearer(
   node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
   { store, kept, files }: StoredCaches,
-  trust: Trust | undefined,
+  dialer: Dialer,
   log: Log,
 ): ClearCaches {
   const clearOwn = async ({ results, keepIndexes }: ClearCacheRequest): Promise<void> => {
@@ -47,7 +45,7 @@ export function cacheClearer(
     const clear = async (member: Member): Promise<{ readonly name: string; readonly reason?: string }> => {
       try {
         if (member.id === self) await clearOwn(request);
-        else await forward(member, request, trust);
+        else await forward(member, request, dialer);
         return { name: member.name };
       } catch (error) {
         return { name: member.name, reason: messageOf(error) };
@@ -63,9 +61,10 @@ export function cacheClearer(
 }
 
 /** Rejects with the reason why the member's cache was not cleared. */
-function forward(member: Member, request: ClearCacheRequest, trust: Trust | undefined): Promise<void> {
-  const { credentials, options } = channelSecurity(trust?.credential, member.id);
-  const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+function forward(member: Member, request: ClearCacheRequest, dialer: Dialer): Promise<void> {
+  const problem = dialer.problemWith(member);
+  if (problem !== undefined) return Promise.reject(new Error(problem));
+  const client = dialer.open(ClusterClient, member);
   const timeout = { deadline: Date.now() + FORWARD_TIMEOUT_MS };
   return new Promise((resolve, reject) => {
     client.clearCache({ ...request, thisNodeOnly: true }, new Metadata(), timeout, (error, response) => {

@@ -14,11 +14,10 @@ import {
 import { isOutdated } from "../../../../job/releases.js";
 import { isWithinRights } from "../../../../job/source-rights.js";
 import type { Sources } from "../../../../job/submitter.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
-import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
 import { type NodeParts, ownHealth, THREAD_TIMEOUT_MS } from "../../../own-health.js";
 import type { Permit } from "../../../security/rights.js";
+import type { Dialer } from "../peers/dialer.js";
 import { probeMember } from "../peers/probe-member.js";
 
 const FORWARD_TIMEOUT_MS = THREAD_TIMEOUT_MS + 2_000;
@@ -42,7 +41,7 @@ function narrowed(rights: Sources, within: readonly string[] | undefined): Sourc
 }
 
 export const healthCollector =
-  (parts: NodeParts): CollectHealth =>
+  (parts: NodeParts, dialer: Dialer): CollectHealth =>
   async ({ within, thisNodeOnly, probe }, permit) => {
     const { self, members, awaited } = parts.node.view();
     const rights = narrowed(permit.sources, within?.entries);
@@ -59,7 +58,7 @@ export const healthCollector =
       .map((member, index) => {
         const ids = (index + 1) * absent.length <= MAX_FORWARDED_PROBES ? absent.map(({ id }) => id) : [];
         const turn = sleep(index * CALL_SPACING_MS);
-        const report = turn.then(() => forward(member, rights, ids, parts));
+        const report = turn.then(() => forward(member, rights, ids, dialer));
         probing.push(turn.then(() => probeRunning(member, report, parts)));
         return report;
       });
@@ -100,19 +99,14 @@ async function probeRunning(member: Member, report: Promise<unknown>, parts: Nod
 }
 
 /** Resolves with undefined if the member does not respond. */
-function forward(
-  { id, grpc }: Member,
-  rights: Sources,
-  probe: string[],
-  { trust }: NodeParts,
-): Promise<NodeHealth | undefined> {
-  const { credentials, options } = channelSecurity(trust?.credential, id);
-  const client = new ClusterClient(grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+function forward(member: Member, rights: Sources, probe: string[], dialer: Dialer): Promise<NodeHealth | undefined> {
+  if (dialer.problemWith(member) !== undefined) return Promise.resolve(undefined);
+  const client = dialer.open(ClusterClient, member);
   const request = { within: rights === "all" ? undefined : { entries: [...rights] }, thisNodeOnly: true, probe };
   return new Promise((resolve) => {
     client.getHealth(request, new Metadata(), { deadline: Date.now() + FORWARD_TIMEOUT_MS }, (error, response) => {
       client.close();
-      resolve(error === null ? response.nodes.find((node) => node.id === id) : undefined);
+      resolve(error === null ? response.nodes.find((node) => node.id === member.id) : undefined);
     });
   });
 }

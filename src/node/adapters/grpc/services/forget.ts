@@ -21,19 +21,17 @@ import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
 import type { Log } from "../../../../ports/log.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
-import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { refusal } from "../../../../wire/error-details.js";
 import type { NodeAlerts } from "../../../alerts/node-alerts.js";
-import type { Trust } from "../../../security/trust.js";
 import { checkUncopied, type SelectedStream, type SelectingNode, selectKept } from "../../../select-kept.js";
+import { cancelUnlessConnected, type Dialer } from "../peers/dialer.js";
 import type { ClearCaches } from "./clear-cache.js";
 
 interface ForgetParts extends SelectingNode {
   readonly alerts: Pick<NodeAlerts, "list">;
   readonly catalog: Pick<KeptCatalog, "forget">;
   readonly clearCaches: ClearCaches;
-  readonly trust: Trust | undefined;
+  readonly dialer: Dialer;
   readonly log: Log;
 }
 
@@ -84,7 +82,7 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
       try {
         if (holder.state === "dead") throw new Error("is down; start it or retire it");
         if (isOutdated(holder)) throw new Error(TOO_OLD);
-        return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.trust));
+        return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.dialer));
       } catch (error) {
         return { logs: [], failures: [{ name: holder.name, reason: messageOf(error) }] };
       }
@@ -184,12 +182,16 @@ async function forgetOwn(
   return outcome;
 }
 
+const CONNECT_TIMEOUT_MS = 20_000;
+
 /** The call has no deadline, because it may rewrite all segments of the member. */
-function forward(member: Member, request: ForgetRequest, trust: Trust | undefined): Promise<Outcome> {
-  const { credentials, options } = channelSecurity(trust?.credential, member.id);
-  const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+function forward(member: Member, request: ForgetRequest, dialer: Dialer): Promise<Outcome> {
+  const problem = dialer.problemWith(member);
+  if (problem !== undefined) return Promise.reject(new Error(problem));
+  const client = dialer.open(ClusterClient, member);
   return new Promise((resolve, reject) => {
-    client.forget(request, new Metadata(), (error, response) => {
+    const call = client.forget(request, new Metadata(), (error, response) => {
+      stopTimer();
       client.close();
       if (error === null) resolve(response);
       else if (error.code === status.UNIMPLEMENTED) reject(new Error("is starting"));
@@ -198,5 +200,6 @@ function forward(member: Member, request: ForgetRequest, trust: Trust | undefine
           new Error(error.code === status.INVALID_ARGUMENT ? error.details : `is not responding at ${member.grpc}`),
         );
     });
+    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
   });
 }

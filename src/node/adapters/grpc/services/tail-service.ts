@@ -22,18 +22,18 @@ import { ClusterTail, type ClusterTailRequest, NO_RESPONSE } from "../../../../t
 import { Cursors } from "../../../../tail/cursors.js";
 import type { FeedRequest } from "../../../../tail/feed.js";
 import { FeedError, type NodeFeeds } from "../../../../tail/node-feeds.js";
-import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
-import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
 import { submitterFromWire, submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { NodeService } from "../../../node-service.js";
 import type { Trust } from "../../../security/trust.js";
+import type { Dialer } from "../peers/dialer.js";
 import type { Gate } from "./gate.js";
 
 export interface ServedTails {
   readonly feeds: NodeFeeds;
   readonly trust: Trust | undefined;
+  readonly dialer: Dialer;
   /** Aborted when the node shuts down. */
   readonly stopping: AbortSignal;
 }
@@ -52,11 +52,7 @@ const CONNECT_TIMEOUT_MS = { healthy: 4_000, degraded: 20_000 };
  * Each feed has its own connection. A client that stops reading must not use up the flow control window of the calls that
  * queries make, and a restarted node must not wait for a reconnect backoff.
  */
-const FEED_CHANNEL = {
-  ...CHANNEL_OPTIONS,
-  "grpc.use_local_subchannel_pool": 1,
-  "grpc-node.flow_control_window": 1 << 20,
-};
+const FEED_CHANNEL = { "grpc-node.flow_control_window": 1 << 20 };
 
 const LEAVING = (): Refusal => refusal(status.UNAVAILABLE, "the node is shutting down", { reason: "LEAVING" });
 
@@ -150,7 +146,7 @@ async function serveTail(
     follow: (holder, feed, stop) =>
       holder.id === node.view().self
         ? served.feeds.follow(feed, submitter?.sources ?? "all", stop)
-        : followAt(holder, feed, { submitter, trust: served.trust }, stop),
+        : followAt(holder, feed, { submitter, dialer: served.dialer }, stop),
   });
   const checkRights = (): void => {
     const lapsed = gate.refusalOf(call);
@@ -216,11 +212,12 @@ const forbidden = (submitter: Submitter, source: string): Refusal =>
 async function* followAt(
   holder: Member,
   { source = "", cursor, ...request }: FeedRequest,
-  { submitter, trust }: { readonly submitter: Submitter | undefined; readonly trust: Trust | undefined },
+  { submitter, dialer }: { readonly submitter: Submitter | undefined; readonly dialer: Dialer },
   signal: AbortSignal,
 ): AsyncGenerator<FeedBatch, void> {
-  const { credentials, options } = channelSecurity(trust?.credential, holder.id);
-  const client = new TailClient(holder.grpc, credentials, { ...FEED_CHANNEL, ...options });
+  const problem = dialer.problemWith(holder);
+  if (problem !== undefined) throw new FeedError(problem);
+  const client = dialer.open(TailClient, holder, FEED_CHANNEL);
   const call = client.followFeed({ ...request, source, cursor, submitter: submitterToWire(submitter) });
   const cancel = (): void => call.cancel();
   const timeout = setTimeout(cancel, CONNECT_TIMEOUT_MS[holder.demoted ? "degraded" : "healthy"]);

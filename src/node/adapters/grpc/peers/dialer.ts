@@ -1,0 +1,70 @@
+/** Opens every gRPC connection that carries this node's calls to a member: directly, or through a relay if the member is blocked. */
+
+import { type ChannelCredentials, type ChannelOptions, type Client, connectivityState } from "@grpc/grpc-js";
+import type { NodeId } from "../../../../base/ids.js";
+import { blockageOf, type Member, type Obstacle } from "../../../../cluster/member.js";
+import { blockageRemedy, blockageText } from "../../../../cluster/reachability/blocked-port.js";
+import { ExchangeClient } from "../../../../generated/logmr/v1/exchange.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import type { Trust } from "../../../security/trust.js";
+import { Tunnel } from "./tunnel.js";
+
+type ClientClass<Service> = new (address: string, credentials: ChannelCredentials, options: ChannelOptions) => Service;
+
+/** A shared connection might be waiting in the kernel's backoff. */
+const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
+
+export class Dialer {
+  readonly #trust: Trust | undefined;
+  readonly #tunnels = new Map<NodeId, Tunnel>();
+  #obstacles: ReadonlyMap<NodeId, Obstacle> = new Map();
+
+  constructor(trust: Trust | undefined) {
+    this.#trust = trust;
+  }
+
+  reroute(obstacles: ReadonlyMap<NodeId, Obstacle>): void {
+    this.#obstacles = obstacles;
+    for (const [id, tunnel] of this.#tunnels)
+      if (obstacles.get(id)?.relay === undefined && this.#tunnels.delete(id)) tunnel.close();
+    for (const [id, { relay }] of obstacles)
+      if (relay !== undefined && !this.#tunnels.has(id))
+        this.#tunnels.set(id, new Tunnel(id, () => this.#openRelay(id)));
+  }
+
+  #openRelay(target: NodeId): ExchangeClient | undefined {
+    const relay = this.#obstacles.get(target)?.relay;
+    return relay && this.open(ExchangeClient, relay);
+  }
+
+  addressOf({ id, grpc }: Member): string {
+    return this.#tunnels.get(id)?.address ?? grpc;
+  }
+
+  /** If a call would be in vain, completes a sentence that starts with the member's name. */
+  problemWith({ id }: Member): string | undefined {
+    const problem = blockageOf({ obstacles: this.#obstacles }, id);
+    return problem && `${blockageText(problem)}; ${blockageRemedy(problem)}`;
+  }
+
+  /** Returns a client that connects on its first call, and verifies the member's ID. The caller closes it. */
+  open<Service>(Service: ClientClass<Service>, member: Member, extra?: ChannelOptions): Service {
+    const { credentials, options } = channelSecurity(this.#trust?.credential, member.id);
+    return new Service(this.addressOf(member), credentials, { ...OWN_CONNECTION, ...extra, ...options });
+  }
+}
+
+export const isConnected = (client: Client): boolean =>
+  client.getChannel().getConnectivityState(false) === connectivityState.READY;
+
+/** Limits the wait for a connection, which otherwise lasts as long as the kernel retries. Call the result when the call ends. */
+export function cancelUnlessConnected(client: Client, call: { cancel(): void }, timeoutMs: number): Cancel {
+  const timer = setTimeout(() => {
+    const state = client.getChannel().getConnectivityState(false);
+    // A closed channel has already failed the calls that had no connection, and lets the others finish.
+    if (state !== connectivityState.READY && state !== connectivityState.SHUTDOWN) call.cancel();
+  }, timeoutMs);
+  return () => clearTimeout(timer);
+}
