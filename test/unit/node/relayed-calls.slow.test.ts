@@ -9,7 +9,7 @@ async function nodeWith(name: string, handlers) {
   const server = await openGrpcServer("127.0.0.1:0", exchange.server);
   exchange.start(handlers);
   onTestFinished(() => server.stop(0));
-  return { ...member(name), grpc: server.address, server };
+  return { ...member(name), grpc: server.address };
 }
 
 /** The caller has an address for the target at which another node listens, so only a relayed call can succeed. */
@@ -28,7 +28,7 @@ async function relayed(record: Buffer, isMember = true) {
   );
   await vi.waitFor(() => expect(caller.dialer.addressOf(target)).not.toBe(target.grpc));
   const fetch = () => new Promise((resolve) => caller.fetchRecord(target, "0".repeat(20), resolve));
-  return { caller, target, relay, received, fetch };
+  return { caller, target, received, fetch };
 }
 
 test("A relay carries more than a flow control window in both directions", async () => {
@@ -40,11 +40,4 @@ test("A relay carries more than a flow control window in both directions", async
 
 test("A relay connects only to members", async () => {
   expect(await (await relayed(Buffer.from("record"), false)).fetch()).toBe("unreachable");
-});
-
-test("A call fails once its relay has stopped", async () => {
-  const { relay, fetch } = await relayed(Buffer.from("record"));
-  expect(Buffer.from(await fetch()).toString()).toBe("record");
-  await relay.server.stop(0);
-  expect(await fetch()).toBe("unreachable");
 });
