@@ -58,15 +58,10 @@ export interface DiskVersion extends Fingerprint {
 /** How a holder recognizes a file without digests. Kept text, an object and a copy of a journal need only their `generation`. */
 export type ListedVersion = DiskVersion | { readonly kind: "generation" };
 
-export interface ManifestFile {
-  /** Name of the source. Empty for a local file. */
-  readonly source: string;
+/** What a holder reports about a file, and a manifest records. */
+export interface ReportedFile {
   /** Relative to the source's directory. For a local query, as given on the command line. */
   readonly path: string;
-  /** The holder of a file in a private source. Null for a shared source. */
-  readonly node: NodeId | null;
-  /** The zone of `node`, which is the value of `_zone`. Absent if it has none. */
-  readonly zone?: string;
   readonly format: string;
   /** Set if the file must be decoded. Sizes then refer to the encoded bytes, and the file is read as one range. */
   readonly encoding?: Encoding;
@@ -85,25 +80,11 @@ export interface ManifestFile {
    */
   readonly sealedSize: number;
   readonly mtimeMs: number;
-  /** A digest of sampled pages for each span of the file, in order. See `vertex-key.ts`. */
-  readonly spanDigests: readonly Digest[];
-  /**
-   * The digests of the leaves of the spans that appending can change. Only the jobs of alert rules have them, and only for
-   * files that are growing. Those spans are divided; see `TreeShape`.
-   */
-  readonly tailDigests?: readonly Digest[];
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
-  /**
-   * Set for a file in a list that a holder keeps in memory for a small query. It has no digests, so nothing is cached under
-   * its keys. It does not leave the holder.
-   */
-  readonly listedVersion?: ListedVersion;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
   readonly linkedSource?: string;
-  /** Set for a JSON or logfmt file that may have keys that `format` does not list. */
-  readonly hasUnlistedKeys?: boolean;
-  /** The UTC offset that the modification time suggests for timestamps without a zone. It only causes a note. */
+  /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. It only causes a note. */
   readonly offsetMinutes?: number;
   /** What is missing or guessed in the canonical columns of the sample, such as `no-level`. It only causes notes. */
   readonly doubts?: readonly string[];
@@ -111,6 +92,29 @@ export interface ManifestFile {
   readonly pod?: FilePod;
   /** Set for an encoded file whose text is empty, so that it has no format. It is still scanned, which verifies it. */
   readonly hasEmptyText?: boolean;
+}
+
+export interface ManifestFile extends ReportedFile {
+  /** Name of the source. Empty for a local file. */
+  readonly source: string;
+  /** The holder of a file in a private source. Null for a shared source. */
+  readonly node: NodeId | null;
+  /** The zone of `node`, which is the value of `_zone`. Absent if it has none. */
+  readonly zone?: string;
+  /** A digest of sampled pages for each span of the file, in order. See `vertex-key.ts`. */
+  readonly spanDigests: readonly Digest[];
+  /**
+   * The digests of the leaves of the spans that appending can change. Only the jobs of alert rules have them, and only for
+   * files that are growing. Those spans are divided; see `TreeShape`.
+   */
+  readonly tailDigests?: readonly Digest[];
+  /**
+   * Set for a file in a list that a holder keeps in memory for a small query. It has no digests, so nothing is cached under
+   * its keys. It does not leave the holder.
+   */
+  readonly listedVersion?: ListedVersion;
+  /** Set for a JSON or logfmt file that may have keys that `format` does not list. */
+  readonly hasUnlistedKeys?: boolean;
   /** A job that seeks skips the records that start before this offset. See `seekOffsetOf`. */
   readonly seekOffset?: number;
   /** The FROM clauses that select the file. Set if they differ, in a job that has listings. */

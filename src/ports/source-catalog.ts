@@ -5,22 +5,13 @@ import type { Extent } from "../job/extent.js";
 import type { GapSummary } from "../job/gap-summaries.js";
 import type { ListingSummary, Selection, SummaryRequest } from "../job/listed-files.js";
 import type { Encoding, ListedSizes, ManifestFile } from "../job/manifest.js";
-import type { DiskVersion } from "../job/manifest-entry.js";
+import type { DiskVersion, ReportedFile } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
-import type { FilePod } from "../job/pods.js";
 import type { Submitter } from "../job/submitter.js";
 import type { Locator, ScanRange } from "./executor.js";
 
-/** The current state of a file on its holder. See `ManifestFile` for the sizes. */
-export interface FileDescription {
-  readonly path: string;
-  readonly size: number;
-  readonly holeSize?: number;
-  readonly scanSize: number;
-  readonly sealedSize: number;
-  readonly mtimeMs: number;
-  readonly format: string;
-  readonly encoding?: Encoding;
+/** The current state of a file on its holder. */
+export interface FileDescription extends ReportedFile {
   /** The digest of each leaf's sampled page. */
   readonly leafDigests: readonly Digest[];
   /** The latest of the first few timestamps, in Unix milliseconds. Set for an encoded file, and for others when seeking. */
@@ -30,28 +21,16 @@ export interface FileDescription {
   readonly lastMs?: number;
   /** Where the records from `seekMs` on start in a plain file. */
   readonly seekOffset?: number;
-  /** See `ManifestFile.generation`. */
-  readonly generation?: string;
   /** For the detail `sizes`. See `ManifestFile.listedVersion`. */
   readonly listedVersion?: DiskVersion;
   /** The device and inode of a file in a directory. It does not leave the holder. */
   readonly identity?: string;
-  /** See `ManifestFile.linkedSource`. */
-  readonly linkedSource?: string;
   /** Whether the format is based on the whole text. */
   readonly isFullySampled?: boolean;
   /** Whether the sample is in another encoding than UTF-8. */
   readonly hasInvalidUtf8?: boolean;
-  /** See `ManifestFile.hasEmptyText`. */
-  readonly hasEmptyText?: boolean;
-  /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. */
-  readonly offsetMinutes?: number;
-  /** See `ManifestFile.doubts`. */
-  readonly doubts?: readonly string[];
   /** The size of the decoded text, if the file's index rules out the needles of the request. */
   readonly ruledOutBytes?: number;
-  /** See `ManifestFile.pod`. */
-  readonly pod?: FilePod;
   /** Whether `problem` is that the requested format is invalid or does not fit the file. */
   readonly hasFormatError?: boolean;
   /** Why the file cannot be read, in which case the sizes are 0. Absent for a readable file. */
