@@ -1,6 +1,7 @@
 /** Derives the byte ranges of a file that a filter on `_file`, `_node` and `_offset` can match. */
 
 import type { BundledFile } from "../job/bundled-files.js";
+import type { FilePod } from "../job/pods.js";
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
 import { MAX_PARTIAL_BYTES } from "./formats/lines/nul-runs.js";
@@ -12,7 +13,23 @@ export { filtersByPath, mayHaveRows } from "./file-filter.js";
 export interface FileOrigin {
   readonly fileName: string;
   readonly nodeName: string | null;
+  /** Set if the file is a bundle. In order, without gaps. */
   readonly bundled?: readonly BundledFile[];
+}
+
+/** What a scan knows about the file of a range. */
+export interface ScannedFile extends FileOrigin {
+  readonly format: string;
+  /** Whether to read the format as the previous release does. See `previousFormat`. */
+  readonly isPrevious?: boolean | undefined;
+  /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
+  readonly hasZoneMaps?: boolean;
+  /** Value of `_zone`. Absent for NULL. */
+  readonly nodeZone?: string | undefined;
+  /** Supplies the pod fields. */
+  readonly pod?: FilePod | undefined;
+  /** See `ManifestFile.clauses`. */
+  readonly clauses?: readonly string[] | undefined;
 }
 
 const END = Number.POSITIVE_INFINITY;

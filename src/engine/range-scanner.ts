@@ -4,7 +4,6 @@ import { assert } from "../base/assert.js";
 import type { BundledFile } from "../job/bundled-files.js";
 import { type Finding, fromClauseFinding, isContradiction } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
-import type { FilePod } from "../job/pods.js";
 import type { ScanCounters } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
 import type { ByteRange } from "../job/tree.js";
@@ -36,30 +35,15 @@ import { keysReadBy } from "./pipeline/keys-read.js";
 import type { PlanGroups } from "./pipeline/plan-groups.js";
 import { SegmentedProgram } from "./pipeline/segmented-program.js";
 import type { MapPlan } from "./plan.js";
+import type { ScannedFile } from "./plan-ranges.js";
 import type { ScanEvents } from "./scan-events.js";
 
 /** A file range to scan. */
-export interface VertexRange extends LineRange {
-  readonly format: string;
-  /** Whether to read the format as the previous release does. See `previousFormat`. */
-  readonly isPrevious?: boolean | undefined;
-  /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
-  readonly hasZoneMaps?: boolean;
+export interface VertexRange extends Omit<LineRange, "fileName">, ScannedFile {
   /** Set if threads share a columnar file. */
   readonly part?: FilePart;
-  /** Values of `_file` and `_node`. */
-  readonly fileName: string;
-  readonly nodeName: string | null;
-  /** Value of `_zone`. Absent for NULL. */
-  readonly nodeZone?: string | undefined;
-  /** Supplies the pod fields. */
-  readonly pod?: FilePod | undefined;
-  /** See `ManifestFile.clauses`. */
-  readonly clauses?: readonly string[] | undefined;
   /** The file's index in the manifest, which orders rows. Defaults to 0. */
   readonly fileIndex?: number;
-  /** Set if the file is a bundle. */
-  readonly bundled?: readonly BundledFile[];
 }
 
 /** Receives the counters of a scan. */

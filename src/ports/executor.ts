@@ -2,11 +2,10 @@
 
 import type { VertexKey } from "../base/ids.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
+import type { ScannedFile } from "../engine/plan-ranges.js";
 import type { RangeStats } from "../engine/plan-time.js";
-import type { BundledFile } from "../job/bundled-files.js";
 import type { HashBucket, PartialSize, TopKCandidates, TopKOrder } from "../job/hash-bucket.js";
 import type { Encoding } from "../job/manifest.js";
-import type { FilePod } from "../job/pods.js";
 import type { LazyResultTable, ScanCounters } from "../job/result.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Urgency } from "../job/urgency.js";
@@ -62,32 +61,16 @@ export interface FrameTable {
 }
 
 /** A byte range of a file. The scan reads the records that start in it. */
-export interface ScanRange {
+export interface ScanRange extends ScannedFile {
   readonly locator: Locator;
   /** If set, the range is the whole file. */
   readonly encoding?: Encoding;
-  readonly format: string;
-  /** Whether to read the format as the previous release does. See `previousFormat`. */
-  readonly isPrevious?: boolean | undefined;
-  /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
-  readonly hasZoneMaps?: boolean;
   /** If this gzip file is truncated, a node scans its complete lines and reports its end as skipped. */
   readonly mayBeCut?: boolean;
   readonly start: number;
   readonly end: number;
   /** Readable size of the file. A record that starts before `end` may extend to this offset. */
   readonly scanSize: number;
-  /** Values of `_file` and `_node`. */
-  readonly fileName: string;
-  readonly nodeName: string | null;
-  /** Set if the file is a bundle. In order, without gaps. */
-  readonly bundled?: readonly BundledFile[];
-  /** Value of `_zone`. Absent for NULL. */
-  readonly nodeZone?: string | undefined;
-  /** Supplies the pod fields. */
-  readonly pod?: FilePod | undefined;
-  /** See `ManifestFile.clauses`. */
-  readonly clauses?: readonly string[] | undefined;
   /** The file's index in the manifest, which orders rows. */
   readonly fileIndex: number;
 }
