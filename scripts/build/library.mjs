@@ -5,12 +5,12 @@ import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { fingerprintOf, once, root } from "./setup.mjs";
 
-/** The files in `src/client/library/` with public types. Their declarations may import only each other and the model. */
+/** The files in `src/client/library/` with public types. Their declarations may import only each other and the models. */
 const PUBLIC = ["query", "search", "tail", "run", "define-job", "patterns", "why", "types", "logmr-error"];
 /** Relative to that directory. */
-const WHY_MODEL = "../../analysis/series/why-model";
+const MODELS = ["../../analysis/series/why-model", "../../analysis/patterns/pattern-model"];
 
-const NAMES = [...PUBLIC, WHY_MODEL];
+const NAMES = [...PUBLIC, ...MODELS];
 const pathOf = (name) => `src/client/library/${name}.ts`;
 
 /** Does nothing if the sources are unchanged, because loading the compiler takes a second. */
@@ -31,6 +31,7 @@ function writeDeclarations() {
       compilerOptions: { target: "ES2022", module: "NodeNext", verbatimModuleSyntax: true },
     });
     for (const { messageText } of diagnostics) throw new Error(`${fileName}: ${JSON.stringify(messageText)}`);
-    writeFileSync(join(root, `dist/library/${basename(name)}.d.ts`), outputText.replace(WHY_MODEL, "./why-model"));
+    const declarations = MODELS.reduce((text, model) => text.replace(model, `./${basename(model)}`), outputText);
+    writeFileSync(join(root, `dist/library/${basename(name)}.d.ts`), declarations);
   }
 }

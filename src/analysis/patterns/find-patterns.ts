@@ -12,6 +12,7 @@ import { sum } from "../series/statistics.js";
 import { countPatterns, type Folded, groupByPattern, MAX_GROUPS, wildcardOf } from "./count-patterns.js";
 import { isNew, type LogHistory, readHistory } from "./log-history.js";
 import { ANY, mergePatterns } from "./merge-patterns.js";
+import type { Pattern } from "./pattern-model.js";
 import { listSearch, wildcardSearch } from "./pattern-search.js";
 
 export interface PatternRequest {
@@ -25,31 +26,6 @@ export interface PatternRequest {
   readonly lookBackMs?: number | undefined;
   /** The length of `counts`. The default is 12. */
   readonly buckets?: number | undefined;
-}
-
-/** The records of one template and level. */
-export interface Pattern {
-  readonly pattern: string;
-  readonly level: string | null;
-  /** The number of records in the requested period. */
-  readonly lines: number;
-  /** ISO 8601 in UTC, or null without timestamps. It can precede the requested period. */
-  readonly firstSeen: string | null;
-  readonly lastSeen: string | null;
-  readonly new: boolean;
-  /** The number of records in each bucket of the timeline. */
-  readonly counts: readonly number[];
-  /** The earliest record, with the start of its text. Null for the remainder. */
-  readonly first: {
-    readonly node: string | null;
-    readonly file: string;
-    readonly offset: number;
-    readonly raw: string;
-  } | null;
-  /** Search text that finds the records. Null for the remainder. */
-  readonly search: string | null;
-  /** Marks the last entry if there are too many patterns. It counts the records of the rarest ones. */
-  readonly remainder?: true;
 }
 
 export interface Timeline {

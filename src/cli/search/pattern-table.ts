@@ -1,6 +1,7 @@
 /** Formats the result of `logmr patterns` for a terminal. */
 
-import type { Pattern, PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
+import type { PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
+import type { Pattern } from "../../analysis/patterns/pattern-model.js";
 import { safeText } from "../../base/safe-text.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";

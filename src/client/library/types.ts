@@ -1,5 +1,6 @@
 /** The public types of the library. */
 
+import type { Pattern } from "../../analysis/patterns/pattern-model.js";
 import type { WhyResult } from "../../analysis/series/why-model.js";
 
 export interface QueryOptions {
@@ -128,26 +129,7 @@ export interface PatternOptions extends Omit<SearchOptions, "limit" | "cursor" |
   readonly search?: string;
 }
 
-/** The records of one message template and level. */
-export interface Pattern {
-  /** The template, with `<*>` for each variable. */
-  readonly pattern: string;
-  readonly level: string | null;
-  /** The number of records in the time range. */
-  readonly lines: number;
-  /** ISO 8601 in UTC, or null without timestamps. It can be up to 24 hours before `since`. */
-  readonly firstSeen: string | null;
-  readonly lastSeen: string | null;
-  readonly new: boolean;
-  /** The number of records in each bucket of the timeline. */
-  readonly counts: readonly number[];
-  /** The earliest record, with up to 1,000 characters of its text. Null for the remainder. */
-  readonly first: Pick<LogRecord, "node" | "file" | "offset" | "raw"> | null;
-  /** Search text that finds the records. Null for the remainder. */
-  readonly search: string | null;
-  /** Marks the last entry if there are too many patterns. It counts the records of the rarest ones. */
-  readonly remainder?: true;
-}
+export type { Pattern };
 
 export interface PatternResult extends Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {
   /** New patterns first, then by level and by count. */

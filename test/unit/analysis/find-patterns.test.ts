@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { MAX_GROUPS } from "../../../src/analysis/patterns/count-patterns.js";
-import type { Pattern } from "../../../src/analysis/patterns/find-patterns.js";
+import type { Pattern } from "../../../src/analysis/patterns/pattern-model.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { logPatterns } from "../../../src/client/log-patterns.js";
 import { parseSearch } from "../../../src/engine/front/search.js";

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { percentText } from "../../../analysis/causes/summary.js";
-import type { Pattern } from "../../../analysis/patterns/find-patterns.js";
+import type { Pattern } from "../../../analysis/patterns/pattern-model.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
 import { Sparkline } from "../charts/sparkline.js";
 import { counted, numberOf, visible } from "../format.js";
