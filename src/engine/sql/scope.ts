@@ -5,8 +5,9 @@ import type { Value } from "../../job/result.js";
 import { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
 import { unescapedName } from "../formats/model/escaped-names.js";
+import type { FieldSpec } from "../formats/model/format.js";
 import { synonymsOf } from "../formats/model/synonyms.js";
-import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
+import type { AggregateCall, Expression, SortKey, WindowCall } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
 import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
@@ -14,13 +15,7 @@ import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsin
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
 
-export interface FieldName {
-  readonly name: string;
-  readonly type: ValueType;
-  readonly holds?: TextContent;
-  readonly isHidden?: boolean;
-  /** See `FieldSpec`. */
-  readonly lacksPort?: boolean;
+export interface FieldName extends Omit<FieldSpec, "description"> {
   /** Set for a date or a local time. Timestamps in logs are instants. */
   readonly form?: TimeForm;
   /** For a column of an inlined subquery, the expression that defines it. */
@@ -128,15 +123,10 @@ export class FieldNames {
 }
 
 /** A bound window function. Its value is in the column `name`. */
-export interface BoundWindow {
-  readonly name: string;
-  readonly type: ValueType;
-  readonly function: string;
+export interface BoundWindow extends Omit<WindowCall, "arguments"> {
   readonly operands: readonly Expression[];
   readonly partition: readonly Expression[];
   readonly order: readonly SortKey[];
-  readonly frame: WindowFrame;
-  readonly takesRuns: boolean;
 }
 
 export interface Scope {

@@ -10,6 +10,7 @@
 
 import type { NodePrincipal, Role, UserPrincipal } from "../../credentials/certificates.js";
 import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
+import type { JobStatus } from "../../job/status.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 
 /** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
@@ -111,15 +112,7 @@ export const AUDITED: ReadonlySet<string> = new Set([
 ]);
 
 /** The properties of a job that determine who may access it. */
-export interface OwnedJob {
-  readonly submitter: string | null;
-  /** The sources that the job reads. */
-  readonly sources: readonly string[];
-  /** See `JobStatus.reach`. */
-  readonly reach?: readonly string[];
-  /** See `JobStatus.isForAdmins`. */
-  readonly isForAdmins?: boolean;
-}
+export type OwnedJob = Pick<JobStatus, "submitter" | "sources" | "reach" | "isForAdmins">;
 
 /** A caller's permissions for one call. */
 export class Permit {
