@@ -1,3 +1,4 @@
+import { Lifetime } from "../base/lifetime.js";
 import { blockageOf, type Member, type View } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
@@ -55,19 +56,15 @@ function untilDead<Outcome>(
   { clock, view }: Pick<Watch, "clock" | "view">,
   done: (outcome: Outcome | "unreachable") => void,
 ): (outcome: Outcome | "unreachable") => void {
-  let isOver = false;
-  const end: typeof done = (outcome) => {
-    if (isOver) return;
-    isOver = true;
-    stopTimer();
-    done(outcome);
-  };
+  const lifetime = new Lifetime();
+  const end = lifetime.endWith(done);
   const check = (): void => {
     const current = view().members.find(({ id }) => id === member.id);
     if (current?.state === "dead" && current.away === undefined) end("unreachable");
     else stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
   };
   let stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
+  lifetime.own(() => stopTimer());
   return end;
 }
 

@@ -1,5 +1,6 @@
 /** Lists the files of a shared source. Every node queries the same holders. */
 
+import { Lifetime } from "../base/lifetime.js";
 import { nameList } from "../base/name-list.js";
 import { ringHash } from "../base/ring-hash.js";
 import type { Member, View } from "../cluster/member.js";
@@ -97,14 +98,8 @@ function askFirst(
   let pending = 0;
   /** The local node responds synchronously. */
   let haveAllStarted = false;
-  let isOver = false;
-  let stopWaiting = (): void => undefined;
-  const end = (): void => {
-    if (isOver) return;
-    isOver = true;
-    stopWaiting();
-    done(answers);
-  };
+  const lifetime = new Lifetime();
+  const end: () => void = lifetime.endWith<void>(() => done(answers));
   const askNext = (): void => {
     const holder = order[next];
     if (holder === undefined) return;
@@ -112,7 +107,7 @@ function askFirst(
     pending += 1;
     const ask = (attempts: number): void =>
       describe(holder, request, (listing) => {
-        if (isOver) return;
+        if (lifetime.isOver) return;
         if (listing === "unreachable" && attempts > 1) {
           ask(attempts - 1);
           return;
@@ -121,7 +116,7 @@ function askFirst(
         if (listing === "unreachable") askNext();
         else {
           answers.set(holder.id, filesOf(listing));
-          if (answers.size === 1) stopWaiting = clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end);
+          if (answers.size === 1) lifetime.own(clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end));
         }
         if ((pending === 0 || answers.size === QUERIED_HOLDERS) && haveAllStarted) end();
       });

@@ -3,9 +3,10 @@
  * holder would repeat the work, so it is queried only if the first one is unreachable or cannot reach the storage.
  */
 
+import { Lifetime } from "../base/lifetime.js";
 import { ringHash } from "../base/ring-hash.js";
 import type { Member } from "../cluster/member.js";
-import type { Cancel, Clock } from "../ports/clock.js";
+import type { Clock } from "../ports/clock.js";
 import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { filesOf } from "../sources/model/listing.js";
@@ -42,14 +43,9 @@ export function askRemoteHolders(
 ): void {
   const untried = [...remoteOrder(holders, request.source)];
   const failures: HolderAnswer[] = [];
-  const timers: Cancel[] = [];
   let pending = 0;
-  let isOver = false;
-  const end = (answer: HolderAnswer | undefined): void => {
-    isOver = true;
-    for (const cancel of timers) cancel();
-    done(answer);
-  };
+  const lifetime = new Lifetime();
+  const end = lifetime.endWith(done);
   const askNext = (): void => {
     const holder = failures.length < MAX_FAILED_HOLDERS ? untried.shift() : undefined;
     if (holder !== undefined) ask(holder);
@@ -61,9 +57,9 @@ export function askRemoteHolders(
       stopTimer = clock.setTimer(PROBE_TIMEOUT_MS, askNext);
       describe(holder, { ...request, glob: PROBE_GLOB }, (listing) => isListed(listing, PROBE_GLOB) && stopTimer());
     });
-    timers.push(() => stopTimer());
+    lifetime.own(() => stopTimer());
     describe(holder, request, (listing) => {
-      if (isOver) return;
+      if (lifetime.isOver) return;
       pending -= 1;
       stopTimer();
       // The second call reopens a broken channel.

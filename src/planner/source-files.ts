@@ -6,6 +6,7 @@
 import { compare } from "../base/compare.js";
 import { preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
+import { Lifetime } from "../base/lifetime.js";
 import { nameList } from "../base/name-list.js";
 import { blockageOf, type Member, type View } from "../cluster/member.js";
 import type { PortProblem } from "../cluster/reachability/blocked-port.js";
@@ -303,15 +304,10 @@ export class SourceFinder {
 
   /** Sends a holder a request with needles. Calls `done` once, with no files if the holder fails or is slow. */
   searchIndexes(view: View, holder: Member, request: PruneRequest, done: (listing: Listing) => void): void {
-    let isOver = false;
-    const finish = (listing: Listing | "unreachable"): void => {
-      if (isOver) return;
-      isOver = true;
-      cancelTimer();
-      done(listing === "unreachable" ? EMPTY_LISTING : listing);
-    };
-    const cancelTimer = this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish(EMPTY_LISTING));
-    this.#describerFor(view)(holder, request, finish);
+    const lifetime = new Lifetime();
+    const finish = lifetime.endWith(done);
+    lifetime.own(this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish(EMPTY_LISTING)));
+    this.#describerFor(view)(holder, request, (listing) => finish(listing === "unreachable" ? EMPTY_LISTING : listing));
   }
 
   /** Returns the size of a node's private source as last listed, or undefined if it was never listed. */

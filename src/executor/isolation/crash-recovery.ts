@@ -3,8 +3,8 @@
  * alone in a child process. The thread's other chunks are scanned again. A chunk that no process survives is skipped.
  */
 
+import { Lifetime } from "../../base/lifetime.js";
 import type { SkippedRange } from "../../job/skipped.js";
-import type { Cancel } from "../../ports/clock.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { ChunkLedger } from "../chunk-ledger.js";
 import { type Chunk, rangesOf } from "../chunks.js";
@@ -32,9 +32,8 @@ export class CrashRecovery {
   readonly skipped: SkippedRange[] = [];
   readonly #task: Pick<ScanTask, "work" | "map">;
   readonly #actions: RecoveryActions;
-  readonly #cancels: Cancel[] = [];
+  readonly #lifetime = new Lifetime();
   #deaths = 0;
-  #isCanceled = false;
 
   constructor({ work, map }: Pick<ScanTask, "work" | "map">, actions: RecoveryActions) {
     this.#task = { work, map };
@@ -63,8 +62,8 @@ export class CrashRecovery {
   async runAlone(chunk: ScanRange): Promise<void> {
     const solos = await this.#actions.solos();
     const outcome = await new Promise<SoloOutcome>((resolve) => {
-      if (this.#isCanceled) return;
-      this.#cancels.push(solos.run(pieceOf(this.#task.work, chunk), this.#task.map, chunk, resolve));
+      if (this.#lifetime.isOver) return;
+      this.#lifetime.own(solos.run(pieceOf(this.#task.work, chunk), this.#task.map, chunk, resolve));
     });
     if (outcome.kind === "failed") throw outcome.error;
     if (outcome.kind === "partial") this.#actions.absorb(outcome.partial);
@@ -73,7 +72,6 @@ export class CrashRecovery {
 
   /** Stops the child processes. Pending promises never settle. */
   cancel(): void {
-    this.#isCanceled = true;
-    for (const cancel of this.#cancels.splice(0).reverse()) cancel();
+    this.#lifetime.end();
   }
 }

@@ -5,6 +5,7 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { closeSync } from "node:fs";
+import { Lifetime } from "../../base/lifetime.js";
 import type { MapPlan } from "../../engine/plan.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ScanRange } from "../../ports/executor.js";
@@ -86,19 +87,17 @@ export class SoloRuns {
       this.#next();
       return;
     }
-    let isOver = false;
-    const end = (how: SoloEnd): void => {
-      if (isOver) return;
-      isOver = true;
+    const lifetime = new Lifetime();
+    const end = lifetime.endWith((how: SoloEnd) => {
       this.#current = undefined;
       this.#conclude(run, how);
       this.#next();
-    };
+    });
     let child: SoloChild | undefined;
     this.#current = {
       run,
       stop: () => {
-        isOver = true;
+        lifetime.end();
         child?.kill();
       },
     };

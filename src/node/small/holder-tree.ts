@@ -2,6 +2,7 @@
 
 import { compare } from "../../base/compare.js";
 import { gather } from "../../base/gather.js";
+import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { callableMember, type Member } from "../../cluster/member.js";
 import { isEvaluation } from "../../job/submitter.js";
@@ -9,7 +10,6 @@ import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "./admission.js";
 import { combineReplies } from "./combine-replies.js";
-import { Lifetime } from "./lifetime.js";
 import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";

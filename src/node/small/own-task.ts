@@ -1,6 +1,7 @@
 /** A holder's own part of a request: it lists its files, scans them, or stores their lists for a job. */
 
 import { gather } from "../../base/gather.js";
+import type { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { indexNeedlesOf } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
@@ -15,7 +16,6 @@ import { scannedFormats } from "../../planner/manifest-state.js";
 import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import type { Lifetime } from "./lifetime.js";
 import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 

@@ -5,6 +5,7 @@
 
 import { IdleCache } from "../../base/idle-cache.js";
 import type { JobId, NodeId } from "../../base/ids.js";
+import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { tooManyJobs } from "../../cluster/job/user-job-limit.js";
 import { allFilesOf, type Manifest } from "../../job/manifest.js";
@@ -20,7 +21,6 @@ import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
 import { Admission } from "./admission.js";
 import { Forecasts } from "./forecasts.js";
 import { HolderTree } from "./holder-tree.js";
-import { Lifetime } from "./lifetime.js";
 import { QUERY_LIMITS } from "./limits.js";
 import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";

@@ -6,6 +6,7 @@
 import { canonicalJson } from "../../base/canonical-json.js";
 import { groupBy } from "../../base/group-by.js";
 import type { JobId, NodeId } from "../../base/ids.js";
+import type { Lifetime } from "../../base/lifetime.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import { jobFeaturesOf } from "../../job/features.js";
 import { ordinalOf } from "../../job/listed-files.js";
@@ -27,7 +28,6 @@ import type {
 } from "../../ports/holder-requests.js";
 import type { Forecasts } from "./forecasts.js";
 import type { HolderTree } from "./holder-tree.js";
-import type { Lifetime } from "./lifetime.js";
 import { MAX_HEADER_CHARACTERS } from "./limits.js";
 import { type Guess, ListingRound } from "./listing-round.js";
 import type { SmallPorts } from "./small-ports.js";

@@ -1,13 +1,15 @@
-import type { Cancel } from "../../ports/clock.js";
-
 /** The time during which some work is wanted. Its end cancels the work's timers and calls, and silences their callbacks. */
 export class Lifetime {
   /** Undefined after the end. */
-  #cancels: Cancel[] | undefined = [];
+  #cancels: (() => void)[] | undefined = [];
 
   /** It ends with its `parent` at the latest. */
   constructor(parent?: Lifetime) {
     parent?.own(this.end);
+  }
+
+  get isOver(): boolean {
+    return this.#cancels === undefined;
   }
 
   readonly end = (): void => {
@@ -17,7 +19,7 @@ export class Lifetime {
   };
 
   /** Calls `cancel` at the end, or at once if that has passed. The latest one is called first. */
-  readonly own = (cancel: Cancel): void => {
+  readonly own = (cancel: () => void): void => {
     if (this.#cancels === undefined) cancel();
     else this.#cancels.push(cancel);
   };
