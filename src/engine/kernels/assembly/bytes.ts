@@ -126,3 +126,10 @@ export function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
     (u32(i8x16.bitmask(v128.or(i8x16.eq(high, needle), i8x16.eq(high, other)))) << 16)
   );
 }
+
+/** Returns the start of the next character. At the end of the text, returns an address past `end`. */
+export function nextCharacter(at: usize, end: usize): usize {
+  let next = at + 1;
+  while (next < end && (load<u8>(next) & 0xc0) == 0x80) next++;
+  return next;
+}

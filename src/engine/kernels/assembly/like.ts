@@ -4,6 +4,7 @@
  * by text length × pattern length.
  */
 
+import { nextCharacter } from "./bytes";
 import { findBytes } from "./strings";
 import { i64At, isNull, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
 
@@ -73,13 +74,6 @@ function matchAt(at: usize, end: usize, segment: u64, pattern: LikePattern): usi
     if (byte != expected) return 0;
     cursor++;
   }
-  return cursor;
-}
-
-/** Skips one byte and any continuation bytes. */
-function nextCharacter(at: usize, end: usize): usize {
-  let cursor = at + 1;
-  while (cursor < end && (load<u8>(cursor) & 0xc0) == 0x80) cursor++;
   return cursor;
 }
 

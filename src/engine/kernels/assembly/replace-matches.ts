@@ -1,6 +1,6 @@
 /** The kernel of `regexp_replace`. */
 
-import { copyBytes } from "./bytes";
+import { copyBytes, nextCharacter } from "./bytes";
 import { findFirst, findNext, PatternSearch } from "./find-match";
 import { TaggedDfa } from "./tagged-dfa";
 import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -94,11 +94,4 @@ function writeReplacement(dfa: TaggedDfa, replacement: Replacement, target: usiz
     top += length;
   }
   return top;
-}
-
-/** Returns the start of the next character. At the end of the text, returns an address past `end`. */
-function nextCharacter(at: usize, end: usize): usize {
-  let next = at + 1;
-  while (next < end && (load<u8>(next) & 0xc0) == 0x80) next++;
-  return next;
 }

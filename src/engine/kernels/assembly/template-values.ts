@@ -5,6 +5,7 @@
 
 import { isDigit } from "./ascii";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
+import { byteAt } from "./json-syntax";
 import { isWordByte } from "./vector";
 
 const COLON: u32 = 0x3a;
@@ -12,11 +13,6 @@ const DASH: u32 = 0x2d;
 const SLASH: u32 = 0x2f;
 const SPACE: u32 = 0x20;
 const COMMA: u32 = 0x2c;
-
-@inline
-function byteAt(at: usize, end: usize): u32 {
-  return at < end ? u32(load<u8>(at)) : 0;
-}
 
 /** `\w` in a regular expression. */
 @inline
