@@ -1,5 +1,6 @@
 /** Extracts what a JSON or logfmt record has in addition to its time, level and message, for display. */
 
+import { orElse } from "../../base/or-else.js";
 import type { LogRecord } from "../../engine/front/search.js";
 
 export interface RecordField {
@@ -65,9 +66,5 @@ function logfmtFields(raw: string): readonly RecordField[] | undefined {
 }
 
 function unquote(value: string): string {
-  try {
-    return value.startsWith('"') ? String(JSON.parse(value)) : value;
-  } catch {
-    return value.slice(1, -1);
-  }
+  return orElse(() => (value.startsWith('"') ? String(JSON.parse(value)) : value), value.slice(1, -1));
 }

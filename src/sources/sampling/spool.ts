@@ -6,6 +6,7 @@
 import { futimesSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { diskSpaceOf } from "../../base/disk-space.js";
+import { orElse } from "../../base/or-else.js";
 import type { Locator } from "../../ports/executor.js";
 import { openTemporaryFile, type TemporaryFile, writeAt } from "../../runtime/private-file.js";
 import { readerAt } from "../files/read-at.js";
@@ -67,9 +68,5 @@ function write({ descriptor }: TemporaryFile, bytes: Uint8Array, offset: number)
 }
 
 function freeBytes(): number {
-  try {
-    return diskSpaceOf(statfsSync(tmpdir())).freeBytes;
-  } catch {
-    return 0;
-  }
+  return orElse(() => diskSpaceOf(statfsSync(tmpdir())).freeBytes, 0);
 }
