@@ -20,6 +20,7 @@ install_debian_tools() {
   works curl || packages+=(curl)
   works xz || packages+=(xz-utils)
   command -v bzip2 >/dev/null || packages+=(bzip2)
+  command -v ip >/dev/null || packages+=(iproute2)
   missing=${#packages[@]}
   for tool in "${servers[@]}" systemd-journal-remote; do works "$tool" || missing=1; done
   if [ "$missing" -gt 0 ]; then apt_get update; fi

@@ -157,7 +157,8 @@ export class VertexKeys {
       format: formatWithin(file.format, range),
       hole: file.holeSize,
       range: [range.start, range.end],
-      content: file.listedVersion ? manifestDigest(this.#manifest) : this.#rangeDigest(file, vertex),
+      // Without the level, a parent with one child would have its key, and wait for itself.
+      content: file.listedVersion ? [manifestDigest(this.#manifest), vertex.level] : this.#rangeDigest(file, vertex),
       generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
       semantics: this.#manifest.semanticsVersion,

@@ -27,6 +27,14 @@ describe("A simulated cluster", () => {
     }
   });
 
+  it.each([
+    ["a query waits for the member list while the issuer changes", 5],
+    ["a snapshot has a holder that no member has met", 120000002],
+    ["a job reads a list without digests, in which a vertex has one child", 120000005],
+  ])("ends every search if %s", (_, seed) => {
+    expect(simulate(seed, {}, WITH_SEARCHES).failure).toBeUndefined();
+  });
+
   it("hit every kind of fault and every failpoint, and checked results", () => {
     expect(tally.missed()).toEqual([]);
   });

@@ -40,11 +40,13 @@ export class FailedHolders {
   /** Returns the holders that a job with a local root should drop now. */
   of(nowMs: number, entry: JobEntry): readonly FailedHolder[] {
     const { manifest } = entry.record;
-    if (this.#failsAtMs.size + entry.stalled.length === 0 || !mayDropHolders(manifest)) return [];
+    const isStalled = nowMs - entry.progressedAtMs >= this.#protocol.stalledHolderMs;
+    if ((this.#failsAtMs.size + entry.stalled.length === 0 && !isStalled) || !mayDropHolders(manifest)) return [];
     return neededHolders(manifest)
       .filter((holder) => {
         const members = membersOfHolder(holder, this.#view);
-        return members.length > 0 && members.every((member) => this.#hasFailed(nowMs, member, entry));
+        // A snapshot can come from a node that failed before this one had its record.
+        return (members.length > 0 || isStalled) && members.every((member) => this.#hasFailed(nowMs, member, entry));
       })
       .map((holder) => ({ ...holder, name: holderNames(holder, this.#view) }));
   }
