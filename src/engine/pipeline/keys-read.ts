@@ -1,6 +1,7 @@
 /** Projection pushdown: finds the keys of JSON records that a scan reads, so that a columnar file need not decode the others. */
 
-import { RECORD_OFFSET } from "../formats/canonical/canonical-fields.js";
+import { RECORD_OFFSET, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
+import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
 import { neededNames } from "../formats/model/field-dependencies.js";
 import type { Format } from "../formats/model/format.js";
 import { keysOf, pathsOf, RECORD_TEXT } from "../formats/model/pick.js";
@@ -18,5 +19,7 @@ export function keysReadBy(plans: readonly MapPlan[], format: Format): readonly 
   if (["_raw", RECORD_TEXT, RECORD_OFFSET].some((name) => needed.has(name))) return undefined;
   const picked = derivations.flatMap((step) => (step.kind === "pick" && needed.has(step.field) ? step.sources : []));
   const paths = record.fields.flatMap((key) => (needed.has(key.field) ? [key.path, ...(key.others ?? [])] : []));
-  return [...new Set([...paths, ...picked.flatMap(keysOf).flatMap(pathsOf)].flatMap((path) => path.slice(0, 1)))];
+  // A scan warns about a time zone that it does not apply.
+  const keys = [...picked.flatMap(keysOf), ...(needed.has(RECORD_TIME) ? unreadZoneKeysOf(format) : [])];
+  return [...new Set([...paths, ...keys.flatMap(pathsOf)].flatMap((path) => path.slice(0, 1)))];
 }

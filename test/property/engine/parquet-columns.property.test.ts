@@ -137,6 +137,18 @@ test("a time range parses no text, and reads only its row groups", async () => {
   await expect(outcomeOf("SELECT count(word)", path)).rejects.toThrow(/is damaged.*invalid values in column word/);
 });
 
+test("a time zone that the sample lacks is reported, although the query does not name its column", async () => {
+  const zones = Array.from({ length: 30_000 }, (_, row) => (row < 29_000 ? null : "+02:00"));
+  const bytes = parquetWriteBuffer({
+    columnData: [
+      { name: "ts", data: zones.map(() => "2026-01-01 10:00:00") },
+      { name: "tz", data: zones, type: "STRING" },
+    ],
+  });
+  const { notes } = await outcomeOf("SELECT min(_time)", saved("zones.parquet", new Uint8Array(bytes)));
+  expect(JSON.stringify(notes)).toContain("whose time zone is in a key of its own");
+});
+
 test("threads that share a file give the answers of one thread", async () => {
   const path = saved("large.parquet", orderedFile(2600));
   expect((await runLocalQuery({ sql: "SELECT count(*)", files: [path], threads: 2 })).stats.threads).toBe(2);
