@@ -22,8 +22,8 @@ export interface ScannedFile extends FileOrigin {
   readonly format: string;
   /** Whether to read the format as the previous release does. See `previousFormat`. */
   readonly isPrevious?: boolean | undefined;
-  /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
-  readonly hasZoneMaps?: boolean;
+  /** The size of a Parquet file on a node. Its zone map counts these bytes, because it serves queries of any columns. */
+  readonly zoneBytes?: number;
   /** Value of `_zone`. Absent for NULL. */
   readonly nodeZone?: string | undefined;
   /** Supplies the pod fields. */

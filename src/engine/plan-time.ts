@@ -45,7 +45,7 @@ export interface RangeStats {
 }
 
 /** The full range of an i64. */
-const ANY_TIME: TimeSpan = { min: -(2n ** 63n), max: 2n ** 63n - 1n };
+export const ANY_TIME: TimeSpan = { min: -(2n ** 63n), max: 2n ** 63n - 1n };
 
 /**
  * Returns the time range that any plan of the scan can match. Returns undefined if it is unbounded, or if a skipped

@@ -36,6 +36,7 @@ import type { PlanGroups } from "./pipeline/plan-groups.js";
 import { SegmentedProgram } from "./pipeline/segmented-program.js";
 import type { MapPlan } from "./plan.js";
 import type { ScannedFile } from "./plan-ranges.js";
+import { timeLimitsOf } from "./plan-time.js";
 import type { ScanEvents } from "./scan-events.js";
 
 /** A file range to scan. */
@@ -161,8 +162,7 @@ export class RangeScanner {
     const file = isColumnar && hasIndependentRows(program) ? reader.openColumnar?.(this.#batch.kernels) : undefined;
     if (isColumnar && file !== undefined) {
       const scanLines = this.#lineScanner(program, range, { onBatch, isEnough });
-      const maySkip = range.hasZoneMaps !== true || program.zoneMap === undefined;
-      scanColumnar({ ...shared, program, maySkip, scanLines, isEnough }, file, range.part);
+      scanColumnar({ ...shared, program, scanLines, isEnough }, file, range.part);
     } else if (cache !== undefined && program instanceof BatchProgram && this.#columnsOf(program).isUsable) {
       new BlockScan({ ...shared, program, plan: this.#columnsOf(program), cache, scanText }, range).run();
     } else if ((range.part?.index ?? 0) === 0) scanText(range);
@@ -187,7 +187,8 @@ export class RangeScanner {
 
   /** Reports the counters of a scanned range, and returns the number of its rows that passed the filter. */
   #count(program: BatchProgram | SegmentedProgram, range: VertexRange, tally: ScanTally, events: ScanEvents): number {
-    const { lines, bytes, answered, failures } = tally;
+    const { lines, answered, failures } = tally;
+    const bytes = this.#zoneBytesOf(program, range) ?? tally.bytes;
     const end = Math.min(range.end, range.scanSize);
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;
     const { unparsed, malformedFields: malformed } = failures;
@@ -201,10 +202,17 @@ export class RangeScanner {
     return answered;
   }
 
+  /** A scan that builds a zone map, or that one could replace, must count the same bytes as it. */
+  #zoneBytesOf({ zoneMap }: BatchProgram | SegmentedProgram, range: VertexRange): number | undefined {
+    if (range.zoneBytes === undefined || range.isPrevious === true) return undefined;
+    const usesZones = zoneMap !== undefined || this.#groupings.some(({ plan }) => timeLimitsOf(plan) !== undefined);
+    return usesZones ? range.zoneBytes : undefined;
+  }
+
   /** See `ScanAccumulator.keysReadIn`. */
   keysReadIn(range: VertexRange): readonly string[] | undefined {
-    // A partial counts the bytes of the text, and must equal one that a zone map yields.
-    if (range.hasZoneMaps === true && this.#programFor(range).zoneMap !== undefined) return undefined;
+    // The zone maps of the previous release count the text of all columns.
+    if (range.isPrevious === true && this.#programFor(range).zoneMap !== undefined) return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
     const keys = keysReadBy(plans, formatFor(range.format, plans));
     return keys?.map(unescapedName);

@@ -12,15 +12,13 @@ import { POSITION_FILE_BYTES } from "../plan.js";
 import type { ScanTally } from "./block-scan.js";
 import { bindCells, type CellBinding, timeUnitsOf } from "./cell-bindings.js";
 import type { CellBatch, Cells, ColumnarFile, FilePart } from "./columnar-file.js";
-import { isExcluded } from "./excluded-groups.js";
+import { isExcluded, timesOf } from "./excluded-groups.js";
 
 interface ColumnarScanContext {
   readonly batch: Batch;
   readonly program: BatchProgram;
   readonly filePosition: bigint;
   readonly tally: ScanTally;
-  /** False if the counters must equal those of a zone map, which include all bytes. */
-  readonly maySkip: boolean;
   /** Scans lines that start at `offset` in the file's text, and adds them to the tally. */
   scanLines(text: Uint8Array, offset: number): void;
   keepBounded(): void;
@@ -88,11 +86,10 @@ export function scanColumnar(
   const firstGroupOf = (index: number): number => Math.ceil((index * file.groups.length) / count);
   const origin = part.index * Math.floor(POSITION_FILE_BYTES / count);
   const bindings = bindCells(program, file.columns);
-  let hasSkipped = false;
   for (const group of file.groups.slice(firstGroupOf(part.index), firstGroupOf(part.index + 1))) {
-    if (context.maySkip && bindings !== undefined && isExcluded(program, bindings, group)) {
+    if (bindings !== undefined && isExcluded(program, bindings, group)) {
       tally.lines += group.rows;
-      hasSkipped = true;
+      program.zoneMap?.addSkipped((time) => timesOf(time, bindings, group));
       continue;
     }
     for (const cells of group.batches(program.batchRows)) {
@@ -102,5 +99,4 @@ export function scanColumnar(
       if (context.isEnough()) return;
     }
   }
-  tally.isPartial ||= hasSkipped;
 }

@@ -4,6 +4,7 @@ import type { Column } from "../batches/batch.js";
 import { isSilent } from "../operators/conditions.js";
 import type { BatchProgram } from "../pipeline/batch-program.js";
 import type { Expression } from "../plan.js";
+import { ANY_TIME, type TimeSpan } from "../plan-time.js";
 import { type CellBinding, timeUnitsOf } from "./cell-bindings.js";
 import type { ColumnBounds, RowGroupCells } from "./columnar-file.js";
 
@@ -22,6 +23,13 @@ function boundsOfField({ target, source, index, required }: CellBinding, group: 
   if (unit === undefined) return undefined;
   const nanosPerTick = 10n ** BigInt(unit.exponent + 3);
   return { min: (min * nanosPerTick) / 1000n, max: (max * nanosPerTick) / 1000n };
+}
+
+/** Returns limits on a timestamp field in a row group, in microseconds. */
+export function timesOf(time: Column, bindings: readonly CellBinding[], group: RowGroupCells): TimeSpan {
+  const binding = bindings.find(({ target }) => target === time);
+  const { min, max } = (binding && boundsOfField(binding, group)) ?? {};
+  return typeof min === "bigint" && typeof max === "bigint" ? { min, max } : ANY_TIME;
 }
 
 /** Whether a comparison with `literal` is false for all values within the bounds. */

@@ -42,6 +42,14 @@ export class ZoneMapBuilder {
     kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
   }
 
+  /** Adds rows that were not read. `boundsOf` returns limits on their values in a column, which need not be tight. */
+  addSkipped(boundsOf: (time: Column) => TimeSpan): void {
+    const { view } = this.#batch.kernels.memory;
+    const [known, { min, max }] = [this.times, boundsOf(this.#time)];
+    if (known === null || min < known.min) view.setBigInt64(this.#bounds, min, true);
+    if (known === null || max > known.max) view.setBigInt64(this.#bounds + MAX_OFFSET, max, true);
+  }
+
   /** Null if no row had a time. */
   get times(): TimeSpan | null {
     const { view } = this.#batch.kernels.memory;

@@ -61,7 +61,7 @@ export class VertexFiles {
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
         ...(isPrevious && { isPrevious }),
-        ...(encoding === "parquet" && manifest.revisions && { hasZoneMaps: true }),
+        ...(encoding === "parquet" && manifest.revisions && { zoneBytes: scanSize }),
       };
     };
     this.#visit(manifest, vertex, (problem) => done(problem ?? ranges, parts), take, false);

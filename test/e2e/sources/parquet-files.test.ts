@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { parquetWriteBuffer } from "hyparquet-writer";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DuckDb, installedDuckDb } from "../../differential/duckdb.js";
 import { CLIENT_FILE, runClient } from "../../support/node-process.js";
@@ -38,6 +39,33 @@ test("an export has the same rows as a file, in an archive, in a bucket and on a
   const expected = await query(ALL, LOG);
   for (const input of [[OURS], [pathOf("tables.tar")], ["s3://logs/tables/"], ...sources]) {
     expect(await query(`${ALL} ORDER BY ts`, ...input), input[0]).toBe(expected);
+  }
+});
+
+test("a node reads only the row groups of a time range, and later finds the rows that it skipped", async () => {
+  const rows = Array.from({ length: 5000 }, (_, row) => row);
+  const timeOf = (row: number): Date => new Date(Date.UTC(2026, 0, 2, 0, 0, row));
+  const columnData = [
+    { name: "ts", data: rows.map(timeOf) },
+    { name: "word", data: rows.map((row) => `w${row}`) },
+    { name: "padding", data: rows.map((row) => `p${row}`.padEnd(100, "x")) },
+  ];
+  const bytes = Buffer.from(parquetWriteBuffer({ columnData, rowGroupSize: 100, codec: "UNCOMPRESSED" }));
+  // Damages a row group and a column that no query needs.
+  for (const value of ["w4850", "p4950"]) bytes.writeUInt32LE(2 ** 31, bytes.indexOf(value) - 4);
+  mkdirSync(pathOf("ordered"));
+  writeFileSync(pathOf("ordered/a.parquet"), bytes);
+  server.put("logs/ordered/a.parquet", bytes);
+  const flags = ["--logs", `app=${pathOf("ordered")}`, "--shared-logs", "bucket=s3://logs/ordered/"];
+  const { grpc } = await processes.node(flags, "127.0.0.1", server.environment);
+  for (const row of [2000, 0, 4999, 5000]) {
+    const sql = `SELECT max(word) AS word, count(*) AS n WHERE _time = '${timeOf(row).toISOString()}'`;
+    for (const source of ["app:", "bucket:"]) {
+      const { code, stdout, stderr } = await runClient(["query", sql, source, "--node", grpc, "--stats"]);
+      expect(code, stderr).toBe(0);
+      expect(JSON.parse(stdout)).toEqual(row in rows ? { word: `w${row}`, n: 1 } : { word: null, n: 0 });
+      expect(Number(/"bytes": ?(\d+)/.exec(stderr)?.[1]), stderr).toBe(bytes.length);
+    }
   }
 });
 
