@@ -50,7 +50,10 @@ export function missingInputOf(inputs: readonly FoundInput[], request: JobReques
       }),
     ];
   });
-  return parts.length === 0 ? undefined : { holders, parts };
+  const untried = inputs.flatMap(({ found }) => found.unreachable.filter(({ isUntried }) => isUntried));
+  return parts.length === 0
+    ? undefined
+    : { holders, parts, ...(untried.length === parts.length && { isUntried: true }) };
 }
 
 /** Says why running holders are missing from an incomplete result, if upgrading would include them. */

@@ -340,8 +340,7 @@ function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));
   const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);
-  // A strict job lacks only holders that it could do without.
-  const isCompleteEnough = lacking === undefined || request.allowIncomplete || !before.allowIncomplete;
+  const isCompleteEnough = lacking === undefined || request.allowIncomplete || lacking.isUntried === true;
   const own = { semanticsVersion: SEMANTICS_VERSION, revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS } };
   const isCompatible = request.format === before.format && computes(earlier)(own);
   return hasSameInputs && hasSameFilter && hasEnoughHolders && isCompleteEnough && isCompatible;
