@@ -141,6 +141,8 @@ export interface Obstacle {
   readonly problem: PortProblem;
   /** The member that carries this node's calls. Without one, they fail at once. */
   readonly relay: Member | undefined;
+  /** An established connection still works, so only new ones need the relay. */
+  readonly isConnected?: boolean;
 }
 
 /** Returns why this node cannot call a running member at all, or undefined if it may. */

@@ -68,14 +68,22 @@ export function versionNotes(inputs: readonly Pick<FoundInput, "found">[]): read
   return names.size === 0 ? [] : [noteOf("node-skipped", text)];
 }
 
+/** A firewall may block hundreds of holders. */
+const MAX_UNREACHED_NOTES = 5;
+
 /** Says why holders that have not stopped are missing from an incomplete result. */
-export const unreachedNotes = ({ source, found }: FoundInput): readonly Note[] =>
-  found.unreachable.flatMap(({ members, isUntried, blockage }) => {
+export function unreachedNotes({ source, found }: FoundInput): readonly Note[] {
+  const notes = found.unreachable.flatMap(({ members, isUntried, blockage }) => {
     const { name, grpc } = members.find((member) => member.grpc === blockage?.address) ?? members[0] ?? {};
     const problem = isUntried ? `is new, and no member has reached ${grpc} yet` : blockage && blockageText(blockage);
     const remedy = blockage === undefined ? "" : `; ${blockageRemedy(blockage)}`;
     return problem ? noteOf("node-skipped", `${name} ${problem}: its "${source}" logs were skipped${remedy}`) : [];
   });
+  if (notes.length <= MAX_UNREACHED_NOTES) return notes;
+  const shown = notes.slice(0, MAX_UNREACHED_NOTES - 1);
+  const rest = `${notes.length - shown.length} more nodes are unreachable: their "${source}" logs were skipped; run logmr doctor`;
+  return [...shown, noteOf("node-skipped", rest)];
+}
 
 /** A holder that has never been reached blocks no query that has other files. */
 function withoutUntried(input: FoundInput): FoundInput {

@@ -128,11 +128,18 @@ export class Reachability {
   #reportObstacles(): void {
     const obstacles = new Map<NodeId, Obstacle>();
     for (const [id, { problem, calls }] of this.#failures) {
-      const helper = calls === "working" ? undefined : this.relayFor(id);
+      const helper = problem.port === "gRPC" ? this.relayFor(id) : undefined;
       const relay = helper && isCurrent(helper) ? helper : undefined;
-      if (calls === "blocked" || relay !== undefined) obstacles.set(id, { problem, relay });
+      if (calls === "blocked" || relay !== undefined)
+        obstacles.set(id, { problem, relay, isConnected: calls === "working" });
     }
-    const key = Array.from(obstacles, ([id, { problem, relay }]) => [id, problem.why, relay?.id, relay?.grpc]).join();
+    const key = Array.from(obstacles, ([id, { problem, relay, isConnected }]) => [
+      id,
+      problem.why,
+      relay?.id,
+      relay?.grpc,
+      isConnected,
+    ]).join();
     if (key !== this.#obstaclesKey) this.#effects.push({ kind: "obstacles", obstacles });
     this.#obstaclesKey = key;
   }
@@ -232,14 +239,26 @@ export class Reachability {
     if (problem.port === "gRPC") this.#findRelay(id, next, random);
   }
 
-  /** Has the relay confirm that it still reaches the member, or else asks others. */
+  /** Has the relay confirm that it still reaches the member, and asks others unless it can carry calls. */
   #findRelay(target: NodeId, failure: Failure, random: number): void {
     if (this.relayFor(target) === undefined || failure.relay?.unanswered === MAX_UNANSWERED) failure.relay = undefined;
     if (failure.relay !== undefined) failure.relay.unanswered += 1;
-    const helpers = failure.relay
-      ? [failure.relay.id]
-      : this.#shuffled(random).filter((id) => this.#mayRelay(id, target));
+    const helpers = failure.relay ? [failure.relay.id] : [];
+    if (!helpers.some((id) => this.#canCarry(id)))
+      helpers.push(
+        ...this.#shuffled(random).filter((id) => this.#mayRelay(id, target) && this.#isBetterRelay(id, target)),
+      );
     for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target });
+  }
+
+  /** A member of the previous release cannot. It is only a node to send clients to. */
+  #canCarry(id: NodeId): boolean {
+    return isCurrent(this.#known.get(id) ?? {});
+  }
+
+  #isBetterRelay(helper: NodeId, target: NodeId): boolean {
+    const relay = this.relayFor(target);
+    return relay === undefined || (!isCurrent(relay) && this.#canCarry(helper));
   }
 
   #mayRelay(helper: NodeId, target: NodeId): boolean {
@@ -267,7 +286,7 @@ export class Reachability {
         return;
       case "reaches": {
         const failure = this.#failures.get(message.target);
-        if (failure !== undefined && (this.relayFor(message.target)?.id ?? from) === from)
+        if (failure !== undefined && (failure.relay?.id === from || this.#isBetterRelay(from, message.target)))
           failure.relay = { id: from, unanswered: 0 };
         return;
       }

@@ -4,6 +4,7 @@ import type { Member, View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { BlockedPort, PortProblem } from "../../../src/cluster/reachability/blocked-port.js";
 import { Reachability, type ReachInput } from "../../../src/cluster/reachability/reachability.js";
+import { RELEASE_REVISION } from "../../../src/job/releases.js";
 import { RandomStream } from "../../support/random-stream.js";
 
 const TICK_MS = 250;
@@ -137,6 +138,41 @@ test("A member that fails a call is checked at once, and a relay to it is found 
   cluster.run(60_000);
   cluster.publishRecords();
   expect(cluster.relayFor(from, to)).toBeUndefined();
+});
+
+describe("A relay", () => {
+  const [target, older] = [memberOf(nodeId("target")), memberOf(nodeId("older"))];
+  const current = { ...memberOf(nodeId("current")), revisions: { [RELEASE_REVISION]: 1 } };
+  const problem = { port: "gRPC", address: target.grpc, why: "timeout" } as const;
+  const relayed = (isConnected: boolean) => [
+    { kind: "obstacles", obstacles: new Map([[target.id, { problem, relay: current, isConnected }]]) },
+  ];
+
+  function blockedNode() {
+    const core = new Reachability(N0, protocolWith());
+    core.step(0, 0.5, { kind: "view", view: { self: N0, members: [memberOf(N0), target, older, current] } });
+    return {
+      fail: (isConnected: boolean) => core.step(0, 0.5, { kind: "checked", member: target.id, problem, isConnected }),
+      hear: ({ id }: Member) =>
+        core.step(0, 0.5, { kind: "message", from: id, message: { kind: "reaches", target: target.id } }),
+    };
+  }
+
+  test("carries new connections while an established one still works", () => {
+    const { fail, hear } = blockedNode();
+    fail(true);
+    expect(hear(current)).toEqual(relayed(true));
+    expect(fail(false).slice(-1)).toEqual(relayed(false));
+  });
+
+  test("is found although a member of the previous release replies first", () => {
+    const { fail, hear } = blockedNode();
+    fail(false);
+    expect(hear(older)).toEqual([]);
+    expect(fail(false)).toContainEqual({ kind: "send", to: current.id, message: { kind: "try", target: target.id } });
+    expect(hear(current)).toEqual(relayed(false));
+    expect(hear(older)).toEqual([]);
+  });
 });
 
 test("A failed check is retried before it is reported", () => {

@@ -150,6 +150,19 @@ describe("a plan with a missing holder", () => {
     expect(later).toMatchObject({ code: "holders-missing" });
   });
 
+  test("explains only the first few of many unreachable nodes", async () => {
+    const one = { name: "one", own: ["web"], files: { web: [file("a.log")] } };
+    const others = Array.from({ length: 30 }, (_, at) => ({
+      name: `n${at}`,
+      own: ["web"],
+      silent: true,
+      isUntried: true,
+    }));
+    const { lacking, notes } = expectManifest(await clusterOf([one, ...others]).plan(COUNT));
+    expect(lacking?.parts).toHaveLength(30);
+    expect(notes?.slice(4)).toEqual(['26 more nodes are unreachable: their "web" logs were skipped; run logmr doctor']);
+  });
+
   test("requires a new node that it has listed before, even if that is not announced yet", async () => {
     const one = { name: "one", own: ["web"], files: { web: [file("a.log")] } };
     const newcomer = { name: "two", own: ["web"], files: { web: [file("b.log")] }, isUntried: true };

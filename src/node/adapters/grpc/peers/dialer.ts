@@ -43,6 +43,11 @@ export class Dialer {
     return this.#tunnels.get(id)?.address ?? grpc;
   }
 
+  /** Whether a firewall blocks only new connections to the member. */
+  keepsEstablished({ id }: Member): boolean {
+    return this.#obstacles.get(id)?.isConnected === true;
+  }
+
   /** If a call would be in vain, completes a sentence that starts with the member's name. */
   problemWith({ id }: Member): string | undefined {
     const problem = blockageOf({ obstacles: this.#obstacles }, id);

@@ -226,7 +226,9 @@ export class GrpcExchange implements Exchange {
     const generation = generationOf(member.incarnation);
     const known = this.#channels.get(member.grpc);
     const [address, nowMs] = [this.dialer.addressOf(member), monotonicMs()];
-    if (known?.id === member.id && known.generation >= generation && known.address === address) {
+    const isOnRoute = (channel: PeerChannel): boolean =>
+      channel.address === address || (this.dialer.keepsEstablished(member) && isConnected(channel.client));
+    if (known?.id === member.id && known.generation >= generation && isOnRoute(known)) {
       known.unconnectedSinceMs = isConnected(known.client) ? undefined : (known.unconnectedSinceMs ?? nowMs);
       if (nowMs - (known.unconnectedSinceMs ?? nowMs) < REDIAL_MS) return known;
     }
