@@ -141,8 +141,16 @@ export interface Obstacle {
   readonly problem: PortProblem;
   /** The member that carries this node's calls. Without one, they fail at once. */
   readonly relay: Member | undefined;
-  /** An established connection still works, so only new ones need the relay. */
-  readonly isConnected?: boolean;
+  /** The state of direct calls: `working` if an established connection carries them. `failing` may also be a crash. */
+  readonly calls: "working" | "failing" | "blocked";
+}
+
+/** Returns a member's blocked ports. Its record lacks this node's report if no message reaches it either. */
+export function blockedPortsOf({ self, obstacles }: View, { id, state, blocked = [] }: Member): readonly BlockedPort[] {
+  const obstacle = obstacles?.get(id);
+  if (state !== "alive" || obstacle?.calls !== "blocked" || blocked.some(({ from }) => from.includes(self)))
+    return blocked;
+  return [...blocked, { ...obstacle.problem, from: [self] }];
 }
 
 /** Returns why this node cannot call a running member at all, or undefined if it may. */

@@ -45,8 +45,8 @@ interface Failure {
   retryAtMs: number;
   isReported: boolean;
   sinceMs: number;
-  /** `working` if only gossip is affected, or an older connection carries them. `failing` may also be a crash. */
-  calls: "working" | "failing" | "blocked";
+  /** Also `working` if only gossip is affected. */
+  calls: Obstacle["calls"];
   /** Another member that can connect, and how many requests to confirm that it has not answered. */
   relay?: { readonly id: NodeId; unanswered: number } | undefined;
 }
@@ -130,15 +130,14 @@ export class Reachability {
     for (const [id, { problem, calls }] of this.#failures) {
       const helper = problem.port === "gRPC" ? this.relayFor(id) : undefined;
       const relay = helper && isCurrent(helper) ? helper : undefined;
-      if (calls === "blocked" || relay !== undefined)
-        obstacles.set(id, { problem, relay, isConnected: calls === "working" });
+      if (calls === "blocked" || relay !== undefined) obstacles.set(id, { problem, relay, calls });
     }
-    const key = Array.from(obstacles, ([id, { problem, relay, isConnected }]) => [
+    const key = Array.from(obstacles, ([id, { problem, relay, calls }]) => [
       id,
       problem.why,
       relay?.id,
       relay?.grpc,
-      isConnected,
+      calls,
     ]).join();
     if (key !== this.#obstaclesKey) this.#effects.push({ kind: "obstacles", obstacles });
     this.#obstaclesKey = key;

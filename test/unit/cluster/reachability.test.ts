@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type NodeId, nodeId } from "../../../src/base/ids.js";
-import type { Member, View } from "../../../src/cluster/member.js";
+import { blockedPortsOf, type Member, type Obstacle, type View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { BlockedPort, PortProblem } from "../../../src/cluster/reachability/blocked-port.js";
 import { Reachability, type ReachInput } from "../../../src/cluster/reachability/reachability.js";
@@ -144,8 +144,8 @@ describe("A relay", () => {
   const [target, older] = [memberOf(nodeId("target")), memberOf(nodeId("older"))];
   const current = { ...memberOf(nodeId("current")), revisions: { [RELEASE_REVISION]: 1 } };
   const problem = { port: "gRPC", address: target.grpc, why: "timeout" } as const;
-  const relayed = (isConnected: boolean) => [
-    { kind: "obstacles", obstacles: new Map([[target.id, { problem, relay: current, isConnected }]]) },
+  const relayed = (calls: Obstacle["calls"]) => [
+    { kind: "obstacles", obstacles: new Map([[target.id, { problem, relay: current, calls }]]) },
   ];
 
   function blockedNode() {
@@ -161,8 +161,21 @@ describe("A relay", () => {
   test("carries new connections while an established one still works", () => {
     const { fail, hear } = blockedNode();
     fail(true);
-    expect(hear(current)).toEqual(relayed(true));
-    expect(fail(false).slice(-1)).toEqual(relayed(false));
+    expect(hear(current)).toEqual(relayed("working"));
+    expect(fail(false).slice(-1)).toEqual(relayed("failing"));
+  });
+
+  test("does not hide a lasting problem that the member cannot be told about", () => {
+    const listed = (calls: Obstacle["calls"], member: Member) =>
+      blockedPortsOf(
+        { self: N0, members: [member], obstacles: new Map([[target.id, { problem, relay: current, calls }]]) },
+        member,
+      );
+    const blocked = [{ ...problem, from: [N0] }];
+    expect(listed("blocked", target)).toEqual(blocked);
+    expect(listed("blocked", { ...target, blocked })).toEqual(blocked);
+    expect(listed("failing", target)).toEqual([]);
+    expect(listed("blocked", { ...target, state: "suspect" })).toEqual([]);
   });
 
   test("is found although a member of the previous release replies first", () => {
@@ -170,7 +183,7 @@ describe("A relay", () => {
     fail(false);
     expect(hear(older)).toEqual([]);
     expect(fail(false)).toContainEqual({ kind: "send", to: current.id, message: { kind: "try", target: target.id } });
-    expect(hear(current)).toEqual(relayed(false));
+    expect(hear(current)).toEqual(relayed("failing"));
     expect(hear(older)).toEqual([]);
   });
 });

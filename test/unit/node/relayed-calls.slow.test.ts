@@ -24,7 +24,9 @@ async function relayed(record: Buffer, isMember = true) {
   const caller = new GrpcExchange();
   onTestFinished(() => caller.close());
   caller.dialer.reroute(
-    new Map([[target.id, { problem: { port: "gRPC", address: target.grpc, why: "timeout" }, relay }]]),
+    new Map([
+      [target.id, { problem: { port: "gRPC", address: target.grpc, why: "timeout" }, relay, calls: "blocked" }],
+    ]),
   );
   await vi.waitFor(() => expect(caller.dialer.addressOf(target)).not.toBe(target.grpc));
   const fetch = () => new Promise((resolve) => caller.fetchRecord(target, "0".repeat(20), resolve));

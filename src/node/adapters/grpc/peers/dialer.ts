@@ -45,7 +45,7 @@ export class Dialer {
 
   /** Whether a firewall blocks only new connections to the member. */
   keepsEstablished({ id }: Member): boolean {
-    return this.#obstacles.get(id)?.isConnected === true;
+    return this.#obstacles.get(id)?.calls === "working";
   }
 
   /** If a call would be in vain, completes a sentence that starts with the member's name. */

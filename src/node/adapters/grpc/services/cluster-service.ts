@@ -3,7 +3,7 @@
 import { status } from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
 import { type DiskSpace, freeShareOf } from "../../../../base/disk-space.js";
-import { isRetired, type Member } from "../../../../cluster/member.js";
+import { blockedPortsOf, isRetired, type Member } from "../../../../cluster/member.js";
 import { isUserName } from "../../../../credentials/certificates.js";
 import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
@@ -51,12 +51,17 @@ export function clusterService(
     clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
     getHealth: async (call, callback) => callback(null, await health(call.request, gate.permit(call))),
     listMembers: (call, callback) => {
-      const { self, members, awaited } = node.view();
+      const view = node.view();
+      const { self, members, awaited } = view;
       const permit = gate.permit(call);
       const skewMs = clocks?.skewMs;
       const listed = members
         .filter((member) => call.request.all || !isRetired(member))
-        .map((member) => ({ ...member, sources: member.sources.filter(({ name }) => permit.allowsSource(name)) }));
+        .map((member) => ({
+          ...member,
+          blocked: blockedPortsOf(view, member),
+          sources: member.sources.filter(({ name }) => permit.allowsSource(name)),
+        }));
       const notesOf = ({ id, away }: Member): MemberNotes => {
         const absentMs = node.absentMs(id);
         const awaitedMs = awaited?.has(id) === true && away !== undefined ? away.returnMs - absentMs : 0;
