@@ -83,7 +83,7 @@ export interface MissingFileSet {
 export type Holder = Pick<ManifestFile, "source" | "node">;
 
 export interface MissingInput {
-  /** Only holders that have never been reached are missing, which even a strict job accepts. */
+  /** Only holders that are displaced or have never been reached are missing, which even a strict job accepts. */
   readonly isUntried?: true;
   /** Number of holders required: one per node for a private source, and one for a shared source. */
   readonly holders: number;

@@ -121,11 +121,10 @@ export class Twins implements TwinHandler {
   }
 }
 
-/** Returns the notes to attach to query results. `displaced` lists the sources that may have lost the logs of an original. */
+/** Returns the notes to attach to query results. */
 export const twinNotes = ({ members }: View): readonly Note[] =>
-  members.flatMap(({ name, grpc, state, sources, mayBeCopy, twins = [] }) => {
+  members.flatMap(({ name, grpc, state, twins = [] }) => {
     if (twins.length === 0 || state === "left") return [];
     const problem = `The identity of ${name} (${grpc}) was also used at ${nameList(twins)}, whose logs are missing.`;
-    const displaced = sources.flatMap((source) => (mayBeCopy && !source.shared ? source.name : [])).join();
-    return noteOf("duplicate-identity", `${problem} Start the copy once with --new-identity.`, [], { displaced });
+    return noteOf("duplicate-identity", `${problem} Start the copy once with --new-identity.`);
   });

@@ -37,11 +37,13 @@ const unknownHolders = ({ found, isJoined }: FoundInput, { expectHolders = 0 }: 
 
 /** Returns undefined if nothing is missing. */
 export function missingInputOf(inputs: readonly FoundInput[], request: JobRequest): MissingInput | undefined {
-  const holders = inputs.reduce((sum, input) => sum + input.found.holders + unknownHolders(input, request), 0);
+  const displaced = inputs.flatMap(({ found }) => found.displaced ?? []).length;
+  const holders = inputs.reduce((sum, input) => sum + input.found.holders + unknownHolders(input, request), displaced);
   const parts = inputs.flatMap((input): readonly MissingFileSet[] => {
     const { source, glob, found } = input;
     return [
       ...found.unreachable.map((holder) => unreachablePart(source, glob, holder)),
+      ...(found.displaced ?? []).map((holder) => ({ source, node: null, holder, paths: [glob], bytes: null })),
       ...found.files.filter(isMissing).map(({ node, description: { path } }) => {
         return { source, node, holder: null, paths: [path], bytes: null };
       }),
@@ -53,7 +55,7 @@ export function missingInputOf(inputs: readonly FoundInput[], request: JobReques
   const untried = inputs.flatMap(({ found }) => found.unreachable.filter(({ isUntried }) => isUntried));
   return parts.length === 0
     ? undefined
-    : { holders, parts, ...(untried.length === parts.length && { isUntried: true }) };
+    : { holders, parts, ...(untried.length + displaced === parts.length && { isUntried: true }) };
 }
 
 /** Says why running holders are missing from an incomplete result, if upgrading would include them. */
@@ -85,13 +87,13 @@ export function unreachedNotes({ source, found }: FoundInput): readonly Note[] {
   return [...shown, noteOf("node-skipped", rest)];
 }
 
-/** A holder that has never been reached blocks no query that has other files. */
+/** A holder that is displaced or has never been reached blocks no query that has other files. */
 function withoutUntried(input: FoundInput): FoundInput {
   const { found } = input;
   const unreachable = found.unreachable.filter(({ isUntried }) => !isUntried);
   const holders = found.holders - found.unreachable.length + unreachable.length;
-  return hasReadableFiles(found) || unreachable.length > 0
-    ? { ...input, found: { ...found, unreachable, holders } }
+  return hasReadableFiles(found) || unreachable.length > 0 || found.unreachable.length === 0
+    ? { ...input, found: { ...found, unreachable, holders, displaced: [] } }
     : input;
 }
 

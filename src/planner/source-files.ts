@@ -56,6 +56,8 @@ export interface FoundFiles {
   readonly lists: readonly SourceList[];
   /** Holders that are dead, unresponsive, or on another semantics version. */
   readonly unreachable: readonly UnreachableHolder[];
+  /** The machines whose identity a copy may have taken. The result is incomplete without them, but is not refused. */
+  readonly displaced?: readonly string[];
   /** Number of required listings: one per node with a private source, and one for a shared source. */
   readonly holders: number;
   /** Notes to display with the result. */
@@ -291,7 +293,11 @@ export class SourceFinder {
         ];
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < sinceMs);
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
+        const displaced = present.flatMap(({ holder: { name, mayBeCopy, twins = [] } }) =>
+          mayBeCopy ? twins.map((grpc) => `${name} at ${grpc}`) : [],
+        );
         done({
+          ...(displaced.length > 0 && { displaced }),
           ...exactMatches(storedGlobOf(glob) ?? glob, { files, lists: listsOf(source, listings) }),
           unreachable,
           holders: found.holders,

@@ -86,7 +86,7 @@ export class SimulatedSnapshot {
         if (outcome.kind !== "refused" || outcome.code !== "invalid-argument" || step.fields.series)
           return done(outcome);
         machine.handoverLost();
-        proceed();
+        this.#step(this.#nextKey(), request, steps + 1, done);
       });
   }
 

@@ -31,6 +31,7 @@ describe("A simulated cluster", () => {
     ["a query waits for the member list while the issuer changes", 5],
     ["a snapshot has a holder that no member has met", 120000002],
     ["a job reads a list without digests, in which a vertex has one child", 120000005],
+    ["a job returns after its snapshot was listed again", 120000236],
   ])("ends every search if %s", (_, seed) => {
     expect(simulate(seed, {}, WITH_SEARCHES).failure).toBeUndefined();
   });

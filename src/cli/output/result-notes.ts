@@ -54,16 +54,10 @@ type NotedResult = Pick<QueryResult, "notes" | "status"> & Partial<Pick<QueryRes
  */
 export function noteWarnings(result: NotedResult, flags: ReadFlags, length: NotesLength = "usual"): readonly Note[] {
   const shortfall = shortfallOf(result.status, result.notes);
-  const displaced = result.notes.filter(
-    ({ code, parameters }) =>
-      code === "duplicate-identity" &&
-      parameters.displaced?.split(",").some((name) => result.status.sources?.includes(name)),
-  );
-  const coverage = [...coverageNotes(result.status, shortfall, flags), ...displaced];
+  const coverage = coverageNotes(result.status, shortfall, flags);
   printNotes(noteTexts(coverage));
   if (coverage.length > 0) process.exitCode = EXIT.incomplete;
-  const isSaid = (note: Note): boolean =>
-    displaced.includes(note) || (result.status.state === "INCOMPLETE" && isInShortfall(note, shortfall));
+  const isSaid = (note: Note): boolean => result.status.state === "INCOMPLETE" && isInShortfall(note, shortfall);
   const others = noteInputs({ ...result, notes: result.notes.filter((note) => !isSaid(note)) }, flags, length);
   return rankNotes([...coverage, ...result.notes.filter(isSaid), ...others]);
 }

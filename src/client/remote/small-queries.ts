@@ -59,7 +59,7 @@ export class SnapshotCalls {
   }
 
   async run(query: JobQuery): Promise<ResultOfJob> {
-    const call = { clientKey: randomUUID(), request: await jobRequestOf(this.#client, this.#options, query) };
+    let call = { clientKey: randomUUID(), request: await jobRequestOf(this.#client, this.#options, query) };
     for (let steps = 0; ; steps += 1) {
       query.signal?.throwIfAborted();
       const step = this.#next(steps);
@@ -69,6 +69,8 @@ export class SnapshotCalls {
       if (step.kind === "call") result = await this.#call(step, call, query.signal);
       if (step.kind === "submit") result = await this.#submit(step, call, query, steps < MAX_STEPS / 2);
       if (result !== undefined && this.machine.state !== "refuted") return result;
+      // A failed node may return with a job under the old key, whose files are not those that the next call lists.
+      if (step.kind === "submit") call = { ...call, clientKey: randomUUID() };
     }
   }
 

@@ -163,6 +163,17 @@ describe("a plan with a missing holder", () => {
     expect(notes?.slice(4)).toEqual(['26 more nodes are unreachable: their "web" logs were skipped; run logmr doctor']);
   });
 
+  test("is incomplete if a copy may have displaced a holder", async () => {
+    const { plan, view } = clusterOf([{ name: "one", own: ["web"], files: { web: [file("a.log")] } }]);
+    Object.assign(view.members[0] ?? {}, { twins: ["10.0.0.9:7401"] });
+    expect(expectManifest(await plan(COUNT)).lacking).toBeUndefined();
+    Object.assign(view.members[0] ?? {}, { mayBeCopy: true });
+    expect(expectManifest(await plan(COUNT)).lacking).toMatchObject({
+      holders: 2,
+      parts: [{ holder: "one at 10.0.0.9:7401" }],
+    });
+  });
+
   test("requires a new node that it has listed before, even if that is not announced yet", async () => {
     const one = { name: "one", own: ["web"], files: { web: [file("a.log")] } };
     const newcomer = { name: "two", own: ["web"], files: { web: [file("b.log")] }, isUntried: true };
