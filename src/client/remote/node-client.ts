@@ -428,7 +428,9 @@ export class NodeClient {
     if (error.code === code.UNAVAILABLE && errorInfoOf(error.metadata) !== undefined) {
       return this.#error("unavailable", error.details, error);
     }
-    if (NO_RESPONSE.includes(error.code)) {
+    // A node that exits during a call may close its stream without a status, which grpc-js reports only in this text.
+    const isCutOff = error.code === code.INTERNAL && error.details.startsWith("Received RST_STREAM");
+    if (NO_RESPONSE.includes(error.code) || isCutOff) {
       const message = `no node answers at ${this.address}; check that it is running and that --node names its gRPC address`;
       return this.#error("unreachable", message, error);
     }
