@@ -6,6 +6,7 @@
  */
 
 import { type ExecFileSyncOptionsWithStringEncoding, execFileSync } from "node:child_process";
+import { setImmediate } from "node:timers/promises";
 import type { SimReport } from "../../test/sim/cluster-simulation.js";
 import type { NamedMutation } from "../../test/sim/mutation.js";
 import { MUTATIONS } from "../../test/sim/mutations.js";
@@ -113,6 +114,8 @@ for (let seed = first; seed < first + count; seed += 1) {
     failures += 1;
     console.log(`seed ${seed} is not deterministic: traces ${run.traceHash} and ${again.traceHash}`);
   }
+  // Caches are registered through weak references, which keep their clusters in memory until the event loop runs.
+  await setImmediate();
   if ((seed - first + 1) % PROGRESS_EVERY === 0) console.error(`${seed - first + 1} seeds, ${failures} failures`);
 }
 
