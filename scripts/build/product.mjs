@@ -3,6 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmodSync, copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { lazyBuiltins } from "./lazy-builtins.mjs";
@@ -81,13 +82,26 @@ const product = {
   relay: "src/engine/code/relay-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };
+/** Shortens the identifiers of dependencies, generated code and the engine, to keep the package small. Methods keep their names. */
+const shortenNames = {
+  name: "shorten-names",
+  setup({ onLoad, esbuild }) {
+    onLoad(
+      { filter: /node_modules.*\.js$|src[\\/](?:generated|engine)[\\/].*\.ts$/, namespace: "file" },
+      async ({ path }) => {
+        const options = { loader: path.endsWith(".ts") ? "ts" : "js", minifyIdentifiers: true };
+        return { contents: (await esbuild.transform(await readFile(path, "utf8"), options)).code };
+      },
+    );
+  },
+};
 /**
- * The node is bundled because resolving libp2p's thousand modules takes almost a second. Names are preserved, and lines
+ * The node is bundled because resolving libp2p's thousand modules takes almost a second. Its own names are preserved, and lines
  * are short, for the stack traces in its log.
  */
 const node = {
   ...commonJs,
-  plugins: [loadSplitBundles, copyProtos],
+  plugins: [loadSplitBundles, copyProtos, shortenNames],
   minify: false,
   minifySyntax: true,
   minifyWhitespace: true,
