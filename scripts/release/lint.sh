@@ -25,4 +25,4 @@ helm lint --quiet --strict --kube-version 1.30.0 $chart --values deploy/helm/all
 helm template --kube-version 1.30.0 $chart --values deploy/helm/all-features.yaml >/dev/null
 npm run --silent tool -- check-install --only helm
 actionlint
-shellcheck --severity=warning scripts/release/*.sh deploy/packages/hooks.sh deploy/systemd/logmr-join .ci/run .ci/tools.sh
+shellcheck --severity=warning scripts/release/*.sh deploy/packages/hooks.sh deploy/systemd/logmr-join .ci/run .ci/*.sh
