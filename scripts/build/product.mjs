@@ -2,10 +2,9 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "esbuild";
+import { build, transform } from "esbuild";
 import { lazyBuiltins } from "./lazy-builtins.mjs";
 import { writeLicenses } from "./licenses.mjs";
 import { root } from "./setup.mjs";
@@ -50,11 +49,8 @@ const commonJs = {
  * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
  * docs/internals/decisions/0051 explains the flags.
  */
-const nodeBanner = {
-  js: `#!/bin/sh
-":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-32768}" MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX-1}"; exec node --max-semi-space-size=2 --v8-pool-size=1 "$0" "$@"
-${commonJs.banner.js}`,
-};
+const nodeBanner = `#!/bin/sh
+":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-32768}" MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX-1}"; exec node --max-semi-space-size=2 --v8-pool-size=1 "$0" "$@"`;
 /** Small entry points that load a cached bundle at run time. */
 const launchers = {
   logmr: "src/cli/launch/logmr.ts",
@@ -75,38 +71,40 @@ const product = {
   decoder: "src/sources/reading/decoder.ts",
   fetcher: "src/sources/objects/fetch-thread.ts",
   unxz: "src/sources/decoding/unxz-thread.ts",
+  relay: "src/engine/code/relay-thread.ts",
+  solo: "src/executor/isolation/solo.ts",
+};
+/** A node's service threads share `threads.js`, because `table` has 98% of the others' code. Each runs only its own modules. */
+const serviceThreads = {
   indexer: "src/sources/index/indexer-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   table: "src/node/table-thread.ts",
   "column-builder": "src/keep/columns/builder-thread.ts",
-  relay: "src/engine/code/relay-thread.ts",
-  solo: "src/executor/isolation/solo.ts",
 };
-/** Shortens the identifiers of dependencies, generated code and the engine, to keep the package small. Methods keep their names. */
-const shortenNames = {
-  name: "shorten-names",
-  setup({ onLoad, esbuild }) {
-    onLoad(
-      { filter: /node_modules.*\.js$|src[\\/](?:generated|engine)[\\/].*\.ts$/, namespace: "file" },
-      async ({ path }) => {
-        const options = { loader: path.endsWith(".ts") ? "ts" : "js", minifyIdentifiers: true };
-        return { contents: (await esbuild.transform(await readFile(path, "utf8"), options)).code };
-      },
-    );
-  },
-};
+const threadLoaders = Object.entries(serviceThreads).map(([name, path]) => `"${name}": () => import("./${path}")`);
+/** The node is bundled because resolving libp2p's thousand modules takes almost a second. */
+const node = { ...commonJs, plugins: [loadSplitBundles, copyProtos] };
+
 /**
- * The node is bundled because resolving libp2p's thousand modules takes almost a second. Its own names are preserved, and lines
- * are short, for the stack traces in its log.
+ * Keeps the names of top-level functions, classes and methods, and keeps lines short, for the stack traces in a node's log.
+ * The second pass shortens only local names, because esbuild preserves the top level of a script without an output format.
  */
-const node = {
-  ...commonJs,
-  plugins: [loadSplitBundles, copyProtos, shortenNames],
-  minify: false,
-  minifySyntax: true,
-  minifyWhitespace: true,
-  lineLimit: 120,
-};
+async function buildNode() {
+  const entryPoints = { "logmr-node": "src/cli/logmr-node.ts" };
+  const result = await build({
+    ...node,
+    minify: false,
+    minifySyntax: true,
+    write: false,
+    outdir: "dist/bin",
+    entryPoints,
+  });
+  const [{ path, text }] = result.outputFiles;
+  const { code } = await transform(text, { minify: true, target: node.target, lineLimit: 120, banner: nodeBanner });
+  writeFileSync(path, code);
+  return result;
+}
+
 /** The script and styles that are embedded in HTML reports. See src/report/page. */
 const page = {
   absWorkingDir: root,
@@ -127,6 +125,9 @@ const consolePage = {
 };
 
 for (const folder of ["bin", "console", "lmdb"]) rmSync(join(root, "dist", folder), { recursive: true, force: true });
+mkdirSync(join(root, "dist/bin"), { recursive: true });
+for (const name of Object.keys(serviceThreads))
+  writeFileSync(join(root, `dist/bin/${name}.js`), `require("./threads.js").start["${name}"]();\n`);
 const whole = { ...commonJs, plugins: [] };
 const { zstd, ...rarelyUsed } = RARELY_USED;
 const built = await Promise.all([
@@ -138,8 +139,14 @@ const built = await Promise.all([
     entryPoints: { query: "src/cli/launch/command.ts" },
   }),
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
-  build({ ...node, minify: true, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
-  build({ ...node, banner: nodeBanner, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
+  build({
+    ...commonJs,
+    plugins: [...commonJs.plugins, loadRedeeming],
+    stdin: { contents: `export const start = { ${threadLoaders.join(", ")} };`, resolveDir: root },
+    outfile: "dist/bin/threads.js",
+  }),
+  build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
+  buildNode(),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS, "mcp-sdk": MCP_SDK } }),
   // Where there is `fetch`, the zstd package loads its embedded module through it, which costs each thread 40 ms.

@@ -12,7 +12,7 @@ const directory = temporaryDirectory("shared-code");
 afterAll(() => removeDirectory(directory));
 
 test("A changed bundle does not run from the code cache, even if its length is the same", () => {
-  const [bundle, withoutDelay] = [join(directory, "dist/bin/table.js"), join(directory, "without-delay.cjs")];
+  const [bundle, withoutDelay] = [join(directory, "dist/bin/threads.js"), join(directory, "without-delay.cjs")];
   mkdirSync(join(directory, "dist/bin"), { recursive: true });
   writeFileSync(withoutDelay, "globalThis.setTimeout = (run, _, ...rest) => ({ unref: () => run(...rest) });");
   const words = ["--require", withoutDelay, "--require", join(packageRoot(), "test/support/cache-code.cjs"), bundle];
