@@ -1,11 +1,13 @@
 /** Finds out over new connections why a member is silent, for `logmr doctor`. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "node:tls";
 import type { Member } from "../../../../cluster/member.js";
 import type { Credential } from "../../../../credentials/certificates.js";
 import { ProbeOutcome } from "../../../../generated/logmr/v1/cluster.js";
+import { connectOptions } from "../../../../transport/grpc/node-address.js";
 import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort } from "../../../../transport/grpc/probe-port.js";
-import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
+import { dropsLargePackets, isOvertaken } from "../../../../transport/libp2p/probe-peer-port.js";
 import { identityAt } from "./node-identity.js";
 
 /** Exceeds the connect timeout of {@link probePort}, so a port that is still silent has accepted the connection. */
@@ -18,23 +20,35 @@ export async function probeMember(
 ): Promise<ProbeOutcome> {
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   const late = sleep(PROBE_TIMEOUT_MS, "late" as const, { ref: false });
-  const [peer, data, identity, isDropping] = await Promise.all([
+  const [peer, data, identity, ...areDropping] = await Promise.all([
     probePort(listen, LIBP2P_PREFACE, signal),
     probePort(grpc, HTTP2_PREFACE, signal),
     Promise.race([identityAt(grpc, credential), late]),
     Promise.race([dropsLargePackets(listen), late]),
+    credential !== undefined && Promise.race([dropsCertificates(grpc, signal), late]),
   ]);
   if (typeof identity === "object" && identity.id !== id) return ProbeOutcome.STOPPED;
-  if (isDropping === true) return ProbeOutcome.SMALL_PACKETS;
+  if (areDropping.includes(true)) return ProbeOutcome.SMALL_PACKETS;
   if (typeof identity === "object") return ProbeOutcome.RUNNING;
-  if (data.kind === "answer" || data.kind === "closed") {
-    // A node of another cluster fails the TLS handshake. If that stalls instead, the member's certificates are lost on
-    // the way back, which the probe with large packets does not test.
-    if (identity !== "late") return ProbeOutcome.STOPPED;
-    return peer.kind === "answer" && isDropping === false ? ProbeOutcome.SMALL_PACKETS : ProbeOutcome.RUNNING;
-  }
+  // A node of another cluster fails the TLS handshake. A member that is busy or starting only responds late.
+  if (data.kind === "answer" || data.kind === "closed")
+    return identity === "late" ? ProbeOutcome.RUNNING : ProbeOutcome.STOPPED;
   if (peer.kind === "answer") return ProbeOutcome.RUNNING;
   if (peer.kind === "silent" || data.kind === "silent") return ProbeOutcome.FROZEN;
   const isRefused = [peer, data].some((port) => port.kind === "unconnected" && port.code === "ECONNREFUSED");
   return isRefused ? ProbeOutcome.STOPPED : ProbeOutcome.NO_RESPONSE;
+}
+
+/** Detects a path MTU black hole on the way back from a TLS port, whose certificates need a large packet. */
+async function dropsCertificates(address: string, signal: AbortSignal): Promise<boolean> {
+  const responds = async (): Promise<boolean> =>
+    !signal.aborted && ["answer", "closed"].includes((await probePort(address, HTTP2_PREFACE, signal)).kind);
+  const isLost = async (): Promise<boolean> => {
+    // No issuer is trusted, so the handshake fails as soon as the certificates have arrived.
+    const socket = connect({ ...connectOptions(address), ca: [] });
+    const handshake = new Promise((resolve) => socket.on("error", resolve).once("secureConnect", resolve));
+    return await isOvertaken(handshake, responds).finally(() => socket.destroy());
+  };
+  // Random loss can delay one connection for as long.
+  return (await isLost()) && (await isLost());
 }
