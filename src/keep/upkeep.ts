@@ -73,10 +73,9 @@ export class Upkeep {
   async run(): Promise<void> {
     const { archive } = this.#options;
     const limits = this.#options.limits();
-    const expiry = expiryOf(archive.set.segments, limits, this.#options.time());
-    const expired = expiredSegments(archive.set.segments, expiry);
-    this.#recordEvictions(expired, expiry);
-    archive.expire(expired);
+    this.#expire();
+    // After a crash, the destination may still have expired segments. The break that follows them would look like a loss.
+    archive.onOlderSegment = () => this.#expire();
     const ages = [limits, ...(limits.rules ?? [])].map(({ ageMs }) => ageMs);
     archive.expireArchived(this.#options.time().nowMs() - Math.max(...ages));
     const usedBytes = archive.set.storedBytes + archive.discardedBytes;
@@ -96,6 +95,14 @@ export class Upkeep {
     await Promise.all(this.#running.values());
     await this.#joinExtras();
     while (await this.#options.archive.uploadNext());
+  }
+
+  #expire(): void {
+    const { archive, limits, time } = this.#options;
+    const expiry = expiryOf(archive.set.segments, limits(), time());
+    const expired = expiredSegments(archive.set.segments, expiry);
+    this.#recordEvictions(expired, expiry);
+    archive.expire(expired);
   }
 
   #start(task: Task, work: () => Promise<void>): void {

@@ -54,6 +54,8 @@ export class SegmentArchive {
   usedAtMs = Number.NEGATIVE_INFINITY;
   /** Returns true to delay {@link dropUploaded} for a segment. */
   needsLocalCopy: (segment: Segment) => boolean = () => false;
+  /** Called when a listing has added a segment that precedes all others, before any query can read it. */
+  onOlderSegment: () => void = () => undefined;
   /** Once set, nothing at the destination is changed anymore. */
   #secondWriter: SecondWriterError | undefined;
   readonly #onRemoved: () => void;
@@ -397,6 +399,7 @@ export class SegmentArchive {
             this.#discard(copies, this.#successorOf(listedObject));
         } else if (isNamedAlike) {
           this.#add(footer, copies);
+          if (this.set.segments[0]?.first === first) this.onOlderSegment();
           if (!isLocal && footer.isMerged) await this.#cacheFooter(footer, object).catch(() => undefined);
         } else {
           const problem = typeof footer === "string" ? footer : "damaged";

@@ -100,3 +100,19 @@ test("Calls of doctor share one listing of a slow bucket", async () => {
   expect(await Promise.all(reports)).toEqual([[], [], []]);
   expect(slow).toHaveBeenCalledTimes(1);
 });
+
+test("Expired segments that a crash has left in the bucket cause no gap", async () => {
+  const node = await keeping(["a/1.log", "a/2.log", "a/3.log", "a/4.log"], true, []);
+  const leftover = segmentOf(node, "a/1.log");
+  const bytes = node.objects.remote.get(leftover);
+  await pass(node, AGE_MS - 0.25 * DAY_MS);
+  expect(node.objects.remote.has(leftover)).toBe(false);
+  node.objects.remote.set(leftover, bytes);
+  // The first round applies retention, and then lists the bucket.
+  await node.start();
+  const answer = await node.list("a")(node.keeper);
+  expect(isMissing(answer)).toBe(false);
+  expect(answer.rows.map(({ line }) => line.split(" ")[2])).toEqual(["a/3.log", "a/4.log"]);
+  await pass(node, 0.01 * DAY_MS);
+  expect(node.objects.remote.has(leftover)).toBe(false);
+});
