@@ -25,6 +25,7 @@ networkPolicy:
   enabled: true
   clients: [{ namespaceSelector: { matchLabels: { team: operations } } }]
   monitoring: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
+metrics: [{ name: log_records_total, sources: [containers], labels: { level: _level } }]
 podMonitor: { enabled: true, serverName: example.logmr.internal }
 extraEnv: [{ name: NODE_EXTRA_CA_CERTS, value: /etc/private-ca/ca.crt }]
 extraVolumes: [{ name: private-ca, configMap: { name: private-ca, optional: true } }]

@@ -24,6 +24,9 @@ exclude:
 # With a bucket, they also outlive this machine. Put its AWS_ variables in /etc/logmr/node.env, readable only by root.
 # keep-in: s3://example-logs/production
 
+# Counters and histograms from the logs, for Prometheus. After a change, run: systemctl reload logmr-node
+# metrics: /etc/logmr/metrics.yaml
+
 # Directories with the same files on every node that offers the name, such as a network mount.
 # shared-logs:
 #  - archive=/mnt/logs

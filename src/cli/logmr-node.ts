@@ -111,7 +111,7 @@ function stopOnSignals(node: RunningNode, log: Log): void {
   });
 }
 
-/** Reloads the sources and the log level on SIGHUP. An invalid configuration changes nothing. */
+/** Reloads the sources, the metrics and the log level on SIGHUP. An invalid configuration changes nothing. */
 function reloadOnSignal(node: RunningNode, log: LeveledLog, started: NodeConfig): void {
   process.on("SIGHUP", () => {
     try {
@@ -180,6 +180,7 @@ async function main(): Promise<void> {
   if (nodeCommand().parse(process.argv.slice(2), { from: "user" }).opts().checkConfig === true) {
     const { checkSources } = await import("../node/settings/check-sources.js");
     checkSources(config.sources);
+    (await import("../node/log-metrics/metrics-file.js")).readMetricsFile(config);
     for (const warning of ignored) process.stderr.write(`logmr-node: warning: ${warning}\n`);
     return;
   }

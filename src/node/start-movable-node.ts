@@ -52,10 +52,10 @@ export async function startMovableNode(
       await restarting;
       await node.stop();
     },
-    reload: ({ sources, followLinks, keep }) => {
+    reload: ({ sources, followLinks, keep, metricsFile }) => {
       if (restarting !== undefined) throw new Error("the node is restarting on a new address; reload it again");
-      node.reload({ sources, followLinks, keep });
-      current = { ...current, sources, followLinks, keep };
+      node.reload({ sources, followLinks, keep, metricsFile });
+      current = { ...current, sources, followLinks, keep, metricsFile };
     },
   };
 }

@@ -55,6 +55,8 @@ import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
 import { startKubernetes } from "./kubernetes/start-kubernetes.js";
+import { LogMetrics } from "./log-metrics/log-metrics.js";
+import { readMetricsFile } from "./log-metrics/metrics-file.js";
 import { type DataDir, openDataDir } from "./open-data-dir.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
@@ -88,7 +90,7 @@ export interface RunningNode {
   /** Shuts down gracefully. Idempotent. */
   stop(): Promise<void>;
   /** Applies new source settings; other settings need a restart. Throws a {@link ConfigError}. */
-  reload(config: Pick<NodeConfig, "sources" | "followLinks" | "keep">): void;
+  reload(config: Pick<NodeConfig, "sources" | "followLinks" | "keep" | "metricsFile">): void;
 }
 
 /**
@@ -150,9 +152,9 @@ async function assemble(
   const { exchange, dialer, grpc, http, network, sso, bound } = listeners;
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
-  const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
+  const { files, kept, catalog: sources, kubernetes, feeds, logMetrics } = await openCatalogs(config, opened, closers);
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
-  const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept);
+  const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept, logMetrics);
   metrics.watchCaches(() => files.cacheSizes());
   const discovery = new Seeds(config, log);
   await discovery.register(self, formerMembers(store, identity));
@@ -206,7 +208,6 @@ async function assemble(
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse), twins.start());
   const stopping = new AbortController();
-  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
   const clearCache = cacheClearer(driver, { store, kept, files }, dialer, log);
   const forget = forgetHandler({ ...shared, dialer, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse }, dialer);
@@ -218,7 +219,7 @@ async function assemble(
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
-  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, kept, driver) };
+  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, kept, driver, logMetrics) };
 }
 
 const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
@@ -244,6 +245,7 @@ function addSmallQueries(
 /** `files` has the declared sources, `kept` adds their kept logs, and `catalog` the pods that wrote them. */
 async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, closers: (() => unknown)[]) {
   const { sources, followLinks, dataDir, zone } = config;
+  const metrics = readMetricsFile(config);
   const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
@@ -254,7 +256,11 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
     config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
   closers.push(() => kubernetes?.stop());
   if (kubernetes) kept.watchPods(kubernetes.pods);
-  return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes };
+  const feeds = new NodeFeeds(files, dataDir, zone, kubernetes?.pods);
+  const logMetrics = new LogMetrics(feeds, dataDir, { name, log });
+  closers.push(() => logMetrics.stop());
+  await logMetrics.define(metrics);
+  return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes, feeds, logMetrics };
 }
 
 /** Returns a function that stops it. An ephemeral node would not live to use its indexes. */
@@ -290,12 +296,20 @@ function openSideChannels(
 }
 
 const reloader =
-  (config: NodeConfig, files: NodeCatalog, catalog: KeptCatalog, driver: NodeDriver): RunningNode["reload"] =>
-  ({ sources, followLinks, keep }) => {
+  (
+    config: NodeConfig,
+    files: NodeCatalog,
+    catalog: KeptCatalog,
+    driver: NodeDriver,
+    logMetrics: LogMetrics,
+  ): RunningNode["reload"] =>
+  ({ sources, followLinks, keep, metricsFile }) => {
     if (config.ephemeral) refusePrivateSources(sources);
     checkSources(sources);
+    const metrics = readMetricsFile({ metricsFile, sources });
     files.offer(sources, followLinks);
     catalog.configure(keep);
+    void logMetrics.define(metrics);
     driver.updateDescription({ sources: offersOf({ sources, keep }) });
   };
 

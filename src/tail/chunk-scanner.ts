@@ -183,23 +183,27 @@ export class ChunkScanner {
 }
 
 /** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
-function scan(plan: QueryPlan, format: string, { bytes, file, node, zone, pod }: Chunk): ResultTable {
+export function scan(plan: QueryPlan, format: string, { bytes, file, node, zone, pod }: Chunk): ResultTable {
   scanCount += 1;
   if (scanCount % SCANS_PER_KERNELS === 0) releaseKernels();
   accumulators ??= new ThreadAccumulator(Kernels.instantiate());
   const accumulator = accumulators.begin(plan.map);
   const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
   accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone, pod });
-  return inMemory(answerOf(plan, accumulator).table);
+  const table = inMemory(answerOf(plan, accumulator).table);
+  const also = plan.also?.flatMap((other, index) =>
+    accumulator.foundBy([index]).map((found) => inMemory(answerOf(other, found).table)),
+  );
+  return also === undefined ? table : { ...table, also };
 }
 
-const readerOf = (bytes: Buffer): ByteReader => ({
+export const readerOf = (bytes: Buffer): ByteReader => ({
   read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
   close: () => undefined,
 });
 
 /** Applies the directives in the text, such as `#Fields:`. */
-function withDirectives(format: string, text: Pick<ByteReader, "read">): string {
+export function withDirectives(format: string, text: Pick<ByteReader, "read">): string {
   const directive = directiveOf(format);
   if (directive === undefined) return format;
   // `formatFrom` assumes that a directive at offset 0 is already part of the format.
@@ -209,4 +213,4 @@ function withDirectives(format: string, text: Pick<ByteReader, "read">): string 
   return formatFrom(opening, directives);
 }
 
-const lastOf = (format: string): string => segmentsOf(format).at(-1)?.format ?? format;
+export const lastOf = (format: string): string => segmentsOf(format).at(-1)?.format ?? format;

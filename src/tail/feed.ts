@@ -29,6 +29,7 @@ import type { PodTable } from "../sources/model/pod-table.js";
 import { readsJson } from "../sources/reading/encodings.js";
 import { SAMPLE_BYTES, sampleOf } from "../sources/reading/sample.js";
 import { CONTINUATION_MS, FinalRecords, type Outlook } from "./complete-records.js";
+import type { FeedMetrics, FeedTally } from "./feed-tally.js";
 import { RecordMatcher } from "./record-matcher.js";
 import { valueToWire } from "./wire-values.js";
 
@@ -40,9 +41,15 @@ export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" 
   readonly zone?: string;
   /** Undefined unless the node reads the Kubernetes API. */
   readonly pods?: Pick<PodTable, "podOf"> | undefined;
+  /** If set, the feed counts records instead of returning them. */
+  readonly metrics?: FeedMetrics;
+  /** Collects the counts for `metrics`, on the feed's thread. */
+  readonly tally?: FeedTally | undefined;
 }
 
 const POLL_MS = 100;
+/** Nobody waits for a count, and no record has to fit in a message. */
+export const COUNTING = { pollMs: 1_000, chunkBytes: 512 * 1024 };
 /** Once this many polls in a row have found new text, a node polls less often. A batch costs far more than a line. */
 const STEADY = { polls: 20, pollMs: 300 };
 /** With many files, polls are spaced so that they take at most this share of the time. */
@@ -122,13 +129,18 @@ class Feed {
     // The average time by which the timer is late. Without a free CPU, fewer and larger batches cost less.
     let lagMs = 0;
     let busyPolls = 0;
+    const { source, tally } = this.#request;
     for (let isFirst = true; signal?.aborted !== true; isFirst = false) {
       await takeTurn();
-      const startMs = performance.now();
+      const [startMs, polledMs] = [performance.now(), Date.now()];
       await this.#follower.poll();
       const costMs = Math.max(performance.now() - startMs, lagMs);
       busyPolls = this.#follower.files.some(({ unreadBytes }) => unreadBytes > 0) ? busyPolls + 1 : 0;
-      const pollMs = this.#request.source !== undefined && busyPolls > STEADY.polls ? STEADY.pollMs : POLL_MS;
+      const pollMs = tally
+        ? COUNTING.pollMs
+        : source !== undefined && busyPolls > STEADY.polls
+          ? STEADY.pollMs
+          : POLL_MS;
       const intervalMs = Math.min(Math.max(pollMs, costMs / MAX_POLL_SHARE), MAX_READ_MS);
       const { length } = this.#follower.files;
       if (length > MAX_FILES) {
@@ -141,7 +153,8 @@ class Feed {
       const isCaughtUp = yield* this.#readUntil(performance.now() + MAX_READ_MS);
       if (!isCaughtUp) continue;
       const rest = this.#batchOf("", []);
-      if (hasChanges(rest)) yield rest;
+      tally?.markCaughtUp(polledMs);
+      if (hasChanges(rest) || tally !== undefined) yield rest;
       const dueMs = Math.max(performance.now(), startMs + intervalMs);
       await setTimeout(Math.max(0, dueMs - performance.now()));
       lagMs += LAG_WEIGHT * (Math.min(performance.now() - dueMs, POLL_MS) - lagMs);
@@ -176,7 +189,7 @@ class Feed {
           yield { feed: "", path, records: part.map(recordToWire), gaps: [], positions: [], removed: [] };
         const notes = matcher?.takeNotes();
         // Most chunks have no match. Their positions go with the next batch.
-        if (records.length > 0 || notes?.notes !== undefined)
+        if (records.length > 0 || notes?.notes !== undefined || this.#request.tally?.isFull === true)
           yield { ...this.#batchOf(path, parts.at(-1) ?? []), ...notes };
         await takeTurn();
         if (performance.now() > deadlineMs) return false;
@@ -210,9 +223,9 @@ class Feed {
   #next(file: FollowedFile): readonly LogRecord[] | undefined {
     if (file.unreadBytes === 0 || file.text === undefined) return undefined;
     const { path, offset } = file.position;
-    const { query, source, node = null, zone, pods } = this.#request;
+    const { query, source, node = null, zone, pods, tally } = this.#request;
     const parsing = this.#parsings.get(file) ?? {
-      matcher: new RecordMatcher(query),
+      matcher: new RecordMatcher(query, tally?.newCounter(query.format)),
       sampledBytes: 0,
       ends: new FinalRecords(),
     };
@@ -220,7 +233,7 @@ class Feed {
     const lineEnd = lineEndOf(file.text, outlookOf(file) !== "more");
     const isDetected = this.#attempt(file, parsing, () => detect(file, parsing, lineEnd)) !== undefined;
     const begun = begunLine(file.text, offset, lineEnd);
-    for (let maxBytes = CHUNK_BYTES; ; maxBytes += CHUNK_BYTES) {
+    for (let maxBytes = tally ? COUNTING.chunkBytes : CHUNK_BYTES; ; maxBytes += CHUNK_BYTES) {
       const read = file.read(maxBytes);
       if (read === undefined) return undefined;
       const isAtEnd = read.bytes.length < maxBytes || maxBytes >= file.unreadBytes;

@@ -16,7 +16,7 @@ import { findEntry, readEntries } from "../sources/journal/journalctl.js";
 import { InputError } from "../sources/model/input-error.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
-import { type FeedRequest, recordToWire } from "./feed.js";
+import { COUNTING, type FeedRequest, recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
 const POLL_MS = 100;
@@ -40,9 +40,11 @@ export async function* followJournal(
   yield await feed.start();
   let failingSinceMs: number | "reported" | undefined;
   while (signal?.aborted !== true) {
-    const startedMs = performance.now();
+    const [startedMs, polledMs] = [performance.now(), Date.now()];
     try {
       yield* feed.poll();
+      request.tally?.markCaughtUp(polledMs);
+      if (request.tally !== undefined) yield { feed: "", path, records: [], gaps: [], positions: [], removed: [] };
       failingSinceMs = undefined;
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
@@ -53,7 +55,9 @@ export async function* followJournal(
       }
     }
     // Starting journalctl on a large journal is costly, so it runs at most half of the time.
-    await setTimeout(Math.min(Math.max(POLL_MS, performance.now() - startedMs), MAX_PAUSE_MS));
+    await setTimeout(
+      Math.min(Math.max(request.tally ? COUNTING.pollMs : POLL_MS, performance.now() - startedMs), MAX_PAUSE_MS),
+    );
   }
 }
 
@@ -75,7 +79,7 @@ class JournalFeed {
     this.#selection = selection;
     this.#path = path;
     this.#request = request;
-    this.#matcher = new RecordMatcher(request.query);
+    this.#matcher = new RecordMatcher(request.query, request.tally?.newCounter(request.query.format));
   }
 
   /** Returns the starting position. */

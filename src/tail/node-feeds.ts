@@ -1,7 +1,6 @@
 /** The feeds that a node reads from its own directories and journals. Most run on the thread of its file table. */
 
 import { MessageChannel } from "node:worker_threads";
-import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
@@ -9,6 +8,7 @@ import { TableThread } from "../sources/catalog/table-thread.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import type { WatchedPods } from "../sources/model/pod-table.js";
 import type { FeedRequest } from "./feed.js";
+import type { TalliedBatch } from "./feed-tally.js";
 import { FeedThread } from "./feed-thread.js";
 import type { FeedOrder, FeedReply } from "./thread-feeds.js";
 
@@ -41,7 +41,7 @@ export class NodeFeeds {
   }
 
   /** Like `followFeed`, for a caller who may read the `permitted` sources. Throws a {@link FeedError}. */
-  async *follow(request: FeedRequest, permitted: Sources, signal: AbortSignal): AsyncGenerator<FeedBatch, void> {
+  async *follow(request: FeedRequest, permitted: Sources, signal: AbortSignal): AsyncGenerator<TalliedBatch, void> {
     const { source = "", query } = request;
     const currentScope = (): FeedOrder["scope"] | undefined =>
       this.#catalog.locationOf(source) ?? this.#catalog.scopeOf(source, permitted);
@@ -52,7 +52,8 @@ export class NodeFeeds {
       );
     }
     if (scope === undefined) throw new FeedError("does not offer the source");
-    if (this.#count >= MAX_FEEDS) throw new FeedError(`is at its limit of ${MAX_FEEDS} followed sources`);
+    if (this.#count >= MAX_FEEDS && request.metrics === undefined)
+      throw new FeedError(`is at its limit of ${MAX_FEEDS} followed sources`);
     const { port1, port2 } = new MessageChannel();
     let onReply: (reply: FeedReply | undefined) => void = () => undefined;
     // The port also closes if the thread dies.

@@ -18,7 +18,7 @@ import { type KeyedKind, type Lines, splitKeyedLines } from "./keyed-lines.js";
 
 /** The scanners for one format: one for the search, and one for every record, which only context needs. */
 interface Scanners {
-  readonly matches: ChunkScanner;
+  readonly matches: Pick<ChunkScanner, "format" | "useFormat" | "match"> & Partial<Pick<ChunkScanner, "compiler">>;
   readonly all: ChunkScanner;
 }
 
@@ -37,11 +37,11 @@ export class RecordMatcher {
   /** Whether the format is to be detected from the next records. A sample of batches may have none, but only spans. */
   #awaitsRecords = false;
 
-  /** Throws a QueryError. */
-  constructor(query: TailQuery) {
+  /** A `counter` takes the place of the search. Throws a QueryError. */
+  constructor(query: TailQuery, counter?: Scanners["matches"]) {
     this.#query = query;
     this.#search = parseSearch(query.search);
-    this.#scanners = this.#newScanners();
+    this.#scanners = { ...this.#newScanners(), ...(counter && { matches: counter }) };
     const { before, after } = query;
     this.#window = before + after === 0 ? undefined : new ContextWindow(before, after);
   }

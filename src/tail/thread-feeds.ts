@@ -9,6 +9,7 @@ import { logName, parseJournalName, permittedUnits, selectUnits } from "../sourc
 import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
 import { releaseKernels } from "./chunk-scanner.js";
 import { type FeedRequest, followFeed } from "./feed.js";
+import { FeedTally, type TalliedBatch } from "./feed-tally.js";
 import { followJournal } from "./journal-feed.js";
 
 /** Starts a feed. Each message on `port` requests one {@link FeedReply}, and closing the port ends the feed. */
@@ -28,7 +29,7 @@ export interface FeedOperations {
   addPods(entries: readonly PodEntry[]): Promise<void>;
 }
 
-export type FeedReply = FeedBatch | { readonly problem: string };
+export type FeedReply = TalliedBatch | { readonly problem: string };
 
 let feedCount = 0;
 /** Undefined unless the node reads the Kubernetes API. */
@@ -51,14 +52,15 @@ export const feedOperations: FeedOperations = {
     for (const entry of entries) pods.set(entry);
   },
   async follow(order) {
-    const { port } = order;
+    const { port, request } = order;
+    const tally = request.metrics && new FeedTally(request.metrics);
     const closed = new AbortController();
-    const batches = follow(order, closed.signal);
+    const batches = follow({ ...order, request: { ...request, tally } }, closed.signal);
     const reply = (message: FeedReply): void => port.postMessage(message);
     feedCount += 1;
     port.on("message", () => {
       batches.next().then(
-        (next) => next.done === true || reply(next.value),
+        (next) => next.done === true || reply(tally ? { ...next.value, tally: tally.take() } : next.value),
         (error: unknown) => reply({ problem: messageOf(error) }),
       );
     });

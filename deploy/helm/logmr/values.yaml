@@ -198,6 +198,10 @@ networkPolicy:
   # May read /metrics.
   monitoring: []
 
+# Counters and histograms that each node computes from its logs, in the format of `logmr-node --metrics`. For example:
+#   - {name: log_records_total, sources: [pods], labels: {workload: _workload, level: _level}}
+metrics: []
+
 # Needs the Prometheus Operator.
 podMonitor:
   enabled: false

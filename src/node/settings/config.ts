@@ -56,6 +56,7 @@ export interface NodeConfig {
   readonly sources: readonly DeclaredSource[];
   readonly followLinks: readonly string[];
   readonly keep: KeepSettings;
+  readonly metricsFile: string | undefined;
   readonly allowCode: boolean;
   readonly cacheBytes: number | undefined;
   readonly indexBytes: number | undefined;
@@ -180,6 +181,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     sources: sourceDirectories,
     followLinks: given("follow-links").map((directory) => resolve(directory)),
     keep,
+    metricsFile: first("metrics"),
     allowCode: first("allow-code") === "true",
     cacheBytes: cache === undefined ? undefined : parseMemorySize(cache),
     indexBytes: parseByteSize(first("index-size") ?? ""),

@@ -140,6 +140,7 @@ export const NODE_SETTINGS = {
   "keep-sse-key": setting("text", "ARN", "encrypt with this KMS key (default: the AWS managed key)"),
   "keep-delay": setting("duration", "TIME", "store new lines at least this often (default: 10s)"),
   "keep-min-free": setting("percent", "PERCENT", "pause keeping while less of the disk is free (default: 20%)"),
+  metrics: setting("text", "FILE", "compute the counters and histograms in FILE from this node's logs, for /metrics"),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
   "index-size": setting(

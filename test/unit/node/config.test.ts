@@ -154,6 +154,7 @@ describe("a node's configuration", () => {
         delayMs: 90_000,
         minFreeShare: 0.1,
       },
+      metricsFile: "text",
       allowCode: true,
       goneAfterMs: 90_000,
       newIdentity: true,

@@ -5,9 +5,9 @@
 {{- range .Values.nodes.followLinks }}
 {{- $args = append $args (printf "--follow-links=%s" .) }}
 {{- end }}
-{{- range $setting := list "keep" "keep-in" }}
+{{- range $setting := list "keep" "keep-in" "metrics" }}
 {{- if hasKey $.Values.settings $setting }}
-{{- fail (printf "settings.%s would also apply to the workers; use the top-level value keep" $setting) }}
+{{- fail (printf "settings.%s would also apply to the workers; use the top-level value %s" $setting (trimSuffix "-in" $setting)) }}
 {{- end }}
 {{- end }}
 {{- /* An upgrade with --reuse-values lacks the defaults of new values. */}}
@@ -44,6 +44,13 @@
 {{- range concat (values .Values.nodes.logs) .Values.nodes.followLinks }}
 {{- $_ := set $mounts . (dict "hostPath" (dict "path" . "type" "Directory")) }}
 {{- end }}
+{{- $nodes := deepCopy .Values.nodes }}
+{{- with .Values.metrics }}
+{{- $args = append $args "--metrics=/etc/logmr-metrics/metrics.yaml" }}
+{{- $_ := set $mounts "/etc/logmr-metrics" (dict "configMap" (dict "name" (printf "%s-metrics" (include "logmr.name" $)))) }}
+{{- /* A change of the definitions replaces the pods. */}}
+{{- $_ := set $nodes "podAnnotations" (merge (dict "checksum/metrics" (toYaml . | sha256sum)) $nodes.podAnnotations) }}
+{{- end }}
 {{- $dataPath := "" }}
 {{- with .Values.nodes.dataHostPath }}
 {{- $dataPath = printf "%s/%s/%s" . $.Release.Namespace $.Release.Name }}
@@ -67,4 +74,4 @@ spec:
   updateStrategy:
     type: {{ .Values.nodes.updateStrategy }}
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "node" "values" .Values.nodes "args" $args "mounts" $mounts "dataPath" $dataPath "s3" $s3 "readsApi" $readsApi "account" $account) | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "node" "values" $nodes "args" $args "mounts" $mounts "dataPath" $dataPath "s3" $s3 "readsApi" $readsApi "account" $account) | nindent 4 }}

@@ -16,10 +16,12 @@ import type { KeptCatalog } from "../../../keep/kept-catalog.js";
 import type { PullFailure } from "../../../ports/exchange.js";
 import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
+import type { LogMetrics } from "../../log-metrics/log-metrics.js";
 import type { NodeService } from "../../node-service.js";
 import type { Callers } from "../../security/callers.js";
 import { alertMetrics } from "./alert-metrics.js";
 import { keepMetrics } from "./keep-metrics.js";
+import { metricHealth, seriesText } from "./log-series.js";
 import { collectProcessMetrics } from "./process-metrics.js";
 
 /** The node methods that each scrape calls. */
@@ -65,6 +67,7 @@ export class NodeMetrics {
   readonly #registers = [this.#registry];
   readonly #disk: () => DiskFigures;
   readonly #kept: Pick<KeptCatalog, "statuses"> | undefined;
+  readonly #fromLogs: Pick<LogMetrics, "scrape"> | undefined;
   readonly #startMs = Date.now();
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
@@ -116,7 +119,13 @@ export class NodeMetrics {
   );
   readonly sentBytes = this.#counter("logmr_sent_bytes_total", "Bytes of partial results sent to other nodes.");
 
-  constructor(version: string, disk: () => DiskFigures, kept?: Pick<KeptCatalog, "statuses">) {
+  constructor(
+    version: string,
+    disk: () => DiskFigures,
+    kept?: Pick<KeptCatalog, "statuses">,
+    fromLogs?: Pick<LogMetrics, "scrape">,
+  ) {
+    this.#fromLogs = fromLogs;
     this.#disk = disk;
     this.#kept = kept;
     collectProcessMetrics(this.#registry);
@@ -168,8 +177,16 @@ export class NodeMetrics {
   async text(permitted: Sources = "all"): Promise<string> {
     const rules = alertMetrics(this.#alerts?.states(permitted) ?? []);
     const statuses = (this.#kept?.statuses ?? []).filter(({ source }) => includesSource(permitted, source));
-    const registries = [this.#registry, rules, keepMetrics(statuses, this.#startMs, Date.now())];
-    return (await Promise.all(registries.map((registry) => registry.metrics()))).join("\n");
+    const fromLogs = this.#fromLogs?.scrape(permitted) ?? [];
+    const registries = [
+      this.#registry,
+      rules,
+      keepMetrics(statuses, this.#startMs, Date.now()),
+      metricHealth(fromLogs),
+    ];
+    return (await Promise.all([...registries.map((registry) => registry.metrics()), ...fromLogs.map(seriesText)])).join(
+      "\n",
+    );
   }
 
   #collectMembersAndJobs(): void {
