@@ -4,6 +4,8 @@ import { randomBytes } from "node:crypto";
 import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
+import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { BlockFile } from "../../../src/sources/kept/block-file.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { KeepCluster, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
@@ -60,13 +62,26 @@ const hasAddress = (node: string): boolean =>
     return columns.some((bytes) => bytes.includes(ADDRESS));
   });
 
-async function keepLog(flags: readonly string[]): Promise<void> {
+async function keepLog(flags: readonly string[], beforeRemoval?: () => Promise<unknown>): Promise<void> {
   writeFileSync(join(cluster.logs("a"), "app.log"), TEXT);
   await cluster.start("a", flags);
   await cluster.poll("a");
+  await beforeRemoval?.();
   rmSync(join(cluster.logs("a"), "app.log"));
   await cluster.poll("a");
 }
+
+/** Waits until the segments have the whole log. The last block of a log that is removed sooner may be built from a part of it. */
+const untilCommitted = (): Promise<boolean> =>
+  eventually(async () => {
+    const archive = new SegmentArchive(
+      { remote: new DirectoryStore(join(cluster.keptIn("a"), "web/a")) },
+      () => undefined,
+    );
+    await archive.sync(false);
+    const seen = archive.set.segments.reduce((sum, { textBytes }) => sum + textBytes, 0);
+    return { found: seen === TEXT.length || undefined, seen };
+  });
 
 /** Each run starts at another time before the log, so that no cached result applies. */
 let runs = 0;
@@ -96,7 +111,7 @@ test("Output, notes and exit codes are the same with absent, present and damaged
 });
 
 test("After a restart, the first count reads no text, unless it has --no-index", async () => {
-  await keepLog(KEEP);
+  await keepLog(KEEP, untilCommitted);
   await untilBlocks("a", 3);
   await cluster.kill("a");
   for (const path of segmentsIn(cluster.keptIn("a"))) if (statSync(path).size > 10_000) damage(path, 0.3);
