@@ -109,6 +109,15 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("./commands/run.js")).runCommand(),
   },
   {
+    name: "secrets",
+    usage: "[INPUT...]",
+    description: "list the files that have secrets or personal data, without printing any",
+    examples: ["logmr secrets /var/log", "logmr secrets web: app: --since 1d --output json"],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("./commands/secrets.js")).secretsCommand(),
+  },
+  {
     name: "index",
     usage: "INPUT...",
     description: "index compressed log files, so that searches skip those without a match",

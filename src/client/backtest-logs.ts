@@ -3,8 +3,10 @@
 import { type Backtest, type BacktestRange, backtestRules } from "../analysis/rules/backtest.js";
 import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
 import { searchScopeOf } from "../analysis/search/with-predicate.js";
+import { groupBy } from "../base/group-by.js";
 import { parseSearch, type SearchScope } from "../engine/front/search.js";
 import type { AlertRule } from "../job/alert-rule.js";
+import { joinMasks, masksOf, withMasks } from "../job/masks.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { inMemory } from "../job/result.js";
@@ -28,6 +30,30 @@ const CLUSTER_PERIOD_MS = 7 * 86_400_000;
  * time, and local files up to their last record. Throws what a query throws if the logs cannot be read.
  */
 export async function backtestLogs(
+  options: ClientOptions,
+  rules: readonly AlertRule[],
+  range: BacktestRange,
+): Promise<LogsBacktest> {
+  const parts: LogsBacktest[] = [];
+  const byRule = new Map<AlertRule | undefined, Backtest>();
+  for (const [mask, group] of groupBy(rules, (rule) => joinMasks(masksOf(options.format)?.requested, rule.mask))) {
+    const part = await replayRules(
+      { ...options, format: withMasks(options.format, { requested: mask }) },
+      group,
+      range,
+    );
+    parts.push(part);
+    for (const [index, backtest] of part.backtests.entries()) byRule.set(group[index], backtest);
+  }
+  return {
+    backtests: rules.flatMap((rule) => byRule.get(rule) ?? []),
+    notes: distinctNotes(parts.flatMap(({ notes }) => notes)),
+    unparsed: parts.find(({ unparsed }) => unparsed !== undefined)?.unparsed,
+  };
+}
+
+/** The rules share the mask in `options`. */
+async function replayRules(
   options: ClientOptions,
   rules: readonly AlertRule[],
   range: BacktestRange,

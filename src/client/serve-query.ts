@@ -5,6 +5,7 @@ import { messageOf } from "../base/message-of.js";
 import { requestInZone } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, recordJson } from "../engine/front/search.js";
 import { isoTimestamp } from "../engine/front/time.js";
+import { parseMask, withMasks } from "../job/masks.js";
 import { noteTexts } from "../job/note.js";
 import type { Value as EngineValue, ResultColumn } from "../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../runtime/memory-size.js";
@@ -45,6 +46,7 @@ const COMMON_OPTIONS = [
   "until",
   "tz",
   "logTz",
+  "mask",
   "threads",
   "memory",
   "countries",
@@ -181,10 +183,18 @@ function settingsOf(
   rejectUnknownOptions(options, names);
   useCountriesOf(options.countries);
   const { files = [], node, allowIncomplete, since, until, tz } = options;
-  const format = requestInZone(options.format, zoneNameOf(options.logTz, "logTz"));
+  const format = withMaskOption(requestInZone(options.format, zoneNameOf(options.logTz, "logTz")), options.mask);
   const times = timesOf({ since: asText(since), until: asText(until), tz }, undefined, "");
   const settings = { inputs: [files].flat(), node, format, allowIncomplete, ...sizesOf(options) };
   return { settings: { ...settings, cancelsOnInterrupt: true }, times };
+}
+
+function withMaskOption(format: string | undefined, mask: string | undefined): string | undefined {
+  try {
+    return mask === undefined ? format : withMasks(format, { requested: parseMask(String(mask)) });
+  } catch (error) {
+    throw new CommandError(EXIT.usage, messageOf(error));
+  }
 }
 
 const asText = (time: string | Date | undefined): string | undefined =>

@@ -14,6 +14,7 @@ import {
 } from "node:crypto";
 import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../base/ids.js";
+import type { Mask } from "../job/masks.js";
 import { isLimited } from "../job/source-rights.js";
 
 export const ROLES = ["metrics", "read", "submit", "admin", "code"] as const;
@@ -51,6 +52,8 @@ export interface UserPrincipal {
   readonly sources: "all" | readonly string[];
   /** Maximum number of unfinished jobs. If absent, the node's limit applies. */
   readonly maxJobs?: number;
+  /** Applies to all logs that the user reads. */
+  readonly mask?: Mask;
   /** What happens when the certificate nears its end. If absent, the user needs a new token. */
   readonly renewal?: Renewal;
 }
@@ -139,10 +142,12 @@ export async function issueUserCertificate(
 export function principalOf(certificate: X509Certificate): Principal | undefined {
   const [uri, another] = [...(certificate.subjectAltName ?? "").matchAll(/(?:^|, )URI:logmr:\/\/([^\s,"]*)/g)];
   if (uri?.[1] === undefined || another !== undefined) return undefined;
-  const [cluster = "", kind, name, count, roles, sources, maxJobs] = uri[1].split("/").map(decodeURIComponent);
+  const [cluster = "", kind, name, count, roles, sources, ...limits] = uri[1].split("/").map(decodeURIComponent);
   if (name === undefined) return undefined;
   if (kind === "node") return { kind, cluster, id: nodeId(name) };
-  if ((kind !== "user" && kind !== LIMITED_USER) || roles === undefined || sources === undefined) return undefined;
+  const [mask, maxJobs] = kind === MASKED_USER ? limits : [undefined, ...limits];
+  if ((kind !== "user" && kind !== LIMITED_USER && !mask) || roles === undefined || sources === undefined)
+    return undefined;
   return {
     kind: "user",
     cluster,
@@ -151,6 +156,7 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
     roles: ROLES.filter((role) => roles.split(SEPARATOR).includes(role)),
     sources: sources === ALL ? "all" : sources.split(SEPARATOR).filter((source) => source !== ""),
     ...(maxJobs === undefined ? {} : { maxJobs: Number(maxJobs) }),
+    ...(mask && { mask }),
     ...renewalOf(certificate),
   };
 }
@@ -169,8 +175,9 @@ function renewalOf({ subjectAltName = "" }: X509Certificate): Pick<UserPrincipal
 export const rightsText = ({
   roles,
   sources,
-}: { readonly roles: readonly string[] } & Pick<UserPrincipal, "sources">): string =>
-  `${roles.join(", ")}; ${sources === "all" || roles.includes("admin") ? "all sources" : `sources ${sources.join(", ")}`}`;
+  mask,
+}: { readonly roles: readonly string[]; readonly mask?: Mask | undefined } & Pick<UserPrincipal, "sources">): string =>
+  `${roles.join(", ")}; ${sources === "all" || roles.includes("admin") ? "all sources" : `sources ${sources.join(", ")}`}${mask ? `; mask ${mask}` : ""}`;
 
 /** Creates the key pair of a user, in PEM. */
 export function newUserKey(): { readonly key: string; readonly publicKey: string } {
@@ -180,6 +187,8 @@ export function newUserKey(): { readonly key: string; readonly publicKey: string
 
 /** The kind of a user who may read only part of a source. Nodes of version 0.2 refuse a kind that they do not know. */
 const LIMITED_USER = "limited-user";
+/** Likewise for a user with a mask, whom nodes of version 0.6 refuse. */
+const MASKED_USER = "masked-user";
 
 /** Neither character can occur in a source name, and no glob has the separator. */
 const SEPARATOR = "+";
@@ -187,14 +196,20 @@ const ALL = "*";
 
 function uriOf(principal: Principal): string {
   const { cluster } = principal;
-  const kind = principal.kind === "user" && isLimited(principal.sources) ? LIMITED_USER : principal.kind;
+  const masks = principal.kind === "user" && principal.mask ? [principal.mask] : [];
+  const kind =
+    masks.length > 0
+      ? MASKED_USER
+      : principal.kind === "user" && isLimited(principal.sources)
+        ? LIMITED_USER
+        : principal.kind;
   // Node.js quotes a URI with an apostrophe, which `encodeURIComponent` leaves as it is.
   const of = (parts: readonly string[]): string =>
     ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/").replaceAll("'", "%27");
   if (principal.kind === "node") return of([principal.id]);
   const sources = principal.sources === "all" ? ALL : principal.sources.join(SEPARATOR);
   const maxJobs = principal.maxJobs === undefined ? [] : [String(principal.maxJobs)];
-  return of([principal.name, String(principal.count), principal.roles.join(SEPARATOR), sources, ...maxJobs]);
+  return of([principal.name, String(principal.count), principal.roles.join(SEPARATOR), sources, ...masks, ...maxJobs]);
 }
 
 /** Built as a structure, because characters such as `+` are operators in the string form of a distinguished name. */

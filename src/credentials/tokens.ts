@@ -12,7 +12,7 @@ import { issuerHash } from "./cluster-file.js";
 import type { Message } from "./messages.js";
 
 /** The permissions that a user token grants. */
-export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sources" | "maxJobs"> {
+export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sources" | "maxJobs" | "mask"> {
   readonly validMs: number;
   /** How long after the sign-in the certificate may renew itself. */
   readonly renewForMs?: number;
@@ -99,7 +99,7 @@ export class TokenRegistry {
    * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
    * response may have been lost.
    */
-  redeem({ kind, secret }: Redemption, by: Redeemer): Grant | string {
+  redeem({ kind, secret }: Redemption, by: Redeemer, canMask = true): Grant | string {
     this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) return UNKNOWN_TOKEN;
@@ -108,6 +108,8 @@ export class TokenRegistry {
       return `this is a sign-in token for ${grant.user.name}; create a node token with: logmr cluster token`;
     }
     if (kind === "sign-in" && grant.admits !== "user") return NOT_A_SIGN_IN_TOKEN;
+    if (!canMask && grant.admits === "user" && grant.user.mask !== undefined)
+      return "this node is too old to mask logs; upgrade it, or sign in at a newer node";
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
     return grant;

@@ -1,6 +1,7 @@
 /** Derives the byte ranges of a file that a filter on `_file`, `_node` and `_offset` can match. */
 
 import type { BundledFile } from "../job/bundled-files.js";
+import type { ScanMask } from "../job/masks.js";
 import type { FilePod } from "../job/pods.js";
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
@@ -20,6 +21,8 @@ export interface FileOrigin {
 /** What a scan knows about the file of a range. */
 export interface ScannedFile extends FileOrigin {
   readonly format: string;
+  /** Applies to the text before anything reads it. */
+  readonly mask?: ScanMask | undefined;
   /** Whether to read the format as the previous release does. See `previousFormat`. */
   readonly isPrevious?: boolean | undefined;
   /** The size of a Parquet file on a node. Its zone map counts these bytes, because it serves queries of any columns. */

@@ -19,6 +19,7 @@ import { formatWithKeys } from "./formats/inference/record-keys.js";
 import { unescapedName } from "./formats/model/escaped-names.js";
 import type { Format } from "./formats/model/format.js";
 import type { Address } from "./kernels/kernel-exports.js";
+import { maskedReader } from "./masking/masked-reader.js";
 import { filePositionOf } from "./operators/file-position.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import { LineReader } from "./operators/line-reader.js";
@@ -113,11 +114,12 @@ export class RangeScanner {
 
   #scanFile(
     program: BatchProgram | SegmentedProgram,
-    reader: ByteReader,
+    original: ByteReader,
     range: VertexRange,
     events: ScanEvents,
     bundled?: BundledFile,
   ): number {
+    const reader = maskedReader(original, range);
     program.setOrigin((bundled ?? range).fileName, range.nodeName, range.nodeZone, range.pod);
     const fileStart = BigInt(bundled?.start ?? 0);
     if (program instanceof BatchProgram) program.fileStart = fileStart;
@@ -286,7 +288,7 @@ export class RangeScanner {
       const { scanSize: size } = file;
       const reader = open(file);
       try {
-        const taken = readFully(kernels, to, reader, 0, size);
+        const taken = readFully(kernels, to, maskedReader(reader, file), 0, size);
         if (taken < size) throw inputEnded(taken, size);
       } finally {
         reader.close();

@@ -12,6 +12,8 @@ export interface AlertRule {
   readonly sources: readonly string[];
   /** See `JobRequest.format`. It has the definitions of `alerts apply --formats`. */
   readonly format?: string;
+  /** As for `--mask`. In an applied rule, it includes the mask of the user, and `format` has it too. */
+  readonly mask?: string;
   /** The rule is evaluated at each multiple of this interval since the Unix epoch, called a tick. */
   readonly everyMs: number;
   /** A tick reads the records from `tick - windowMs` up to, but not including, `tick`. */

@@ -74,6 +74,10 @@ export const NOTE_IMPORTANCE = {
   "zone-reversed": "warning",
   "fractional-division": "warning",
   "upgrade-pending": "warning",
+  "unmasked-columns": "warning",
+  "masked-literal": "warning",
+  "masked-networks": "warning",
+  pseudonyms: "warning",
   /** A note from a node of another version, with a code or text that this version does not know. */
   other: "warning",
 
@@ -100,6 +104,7 @@ export const NOTE_IMPORTANCE = {
 
   "level-optional": "normal",
   "detail-rows": "normal",
+  masked: "normal",
 } as const satisfies Readonly<Record<string, Importance>>;
 
 export type NoteCode = keyof typeof NOTE_IMPORTANCE;

@@ -5,6 +5,7 @@ import { digestOf } from "../base/digest.js";
 import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest, JobId } from "../base/ids.js";
 import { type Extent, extentOf } from "./extent.js";
+import { masksOf } from "./masks.js";
 import type { Submitter } from "./submitter.js";
 
 export interface JobRequest {
@@ -20,7 +21,7 @@ export interface JobRequest {
    * Like `dropsHolders`, it is not part of the digest.
    */
   readonly series?: JobId;
-  /** Name of the format. If absent, it is detected per file. */
+  /** Name of the format. If absent, it is detected per file. It also has the masks; see `masks.ts`. */
   readonly format?: string;
   /** The `NAME:glob` inputs that `FROM logs` reads. Absent if the query names its inputs. */
   readonly inputs?: readonly string[];
@@ -69,6 +70,10 @@ export interface JobRequest {
   /** Absent for the node's own user, and on nodes without credentials. */
   readonly submitter?: Submitter;
 }
+
+/** Indexes and stored columns describe the original text, so what they skip would reveal masked values. */
+export const usesIndexes = ({ ignoresIndexes, format }: Pick<JobRequest, "ignoresIndexes" | "format">): boolean =>
+  ignoresIndexes !== true && masksOf(format) === undefined;
 
 export interface JobCode {
   /** The name of the job file, for display. */

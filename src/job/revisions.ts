@@ -25,6 +25,9 @@ export const MICROSECOND_RANGE = "feature:microsecond-range";
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
+/** The revision of the detectors, which a job has if it is masked. */
+export const MASKS = "feature:masks";
+
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
 export const DROPPED_HOLDERS = "feature:dropped-holders";
 

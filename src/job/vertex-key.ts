@@ -15,8 +15,9 @@ import type { Digest, VertexKey } from "../base/ids.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
 import { encodeEntry } from "./manifest-entry.js";
+import { onlyMasks } from "./masks.js";
 import { RELEASE_PREFIX } from "./releases.js";
-import { FORMAT_PREFIX, nonzeroRevisions, type Revisions } from "./revisions.js";
+import { FORMAT_PREFIX, MASKS, nonzeroRevisions, type Revisions } from "./revisions.js";
 import {
   type ByteRange,
   childrenOf,
@@ -95,11 +96,14 @@ export class VertexKeys {
   readonly #shape: TreeShape;
   readonly #revisions: Revisions | undefined;
   readonly #formatRevisions: Revisions | undefined;
+  readonly #masks: string | undefined;
   readonly #keys = new Map<string, VertexKey>();
 
   constructor(manifest: Manifest) {
     this.#revisions = nonzeroRevisions(manifest);
     this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_PREFIX]);
+    const masks = onlyMasks(manifest.request.format);
+    this.#masks = masks && `${masks}${manifest.revisions?.[MASKS]}`;
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
   }
@@ -155,6 +159,7 @@ export class VertexKeys {
       path: file.path,
       node: file.node,
       format: formatWithin(file.format, range),
+      masks: this.#masks,
       hole: file.holeSize,
       range: [range.start, range.end],
       // Without the level, a parent with one child would have its key, and wait for itself.

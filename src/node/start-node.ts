@@ -62,6 +62,7 @@ import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { startQueue } from "./queue/start-queue.js";
 import { beginEpoch } from "./security/begin-epoch.js";
+import { pseudonymKeysOf } from "./security/pseudonym-key.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { Seeds } from "./seeds.js";
@@ -174,7 +175,7 @@ async function assemble(
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, ...planning },
     exchange: meteredExchange(watched, metrics),
-    ...{ memberCheck: new MemberCheckOverTcp(trust, exchange), jobGuard, log },
+    ...{ memberCheck: new MemberCheckOverTcp(trust, exchange), jobGuard, log, pseudonymKeyOf: pseudonymKeysOf(trust) },
     executor: meteredExecutor(executor, metrics),
   };
   const settings = {
@@ -243,7 +244,7 @@ function addSmallQueries(
 }
 
 /** `files` has the declared sources, `kept` adds their kept logs, and `catalog` the pods that wrote them. */
-async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, closers: (() => unknown)[]) {
+async function openCatalogs(config: NodeConfig, { name, store, log, trust }: DataDir, closers: (() => unknown)[]) {
   const { sources, followLinks, dataDir, zone } = config;
   const metrics = readMetricsFile(config);
   const problem = adoptSegments(config.keep, dataDir, name);
@@ -256,7 +257,7 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
     config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
   closers.push(() => kubernetes?.stop());
   if (kubernetes) kept.watchPods(kubernetes.pods);
-  const feeds = new NodeFeeds(files, dataDir, zone, kubernetes?.pods);
+  const feeds = new NodeFeeds(files, dataDir, zone, kubernetes?.pods, pseudonymKeysOf(trust));
   const logMetrics = new LogMetrics(feeds, dataDir, { name, log });
   closers.push(() => logMetrics.stop());
   await logMetrics.define(metrics);

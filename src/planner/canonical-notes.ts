@@ -12,6 +12,7 @@ import {
   shortName,
 } from "../engine/front/formats.js";
 import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/sql.js";
+import { withoutMasks } from "../job/masks.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
 import { isPodColumn } from "../sources/model/pod-columns.js";
@@ -103,7 +104,9 @@ export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere:
     ),
     ...note("partial-time", usesTime, (format, file) => has("no-time", file) && !whyNoTime(format, file), range),
     ...TIME_DOUBTS.flatMap(([doubt, code]) =>
-      note(code, usesTime && !(doubt === "year" && namesMonth(request.format)), (_, file) => has(doubt, file)),
+      note(code, usesTime && !(doubt === "year" && namesMonth(withoutMasks(request.format))), (_, file) =>
+        has(doubt, file),
+      ),
     ),
     ...missedColumnNotes(state, facts, namesWhere),
     ...note(

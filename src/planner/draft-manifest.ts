@@ -11,7 +11,7 @@ import type { ManifestEntry } from "../job/manifest-entry.js";
 import { snapshotOf } from "../job/manifest-parts.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
-import { listedExtentOf } from "../job/request.js";
+import { listedExtentOf, usesIndexes } from "../job/request.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
@@ -164,7 +164,7 @@ function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDr
 /** Builds the manifest of a job that reads the same files as an earlier one. */
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
   const { indexed, ...snapshot } = snapshotOf(earlier);
-  const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
+  const files = indexed && (usesIndexes(header.request) ? { indexed } : { files: indexed.files });
   const draft = { ...snapshot, ...files, ...header };
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);

@@ -5,6 +5,7 @@ import { compileGlob, preferExactMatch } from "../base/glob.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
+import { withoutMasks } from "../job/masks.js";
 import type { ResultTable } from "../job/result.js";
 import { chooseRunLevel, chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
 import { selectAccessLogs } from "./access-logs.js";
@@ -47,7 +48,7 @@ export function explainSources(
   });
   const empty = matched.find((selection) => selection.files.length === 0);
   if (empty !== undefined) return noFilesIn(empty);
-  const requested = isDetected(request.format) ? undefined : request.format;
+  const requested = isDetected(request.format) ? undefined : withoutMasks(request.format);
   const all = matched.flatMap(({ from, files: matching }) =>
     matching.map((file) => {
       // A file has no format if it is unreadable, or if the requested one is invalid for it, which this reports.

@@ -16,6 +16,7 @@ import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
+import { maskNotes } from "./mask-notes.js";
 import { podNotes } from "./query-pods.js";
 import { hasDeclaredColumns } from "./query-state.js";
 import { unitNotes } from "./unit-notes.js";
@@ -84,6 +85,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       ),
     ),
     ...podNotes(state),
+    ...maskNotes(request, state.formats, (format) => namesWhere(state, nameOf, (other) => other === format)),
     ...hiddenPodColumnNotes(state, facts, nameOf),
     ...listed(
       "range-skips-table",

@@ -16,6 +16,7 @@ import {
 } from "../job/manifest.js";
 import { isFile, isListing, type ManifestEntry } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
+import { usesIndexes } from "../job/request.js";
 import type { DescribeRequest, FileDescription, Listing, NarrowedFile, PruneRequest } from "../ports/source-catalog.js";
 import { EMPTY_LISTING } from "../sources/model/listing.js";
 import { needlesDigest } from "./manifest-state.js";
@@ -48,7 +49,7 @@ const searchedJobOf = (manifest: Manifest, questions: IndexSearch["questions"]):
 
 export function mayUseIndexes(manifest: Manifest): boolean {
   const { request, inputs, indexed } = manifest;
-  if (request.ignoresIndexes === true || inputs !== undefined || indexed !== undefined) return false;
+  if (!usesIndexes(request) || inputs !== undefined || indexed !== undefined) return false;
   const job = searchedJobOf(manifest, []);
   return job.files.some((file) => isCandidate(job, file));
 }

@@ -3,6 +3,7 @@
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import type { Credential } from "../credentials/certificates.js";
+import { type Mask, masksOf, maskWithout } from "../job/masks.js";
 import { listInputs } from "../sources/local/inputs.js";
 import { type Confinement, checkSources } from "../sources/model/confinement.js";
 import { displayName, isUrl } from "../sources/model/object-url.js";
@@ -55,6 +56,10 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   const node = cluster?.addresses.join(",");
   return { inputs, node, format, threads, memoryBytes, waitMs: 0, dropsHolders: true, cancelsOnInterrupt: true };
 }
+
+/** Whether a job or a rule with this mask hides everything that `--mask` does. */
+export const isMaskedEnough = ({ format }: Scope, mask: Mask | undefined): boolean =>
+  maskWithout(masksOf(format)?.requested, mask) === "";
 
 const COMMAND_ADDRESSES = 3;
 

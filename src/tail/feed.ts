@@ -233,6 +233,8 @@ class Feed {
     const lineEnd = lineEndOf(file.text, outlookOf(file) !== "more");
     const isDetected = this.#attempt(file, parsing, () => detect(file, parsing, lineEnd)) !== undefined;
     const begun = begunLine(file.text, offset, lineEnd);
+    const { text } = file;
+    const readAround = (at: number, length: number): Buffer => withNewlines(text.read(at, length), lineEnd);
     for (let maxBytes = tally ? COUNTING.chunkBytes : CHUNK_BYTES; ; maxBytes += CHUNK_BYTES) {
       const read = file.read(maxBytes);
       if (read === undefined) return undefined;
@@ -252,7 +254,7 @@ class Feed {
         pod: pods?.podOf(path),
         scope: { hasNodes: source !== undefined, machine: this.#machine.sql },
       };
-      const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk)) : [];
+      const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk, readAround)) : [];
       if (!isAtEnd && bytes[count - 1] !== NEWLINE && !parsing.matcher.hasBatches) {
         const message = `"${path}" has a line longer than 1 MiB, which is searched and printed in pieces.`;
         if (parsing.problem !== message) this.#gaps.push({ kind: "split", path, message });

@@ -1,6 +1,7 @@
 /** The feeds that a node reads from its own directories and journals. Most run on the thread of its file table. */
 
 import { MessageChannel } from "node:worker_threads";
+import { masksOf, NO_PSEUDONYM_KEY, type PseudonymKeyOf, scanMaskOf, withMasks } from "../job/masks.js";
 import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
@@ -29,10 +30,12 @@ export class NodeFeeds {
   readonly #tableThread: FeedThread;
   /** A shared directory is usually on a network file system, where any call can block, so it stays away from the keepers. */
   readonly #sharedThread: FeedThread;
+  readonly #keyOf: PseudonymKeyOf | undefined;
   #count = 0;
 
   /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
-  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
+  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods, keyOf?: PseudonymKeyOf) {
+    this.#keyOf = keyOf;
     this.#tableThread = new FeedThread(catalog.thread, pods);
     this.#sharedThread = new FeedThread(new TableThread(temporaryDirectory), pods);
     this.#zone = zone;
@@ -54,6 +57,12 @@ export class NodeFeeds {
     if (scope === undefined) throw new FeedError("does not offer the source");
     if (this.#count >= MAX_FEEDS && request.metrics === undefined)
       throw new FeedError(`is at its limit of ${MAX_FEEDS} followed sources`);
+    const mask = scanMaskOf(query.format, this.#keyOf);
+    if (mask === "no-key") throw new FeedError(NO_PSEUDONYM_KEY);
+    const format = withMasks(this.#catalog.formatFor(source, query.format), {
+      ...masksOf(query.format),
+      key: mask?.key,
+    });
     const { port1, port2 } = new MessageChannel();
     let onReply: (reply: FeedReply | undefined) => void = () => undefined;
     // The port also closes if the thread dies.
@@ -66,7 +75,7 @@ export class NodeFeeds {
     const close = (): void => port1.close();
     signal.addEventListener("abort", close);
     const origin = request.node !== undefined && this.#zone !== "" && { zone: this.#zone };
-    const zoned = { ...request, ...origin, query: { ...query, format: this.#catalog.formatFor(source, query.format) } };
+    const zoned = { ...request, ...origin, query: { ...query, format } };
     const units = permittedGlobs(permitted, source);
     const order: FeedOrder = {
       request: zoned,

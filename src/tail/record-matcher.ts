@@ -2,8 +2,10 @@
 
 import type { ByteReader } from "../engine/front/bytes.js";
 import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
+import { maskSample } from "../engine/front/masking.js";
 import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
+import { withoutMasks } from "../job/masks.js";
 import type { Note } from "../job/note.js";
 import { LABEL_PREFIX, parsePodPath } from "../job/pods.js";
 import { noteOnUnknownPods } from "../planner/query-pods.js";
@@ -12,6 +14,7 @@ import { batchFormIn } from "../sources/decoding/json-form.js";
 import { readsJson } from "../sources/reading/encodings.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { BatchRecords } from "./batch-records.js";
+import { ChunkMasker, type ReadText } from "./chunk-masker.js";
 import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
 import { ContextWindow } from "./context-window.js";
 import { type KeyedKind, type Lines, splitKeyedLines } from "./keyed-lines.js";
@@ -30,6 +33,7 @@ export class RecordMatcher {
   readonly #search: Search;
   readonly #window: ContextWindow | undefined;
   readonly #scanners: Scanners;
+  readonly #masker: ChunkMasker | undefined;
   /** The notes about the latest chunk, and those that {@link takeNotes} has returned. */
   #notes: readonly Note[] = [];
   readonly #taken = new Set<string>();
@@ -40,6 +44,7 @@ export class RecordMatcher {
   /** A `counter` takes the place of the search. Throws a QueryError. */
   constructor(query: TailQuery, counter?: Scanners["matches"]) {
     this.#query = query;
+    this.#masker = ChunkMasker.of(query.format);
     this.#search = parseSearch(query.search);
     this.#scanners = { ...this.#newScanners(), ...(counter && { matches: counter }) };
     const { before, after } = query;
@@ -64,7 +69,7 @@ export class RecordMatcher {
     const form = readsJson(this.#query.format) ? batchFormIn(sample.bytes) : undefined;
     if (form !== undefined) this.#batches ??= new BatchRecords(form);
     if (this.hasBatches) this.#awaitsRecords = true;
-    else this.#useFormatOf(sample, before);
+    else this.#useFormatOf(maskSample(sample, this.#masker?.mask), before);
   }
 
   #useFormatOf(sample: FormatSample, before?: Pick<ByteReader, "read">): void {
@@ -74,8 +79,9 @@ export class RecordMatcher {
   }
 
   /** Returns the matches and their context in file order. Throws a QueryError if the search does not fit the format's types. */
-  match(read: Chunk): readonly LogRecord[] {
-    const chunk = this.#batches?.convert(read) ?? read;
+  match(read: Chunk, readAround?: ReadText): readonly LogRecord[] {
+    const converted = this.#batches?.convert(read);
+    const chunk = this.#masker?.apply(converted ?? read, converted ? undefined : readAround) ?? converted ?? read;
     if (this.hasBatches && chunk.bytes.length === 0) return [];
     if (this.#awaitsRecords) {
       this.#useFormatOf({ bytes: chunk.bytes.subarray(0, SAMPLE_BYTES), isWhole: false, referenceMs: Date.now() });
@@ -120,7 +126,7 @@ export class RecordMatcher {
    */
   #scanKeyedLinesApart(chunk: Chunk): (Scanned & Pick<ChunkScanner, "compiler">) | undefined {
     const names = this.#scanners.matches.compiler?.namesTakenAsText(this.#search) ?? [];
-    if (names.length === 0 || this.#query.format !== undefined) return undefined;
+    if (names.length === 0 || withoutMasks(this.#query.format) !== undefined) return undefined;
     const ownKind = keyedSpecOf(this.format)?.kind;
     const kinds = (["json", "logfmt"] satisfies KeyedKind[]).filter((kind) => kind !== ownKind);
     const split = splitKeyedLines(chunk.bytes, kinds, names);

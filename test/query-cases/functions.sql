@@ -345,3 +345,9 @@ SELECT strftime('%H:%M', max(time)) AS last, sum(bytes) FILTER (status = 404) AS
 ----
 last | missing
 02:00 | 642
+
+-- The kinds of sensitive values.
+SELECT sensitive_kinds(method) AS a, sensitive_kinds('8.8.8.8 token=' || method) AS b, sensitive_kinds(nullif(method, method)) AS c, sensitive_kinds('') AS d LIMIT 1
+----
+a | b | c | d
+NULL | secrets,ips | NULL | NULL

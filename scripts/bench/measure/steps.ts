@@ -39,6 +39,7 @@ export const STEPS: readonly Step[] = [
   step("console", "bench-explore --only open"),
   step("memory", "bench-memory --runs 3"),
   step("user-code", "bench-jobs --size 256MiB --job folders --runs 3"),
+  step("masks", "bench-masks"),
   step("encryption", "bench-encryption --size 128MiB --runs 3"),
   step("live", LIVE),
   step("live-lines", `${LIVE} --rate 2000`),

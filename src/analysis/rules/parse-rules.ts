@@ -2,11 +2,13 @@
 
 import type { Node } from "yaml";
 import { durationMs } from "../../base/duration.js";
+import { messageOf } from "../../base/message-of.js";
 import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { usesCurrentTime, withExplicitJoins } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
+import { parseMask } from "../../job/masks.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
 import { parseAllowance } from "./allow-missing.js";
 import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
@@ -34,7 +36,7 @@ const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
 const LABEL_NAME = /^[A-Za-z_]\w*$/;
 const RULE_KEYS = [
   ...["name", "search", "sql", "sources", "every", "window", "above", "below", "anomaly", "new-pattern"],
-  ...["for", "keep_firing_for", "allow-missing", "notify", "labels", "description"],
+  ...["for", "keep_firing_for", "allow-missing", "notify", "labels", "description", "mask"],
 ];
 
 /** Throws a YamlError with the line of the first mistake. */
@@ -102,6 +104,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     forMs,
     ...(keepFiringMs > 0 && { keepFiringMs }),
     ...allowanceOf(rule),
+    ...maskOf(rule),
     notify: [...new Set(notify)],
     labels: labelsOf(rule),
     ...(description !== undefined && { description: shortened(rule, "description", description) }),
@@ -168,6 +171,16 @@ function allowanceOf(rule: Mapping): Pick<AlertRule, "allowMissing"> {
     "allow-missing",
     `"allow-missing" is "${text}"; expected a number of machines, or a share such as 2%`,
   );
+}
+
+function maskOf(rule: Mapping): Pick<AlertRule, "mask"> {
+  if (rule.get("mask") === undefined) return {};
+  const kinds = rule.list("mask").map((node) => rule.yaml.text(node));
+  try {
+    return { mask: parseMask(kinds.join()) };
+  } catch (error) {
+    throw rule.mistake("mask", messageOf(error));
+  }
 }
 
 function boundsOf(rule: Mapping): Bounds {

@@ -7,13 +7,14 @@ import { messageOf } from "../../base/message-of.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import { CLIENT_AUTH_METHODS, isSafeUrl } from "../../credentials/provider.js";
 import type { SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
+import { parseMask } from "../../job/masks.js";
 import { rightsOf } from "../../node/security/grants.js";
 
 const KEYS = [
   ...["issuer", "client_id", "groups", "scopes", "name_claim", "groups_claim", "verify_email", "valid"],
   ...["cli_client_id", "cli_client_secret", "cli_port", "client_auth", "use_proxy"],
 ];
-const GROUP_KEYS = ["roles", "sources", "max_jobs"];
+const GROUP_KEYS = ["roles", "sources", "max_jobs", "mask"];
 const BOOLEANS: readonly string[] = ["true", "false"];
 const GROUP_PREFIX = "group:";
 const DEFAULT_VALID_MS = 8 * 3_600_000;
@@ -116,9 +117,25 @@ export function parseSsoFile(path: string, content: string, warn?: (message: str
   };
 }
 
+/** An empty value is an error, because it would show everything. */
+function maskOf(fields: Fields): string | undefined {
+  const kinds = fields.list("mask", []);
+  if (kinds.length === 0) return undefined;
+  try {
+    return parseMask(kinds.join());
+  } catch (error) {
+    throw fields.mistake("mask", messageOf(error));
+  }
+}
+
 function groupOf(name: string, fields: Fields): SsoGroup {
   const [roles, sources] = [fields.list("roles"), fields.list("sources", [])];
-  const rights = { roles, sources, maxJobs: fields.integer("max_jobs", MAX_JOBS) };
+  const mask = maskOf(fields);
+  const rights = {
+    ...(mask === undefined ? { roles } : { roles: [], masked: { roles, mask } }),
+    sources,
+    maxJobs: fields.integer("max_jobs", MAX_JOBS),
+  };
   if (roles.includes("code")) throw fields.mistake("roles", "the role code can be granted only by a token");
   if (roles.includes("admin") && sources.length > 0)
     throw fields.mistake("sources", "the role admin reads all sources; remove it, or remove sources");

@@ -52,8 +52,8 @@ function readSettings(path: string): SsoSettings {
   }
 }
 
-const groupLine = ({ group, address, roles, sources }: SsoGroup): string =>
-  `  ${group ?? address}: ${rightsText({ roles, sources: sources.length === 0 ? "all" : sources })}`;
+const groupLine = ({ group, address, roles, sources, masked }: SsoGroup): string =>
+  `  ${group ?? address}: ${rightsText({ roles, ...masked, sources: sources.length === 0 ? "all" : sources })}`;
 
 function print({ status }: GetSsoResponse): void {
   const { settings, address, fingerprint, warnings = [] } = status ?? {};

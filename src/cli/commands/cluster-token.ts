@@ -10,6 +10,7 @@ import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { parseDuration } from "../options/durations.js";
+import { maskOption } from "../options/mask-option.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
@@ -24,11 +25,12 @@ interface TokenFlags {
   readonly valid: number;
   readonly renewFor?: number;
   readonly maxJobs?: number;
+  readonly mask?: string;
 }
 
 const MAX_USES = 1_000;
 const MAX_JOBS = 1_000;
-const USER_FLAGS: readonly string[] = ["roles", "sources", "valid", "renew-for", "max-jobs"];
+const USER_FLAGS: readonly string[] = ["roles", "sources", "valid", "renew-for", "max-jobs", "mask"];
 
 function names(text: string): readonly string[] {
   // An unset shell variable must not grant all sources.
@@ -59,6 +61,7 @@ export function tokenCommand(): Command {
         .argParser(names)
         .default([], "all"),
     )
+    .addOption(maskOption("hide these values from the user"))
     .addOption(option("--valid <time>", "expire the user's certificate after this time", parseDuration, "90d"))
     .option("--renew-for <time>", "let the certificate renew itself until this long after the sign-in", parseDuration)
     .addOption(
@@ -97,9 +100,9 @@ function invitation({ user, uses, reusable, for: forMs }: TokenFlags): string {
   return `For ${user ?? "a new node"} (usable ${times} within ${shortDuration(forMs)}):  ${command}`;
 }
 
-const userOf = (name: string, { roles, sources, valid, renewFor, maxJobs }: TokenFlags): UserGrant => ({
+const userOf = (name: string, { roles, sources, valid, renewFor, maxJobs, mask }: TokenFlags): UserGrant => ({
   name,
-  roles: [...roles],
+  ...(mask === undefined ? { roles: [...roles] } : { roles: [], masked: { roles: [...roles], mask } }),
   sources: [...sources],
   validMs: BigInt(valid),
   renewForMs: renewFor === undefined ? undefined : BigInt(renewFor),

@@ -8,6 +8,7 @@ import { openClient } from "../../client/open-client.js";
 import type { DetectedFile, UnparsedLines } from "../../client/query-client.js";
 import { jsonText, plainText } from "../../engine/front/display.js";
 import type { TextContent } from "../../engine/plan.js";
+import { onlyMasks } from "../../job/masks.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
 import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
@@ -37,7 +38,7 @@ export function detectCommand(): Command {
       if (flags.output === "json") standardOutput().write(`[\n${detected.map(jsonOf).join(",\n")}\n]\n`);
       else await printTables(detected);
       const notes = detected.flatMap((file) => file.notes);
-      const read = { ...flags, node: client.node, format: undefined };
+      const read = { ...flags, node: client.node, format: onlyMasks(flags.format) };
       noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: options.inputs }, read, "unlimited");
     });
 }

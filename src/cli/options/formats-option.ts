@@ -1,9 +1,11 @@
-/** Options of all commands that read logs. `--formats` and `--log-tz` are passed on in the value of `--format`. */
+/** Options of all commands that read logs. `--formats`, `--log-tz` and `--mask` are passed on in the value of `--format`. */
 
 import type { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { withMasks } from "../../job/masks.js";
 import { printMessage } from "../output/print-message.js";
 import type { NamedFormat } from "./formats-file.js";
+import { maskOption } from "./mask-option.js";
 import { GROUP } from "./option-groups.js";
 import { readNamedFile } from "./read-named-file.js";
 
@@ -14,8 +16,9 @@ export interface CustomFormatFlags {
 }
 
 export function withCustomFormats(command: Command): Command {
+  command.optionsGroup(GROUP.input);
+  if (command.name() !== "formats") command.addOption(maskOption("hide these values before anything reads them"));
   return command
-    .optionsGroup(GROUP.input)
     .option(
       "--log-tz <zone>",
       "assume this time zone for timestamps without one: Europe/Berlin, +02:00 or local (default: UTC)",
@@ -45,6 +48,10 @@ export function withCustomFormats(command: Command): Command {
       const { requestInZone } = await import("../../engine/front/formats.js");
       const { zoneNameOf } = await import("../../client/time-range.js");
       action.setOptionValue("format", requestInZone(format, zoneNameOf(logTz, "--log-tz")));
+    })
+    .hook("preAction", (_program, action) => {
+      const { format, mask } = action.opts<{ format?: string; mask?: string }>();
+      if (mask !== undefined) action.setOptionValue("format", withMasks(format, { requested: mask }));
     });
 }
 

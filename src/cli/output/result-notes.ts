@@ -18,6 +18,7 @@ import { type NotesLength, noteLines, rankNotes } from "../../client/note-lines.
 import type { FirstUnparsedLine, QueryResult, UnparsedLines } from "../../client/query-client.js";
 import { parseSpec, printSpec, withoutFieldSets } from "../../engine/front/format-spec.js";
 import { coverageText } from "../../job/coverage-text.js";
+import { masksOf, withoutMasks } from "../../job/masks.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { commandFor, printMessage } from "./print-message.js";
@@ -141,13 +142,13 @@ function showCommand(patterns: readonly string[], firstPath: string | undefined,
   const isOneFile = node === undefined && files.length === 1 && !/[*?[{]/.test(files[0] ?? "");
   const limit = node === undefined ? "" : ` LIMIT ${CLUSTER_EXAMPLES}`;
   const sql = `SELECT ${isOneFile ? "_raw" : "_file, _raw"} FROM unparsed()${limit}`;
-  const command = `logmr query "${sql}"${flag("format", givenFormat(flags))} ${files.map(fileWord).join(" ")}${flag("node", node)}`;
+  const command = `logmr query "${sql}"${flag("format", givenFormat(flags))}${flag("mask", masksOf(flags.format)?.requested)} ${files.map(fileWord).join(" ")}${flag("node", node)}`;
   return `To see them, ${files.includes(STDIN) ? "pipe the same input to" : "run"}: ${command}`;
 }
 
 /** Returns the value of `--format` without computed fields and what `--log-tz` added. */
 function givenFormat(flags: ReadFlags): string | undefined {
-  const format = withoutFieldSets(flags.format);
+  const format = withoutFieldSets(withoutMasks(flags.format));
   if (format === undefined) return undefined;
   const { prefixes, base } = parseSpec(format);
   if (base.kind === "detect" && base.custom.length === 0) return undefined;

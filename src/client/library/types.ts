@@ -21,6 +21,8 @@ export interface QueryOptions {
   readonly tz?: string;
   /** Time zone of the timestamps in the logs that have none, as for `--log-tz`. The default is UTC. */
   readonly logTz?: string;
+  /** The values to hide, as for `--mask`: for example `secrets,emails`. By default, nothing is masked. */
+  readonly mask?: string;
   /** Path of an `.mmdb` database for `country()`. The default is the built-in table. */
   readonly countries?: string;
   /** Number of scan threads. The default is one per CPU. */

@@ -9,6 +9,7 @@ import {
   sampleLines,
   shortName,
 } from "../../engine/front/formats.js";
+import { maskSample, sampleMaskOf } from "../../engine/front/masking.js";
 import type { Note } from "../../job/note.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import { formatNotes } from "../../planner/format-notes.js";
@@ -17,18 +18,20 @@ import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { withReader } from "../../sources/reading/open-reader.js";
 import { SAMPLE_BYTES, sampleOf } from "../../sources/reading/sample.js";
 import { withComputedExamples } from "../computed-examples.js";
+import { ownPseudonymKey } from "../pseudonym-key.js";
 import type { DetectedFile } from "../query-client.js";
 import { runLocalQuery } from "./local-query.js";
 
 /** Detects each file's format from its sample, then scans the whole file once to count its lines. */
 export async function detectFiles(files: readonly string[], given: string | undefined): Promise<DetectedFile[]> {
   const detected: DetectedFile[] = [];
+  const mask = sampleMaskOf(given);
   const query = { sql: "SELECT count(*) FROM logs", ...definedOnly({ format: given }) };
   for (const input of await inspectInputs(files, { format: given, keepsDuplicates: true })) {
     const { table, formats, leftOut } = await runLocalQuery({ ...query, files: [input.path], inputs: [input] });
     const { lines, unparsed } = table.counters;
     const [format = input.format] = formats;
-    const sample = readSample(input);
+    const sample = maskSample(readSample(input), mask && { ...mask, key: ownPseudonymKey(given) });
     const reason = resolveFormat(given, sample).reason();
     const { columns, canonical } = await withComputedExamples(
       {

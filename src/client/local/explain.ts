@@ -33,7 +33,7 @@ export async function explainLocalQuery(options: LocalQueryOptions): Promise<Res
   const inspected = await inspectQuery(options, { format: options.format, extent: extentOf(options), estimates: true });
   const { inputs: found, sources: ofEach } = inspected;
   const inputs = options.accessLogsOnly ? selectAccessLogs(found).logs : found;
-  const lookups = await readLookups(queriesOf(options), tablesOfQuery(options.sql), inspected);
+  const lookups = await readLookups(queriesOf(options), tablesOfQuery(options.sql), inspected, options.format);
   const planner = new LocalPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {
     lookups,
     sources: ofEach,

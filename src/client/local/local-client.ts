@@ -9,6 +9,7 @@ import { refuseToFollowUrls } from "../../sources/model/input-error.js";
 import { isUrl } from "../../sources/model/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
+import { withOwnPseudonymKey } from "../pseudonym-key.js";
 import type {
   ClientOptions,
   DetectedFile,
@@ -95,7 +96,7 @@ export class LocalQueryClient implements QueryClient {
       throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
     }
     const { tailLocal } = await import("./local-tail.js");
-    await tailLocal({ ...request, inputs: [...inputs], format }, onResponse, outputs);
+    await tailLocal({ ...request, inputs: [...inputs], format: withOwnPseudonymKey(format) }, onResponse, outputs);
   }
 
   #optionsFor({ writing, ...request }: QueryRequest): LocalQueryOptions {

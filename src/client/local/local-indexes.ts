@@ -1,6 +1,7 @@
 /** Applies the indexes that `logmr index` has built to a local query. */
 
 import { existsSync } from "node:fs";
+import { masksOf } from "../../job/masks.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { userIndexDirectory } from "../../sources/index/index-directories.js";
 import type { InputFile } from "../../sources/local/inputs.js";
@@ -11,11 +12,13 @@ export type RuledOut = ReadonlyMap<number, number>;
 
 /** `needlesOf` is called only if an input may have an index. */
 export async function ruleOutInputs(
-  { usesIndexes, kept }: LocalQueryOptions,
+  { usesIndexes, kept, format }: LocalQueryOptions,
   inputs: readonly InputFile[],
   needlesOf: () => IndexNeedles | undefined,
 ): Promise<RuledOut> {
   const ruledOut = new Map<number, number>();
+  // An index describes the original text.
+  if (masksOf(format) !== undefined) return ruledOut;
   // Cached groups cover all files.
   if (usesIndexes === false || kept !== undefined || inputs.every(({ encoding }) => encoding === undefined))
     return ruledOut;

@@ -16,6 +16,7 @@ import { GIVEN_FILES } from "../../planner/local/given-files.js";
 import type { LocalPlanner } from "../../planner/local/local-planner.js";
 import { processClock, processRandom } from "../../runtime/clock.js";
 import type { InputFile } from "../../sources/local/inputs.js";
+import { ownPseudonymKey } from "../pseudonym-key.js";
 import type { QueryResult } from "../query-client.js";
 import type { LocalQueryOptions } from "./local-options.js";
 
@@ -73,6 +74,7 @@ export async function runLocalJob(
       failure = error;
     },
   });
+  const pseudonymKey = ownPseudonymKey(options.format);
   const driver = new NodeDriver(
     {
       clock: processClock,
@@ -82,6 +84,7 @@ export async function runLocalJob(
       store: new MemoryStore(),
       executor: pool,
       catalog: GIVEN_FILES,
+      pseudonymKeyOf: () => pseudonymKey,
       planner,
     },
     { self: SELF, seeds: [], protocol: PROTOCOL, scanSlots: 1, isDurable: false },

@@ -7,6 +7,7 @@ import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/s
 import { LocalPool } from "../../executor/local-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
 import { extentOf } from "../../job/extent.js";
+import { onlyMasks } from "../../job/masks.js";
 import type { Note } from "../../job/note.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
@@ -109,19 +110,24 @@ export async function streamLocalQuery<Output>(
 
 /**
  * Reads the small tables that queries need: the `files` that they join, unless the queries scan them as `inputs`, and the user's
- * country database.
+ * country database. The masks in `format` apply to the tables too, so that pseudonyms join.
  */
 export async function readLookups(
   queries: readonly string[],
   files: readonly string[],
   inputs?: QueryInputs,
+  format?: string,
 ): Promise<LookupTables> {
   const tables = new Map<string, LazyResultTable>();
   const countries = ownCountries(queries);
   if (countries !== undefined) tables.set(CUSTOM_COUNTRIES, countries);
   for (const path of files.filter((from) => inputs?.sources?.has(from) !== true)) {
     const sql = `SELECT * FROM ${sqlString(path)}`;
-    const options = { sql, files: [], ...definedOnly({ inputs: inputs?.tables?.get(path) }) };
+    const options = {
+      sql,
+      files: [],
+      ...definedOnly({ inputs: inputs?.tables?.get(path), format: onlyMasks(format) }),
+    };
     await streamLocalQuery(options, async ({ table: { columns: shown, counters, rows }, formats }) => {
       // Numeric strings and columns without values convert as they do when the file is queried alone.
       const contents = new Map(fieldsOfFormats(formats).map(({ name, holds }) => [name, holds]));
@@ -144,7 +150,7 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
-  const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected);
+  const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected, format);
   return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };
 }
 

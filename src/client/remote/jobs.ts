@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
 import type { AbsentMember } from "../../job/absent-member.js";
+import { onlyMasks } from "../../job/masks.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal } from "../../job/status.js";
@@ -12,9 +13,9 @@ import { checkSources, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
 import { bindInputs } from "./bind-inputs.js";
+import { clusterFormat } from "./cluster-format.js";
 import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
-import { refuseOlderFields } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { watchForBlock } from "./watch-for-block.js";
 import { watchPreviews } from "./watch-previews.js";
@@ -35,11 +36,11 @@ export async function jobRequestOf(
   options: ClientOptions,
   query: JobQuery,
 ): Promise<JobRequest> {
-  const { format, durability, expectHolders, priority, extent } = options;
+  const { durability, expectHolders, priority, extent } = options;
   const { title, continues, series, timeZone } = query;
   const also = query.also ?? [];
   const bound = await bindInputs(query.sql, options.inputs);
-  await refuseOlderFields(client, format);
+  const format = await clusterFormat(client, options.format);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
     const joined = tablesOfQuery(bound.sql).filter((from) => from.includes(":"));
@@ -51,7 +52,7 @@ export async function jobRequestOf(
     );
   }
   // A job can scan a joined source itself, unless it has several queries, or several inputs for FROM logs.
-  const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options.waitMs) : undefined;
+  const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options) : undefined;
   // A computed field may need the country database.
   const queries =
     format !== undefined && /country/i.test(format)
@@ -77,9 +78,9 @@ export async function jobRequestOf(
 }
 
 const tableReader =
-  (client: RoamingClient, waitMs: number | undefined) =>
+  (client: RoamingClient, { waitMs, format }: ClientOptions) =>
   async (sql: string): Promise<ResultTable> =>
-    (await runJob(client, { inputs: [], ...definedOnly({ waitMs }) }, { sql })).table;
+    (await runJob(client, { inputs: [], ...definedOnly({ waitMs, format: onlyMasks(format) }) }, { sql })).table;
 
 /**
  * Submits a job. If a busy disk delays the acknowledgment, the job is submitted again with the same key, which adds the

@@ -2,6 +2,7 @@
 
 import { packageVersion } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
+import { masksOf } from "../../job/masks.js";
 import { isCurrent, isOutdated, outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { RoamingClient } from "./roaming-client.js";
@@ -20,13 +21,14 @@ export async function refuseOutdatedPlanner(client: RoamingClient): Promise<void
   throw new CommandError(EXIT.failed, `${problem}; ${safeText(remedyFor(outdated))}`);
 }
 
-/** Throws if a value of `--format` has computed fields, and the node would report them as an invalid format. */
+/** Throws if a value of `--format` has masks or computed fields, and the node would report them as an invalid format. */
 export async function refuseOlderFields(client: RoamingClient, format: string | undefined): Promise<void> {
   if (format === undefined || checkedClients.has(client)) return;
-  if ((await import("../../engine/front/format-spec.js")).fieldSetsOf(format).length === 0) return;
+  const isMasked = masksOf(format) !== undefined;
+  if (!isMasked && (await import("../../engine/front/format-spec.js")).fieldSetsOf(format).length === 0) return;
   const { self, members } = await client.cluster();
   if (!members.some((member) => member.id === self && isCurrent(member)))
-    throw await olderNodeError(client, "compute fields");
+    throw await olderNodeError(client, isMasked ? "mask logs" : "compute fields");
   checkedClients.add(client);
 }
 

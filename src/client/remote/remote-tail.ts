@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import type { FollowRequest, FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
 import { Cursors } from "../../tail/cursors.js";
 import type { FollowEvents } from "../query-client.js";
+import { clusterFormat } from "./cluster-format.js";
 import { withNode } from "./connect.js";
 import { NodeClientError } from "./node-client.js";
 
@@ -12,9 +13,14 @@ const RETRY_MS = 500;
 /** Runs until the process exits. Once it has started, it waits for unreachable nodes indefinitely. */
 export function tailCluster(node: string, query: TailQuery, events: FollowEvents): Promise<void> {
   const cursors = new Cursors();
+  let { format } = query;
   let startedAtMs: number | undefined;
   const requests = (): readonly FollowRequest[] => [
-    { query, cursor: undefined, ageMs: startedAtMs === undefined ? undefined : performance.now() - startedAtMs },
+    {
+      query: { ...query, format },
+      cursor: undefined,
+      ageMs: startedAtMs === undefined ? undefined : performance.now() - startedAtMs,
+    },
     ...cursors.all.map((cursor) => ({ query: undefined, cursor })),
   ];
   const onResponse = (response: FollowResponse): Promise<void> => {
@@ -23,6 +29,7 @@ export function tailCluster(node: string, query: TailQuery, events: FollowEvents
     return events.onResponse(response);
   };
   return withNode(node, async (client) => {
+    format = await clusterFormat(client, format);
     for (;;) {
       try {
         await client.tail(requests, onResponse);

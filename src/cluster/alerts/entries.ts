@@ -8,6 +8,7 @@ import { digestOf } from "../../base/digest.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
 import type { RuleState, RuleStatus } from "../../job/alert-status.js";
 import type { Dashboard, Panel, View } from "../../job/dashboard.js";
+import type { Mask } from "../../job/masks.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 import { mergeNotifications, type Notification } from "./notifications.js";
 import { mergeSilences, type Silence } from "./silences.js";
@@ -18,7 +19,28 @@ export interface Applier extends Submitter {
   readonly count: number;
   /** The hash of the certificate's issuer. */
   readonly issuer: string;
+  /** The mask in the user's certificate. */
+  readonly mask?: Mask;
+  /** Set in a stored rule with a mask. It has the actual applier, and the other fields grant nothing, because version 0.6 cannot mask. */
+  readonly ofMaskedRule?: { readonly applier?: Applier };
 }
+
+/** Returns what to store as the applier of a rule. */
+export const storedApplier = ({ mask }: AlertRule, applier: Applier | undefined): Applier | undefined =>
+  mask === undefined
+    ? applier
+    : {
+        name: "a masked rule",
+        count: 0,
+        issuer: "",
+        ...applier,
+        sources: [],
+        ofMaskedRule: { ...(applier && { applier }) },
+      };
+
+/** The inverse of {@link storedApplier}. */
+export const actualApplier = (stored: Applier | undefined): Applier | undefined =>
+  stored?.ofMaskedRule === undefined ? stored : stored.ofMaskedRule.applier;
 
 export interface AppliedRule {
   readonly rule: AlertRule;

@@ -5,10 +5,19 @@ import { nameList } from "../../base/name-list.js";
 import { shownLabels } from "../../job/alert-labels.js";
 import type { AlertRule, RuleSet } from "../../job/alert-rule.js";
 import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
+import { type Mask, maskWithout } from "../../job/masks.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
 import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
-import { type Applier, type Entry, type EntryOf, silencesEntry, versionAfter } from "./entries.js";
+import {
+  type Applier,
+  actualApplier,
+  type Entry,
+  type EntryOf,
+  silencesEntry,
+  storedApplier,
+  versionAfter,
+} from "./entries.js";
 import { applies, type Silence } from "./silences.js";
 
 /** These bound the table, which every node holds and writes as a whole, and the number of metric series. */
@@ -40,15 +49,18 @@ export interface Change {
 
 export const sourcesOfRule = ({ sources }: AlertRule): readonly string[] => [...new Set(sources.map(sourceOfEntry))];
 
-/** Tests whether a user with these sources may see a rule, its values and its history. */
-export function isVisible(table: AlertTable, { name, value }: LiveRule, permitted: Sources): boolean {
-  const reach = reachOf(value.applier?.sources, sourcesOfRule(value.rule));
+/** Tests whether a user with these sources and this mask may see a rule, its values and its history. */
+export function isVisible(table: AlertTable, { name, value }: LiveRule, permitted: Sources, mask?: Mask): boolean {
+  const applier = actualApplier(value.applier);
+  if (mask !== undefined && applier?.mask !== mask) return false;
+  const reach = reachOf(applier?.sources, sourcesOfRule(value.rule));
   return isWithinRights([...reach, ...(table.get("evaluation", name)?.value.sources ?? [])], permitted);
 }
 
 /** A user's name may have had wider rights before. */
 const isOwnRule = (table: AlertTable, entry: LiveRule, applier: Applier | undefined): boolean =>
-  entry.value.applier?.name === applier?.name && (applier === undefined || isVisible(table, entry, applier.sources));
+  actualApplier(entry.value.applier)?.name === applier?.name &&
+  (applier === undefined || isVisible(table, entry, applier.sources, applier.mask));
 
 const forbidden = (message: string): ChangeRefusal => ({ code: "forbidden", message });
 
@@ -63,7 +75,9 @@ function ownerRefusal(
 
 /** A rule runs with the rights of whoever applied it last, so a change by an admin could reveal other files to its receivers. */
 function wideningRefusal(entry: LiveRule | undefined, rule: AlertRule, editor: Editor): ChangeRefusal | undefined {
-  const { sources: limits = "all" } = entry?.value.applier ?? {};
+  const { sources: limits = "all", mask } = actualApplier(entry?.value.applier) ?? {};
+  if (maskWithout(mask, rule.mask) !== "")
+    return forbidden(`the rule ${rule.name} reads masked logs; add "mask: ${mask}" to it, or delete the rule first`);
   if (entry === undefined || !isLimited(limits)) return undefined;
   const before = reachOf(limits, sourcesOfRule(entry.value.rule));
   const inputs = rule.sources.filter((input) => includesPartOf(before, sourceOfEntry(input)));
@@ -129,7 +143,8 @@ export function applyRules(
   });
   const rules = set.rules.map((rule) => {
     const before = table.rule(rule.name);
-    const value = { rule, file, appliedMs: wallMs, ...(editor.applier && { applier: editor.applier }) };
+    const applier = storedApplier(rule, editor.applier);
+    const value = { rule, file, appliedMs: wallMs, ...(applier && { applier }) };
     const after = successor(table, { kind: "rule", name: rule.name, value }, wallMs);
     return { before, after, action: actionOf(before && { ...before.value, file, appliedMs: wallMs }, value) };
   });
@@ -143,7 +158,8 @@ export function applyRules(
 /** A rule that the client may not see is reported as missing. */
 export function findRule(table: AlertTable, name: string, { applier }: Editor): LiveRule | ChangeRefusal {
   const entry = table.rule(name);
-  const isKnown = entry && (isOwnRule(table, entry, applier) || isVisible(table, entry, applier?.sources ?? "all"));
+  const isKnown =
+    entry && (isOwnRule(table, entry, applier) || isVisible(table, entry, applier?.sources ?? "all", applier?.mask));
   return isKnown ? entry : notFound("rule", name);
 }
 

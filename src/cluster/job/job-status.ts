@@ -20,6 +20,7 @@ import {
   treeShapeOf,
 } from "../../job/manifest.js";
 import type { ManifestEntry } from "../../job/manifest-entry.js";
+import { withoutPseudonymKey } from "../../job/masks.js";
 import {
   fileNames,
   isMissingSizeUnknown,
@@ -67,7 +68,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     continues: manifest.request.continues ?? null,
     submitted: isoTime(submittedMsOf(manifest)),
     ended: ended && typeof endedMs === "number" ? isoTime(endedMs) : null,
-    format: manifest.request.format ?? null,
+    format: withoutPseudonymKey(manifest.request.format) ?? null,
     coverage: ended ? coverage : doneShare,
     ...(isMissingSizeUnknown(manifest) && { isMissingSizeUnknown: true }),
     bytesDone,

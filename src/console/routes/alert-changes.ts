@@ -6,6 +6,7 @@ import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { checkRuleFormats } from "../../client/remote/rule-formats.js";
 import { fieldSetsOf } from "../../engine/front/format-spec.js";
+import { masksOf, withMasks } from "../../job/masks.js";
 import { failureOf, HttpError } from "../../service/failure.js";
 import { integer, required, text, textsByName } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
@@ -49,7 +50,10 @@ const saveRoute = jsonRoute({
     }
     if (current !== undefined) findRule(await visibleRules(scope), rule.name);
     // The rule was written for the fields that the console shows.
-    const format = fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format;
+    const format = withMasks(
+      fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format,
+      masksOf(scope.format),
+    );
     if (format !== undefined) await checkRuleFormats(nodeOf(scope));
     const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml, format));
     return { notes: [...notes, ...replicationNotes(replication)] };

@@ -4,16 +4,19 @@ import type { Backtest } from "../../analysis/rules/backtest.js";
 import { listAlerts } from "../../client/remote/alerts.js";
 import { timesOf } from "../../client/time-range.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import { onlyMasks } from "../../job/masks.js";
 import { HttpError } from "../../service/failure.js";
 import { required, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../../service/route.js";
-import { confinementOf, nodeOf, type Scope } from "../../service/scope.js";
+import { confinementOf, isMaskedEnough, nodeOf, type Scope } from "../../service/scope.js";
 import { permitsSource } from "../../sources/model/confinement.js";
 
 export async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
   const limits = confinementOf(scope);
   const rules = await listAlerts(nodeOf(scope));
-  return rules.filter(({ rule }) => rule.sources.every((source) => permitsSource(limits, source)));
+  return rules.filter(
+    ({ rule }) => isMaskedEnough(scope, rule.mask) && rule.sources.every((source) => permitsSource(limits, source)),
+  );
 }
 
 /** Throws an {@link HttpError} if there is no such rule. */
@@ -49,7 +52,7 @@ export const alertBacktestRoute = eventRoute({
     const listed = findRule(await visibleRules(scope), name);
     // Nodes evaluate a rule without the console's --format.
     const { backtests } = await backtestLogs(
-      { ...options, inputs: [], format: undefined },
+      { ...options, inputs: [], format: onlyMasks(options.format) },
       [listed.rule],
       timesOf(times, undefined, ""),
     );

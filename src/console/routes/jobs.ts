@@ -4,18 +4,20 @@ import { noteLines } from "../../client/note-lines.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
+import { layersOf, masksOf } from "../../job/masks.js";
 import type { NoteLines } from "../../job/note.js";
 import { type JobStatus, withoutContinued } from "../../job/status.js";
 import { HttpError } from "../../service/failure.js";
 import { type ShownTable, shownTable } from "../../service/operations/tables.js";
 import { required, text } from "../../service/parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../../service/route.js";
-import { confinementOf, nodeOf, type Scope } from "../../service/scope.js";
+import { confinementOf, isMaskedEnough, nodeOf, type Scope } from "../../service/scope.js";
 import { permitsSource } from "../../sources/model/confinement.js";
 
 const JOB = { id: required(text("The ID of the job.")) };
 
-function isVisible(scope: Scope, { sources, sql }: JobStatus): boolean {
+function isVisible(scope: Scope, { sources, sql, format }: JobStatus): boolean {
+  if (!isMaskedEnough(scope, layersOf(masksOf(format)).join())) return false;
   if (scope.inputs.length === 0) return true;
   try {
     // `FROM logs` counts as reading all of each source.

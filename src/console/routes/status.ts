@@ -1,4 +1,5 @@
 import { signedInOf } from "../../client/remote/signed-in.js";
+import { formatAndMask } from "../../job/masks.js";
 import type { ClusterView } from "../../service/cluster-watch.js";
 import { jsonRoute } from "../../service/route.js";
 import { inputsOf, nodeFlagOf } from "../../service/scope.js";
@@ -22,10 +23,12 @@ export const statusRoute = jsonRoute({
   body: {},
   isQuick: true,
   async run(_body, scope): Promise<ConsoleStatus> {
-    const { cluster, format, countries } = scope;
+    const { cluster, countries } = scope;
+    const { format, mask } = formatAndMask(scope.format);
     const flags = Object.entries({
       "--node": cluster && nodeFlagOf(cluster),
       "--format": format,
+      "--mask": mask,
       "--countries": countries,
     });
     const inputs = inputsOf(scope);

@@ -9,6 +9,7 @@ import { messageOf } from "../../base/message-of.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
 import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
 import type { Extent } from "../../job/extent.js";
+import { withoutMasks } from "../../job/masks.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
@@ -39,7 +40,7 @@ export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = 
 
 /** Returns false if the stream's time bounds exclude it. They hold only for the format with which they were computed. */
 export function mayBeInRange({ times, stream: { format } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
-  const isTimed = format !== undefined && format.requested === request.format && format.timedFrom === 0;
+  const isTimed = format !== undefined && format.requested === withoutMasks(request.format) && format.timedFrom === 0;
   return !isTimed || overlaps(times, request.extent);
 }
 

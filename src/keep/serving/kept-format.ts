@@ -1,6 +1,8 @@
 /** The format in which a query reads a stream. The keeper has stored it, unless the query asks for another. */
 
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
+import { isMaskable, sampleMaskOf } from "../../engine/front/masking.js";
+import { withoutMasks } from "../../job/masks.js";
 import type { ReadAt } from "../../sources/files/read-at.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
 import { laterSamplesOf, SAMPLE_BYTES } from "../../sources/reading/sample.js";
@@ -20,7 +22,10 @@ const textOf = async (frame: KeptFrame): Promise<Buffer> => verifiedText(frame, 
 /** Throws a FormatError if `requested` does not fit, and any other error if a segment cannot be read. */
 export async function formatOfKept(kept: Readonly<KeptStream>, requested: string | undefined): Promise<StreamFormat> {
   const { stream, frames } = kept;
-  const stored = stream.format?.requested === requested ? stream.format : undefined;
+  const mask = sampleMaskOf(requested);
+  // The keeper saw the original text, of which a format can have keys and titles.
+  const isRevealing = mask !== undefined && isMaskable(`${stream.format?.format} ${stream.format?.doubts}`, mask);
+  const stored = stream.format?.requested === withoutMasks(requested) && !isRevealing ? stream.format : undefined;
   if (stored !== undefined && (stored.encoding !== undefined || directiveOf(stored.format) === undefined))
     return stored;
   if (stored !== undefined && stream.directives !== undefined)

@@ -4,6 +4,7 @@ import type { RuleRequest, RuleResult } from "../../analysis/rules/rule-query.js
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
+import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import { inMemory } from "../../job/result.js";
@@ -55,7 +56,7 @@ export class EvaluationJobs {
       allowIncomplete: true,
       deadlineMs: Math.min(MAX_DEADLINE_MS, Math.max(MIN_DEADLINE_MS, everyMs)),
       maxResultBytes: MAX_RESULT_BYTES,
-      submitter: { name: RULES_SUBMITTER, sources: applier?.sources ?? "all" },
+      submitter: { name: RULES_SUBMITTER, sources: actualApplier(applier)?.sources ?? "all" },
     };
     const clientKey = [digestOf(canonicalJson(request)), tickMs, retry ?? []].flat().join(" ");
     return await this.#slots.run(() => this.#run(clientKey, request));

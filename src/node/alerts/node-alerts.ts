@@ -1,10 +1,12 @@
 /** The alert rules of a running node, and the operations that clients perform on them. */
 
 import { parseRules } from "../../analysis/rules/parse-rules.js";
+import { definedOnly } from "../../base/defined-only.js";
 import { messageOf } from "../../base/message-of.js";
 import type { Replicated } from "../../cluster/alerts/alert-events.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
+import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import {
   applyRules,
@@ -28,12 +30,15 @@ import {
 import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import type { RuleSet } from "../../job/alert-rule.js";
+import { type Mask, masksOf, withMasks, withoutMasks } from "../../job/masks.js";
 import { isCurrent, remedyFor } from "../../job/releases.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { NodeService } from "../node-service.js";
+import { upgradeProblem } from "../security/enforce-masks.js";
+import { withClusterKey } from "../security/pseudonym-key.js";
 import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
 import type { SmallService } from "../small/small-service.js";
@@ -43,6 +48,7 @@ import { EvaluationJobs } from "./evaluation-jobs.js";
 import { NodeDashboards } from "./node-dashboards.js";
 import { Notifier } from "./notify/notifier.js";
 import { listedRule, type ShownState, shownState } from "./rule-listing.js";
+import { withRequestFormat } from "./rule-masks.js";
 import { ruleWorker } from "./rule-worker.js";
 import { testAlert } from "./test-notification.js";
 
@@ -74,9 +80,13 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const worker = ruleWorker(new EvaluationJobs(options.node, options.small), this.#notifier, (user) =>
-      this.#revocationOf(user),
-    );
+    const jobs = new EvaluationJobs(options.node, options.small);
+    // A rule may outlive the issuer, and with it the key for pseudonyms.
+    const run: EvaluationJobs["run"] = (query, occasion) => {
+      const format = withMasks(query.format, withClusterKey(masksOf(query.format) ?? {}, options.trust));
+      return jobs.run({ ...query, ...definedOnly({ format }) }, occasion);
+    };
+    const worker = ruleWorker({ run }, this.#notifier, (user) => this.#revocationOf(user));
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
     this.dashboards = new NodeDashboards({
       table: this.#driver.table,
@@ -100,14 +110,14 @@ export class NodeAlerts {
     this.#notifier.close();
   }
 
-  /** Returns the rules that a user with these sources may see, ordered by name. */
-  list(permitted: Sources): readonly ListedRule[] {
-    return this.#describe(permitted, listedRule);
+  /** Returns the rules that a user with these sources and this mask may see, ordered by name. */
+  list(permitted: Sources, mask?: Mask): readonly ListedRule[] {
+    return this.#describe(permitted, mask, listedRule);
   }
 
   /** Like {@link list}, without definitions and history. */
-  states(permitted: Sources): readonly ShownState[] {
-    return this.#describe(permitted, shownState);
+  states(permitted: Sources, mask?: Mask): readonly ShownState[] {
+    return this.#describe(permitted, mask, shownState);
   }
 
   async apply(
@@ -121,19 +131,25 @@ export class NodeAlerts {
     let set: RuleSet;
     try {
       set = parseRules(file, request.yaml, { knownReceivers: table.receiverNames(), onWarning });
+      const isSecured = this.#options.trust !== undefined;
+      const rules = set.rules.map((rule) =>
+        withRequestFormat(rule, request.format, table.rule(rule.name)?.value.rule, isSecured),
+      );
+      set = { ...set, rules };
     } catch (error) {
       return { code: "invalid-argument", message: messageOf(error) };
     }
     const view = this.#options.node().view();
-    const { format } = request;
+    const format = withoutMasks(request.format);
     const older = view.members.filter((member) => member.state !== "left" && !isCurrent(member));
     if (format !== undefined && older.length > 0) {
       const message = `an older node would evaluate these rules without their formats; ${remedyFor(older)}`;
       return { code: "invalid-argument", message };
     }
-    if (format !== undefined) set = { ...set, rules: set.rules.map((rule) => ({ ...rule, format })) };
+    const problem = set.rules.some(({ mask }) => mask !== undefined) ? upgradeProblem(view.members) : undefined;
+    if (problem !== undefined) return { code: "invalid-argument", message: problem };
     for (const { name } of format === undefined ? set.rules : []) {
-      if (table.get("rule", name)?.value?.rule.format !== undefined)
+      if (withoutMasks(table.get("rule", name)?.value?.rule.format) !== undefined)
         warnings.push(`${name} no longer uses custom formats; to keep them, apply it again with --formats`);
     }
     const offered = sourceNames(view);
@@ -200,19 +216,27 @@ export class NodeAlerts {
     return this.#change(permit, (editor) => endSilence(this.#driver.table, request, editor));
   }
 
-  #describe<Description>(permitted: Sources, describe: Describe<Description>): readonly Description[] {
+  #describe<Description>(
+    permitted: Sources,
+    mask: Mask | undefined,
+    describe: Describe<Description>,
+  ): readonly Description[] {
     const { table } = this.#driver;
     const { wallMs } = this.#options.clocks.clusterTime();
     return table
       .rules()
-      .filter((rule) => isVisible(table, rule, permitted))
+      .filter((rule) => isVisible(table, rule, permitted, mask))
       .sort((left, right) => (left.name < right.name ? -1 : 1))
       .map((rule) => describe(table, rule, wallMs, this.#revocationOf(rule.value.applier)));
   }
 
-  #editorOf({ submitter, revocationCount: count, allowsAllJobs: isAdmin }: Permit): Editor {
+  #editorOf({ submitter, revocationCount: count, allowsAllJobs: isAdmin, mask }: Permit): Editor {
     const { trust } = this.#options;
-    return { applier: submitter && trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer) }, isAdmin };
+    return {
+      applier: submitter &&
+        trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer), ...definedOnly({ mask }) },
+      isAdmin,
+    };
   }
 
   async #change<Plan extends Planned>(
@@ -230,7 +254,8 @@ export class NodeAlerts {
   }
 
   /** A new issuer revokes all users, and resets their revocation counts. */
-  #revocationOf(applier: Applier | undefined): string | undefined {
+  #revocationOf(stored: Applier | undefined): string | undefined {
+    const applier = actualApplier(stored);
     const { trust } = this.#options;
     if (applier === undefined || trust === undefined) return undefined;
     const { name, count, issuer } = applier;

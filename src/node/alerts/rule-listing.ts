@@ -2,8 +2,10 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
+import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { FailingReceiver, ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { failingDeliveries, inDeliveryOrder, isPending } from "../../cluster/alerts/notifications.js";
+import { withoutMasks } from "../../job/masks.js";
 
 /** A rule whose evaluation is overdue by one interval plus this time is no longer reported as ok. */
 const OVERDUE_MS = 30_000;
@@ -59,7 +61,8 @@ function stateOf(
 
 export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ListedRule {
   const { name } = entry;
-  const { rule, file, applier, appliedMs } = entry.value;
+  const { file, applier, appliedMs } = entry.value;
+  const { format, ...rule } = entry.value.rule;
   const { state, value, sinceMs, reason } = stateOf(table, entry, wallMs, stopped);
   const last = table.get("evaluation", name)?.value;
   const tickMs = last?.status.tickMs ?? 0;
@@ -78,9 +81,9 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     silencedUntil: silence === undefined ? null : iso(silence.untilMs),
     ...definedOnly({ silencedBy: silence?.by, silenceComment: silence?.comment }),
     ...(silences.length > 0 && { silences }),
-    rule,
+    rule: { ...rule, ...definedOnly({ format: withoutMasks(format) }) },
     file,
-    appliedBy: applier?.name ?? null,
+    appliedBy: actualApplier(applier)?.name ?? null,
     appliedAt: iso(appliedMs),
     evaluatedAt: last === undefined ? null : iso(tickMs),
     evaluatedBy: last?.node ?? null,

@@ -4,6 +4,7 @@ import type { JobId } from "../../base/ids.js";
 import type { NodeDescription, Retirement, View } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import type { Protocol } from "../../cluster/protocol.js";
+import type { PseudonymKeyOf } from "../../job/masks.js";
 import type { Note } from "../../job/note.js";
 import type { Clock, Random } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";
@@ -28,6 +29,8 @@ export interface DriverPorts {
   readonly executor: Executor;
   readonly catalog: SourceCatalog;
   readonly planner: Planner;
+  /** If absent, only requests that carry their key can have pseudonyms. */
+  readonly pseudonymKeyOf?: PseudonymKeyOf;
   /** Absent where jobs do not outlive the process. */
   readonly jobGuard?: JobGuard;
   /** The operator's log. */

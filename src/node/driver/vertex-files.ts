@@ -3,7 +3,9 @@
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
 import { hasFeature, jobScope } from "../../job/features.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
+import { NO_PSEUDONYM_KEY, type PseudonymKeyOf, scanMaskOf } from "../../job/masks.js";
 import { fileName } from "../../job/missing-input.js";
+import { usesIndexes } from "../../job/request.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
@@ -25,10 +27,12 @@ type Take = (opened: OpenedFile, file: ManifestFile, range: FileRange, index: nu
 export class VertexFiles {
   readonly #catalog: SourceCatalog;
   readonly #localName: string;
+  readonly #keyOf: PseudonymKeyOf | undefined;
   readonly #excluded: Pick<ExcludedPods, "has">;
 
   /** `localName` is the name of this node. The `excluded` files are neither opened nor verified. */
-  constructor(catalog: SourceCatalog, localName: string, excluded: Pick<ExcludedPods, "has">) {
+  constructor(catalog: SourceCatalog, localName: string, excluded: Pick<ExcludedPods, "has">, keyOf?: PseudonymKeyOf) {
+    this.#keyOf = keyOf;
     this.#excluded = excluded;
     this.#catalog = catalog;
     this.#localName = localName;
@@ -44,6 +48,11 @@ export class VertexFiles {
     const ranges: ScanRange[] = [];
     const isPrevious = !hasFeature(jobScope(manifest), "revisedFormats");
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
+    const mask = scanMaskOf(manifest.request.format, this.#keyOf);
+    if (mask === "no-key") {
+      done({ failure: "failed", detail: `${this.#localName} ${NO_PSEUDONYM_KEY}` }, parts);
+      return;
+    }
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       onOpened(opened);
       const { format, scanSize, node } = file;
@@ -53,7 +62,7 @@ export class VertexFiles {
       const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
       ranges[index] = {
         ...range,
-        ...(locator.columns && manifest.request.ignoresIndexes && { locator: { ...locator, columns: undefined } }),
+        ...(locator.columns && !usesIndexes(manifest.request) && { locator: { ...locator, columns: undefined } }),
         ...(opened.bundled && { bundled: opened.bundled }),
         ...(encoding && { encoding }),
         ...(file.pod && { pod: file.pod }),
@@ -61,6 +70,7 @@ export class VertexFiles {
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
         ...(isPrevious && { isPrevious }),
+        ...(mask && { mask }),
         ...(encoding === "parquet" && manifest.revisions && { zoneBytes: scanSize }),
       };
     };

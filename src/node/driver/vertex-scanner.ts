@@ -43,7 +43,7 @@ export class VertexScanner {
     this.#ports = ports;
     this.#context = context;
     this.#excluded = new ExcludedPods((manifest) => context.plans.planOf(manifest).map);
-    this.#files = new VertexFiles(ports.catalog, config.self.name, this.#excluded);
+    this.#files = new VertexFiles(ports.catalog, config.self.name, this.#excluded, ports.pseudonymKeyOf);
     this.#zoneMaps = config.isDurable ? new ZoneMaps(ports.store) : undefined;
   }
 

@@ -25,6 +25,7 @@ import {
   timeSourceOf,
 } from "../../engine/plan-time.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
+import { onlyMasks } from "../../job/masks.js";
 import { isCurrent } from "../../job/releases.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -176,11 +177,13 @@ const readings = new WeakMap<readonly string[], Reading>();
 
 function readingOf(manifest: Manifest, map: MapPlan, fileIndex: number): Reading {
   const fields = fieldsIn(manifest, map, fileIndex);
-  return getOrCreate(readings, fields, () => {
+  const reading = getOrCreate(readings, fields, () => {
     const { format } = fileAt(manifest, fileIndex);
     const time = digestOf(JSON.stringify([format, timeSourceOf(fields, format), isCurrent(manifest)]));
     return { time, fields: time + JSON.stringify(fields) };
   });
+  const masks = onlyMasks(manifest.request.format);
+  return masks === undefined ? reading : { time: masks + reading.time, fields: masks + reading.fields };
 }
 
 interface Content {

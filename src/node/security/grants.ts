@@ -4,8 +4,11 @@ import { expandBraces } from "../../base/glob-braces.js";
 import { isRole, isUserName, type UserPrincipal } from "../../credentials/certificates.js";
 import type { UserGrant } from "../../credentials/tokens.js";
 import type { UserGrant as WireGrant } from "../../generated/logmr/v1/admin.js";
+import { parseMask } from "../../job/masks.js";
 import { isLimited, sourceOfEntry } from "../../job/source-rights.js";
 import { isSourceName } from "../settings/config.js";
+
+type WireRights = Pick<WireGrant, "roles" | "sources" | "maxJobs" | "masked">;
 
 const MAX_GLOB_CHARACTERS = 256;
 const VALID_MS = 90 * 24 * 60 * 60_000;
@@ -27,11 +30,11 @@ export function grantOf({ name, validMs, renewForMs, ...rights }: WireGrant): Us
 }
 
 /** Throws like {@link grantOf}. */
-export function rightsOf({
-  roles,
-  sources,
-  maxJobs,
-}: Pick<WireGrant, "roles" | "sources" | "maxJobs">): Pick<UserPrincipal, "roles" | "sources" | "maxJobs"> {
+export function rightsOf(rights: WireRights): Pick<UserPrincipal, "roles" | "sources" | "maxJobs" | "mask"> {
+  const { sources, maxJobs, masked } = rights;
+  const { roles } = masked ?? rights;
+  if (masked !== undefined && rights.roles.length > 0)
+    throw new Error("a grant has roles or masked roles, but not both");
   const known = roles.filter(isRole);
   if (known.length === 0 || known.length < roles.length)
     throw new Error("the valid roles are metrics, read, submit, admin and code");
@@ -40,19 +43,22 @@ export function rightsOf({
   const unlimited = known.find((role) => role === "admin" || role === "code");
   if (unlimited !== undefined && isLimited(granted))
     throw new Error(`the role ${unlimited} can read every log, so it cannot be limited to part of a source`);
+  if (unlimited !== undefined && masked !== undefined)
+    throw new Error(`the role ${unlimited} can read the original logs, so it cannot have a mask; remove one of them`);
   if (known.includes("admin") && !isAll)
     throw new Error("the role admin reads all sources; remove it, or remove --sources");
   if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
-  return { roles: known, sources: granted, ...(maxJobs === undefined ? {} : { maxJobs }) };
+  return {
+    roles: known,
+    sources: granted,
+    ...(maxJobs === undefined ? {} : { maxJobs }),
+    ...(masked && { mask: parseMask(masked.mask) }),
+  };
 }
 
 /** Returns a warning for each limit of valid rights that has no effect. */
-export function ineffectiveLimits({
-  roles,
-  sources,
-  maxJobs,
-}: Pick<WireGrant, "roles" | "sources" | "maxJobs">): string[] {
-  const submits = roles.some((role) => role !== "read" && role !== "metrics");
+export function ineffectiveLimits({ roles, sources, maxJobs, masked }: WireRights): string[] {
+  const submits = (masked?.roles ?? roles).some((role) => role !== "read" && role !== "metrics");
   const covered = sources.filter((entry) => entry.includes(":") && sources.includes(sourceOfEntry(entry)));
   return [
     ...(maxJobs === undefined || submits ? [] : ["the job limit has no effect without the role submit"]),

@@ -9,6 +9,7 @@
  */
 
 import type { NodePrincipal, Role, UserPrincipal } from "../../credentials/certificates.js";
+import { type Mask, masksOf } from "../../job/masks.js";
 import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
 import type { JobStatus } from "../../job/status.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
@@ -112,7 +113,8 @@ export const AUDITED: ReadonlySet<string> = new Set([
 ]);
 
 /** The properties of a job that determine who may access it. */
-export type OwnedJob = Pick<JobStatus, "submitter" | "sources" | "reach" | "isForAdmins">;
+export type OwnedJob = Pick<JobStatus, "submitter" | "sources" | "reach" | "isForAdmins"> &
+  Partial<Pick<JobStatus, "format">>;
 
 /** A caller's permissions for one call. */
 export class Permit {
@@ -140,6 +142,11 @@ export class Permit {
     return this.#caller.kind === "user" ? this.#caller.maxJobs : undefined;
   }
 
+  /** The mask in the caller's certificate. */
+  get mask(): Mask | undefined {
+    return this.#caller.kind === "user" ? this.#caller.mask : undefined;
+  }
+
   /** Whether the caller may submit user code. */
   get allowsCode(): boolean {
     return this.#caller.kind === "local" || (this.#caller.kind === "user" && this.#caller.roles.includes("code"));
@@ -154,9 +161,11 @@ export class Permit {
     return this.#scopes.has("all");
   }
 
-  allowsJob({ submitter, sources, reach = sources, isForAdmins }: OwnedJob): boolean {
+  allowsJob({ submitter, sources, reach = sources, isForAdmins, format }: OwnedJob): boolean {
     if (this.allowsAllJobs) return true;
     if (isForAdmins === true) return false;
+    // Even a job with --mask may have an original value in its query.
+    if (this.mask !== undefined && masksOf(format)?.enforced !== this.mask) return false;
     const isOwn = this.#scopes.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
     // Owning a job is not enough, because the name may have had wider rights before.
     return (isOwn || this.#scopes.has("own-sources")) && isWithinRights(reach, this.sources);

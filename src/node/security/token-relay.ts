@@ -32,6 +32,8 @@ interface RelayMessage {
   readonly by?: Redeemer;
   /** Without it, the previous release refuses to redeem a token for part of a source. */
   readonly canLimit?: boolean;
+  /** The previous release lacks it, and would issue a certificate without the mask. */
+  readonly canMask?: boolean;
   readonly outcome?: Outcome;
 }
 
@@ -88,14 +90,14 @@ export class TokenRelay {
         cancelTimer();
         resolve(outcome);
       });
-      this.#channel?.send(to, { number, redemption, by, canLimit: true });
+      this.#channel?.send(to, { number, redemption, by, canLimit: true, canMask: true });
     }).finally(() => this.#pending.delete(number));
   }
 
-  #onMessage(from: NodeId, { number, redemption, by, outcome }: Partial<RelayMessage>): void {
+  #onMessage(from: NodeId, { number, redemption, by, outcome, canMask }: Partial<RelayMessage>): void {
     if (number === undefined) return;
     if (outcome) this.#pending.get(number)?.(typeof outcome === "string" ? outcome : grantOf(outcome));
     else if (redemption && by)
-      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by) });
+      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by, canMask === true) });
   }
 }

@@ -7,6 +7,7 @@ import { indexNeedlesOf } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import type { ScanHeader } from "../../job/manifest.js";
 import type { ManifestListing } from "../../job/manifest-entry.js";
+import { usesIndexes } from "../../job/request.js";
 import { computes } from "../../job/revisions.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import { isRepeated } from "../../planner/choose-spans.js";
@@ -109,7 +110,7 @@ export class OwnTask {
     const { lists } = this.#ports;
     const held = lists.get(list.entry, header.request.submitter);
     const needles =
-      header.request.ignoresIndexes || hasClauses(list.entry)
+      !usesIndexes(header.request) || hasClauses(list.entry)
         ? undefined
         : orElse(() => indexNeedlesOf(plan.map, scannedFormats({ ...header, files: [] })), undefined);
     if (held === undefined) done("unscanned");

@@ -1,6 +1,7 @@
 /** Resolves the inputs of a local query: its arguments, or the files that its FROM clauses name. */
 
 import { sourcesOfQuery, tablesOfQuery } from "../../engine/front/sql.js";
+import { onlyMasks } from "../../job/masks.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
 import { hasTime, isLog } from "../../sources/model/format-fields.js";
@@ -78,7 +79,7 @@ async function inspectJoined(query: LocalQuery, options: InspectionOptions) {
   for (const from of also.length === 0 ? tablesOfQuery(sql) : []) {
     // Anything but a journal may be a table, to which the time range does not apply.
     const extent = isJournalName(from) ? options.extent : undefined;
-    const files = await inspectInputs([from], { ...options, format: undefined, extent });
+    const files = await inspectInputs([from], { ...options, format: onlyMasks(options.format), extent });
     const bytes = files.reduce((sum, { size = 0, encoding }) => sum + size * (encoding ? COMPRESSION_RATIO : 1), 0);
     const formats = [...new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)))];
     // Only an input gets notes, and keeps bytes that are not UTF-8.

@@ -11,6 +11,7 @@ import {
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   LISTINGS,
+  MASKS,
   MICROSECOND_RANGE,
   type Revisions,
 } from "../../job/revisions.js";
@@ -54,6 +55,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   LISTINGS,
   ...Object.keys(SETTLED_IN_JOBS),
   LIMITED_RIGHTS,
+  MASKS,
   STORED_VIEW_FEATURE,
   RELEASE_REVISION,
 ]);

@@ -6,6 +6,7 @@ import { previousFormatString, shortName } from "../../engine/front/formats.js";
 import { SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
+import { masksOf, withoutMasks } from "../../job/masks.js";
 import { RELEASE_REVISION } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import {
@@ -15,6 +16,7 @@ import {
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
+  MASKS,
   MICROSECOND_RANGE,
   type Revisions,
   type Semantics,
@@ -38,7 +40,7 @@ export function requestRevisions(
   formats: Iterable<string>,
   members: readonly Member[],
 ): Revisions {
-  const texts = new Set([...formats, ...(request.format === undefined ? [] : [request.format])]);
+  const texts = new Set([...formats, ...[withoutMasks(request.format) ?? []].flat()]);
   const queries = [request.sql, ...(request.also ?? [])];
   const candidates = new Set([
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
@@ -48,6 +50,7 @@ export function requestRevisions(
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(request.dropsHolders && request.allowIncomplete ? [DROPPED_HOLDERS] : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
+    ...(masksOf(request.format) === undefined ? [] : [MASKS]),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));

@@ -4,6 +4,7 @@
  */
 
 import type { Encoding } from "../../job/manifest.js";
+import type { ScanMask } from "../../job/masks.js";
 import type { Locator } from "../../ports/executor.js";
 import type { FileVersion, Snapshot } from "./file-state.js";
 import type { InputError } from "./input-error.js";
@@ -70,6 +71,8 @@ export interface SampledFormat {
   readonly offsetMinutes?: number;
   /** See `ManifestFile.doubts`. */
   readonly doubts?: readonly string[];
+  /** Set if the sample was masked, as any further samples must be. */
+  readonly mask?: ScanMask;
 }
 
 /** A log that is ready to be scanned. Its properties may be getters, so copy it with {@link copyOf}. */

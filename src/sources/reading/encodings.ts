@@ -3,6 +3,7 @@
 import { constants, gunzipSync } from "node:zlib";
 import { type DeclaredColumn, isDetected, parseSpec } from "../../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../../job/manifest.js";
+import { withoutMasks } from "../../job/masks.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
@@ -49,7 +50,7 @@ const SAMPLING = { isBeingWritten: true };
 /** JSON documents are converted to JSON lines, unless `--format` names a format other than JSON. */
 export function readsJson(format: string | undefined): boolean {
   if (isDetected(format)) return true;
-  const { prefixes, base } = parseSpec(format ?? "");
+  const { prefixes, base } = parseSpec(withoutMasks(format) ?? "");
   const name = base.kind === "records" ? base.records.kind : base.kind === "named" ? base.name : undefined;
   return name === "json" && prefixes.every(({ kind }) => kind === "zone" || kind === "computed");
 }

@@ -17,6 +17,8 @@ import {
   unitDoubts,
   wholeCharactersOf,
 } from "../../engine/front/formats.js";
+import { maskSample, sampleMaskOf } from "../../engine/front/masking.js";
+import { withoutMasks } from "../../job/masks.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import type { SampledFormat } from "../model/source.js";
@@ -39,7 +41,9 @@ export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
   [Math.floor(size / 2), size - PART_BYTES].map((start) => ({ start, end: start + PART_BYTES }));
 
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
-export function formatOf(sample: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
+export function formatOf(original: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
+  const mask = sampleMaskOf(requested);
+  const sample = maskSample(original, mask);
   const { bytes, isWhole = false } = sample;
   const { result: format, blanks } = findingBlanks(() => resolveFormat(requested, sample).format);
   const hasInvalidUtf8 =
@@ -50,7 +54,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
     ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
     ...arrayDoubts(format, bytes),
     ...unitDoubts(format, sample),
-    ...(format === requested ? [] : templateDoubts(format, sample)),
+    ...(format === withoutMasks(requested) ? [] : templateDoubts(format, sample)),
     ...blankDoubtsOf(format, blanks),
   ];
   return {
@@ -58,6 +62,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
     ...(doubts.length > 0 && { doubts }),
     isEmpty: bytes.length === 0,
     isFullySampled: isWhole,
+    ...(mask && { mask }),
     hasInvalidUtf8,
     ...(offsetMinutes !== undefined && { offsetMinutes }),
   };

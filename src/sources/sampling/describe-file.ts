@@ -12,6 +12,8 @@ import {
   withDeclaredColumns,
   withoutFieldSets,
 } from "../../engine/front/formats.js";
+import { maskSample } from "../../engine/front/masking.js";
+import { withoutMasks } from "../../job/masks.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
@@ -101,11 +103,12 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   if (encoding !== undefined) {
     const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
     const detect: Detect = () => {
-      if (columns !== undefined && (isDetected(format) || withoutFieldSets(format) === "json")) {
+      if (columns !== undefined && (isDetected(format) || withoutFieldSets(withoutMasks(format)) === "json")) {
         const inferred = detectIn(sample, format, false);
         const declared = withDeclaredColumns(inferred.format, columns, inferred.isEmpty);
+        const shown = maskSample(sample, inferred.mask);
         const checked =
-          findsDoubts === false ? [] : [...doubtsOf(declared, sample), ...missedColumnDoubts(declared, bytes)];
+          findsDoubts === false ? [] : [...doubtsOf(declared, shown), ...missedColumnDoubts(declared, shown.bytes)];
         const found = inferred.isEmpty ? [NO_ROWS] : checked;
         const doubts = [...found, ...(inferred.doubts ?? [])];
         // A table has columns even without rows.

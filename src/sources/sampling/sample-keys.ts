@@ -12,6 +12,7 @@ import {
   withAllKeys,
   withColumns,
 } from "../../engine/front/formats.js";
+import { maskBytes } from "../../engine/front/masking.js";
 import { type ReadAt, readInto, readRange } from "../files/read-at.js";
 import type { InputFile, SampledFormat } from "../model/source.js";
 import { isOneShot, withReader } from "../reading/open-reader.js";
@@ -69,8 +70,14 @@ export function sampleKeys(input: InputFile, format: string, maxBytes: number, s
   // Another request would find little that the first sample did not.
   if (input.locator.object !== undefined && maxBytes <= SAMPLE_BYTES) return { format, isFullySampled };
   return withReader(input, (read) =>
-    readKeys(read, encoding === undefined ? size : undefined, format, maxBytes, searched),
+    readKeys(masking(read, input.mask), encoding === undefined ? size : undefined, format, maxBytes, searched),
   );
+}
+
+/** Each read is one block of the sample. */
+function masking(read: ReadAt, mask: InputFile["mask"]): ReadAt {
+  if (mask === undefined) return read;
+  return (target, position) => maskBytes(readRange(read, position, target.length), mask).copy(target);
 }
 
 /** `size` is undefined for an encoded file, which can only be read sequentially. */

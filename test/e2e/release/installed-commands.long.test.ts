@@ -202,6 +202,11 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     const { result } = JSON.parse((await running).stdout);
     expect(JSON.parse(result.content[0].text).logData.rows).toEqual([[300]]);
   },
+  secrets: async () => {
+    writeFileSync(join(home, "leak.log"), "password=abc\n");
+    expect(JSON.parse(await logmr("secrets", "leak.log"))).toMatchObject([{ kind: "secrets", count: 1 }]);
+    expect(await logmr("search", "password", "leak.log", "--mask", "secrets")).toContain("password=***");
+  },
   index: async () => {
     writeFileSync(join(home, "old.log.gz"), gzipSync("one line\n"));
     expect(await logmr("index", "old.log.gz")).toContain("Indexed 1 file.");

@@ -62,6 +62,10 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   demo: "writes and serves local files",
   mcp: "has the guards of the tools",
   run: [[["$CODE", "pods:"], /may not run user code/]],
+  secrets: [
+    [["pods:"], /^\[\]/],
+    [["pods:tr*/**"], NO_FILE],
+  ],
   index: "reads local files",
   detect: [[["pods:", "bucket:"], /shop_id/]],
   formats: "lists what is built in",

@@ -31,6 +31,7 @@ export interface Draft {
     readonly below?: number | undefined;
     readonly labels: Labels;
     readonly allowMissing?: AlertRule["allowMissing"];
+    readonly mask?: AlertRule["mask"];
   };
 }
 
@@ -82,6 +83,7 @@ export function draftOf(rule: AlertRule): Draft {
       below: above === undefined ? undefined : below,
       labels,
       allowMissing: rule.allowMissing,
+      mask: rule.mask,
     },
   };
 }
@@ -109,6 +111,7 @@ export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
     `for: ${draft.for}`,
     draft.keepFiringFor !== "0" && `keep_firing_for: ${draft.keepFiringFor}`,
     allowed !== undefined && `allow-missing: ${"percent" in allowed ? `${allowed.percent}%` : allowed.machines}`,
+    rest?.mask !== undefined && `mask: ${yamlOf(rest.mask)}`,
     notify.length > 0 && `notify: ${yamlOf(notify)}`,
     Object.keys(rest?.labels ?? {}).length > 0 && `labels: ${yamlOf(rest?.labels)}`,
     description.trim() !== "" && `description: ${yamlOf(description)}`,

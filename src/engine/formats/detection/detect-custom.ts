@@ -1,5 +1,6 @@
 /** Detection of user-defined formats. They are preferred, because their author knows the files. */
 
+import { masksOf, withMasks, withoutMasks } from "../../../job/masks.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
 import { splitZone, withZone } from "../definitions/modifiers.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
@@ -22,14 +23,15 @@ export function detectionAmong(requested: string): readonly string[] | undefined
 
 /** Whether a value of `--format` leaves the choice to detection. */
 export function isDetected(requested: string | undefined): boolean {
-  const text = withoutFieldSets(requested);
+  const text = withoutFieldSets(withoutMasks(requested));
   return text === undefined || detectionAmong(splitZone(text).format) !== undefined;
 }
 
 /** Adds a zone for timestamps that have none to a value of `--format`, unless that already has one. */
 export function requestInZone(requested: string | undefined, zone: string | undefined): string | undefined {
-  if (zone === undefined || splitZone(requested ?? "").zone !== undefined) return requested;
-  return withZone(requested ?? detectionRequest([]), zone);
+  const format = withoutMasks(requested);
+  if (zone === undefined || splitZone(format ?? "").zone !== undefined) return requested;
+  return withMasks(withZone(format ?? detectionRequest([]), zone), masksOf(requested));
 }
 
 /** A format string, and why it was chosen. */

@@ -1,5 +1,6 @@
 /** Detects a file's format from lines at its start, in its middle and at its end. */
 
+import { withoutMasks } from "../../../job/masks.js";
 import { hasMessageCode } from "../canonical/message-codes.js";
 import { directiveOf, withChanges } from "../definitions/changing-format.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
@@ -95,7 +96,7 @@ export function resolveFormat(
   sample: FormatSample,
 ): Pick<DetectedFormat, "format" | "reason"> {
   clearSampleCaches();
-  const requested = withoutFieldSets(given);
+  const requested = withoutFieldSets(withoutMasks(given));
   const { zone, format: text } = splitZone(requested ?? "");
   const custom = requested === undefined ? [] : detectionAmong(text);
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;

@@ -1,5 +1,6 @@
 /** Adds computed fields to a value of `--format`, and removes them. */
 
+import { masksOf, withMasks, withoutMasks } from "../../../job/masks.js";
 import type { FieldSet } from "./computed-fields.js";
 import { parseSpec, printSpec } from "./spec-syntax.js";
 
@@ -14,15 +15,17 @@ export function withFieldSets(requested: string, sets: readonly FieldSet[]): str
 export const fieldSetsOf = (requested: string | undefined): readonly FieldSet[] =>
   requested === undefined
     ? []
-    : parseSpec(requested).prefixes.flatMap((prefix) => (prefix.kind === "computed" ? prefix.sets : []));
+    : parseSpec(withoutMasks(requested) ?? "").prefixes.flatMap((prefix) =>
+        prefix.kind === "computed" ? prefix.sets : [],
+      );
 
 /** Returns the part of a value of `--format` that says how to read a file, or undefined for plain detection. */
 export function withoutFieldSets(requested: string | undefined): string | undefined {
   if (requested === undefined || fieldSetsOf(requested).length === 0) return requested;
-  const { prefixes: all, base } = parseSpec(requested);
+  const { prefixes: all, base } = parseSpec(withoutMasks(requested) ?? "");
   const prefixes = all.filter(({ kind }) => kind !== "computed");
   const isPlain = prefixes.length === 0 && base.kind === "detect" && base.custom.length === 0;
-  return isPlain ? undefined : printSpec({ prefixes, base });
+  return withMasks(isPlain ? undefined : printSpec({ prefixes, base }), masksOf(requested));
 }
 
 /** Returns the name of the custom format in a file's format string. */

@@ -1,6 +1,7 @@
 /** Encodings and digests: hexadecimal, Base64, percent-encoding, hashes and byte units. */
 
 import { hash } from "node:crypto";
+import { sensitiveKindsOf } from "../../masking/masker.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 import { DECODE_ESCAPES } from "./escapes.js";
@@ -66,6 +67,15 @@ function fromHex(text: string): string | null {
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 export const ENCODINGS: readonly ScalarFunction[] = [
+  documented(
+    [
+      "sensitive_kinds(text)",
+      "The kinds of [masks](masks.md) that match a string, separated by commas, or NULL.",
+      "sensitive_kinds('ann@example.com password=x')",
+      "secrets,emails",
+    ],
+    { ...stringFunction("sensitive_kinds", "string", sensitiveKindsOf), inKernels: true },
+  ),
   digest("md5", "900150983cd24fb0d6963f7d28e17f72"),
   digest("sha1", "a9993e364706816aba3e25717850c26c9cd0d89d"),
   digest("sha256", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"),

@@ -72,6 +72,7 @@ export * from "./string-builders";
 export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export { maskPatterns } from "./mask-patterns";
+export * from "./masking/mask-text";
 export { writeTemplates } from "./message-templates";
 export * from "./mathematics";
 export * from "./messages";

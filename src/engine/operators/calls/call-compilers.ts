@@ -11,6 +11,7 @@ import { LOOKUPS } from "./lookups.js";
 import { MATHEMATICS } from "./mathematics.js";
 import { NESTED } from "./nested.js";
 import { PATTERNS } from "./patterns.js";
+import { SENSITIVE } from "./sensitive.js";
 import { SUBSTRINGS } from "./substrings.js";
 import { TEXT } from "./text.js";
 import { TIME } from "./time.js";
@@ -32,6 +33,7 @@ const COMPILERS: ReadonlyMap<string, CallCompiler> = new Map(
     COUNTRIES,
     LOOKUPS,
     NESTED,
+    SENSITIVE,
   ].flatMap((group) => Object.entries(group)),
 );
 

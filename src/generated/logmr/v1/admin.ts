@@ -55,7 +55,18 @@ export interface UserGrant {
     | number
     | undefined;
   /** Lets the certificate renew itself until this many milliseconds after the sign-in. It must exceed valid_ms. */
-  renewForMs?: bigint | undefined;
+  renewForMs?:
+    | bigint
+    | undefined;
+  /** Set instead of roles, so that a node that cannot mask grants nothing. */
+  masked?: MaskedRoles | undefined;
+}
+
+/** Roles whose holder sees only masked logs. They cannot include admin or code. */
+export interface MaskedRoles {
+  roles: string[];
+  /** As for --mask, such as "secrets,emails". */
+  mask: string;
 }
 
 export interface CreateTokenResponse {
@@ -154,6 +165,7 @@ export interface SsoGroup {
   roles: string[];
   sources: string[];
   maxJobs?: number | undefined;
+  masked?: MaskedRoles | undefined;
 }
 
 function createBaseCreateTokenRequest(): CreateTokenRequest {
@@ -239,7 +251,15 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
 };
 
 function createBaseUserGrant(): UserGrant {
-  return { name: "", roles: [], sources: [], validMs: undefined, maxJobs: undefined, renewForMs: undefined };
+  return {
+    name: "",
+    roles: [],
+    sources: [],
+    validMs: undefined,
+    maxJobs: undefined,
+    renewForMs: undefined,
+    masked: undefined,
+  };
 }
 
 export const UserGrant: MessageFns<UserGrant> = {
@@ -267,6 +287,9 @@ export const UserGrant: MessageFns<UserGrant> = {
         throw new globalThis.Error("value provided for field message.renewForMs of type int64 too large");
       }
       writer.uint32(48).int64(message.renewForMs);
+    }
+    if (message.masked !== undefined) {
+      MaskedRoles.encode(message.masked, writer.uint32(322).fork()).join();
     }
     return writer;
   },
@@ -330,6 +353,71 @@ export const UserGrant: MessageFns<UserGrant> = {
             }
 
             message.renewForMs = reader.int64() as bigint;
+            continue;
+          }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.masked = MaskedRoles.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMaskedRoles(): MaskedRoles {
+  return { roles: [], mask: "" };
+}
+
+export const MaskedRoles: MessageFns<MaskedRoles> = {
+  encode(message: MaskedRoles, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.roles) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.mask !== "") {
+      writer.uint32(18).string(message.mask);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MaskedRoles {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMaskedRoles();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.roles.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.mask = reader.string();
             continue;
           }
         }
@@ -1094,7 +1182,7 @@ export const SsoSettings: MessageFns<SsoSettings> = {
 };
 
 function createBaseSsoGroup(): SsoGroup {
-  return { group: undefined, address: undefined, roles: [], sources: [], maxJobs: undefined };
+  return { group: undefined, address: undefined, roles: [], sources: [], maxJobs: undefined, masked: undefined };
 }
 
 export const SsoGroup: MessageFns<SsoGroup> = {
@@ -1113,6 +1201,9 @@ export const SsoGroup: MessageFns<SsoGroup> = {
     }
     if (message.maxJobs !== undefined) {
       writer.uint32(40).int32(message.maxJobs);
+    }
+    if (message.masked !== undefined) {
+      MaskedRoles.encode(message.masked, writer.uint32(322).fork()).join();
     }
     return writer;
   },
@@ -1168,6 +1259,14 @@ export const SsoGroup: MessageFns<SsoGroup> = {
             }
 
             message.maxJobs = reader.int32();
+            continue;
+          }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.masked = MaskedRoles.decode(reader, reader.uint32());
             continue;
           }
         }

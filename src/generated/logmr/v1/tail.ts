@@ -81,7 +81,11 @@ export interface FilePosition {
   lastCrc32: number;
   isIgnored: boolean;
   /** In a starting position: the file has batches of records, as in OTLP, so the offsets of its records are not those of the file. */
-  hasBatches?: boolean | undefined;
+  hasBatches?:
+    | boolean
+    | undefined;
+  /** For a masked user: the whole position, which only nodes can read. The checksums above are then 0. */
+  encrypted?: Buffer | undefined;
 }
 
 export interface FollowResponse {
@@ -463,6 +467,7 @@ function createBaseFilePosition(): FilePosition {
     lastCrc32: 0,
     isIgnored: false,
     hasBatches: undefined,
+    encrypted: undefined,
   };
 }
 
@@ -503,6 +508,9 @@ export const FilePosition: MessageFns<FilePosition> = {
     }
     if (message.hasBatches !== undefined) {
       writer.uint32(88).bool(message.hasBatches);
+    }
+    if (message.encrypted !== undefined) {
+      writer.uint32(322).bytes(message.encrypted);
     }
     return writer;
   },
@@ -606,6 +614,14 @@ export const FilePosition: MessageFns<FilePosition> = {
             }
 
             message.hasBatches = reader.bool();
+            continue;
+          }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.encrypted = Buffer.from(reader.bytes());
             continue;
           }
         }

@@ -130,7 +130,7 @@ async function respond(
     end(200, `${JSON.stringify(scrapeTargets(serving.node.view()))}\n`, "application/json");
   } else if (path === "/metrics") {
     const { metrics } = serving;
-    end(200, await metrics.text(permit.sources), metrics.contentType);
+    end(200, await metrics.text(permit.sources, permit.mask), metrics.contentType);
   } else end(404, NOT_FOUND);
 }
 

@@ -10,6 +10,7 @@ import { type DiskSpace, freeShareOf } from "../../../base/disk-space.js";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { EXPIRY_WARNING_MS } from "../../../credentials/expiry.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
+import type { Mask } from "../../../job/masks.js";
 import { JOB_STATES } from "../../../job/status.js";
 import { includesSource, type Sources } from "../../../job/submitter.js";
 import type { KeptCatalog } from "../../../keep/kept-catalog.js";
@@ -174,10 +175,11 @@ export class NodeMetrics {
   }
 
   /** Returns the metrics in the Prometheus text format, with those of the permitted sources and their alert rules. */
-  async text(permitted: Sources = "all"): Promise<string> {
-    const rules = alertMetrics(this.#alerts?.states(permitted) ?? []);
+  async text(permitted: Sources = "all", mask?: Mask): Promise<string> {
+    const rules = alertMetrics(this.#alerts?.states(permitted, mask) ?? []);
     const statuses = (this.#kept?.statuses ?? []).filter(({ source }) => includesSource(permitted, source));
-    const fromLogs = this.#fromLogs?.scrape(permitted) ?? [];
+    // Their labels and values come from the original text.
+    const fromLogs = mask === undefined ? (this.#fromLogs?.scrape(permitted) ?? []) : [];
     const registries = [
       this.#registry,
       rules,

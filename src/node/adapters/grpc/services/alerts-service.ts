@@ -48,7 +48,7 @@ export function alertsService(alerts: ServedAlerts, gate: Gate): AlertsServer {
     listRules: (call) =>
       writeAll(
         call,
-        alerts.list(gate.permit(call).sources).values(),
+        alerts.list(gate.permit(call).sources, gate.permit(call).mask).values(),
         (rule) => {
           const { name, state, value, since } = rule;
           return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };

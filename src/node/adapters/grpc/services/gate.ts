@@ -24,6 +24,7 @@ import {
   type PeerCertificate,
   REVOKED_TEXT,
 } from "../../../security/callers.js";
+import { enforceMasks } from "../../../security/enforce-masks.js";
 import { type Access, accessesOf } from "../../../security/request-rules.js";
 import { type Caller, type Permit, permitFor } from "../../../security/rights.js";
 import type { Trust } from "../../../security/trust.js";
@@ -45,6 +46,8 @@ export class Gate {
   /** In-flight calls by user name, so that a revocation can abort them. */
   readonly #open = new Map<string, Set<AbortableCall>>();
   #node: GatedNode | undefined;
+  /** The node's credentials, also on the admin socket. */
+  #trust: Trust | undefined;
 
   /** The audit interceptor comes first, so that it sees denied calls. */
   readonly interceptors: ServerInterceptor[];
@@ -63,7 +66,8 @@ export class Gate {
   }
 
   /** Supplies the node whose sources and jobs the requests name. Until then, such requests are refused. */
-  guard(node: GatedNode): void {
+  guard(node: GatedNode, trust?: Trust): void {
+    this.#trust = trust;
     this.#node = node;
   }
 
@@ -111,7 +115,9 @@ export class Gate {
             withPermit((current) => {
               // Nodes and the node's own user may read everything.
               const accesses = current.submitter === undefined ? [] : accessesOf(path, request);
-              const [refused] = accesses.flatMap((access) => this.#refusalFor(access, current) ?? []);
+              const [refused = this.#applyMasks(path, request, current)] = accesses.flatMap(
+                (access) => this.#refusalFor(access, current) ?? [],
+              );
               jobId ??= accesses.find((access) => access.kind === "job")?.id;
               if (refused === undefined) pass(request);
               else call.sendStatus(refused);
@@ -160,6 +166,18 @@ export class Gate {
     const node = this.#node;
     const refused = readRefusal({ ...access.query, submitter }, () => sourceNames(node.view()));
     return refused && submitRefusal(refused);
+  }
+
+  #applyMasks(path: string, request: object, { mask: enforced }: Permit): Refusal | undefined {
+    const refused = enforceMasks(path, request, {
+      enforced,
+      trust: this.#trust,
+      members: () => this.#node?.view().members ?? [],
+    });
+    if (refused === undefined) return undefined;
+    return refused.code === "invalid"
+      ? refusal(status.INVALID_ARGUMENT, refused.message, { reason: "INVALID_ARGUMENT" })
+      : denied(refused.message);
   }
 
   #permitOf(call: Call, path: string): Permit | Refusal {

@@ -97,7 +97,7 @@ export async function openGrpcServer(
 
 /** Adds the services that clients call. */
 export function addNodeServices(server: Server, gate: Gate, served: ServedNode): void {
-  gate.guard(served.node);
+  gate.guard(served.node, served.tails.trust);
   server.addService(JobsService, { ...jobsService(served.node, gate), query: queryHandler(served.small, gate) });
   server.addService(ClusterService, clusterService(served, gate));
   server.addService(TailService, tailService(served.node, served.tails, gate));

@@ -29,6 +29,7 @@ import type { NodeService } from "../../../node-service.js";
 import type { Trust } from "../../../security/trust.js";
 import type { Dialer } from "../peers/dialer.js";
 import type { Gate } from "./gate.js";
+import { hidePositions, restorePositions } from "./opaque-positions.js";
 
 export interface ServedTails {
   readonly feeds: NodeFeeds;
@@ -135,14 +136,15 @@ async function serveTail(
 ): Promise<Refusal | undefined> {
   const permit = gate.permit(call);
   const { submitter } = permit;
-  const request = await readRequest(call, signal);
+  const secret = permit.mask === undefined ? undefined : served.trust?.file.issuerKey;
+  const request = await readRequest(call, signal, secret);
   if ("details" in request) return request;
   const refused = checkRequest(request, node, submitter);
   if (refused !== undefined) return refused;
   const tail = new ClusterTail(request, {
     view: () => node.view(),
     allowsSource: (source) => permit.allowsSource(source),
-    send,
+    send: secret === undefined ? send : (response) => send(hidePositions(response, secret)),
     follow: (holder, feed, stop) =>
       holder.id === node.view().self
         ? served.feeds.follow(feed, submitter?.sources ?? "all", stop)
@@ -157,7 +159,12 @@ async function serveTail(
   return undefined;
 }
 
-function readRequest(call: FollowCall, ended: AbortSignal): Promise<ClusterTailRequest | Refusal> {
+/** `secret` is set if the positions are encrypted. */
+function readRequest(
+  call: FollowCall,
+  ended: AbortSignal,
+  secret: string | undefined,
+): Promise<ClusterTailRequest | Refusal> {
   const cursors = new Cursors();
   let first: FollowRequest | undefined;
   let positions = 0;
@@ -166,7 +173,11 @@ function readRequest(call: FollowCall, ended: AbortSignal): Promise<ClusterTailR
       first ??= message;
       positions += 1 + (message.cursor?.positions.length ?? 0);
       if (positions > MAX_POSITIONS) resolve(invalid(`a tail can resume at most ${MAX_POSITIONS} files`));
-      else if (message.cursor !== undefined) cursors.apply(message.cursor);
+      else if (message.cursor !== undefined) {
+        const cursor = secret === undefined ? message.cursor : restorePositions(message.cursor, secret);
+        if (cursor === undefined) resolve(invalid("a position is not from this tail; start the tail again"));
+        else cursors.apply(cursor);
+      }
     });
     const finish = (): void =>
       resolve(first?.query ? { query: first.query, ageMs: first.ageMs, cursors } : invalid("the request has no query"));

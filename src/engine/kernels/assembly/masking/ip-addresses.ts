@@ -1,0 +1,169 @@
+/** Replaces public IP addresses with other public addresses of the same length. */
+
+import { isDigit, isHex, isLetter } from "../ascii";
+import {
+  byteAt, COLON, digitsEnd, DOT, hasWord, hexValue, inRange, isAlphanumeric, isLower, isNameByte, isUpper, SLASH, splat,
+  ZERO,
+} from "./characters";
+import { directTarget, hexDigit, replace, textEnd, textStart } from "./decoded-text";
+import { permute, setSymbol, symbolAt } from "./pseudonyms";
+import { CACHE_BITS, MaskSettings } from "./settings";
+
+const MAX_PRODUCT_BYTES: usize = 32;
+const MAX_V6_BYTES: usize = 39;
+const MIN_UNUSUAL_V6_BYTES: usize = 20;
+
+/** False for private, shared, loopback, link-local, multicast and reserved addresses (RFC 6890). */
+function isPublic(first: u32, second: u32): bool {
+  if (first == 0 || first == 10 || first == 127 || first >= 224) return false;
+  if (first == 172) return second - 16 >= 16;
+  if (first == 100) return second - 64 >= 64;
+  return !(first == 192 && second == 168) && !(first == 169 && second == 254);
+}
+
+/** The smallest octet with as many digits. */
+function baseOf(octet: u32): u32 {
+  return octet < 10 ? 0 : octet < 100 ? 10 : 100;
+}
+
+/** Recognizes `Chrome/120.0.0.0` and `rv:1.9.0.1`, but not Java's `host/8.8.8.8:53` or Squid's `DIRECT/8.8.8.8`. */
+function isVersion(start: usize, end: usize): bool {
+  if (!isAlphanumeric(byteAt(start - 2))) return false;
+  if (hasWord(start - 4, " rv:") || hasWord(start - 8, "version ") || hasWord(start - 8, "version=")) return true;
+  if (byteAt(start - 1) != SLASH || byteAt(end) == COLON) return false;
+  let name = start - 1;
+  let hasLower = false;
+  for (; start - name < MAX_PRODUCT_BYTES && isNameByte(byteAt(name - 1)); name--) {
+    if (isLower(byteAt(name - 1))) hasLower = true;
+  }
+  return isUpper(byteAt(name)) && byteAt(name - 1) != SLASH && (hasLower || start - name <= 4);
+}
+
+/** The first octet is the lowest byte. */
+function pseudonymOf(settings: MaskSettings, address: u32): u32 {
+  let bases: u32 = 0;
+  for (let index: u32 = 0; index < 4; index++) {
+    const octet = (address >> (index << 3)) & 255;
+    const base = baseOf(octet);
+    bases |= base << (index << 3);
+    setSymbol(index, octet - base, base == 0 ? 10 : base == 10 ? 90 : 156);
+  }
+  // Cycle walking restricts the permutation to the public addresses.
+  do {
+    permute(settings, 4);
+    address = bases + (symbolAt(0) | (symbolAt(1) << 8) | (symbolAt(2) << 16) | (symbolAt(3) << 24));
+  } while (!isPublic(address & 255, (address >> 8) & 255));
+  return address;
+}
+
+function maskV4(settings: MaskSettings, start: usize): void {
+  if (isLetter(byteAt(start - 1)) || (byteAt(start - 1) == DOT && isDigit(byteAt(start - 2)))) return;
+  let address: u32 = 0;
+  let at = start;
+  for (let index: u32 = 0; index < 4; index++) {
+    if (index > 0 && byteAt(at++) != DOT) return;
+    const first = at;
+    let octet: u32 = 0;
+    for (; isDigit(byteAt(at)) && at < first + 4; at++) octet = octet * 10 + byteAt(at) - ZERO;
+    if (at == first || octet > 255 || (byteAt(first) == ZERO && at > first + 1)) return;
+    address |= octet << (index << 3);
+  }
+  // A fifth number is a port, as tcpdump writes it. More make an object identifier.
+  const portEnd = byteAt(at) == DOT ? digitsEnd(at + 1) : at;
+  if (isLetter(byteAt(at)) || (portEnd > at + 1 && byteAt(portEnd) == DOT && isDigit(byteAt(portEnd + 1)))) return;
+  if (!isPublic(address & 255, (address >> 8) & 255) || isVersion(start, at)) return;
+  const slot = settings.cache + (usize((address * 0x9e3779b1) >> (32 - CACHE_BITS)) << 3);
+  if (load<u32>(slot) != address) store<u64>(slot, u64(address) | (u64(pseudonymOf(settings, address)) << 32));
+  const target = directTarget(start, at);
+  for (let index = 3; index >= 0; index--, at--) {
+    let octet = byteAt(slot + 4 + index);
+    do {
+      const tens = (octet * 205) >> 11;
+      if (target == 0) replace(--at, ZERO + octet - 10 * tens);
+      else store<u8>(target + (--at - start), ZERO + octet - 10 * tens);
+      octet = tens;
+    } while (octet != 0);
+  }
+}
+
+/** Returns the end of an IPv6 address, or 0. */
+function v6End(start: usize): usize {
+  let hasGap = false;
+  let at = start;
+  for (let groups = 1; groups <= 8; groups++) {
+    const first = at;
+    while (isHex(byteAt(at))) at++;
+    if (at == first || at > first + 4 || isLetter(byteAt(at))) return hasGap ? first : 0;
+    if (groups == 8 || byteAt(at) != COLON) return hasGap || groups == 8 ? at : 0;
+    if (byteAt(++at) == COLON && !hasGap) {
+      hasGap = true;
+      at++;
+    }
+  }
+  return 0;
+}
+
+/** Returns the start of the groups that precede a colon. */
+function v6Start(colon: usize): usize {
+  let start = colon;
+  for (let end = colon; byteAt(end) == COLON && colon - end < MAX_V6_BYTES; end = start - 1) {
+    let at = end;
+    while (end - at < 4 && isHex(byteAt(at - 1))) at--;
+    if (at == end || isAlphanumeric(byteAt(at - 1))) break;
+    start = at;
+  }
+  return start;
+}
+
+/** Masks the address around a colon, and returns its end. It keeps its first digit and the leading zeros of its groups. */
+function maskV6(settings: MaskSettings, colon: usize): usize {
+  const start = v6Start(colon);
+  const end = v6End(start);
+  const first = byteAt(start) | 0x20;
+  const isFullGroup = byteAt(start + 4) == COLON && isHex(byteAt(start + 2)) && isHex(byteAt(start + 3));
+  const isLocal = first == ZERO || (isFullGroup && first == 0x66 && (byteAt(start + 1) | 0x20) >= 0x63);
+  // Outside 2000::/3, a short address is more likely a name in C++.
+  if (end == 0 || isLocal || (end - start < MIN_UNUSUAL_V6_BYTES && !(isFullGroup && (first | 1) == 0x33))) return end;
+  for (let pass = 0; pass < 2; pass++) {
+    let count: u32 = 0;
+    let isLeading: u32 = 0;
+    for (let at = start + 1; at < end; at++) {
+      const byte = byteAt(at);
+      if (byte == COLON) isLeading = 1;
+      else if (byte != ZERO || isLeading == 0) {
+        if (pass == 0) setSymbol(count++, hexValue(byte) - isLeading, 16 - isLeading);
+        else replace(at, hexDigit(symbolAt(count++) + isLeading));
+        isLeading = 0;
+      }
+    }
+    if (pass == 0) permute(settings, count);
+  }
+  return end;
+}
+
+/** A candidate starts a run of seven digits and dots, or is a colon before a group that no time of day has. */
+export function maskIpAddresses(settings: MaskSettings): void {
+  const digitShift = splat(0x80 - ZERO), digitLimit = splat(0x80 + 10), dot = splat(DOT), colon = splat(COLON);
+  const end = textEnd;
+  let next: usize = 0;
+  // One bit for each of the 64 bytes before `at`.
+  let digits: u64 = 0, dots: u64 = 0, colons: u64 = 0;
+  for (let at = textStart; at < end + 15; ) {
+    for (const stop = at + 48; at < stop; at += 16) {
+      const bytes = v128.load(at);
+      digits = (digits >> 16) | (u64(i8x16.bitmask(inRange(bytes, digitShift, digitLimit))) << 48);
+      dots = (dots >> 16) | (u64(i8x16.bitmask(i8x16.eq(bytes, dot))) << 48);
+      colons = (colons >> 16) | (u64(i8x16.bitmask(i8x16.eq(bytes, colon))) << 48);
+    }
+    let runs = digits | dots;
+    runs &= runs >> 1;
+    runs &= runs >> 2;
+    const dotted = runs & (runs >> 3) & ((dots >> 1) | (dots >> 2) | (dots >> 3));
+    const grouped = colons & ((colons >> 1) | (colons >> 4) | (colons >> 5));
+    for (let starts = ((digits & ~(digits << 1) & dotted) | grouped) & 0x1fffffffffffe; starts != 0; starts &= starts - 1) {
+      const start = at - 64 + usize(ctz(starts));
+      if (byteAt(start) != COLON) maskV4(settings, start);
+      else if (start >= next) next = maskV6(settings, start);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/** Notes on how masks affect a query. They depend only on the request and on the names of columns. */
+
+import { logList } from "../base/log-names.js";
+import { formatByName, keyedSpecOf } from "../engine/front/formats.js";
+import { isMaskable, sampleMaskOf } from "../engine/front/masking.js";
+import { tokenize } from "../engine/front/sql.js";
+import { hasPseudonyms, kindsOfMask, masksOf, type ScanMask } from "../job/masks.js";
+import { type Note, noteOf } from "../job/note.js";
+import type { JobRequest } from "../job/request.js";
+
+const NETWORK_FUNCTIONS: ReadonlySet<string> = new Set(["country", "ip_in_network", "ip_prefix"]);
+
+/** Returns the columns whose values would be masked if their names were next to them. */
+function exposedColumns(format: string, mask: ScanMask): readonly string[] {
+  if (keyedSpecOf(format) !== undefined || /\b(?:xml|ltsv):|\b(?:embedded|pairs)\(/.test(format)) return [];
+  return formatByName(format).fields.flatMap(({ name, isHidden }) =>
+    !isHidden && isMaskable(`${name}=x`, mask) ? name : [],
+  );
+}
+
+/** `filesIn` returns the names of the files that have a format. */
+export function maskNotes(
+  request: Pick<JobRequest, "sql" | "also" | "format">,
+  formats: readonly string[],
+  filesIn: (format: string) => readonly string[],
+): readonly Note[] {
+  const mask = sampleMaskOf(request.format);
+  if (mask === undefined) return [];
+  const kinds = mask.layers.flatMap(kindsOfMask);
+  const tokens = [request.sql, ...(request.also ?? [])].flatMap((sql) => tokenize(sql));
+  const notes = [noteOf("masked", `These values are masked: ${kinds.join(", ")}.`, [], { kinds: kinds.join() })];
+  if (hasPseudonyms(masksOf(request.format)))
+    notes.push(
+      noteOf(
+        "pseudonyms",
+        "Masked addresses are fictitious, and may belong to someone else. Do not contact or block them.",
+      ),
+    );
+  if (
+    kinds.includes("ips") &&
+    tokens.some(({ text }, at) => NETWORK_FUNCTIONS.has(text.toLowerCase()) && tokens[at + 1]?.text === "(")
+  )
+    notes.push(
+      noteOf("masked-networks", "Public IP addresses are pseudonyms, so their countries and networks are meaningless."),
+    );
+  // The wildcards of LIKE would read as percent-encoding.
+  if (tokens.some(({ kind, text }) => kind === "string" && isMaskable(text.replace(/^'|'$|%/g, " "), mask)))
+    notes.push(
+      noteOf(
+        "masked-literal",
+        "The query has a value of a masked kind. It can match a pseudonym, but not an original value.",
+      ),
+    );
+  for (const format of new Set(formats)) {
+    const columns = exposedColumns(format, mask).join(", ");
+    const files = columns === "" ? [] : filesIn(format);
+    if (files.length === 0) continue;
+    const text = `In ${logList(files)}, these columns are not masked, because their names are not next to their values: ${columns}.`;
+    notes.push(noteOf("unmasked-columns", text, files, { columns }));
+  }
+  return notes;
+}
