@@ -66,6 +66,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map([
   ["Networks of addresses.", "ip_prefix is ours"],
   ["An IPv4 client of a server that listens on IPv6.", "ip_prefix is ours"],
   ["Countries of addresses.", "country is ours"],
+  ["The kinds of sensitive values.", "sensitive_kinds is ours"],
   ["User agents.", "is_bot is ours"],
   ["Names of programs.", "ua_bot is ours"],
   ["Status classes.", "status_class is ours"],

@@ -26,10 +26,13 @@ writeFileSync(join(directory, "logmr/pseudonym.key"), KEY.toString("hex"));
 vi.stubEnv("XDG_CONFIG_HOME", directory);
 afterAll(() => removeDirectory(directory));
 
-const scenarios = Array.from({ length: 24 }, (_, number) => ({
-  number,
-  ...drawScenario(SEED, number, Date.now()),
-})).filter(({ storage }) => storage.logs < 20 && (storage.format !== "journal" || missingJournalTools() === ""));
+const drawn = Array.from({ length: 60 }, (_, number) => ({ number, ...drawScenario(SEED, number, Date.now()) })).filter(
+  ({ storage }) => storage.logs < 20 && (storage.format !== "journal" || missingJournalTools() === ""),
+);
+/** The first 20, and the first of each format. */
+const scenarios = drawn.filter(
+  ({ storage }, at) => at < 20 || at === drawn.findIndex((other) => other.storage.format === storage.format),
+);
 
 test.each(scenarios)(
   "Scenario $number: $storage.format, $storage.wrapper, $storage.rotation",
