@@ -11,6 +11,8 @@ import { root } from "./setup.mjs";
 import {
   copyProtos,
   LMDB,
+  libp2pEntry,
+  loadLibp2p,
   loadRedeeming,
   loadSplitBundles,
   MCP_SDK,
@@ -71,19 +73,22 @@ const product = {
   decoder: "src/sources/reading/decoder.ts",
   fetcher: "src/sources/objects/fetch-thread.ts",
   unxz: "src/sources/decoding/unxz-thread.ts",
+  inspector: "src/sources/catalog/inspector.ts",
   relay: "src/engine/code/relay-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };
-/** A node's service threads share `threads.js`, because `table` has 98% of the others' code. Each runs only its own modules. */
+/**
+ * These threads share `threads.js`, because `table` has nearly all of the others' code. The inspector has a smaller bundle of its
+ * own, because queries wait for it to start.
+ */
 const serviceThreads = {
   indexer: "src/sources/index/indexer-thread.ts",
-  inspector: "src/sources/catalog/inspector.ts",
   table: "src/node/table-thread.ts",
   "column-builder": "src/keep/columns/builder-thread.ts",
 };
 const threadLoaders = Object.entries(serviceThreads).map(([name, path]) => `"${name}": () => import("./${path}")`);
 /** The node is bundled because resolving libp2p's thousand modules takes almost a second. */
-const node = { ...commonJs, plugins: [loadSplitBundles, copyProtos] };
+const node = { ...commonJs, plugins: [loadSplitBundles, loadLibp2p, copyProtos] };
 
 /**
  * Keeps the names of top-level functions, classes and methods, and keeps lines short, for the stack traces in a node's log.
@@ -156,6 +161,7 @@ const built = await Promise.all([
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
   build(consolePage),
 ]);
+built.push(await build({ ...whole, lineLimit: 120, stdin: libp2pEntry(), outfile: "dist/bin/libp2p.js" }));
 for (const [name, file] of [
   ["report-page", "main.ts"],
   ["report-page", "page.css"],

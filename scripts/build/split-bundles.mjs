@@ -47,6 +47,30 @@ export const loadRedeeming = {
   },
 };
 
+const importedLibp2p = new Set();
+
+/** Makes the node and the code that redeems tokens share one copy of libp2p's packages, in `libp2p.js`. */
+export const loadLibp2p = {
+  name: "load-libp2p",
+  setup(build) {
+    build.onResolve({ filter: /^(?:libp2p$|@libp2p\/|@chainsafe\/libp2p-|@multiformats\/)/ }, ({ path }) => {
+      importedLibp2p.add(path);
+      return { path, namespace: "libp2p" };
+    });
+    build.onResolve({ filter: /^\.\/libp2p\.js$/, namespace: "libp2p" }, ({ path }) => ({ path, external: true }));
+    build.onLoad({ filter: /.*/, namespace: "libp2p" }, ({ path }) => ({
+      contents: `module.exports = require("./libp2p.js")["${path}"];`,
+    }));
+  },
+};
+
+/** Returns the entry point of `libp2p.js`, for esbuild's `stdin`. Call it after the builds that use {@link loadLibp2p}. */
+export function libp2pEntry() {
+  const lines = [...importedLibp2p].sort().map((name) => `export * as "${name}" from "${name}";`);
+  const polyfill = 'import "./src/transport/libp2p/with-resolvers.ts";';
+  return { contents: [polyfill, ...lines].join("\n"), resolveDir: root };
+}
+
 /** Omits all commands but `query` and `search`. The launcher never loads this bundle for the others. */
 export const onlyQueryCommands = {
   name: "only-query-commands",

@@ -11,7 +11,7 @@ const { Script } = require("node:vm");
 
 /** Every build empties `dist/scripts`. */
 const DIRECTORY = join(__dirname, "../../dist/scripts/code-caches");
-const BUNDLE = /\/dist\/(?:lmdb\/index|bin\/(?:logmr-node|grpc|threads|x509))\.js$/;
+const BUNDLE = /\/dist\/(?:lmdb\/index|bin\/(?:logmr-node|grpc|libp2p|threads|inspector|x509))\.js$/;
 /** By then, the common functions have been compiled. */
 const SAVE_AFTER_MS = 10_000;
 
