@@ -11,6 +11,8 @@ data-dir: /var/lib/logmr
 logs:
   - system=/var/log
 #  - nginx=/var/log/nginx
+# Docker's containers, which only root may read: see docs/guide/keep-logs.md.
+#  - docker=/var/lib/docker/containers
 # Enable the systemd journal if this machine has no syslog files. Queries can select units: FROM 'journal:ssh.service'
 #  - "journal=journal:"
 

@@ -88,7 +88,7 @@ export interface ReportedFile {
   readonly offsetMinutes?: number;
   /** What is missing or guessed in the canonical columns of the sample, such as `no-level`. It only causes notes. */
   readonly doubts?: readonly string[];
-  /** Set for the log of a pod whose node reads the Kubernetes API. */
+  /** Set for the log of a pod whose node reads the Kubernetes API, and for that of a Docker container. */
   readonly pod?: FilePod;
   /** Set for an encoded file whose text is empty, so that it has no format. It is still scanned, which verifies it. */
   readonly hasEmptyText?: boolean;

@@ -14,10 +14,12 @@ export interface PodPath {
   readonly key: string;
 }
 
-/** What the Kubernetes API says about a pod. */
+/** What the Kubernetes API says about a pod, or Docker about a container. */
 export interface PodMetadata {
   readonly workload: string;
   readonly labels: Readonly<Record<string, string>>;
+  /** Set for a Docker container. A value is empty if it is absent or unknown. */
+  readonly container?: Readonly<Record<"name" | "project" | "image", string>> | undefined;
 }
 
 /** `unknown` means that the log's node reads the Kubernetes API, but has no record of the pod. */
@@ -26,16 +28,20 @@ export type FilePod = PodMetadata | "unknown";
 /** The column `label.app` has the value of the label `app`. */
 export const LABEL_PREFIX = "label.";
 
-/** The fields of a plan that start with this have one value per file, which comes from the Kubernetes API. */
+/** The fields of a plan that start with this have one value per file, which comes from the Kubernetes API or from Docker. */
 export const POD_FIELD_PREFIX = "pod metadata ";
 
 export const isPodField = (name: string): boolean => name.startsWith(POD_FIELD_PREFIX);
 
-/** Returns the value of `workload` or of a label column, given its name or that of its field. A label may be in any case. */
+/** Returns the value of a pod column, given its name or that of its field. A label may be in any case. */
 export function podValue(pod: FilePod | undefined, name: string): string | null {
   if (pod === undefined || pod === "unknown") return null;
   const column = isPodField(name) ? name.slice(POD_FIELD_PREFIX.length) : name;
-  if (column === "workload") return pod.workload;
+  if (column === "workload") return pod.workload || null;
+  if (column === "container") return pod.container?.name || null;
+  if (column === "namespace") return pod.container?.project || null;
+  if (column === "image") return pod.container?.image || null;
+  if (column === "pod") return null;
   const [label, entries] = [column.slice(LABEL_PREFIX.length), Object.entries(pod.labels)];
   const exact = entries.find(([key]) => key === label);
   return (exact ?? entries.find(([key]) => key.toLowerCase() === label.toLowerCase()))?.[1] ?? null;

@@ -9,6 +9,7 @@ import type { OwnerSettings } from "./segments/segment-format.js";
 import type { SegmentStore } from "./stores/segment-store.js";
 import type { Copier, CopierContext } from "./streams/copier.js";
 import type { KeeperClock, SourceFiles, TextParser } from "./streams/keeper-ports.js";
+import type { StreamContainers } from "./streams/stream-containers.js";
 
 export interface KeeperOptions<Input extends Copier = Copier>
   extends Limits,
@@ -20,6 +21,7 @@ export interface KeeperOptions<Input extends Copier = Copier>
   readonly owner?: OwnerSettings;
   readonly clock: KeeperClock;
   readonly files: Pick<SourceFiles, "lastChangeMs" | "changedDirectories" | "watch" | "changes">;
+  readonly containers?: StreamContainers;
   readonly parser: TextParser;
   openCopier(context: CopierContext): Input;
   newStreamId(): string;

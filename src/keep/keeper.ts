@@ -360,6 +360,7 @@ export class Keeper<Input extends Copier = Copier> {
     const copied = this.#hasBacklog ? copy() : (this.#clock.urgently?.(copy) ?? copy());
     this.#commits.watermarkMs = (await copied) ?? this.#commits.watermarkMs;
     this.pods.applyTo(this.#table);
+    this.options.containers?.applyTo(this.#table, this.#clock.nowMs(), isUrgent);
     return !hasRoom();
   }
 

@@ -22,6 +22,7 @@ import type {
 import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
 import { urgently } from "../runtime/thread-turns.js";
+import { readContainer } from "../sources/files/container-config.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
 import { type KnownPods, PodTable } from "../sources/model/pod-table.js";
@@ -52,6 +53,7 @@ import { DirectoryStore } from "./stores/directory-store.js";
 import { nodeDirectory } from "./stores/segment-store.js";
 import { settingsOf, standInFilter, streamFilter } from "./stream-filters.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
+import { StreamContainers } from "./streams/stream-containers.js";
 import { engineParser } from "./streams/stream-format.js";
 import { COUNTERS, type RetentionDuty, type ThreadStart } from "./thread-protocol.js";
 
@@ -134,6 +136,7 @@ export class KeptSources {
             ...options,
             ...ports,
             files,
+            containers: new StreamContainers((path) => readContainer(`${input.directory}/${path}`)),
             openCopier: (context) => new SourceCopier(context, files, nextChange),
           }),
         );

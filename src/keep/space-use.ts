@@ -48,7 +48,11 @@ export async function usedSpaceOf(
     const readable = (units?.length ? units : [path]).find(matches);
     if (readable === undefined) return;
     const pods = scopeOfPath(path, pod?.workload);
-    const name = pods ? scopeName(pods) : units?.length ? readable : unrotatedPath(matches(log) ? log : path);
+    const name = pods
+      ? scopeName(pods)
+      : units?.length
+        ? readable
+        : pod?.container?.name || unrotatedPath(matches(log) ? log : path);
     for (const frame of frames) {
       sizes.set(name, (sizes.get(name) ?? 0) + frame.storedBytes);
       if ((frame.rule ?? SOURCE_RULE) === SOURCE_RULE)

@@ -15,9 +15,9 @@ import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/
 import { withoutMasks } from "../job/masks.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
-import { isPodColumn } from "../sources/model/pod-columns.js";
 import { computedNamesIn } from "./computed-fields.js";
 import { missedColumnNotes, missedColumnsIn } from "./missed-column-notes.js";
+import { isFileColumn } from "./query-containers.js";
 import type { QueryState } from "./query-state.js";
 
 /** The part of a query's state that its notes depend on. */
@@ -141,7 +141,7 @@ export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere:
     ...note(
       "mixed-formats",
       isDetected(request.format) && formats.some(isMixed) && readsOwnFields(request.sql, facts),
-      (format) => isMixed(format) && readsOwnFields(request.sql, facts, (name) => isPodColumn(format, name)),
+      (format) => isMixed(format) && readsOwnFields(request.sql, facts, (name) => isFileColumn(format, name)),
       { format: shortName(formats.find(isMixed) ?? "") },
     ),
   ];

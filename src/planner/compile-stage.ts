@@ -23,6 +23,7 @@ import { embeddedFieldColumns } from "./embedded-search.js";
 import { emptyColumnSearch } from "./empty-columns.js";
 import { withRecordKeys } from "./named-keys.js";
 import { nestedColumns } from "./nested-columns.js";
+import { withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
@@ -159,7 +160,11 @@ function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
         return applied.set.isTested === true || state.isExcerpt === true ? "null" : "mistake";
       },
     })),
-    fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],
+    fields: [
+      ...embeddedFieldColumns(state, formats),
+      ...nestedColumns(state, from, formats).columns,
+      ...withContainerColumns(files.fields, formats, state),
+    ],
   };
 }
 

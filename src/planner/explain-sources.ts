@@ -6,6 +6,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import { withoutMasks } from "../job/masks.js";
+import { containerIdOf, UNKNOWN_CONTAINER } from "../job/containers.js";
 import type { ResultTable } from "../job/result.js";
 import { chooseRunLevel, chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
 import { selectAccessLogs } from "./access-logs.js";
@@ -68,6 +69,7 @@ export function explainSources(
   // The list does not say which files are compressed, so a key search may be shown where a job would not need one.
   const traitsOf: QueryState["traitsOf"] = (file) => ({
     name: `${read[file]?.name}:${read[file]?.path}`,
+    pod: containerIdOf(read[file]?.path ?? "") === undefined ? undefined : UNKNOWN_CONTAINER,
     isEmpty: read[file]?.bytes === 0n,
     hasUnlistedKeys: keyedSpecOf(formats[file] ?? "plain") !== undefined,
   });

@@ -80,7 +80,12 @@ function kindOf(
       pod:
         pod === "unknown"
           ? pod
-          : { workload: "", labels: Object.fromEntries(Object.keys(pod.labels).map((name) => [name, ""])) },
+          : {
+              workload: "",
+              labels: Object.fromEntries(Object.keys(pod.labels).map((name) => [name, ""])),
+              // Planning needs only whether the name is known.
+              ...(pod.container && { container: { name: pod.container.name && "known", project: "", image: "" } }),
+            },
     }),
     ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
   };

@@ -17,6 +17,7 @@ import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { maskNotes } from "./mask-notes.js";
+import { containerNotes } from "./query-containers.js";
 import { podNotes } from "./query-pods.js";
 import { hasDeclaredColumns } from "./query-state.js";
 import { unitNotes } from "./unit-notes.js";
@@ -86,6 +87,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
     ),
     ...podNotes(state),
     ...maskNotes(request, state.formats, (format) => namesWhere(state, nameOf, (other) => other === format)),
+    ...containerNotes(state),
     ...hiddenPodColumnNotes(state, facts, nameOf),
     ...listed(
       "range-skips-table",

@@ -4,9 +4,10 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
-import { indexNeedlesOf } from "../engine/front/sql.js";
+import { fieldsOfMap, indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
-import { jobScope } from "../job/features.js";
+import { containerIdOf, containerOf } from "../job/containers.js";
+import { hasFeature, jobScope } from "../job/features.js";
 import {
   allFilesOf,
   type IndexedFiles,
@@ -19,7 +20,7 @@ import { fileCountOf, isFile, isListing, type ManifestEntry, pathOf } from "../j
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
 import { distinctNotes } from "../job/note.js";
-import { parsePodPath } from "../job/pods.js";
+import { isPodField, parsePodPath } from "../job/pods.js";
 import { INDEX_REVISIONS, LISTINGS } from "../job/revisions.js";
 import { storeNotes } from "../job/stored-notes.js";
 import { compileStage } from "./compile-stage.js";
@@ -157,6 +158,9 @@ export function jobPlanDigest(map: MapPlan, files: readonly ManifestEntry[], dra
       pod === undefined ? [] : canonicalJson([parsePodPath(path)?.key ?? null, pod]),
     ),
   );
+  if (hasFeature(jobScope(draft), "revisedFormats") && [...fieldsOfMap(map)].some(isPodField))
+    for (const { path, pod } of files.filter(isFile))
+      if (containerOf(pod)) pods.add(canonicalJson([containerIdOf(path) ?? null, pod]));
   const digest = pods.size === 0 ? mapPlanDigest(map) : digestOf(mapPlanDigest(map), [...pods].join());
   if (!hasRows && draft.request.seek === undefined) return digest;
   const names = files.map((file) => [file.source, file.node, pathOf(file), seekOffsetOf(draft, file)]);

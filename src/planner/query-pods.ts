@@ -2,6 +2,7 @@
 
 import { nameList } from "../base/name-list.js";
 import { columnNamesOf } from "../engine/front/sql.js";
+import { containerIdOf, containerOf } from "../job/containers.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type FilePod, LABEL_PREFIX, parsePodPath, podValue } from "../job/pods.js";
 import { podField, type QueryPods } from "../sources/model/pod-columns.js";
@@ -27,12 +28,12 @@ export function podColumnsOf(state: QueryState): QueryPods | undefined {
   return new Map(["workload", ...labelColumns].map((column) => [column, podField(column)]));
 }
 
-/** The keys are those of `PodPath`. */
+/** The keys are those of `PodPath`, or the IDs of containers. */
 function podsByKey({ formats, traitsOf }: State): ReadonlyMap<string, FilePod> {
   const byKey = new Map<string, FilePod>();
   for (const file of formats.keys()) {
     const { name, pod } = traitsOf(file);
-    const key = pod === undefined ? undefined : parsePodPath(name)?.key;
+    const key = pod === undefined ? undefined : (parsePodPath(name)?.key ?? containerIdOf(name));
     if (pod !== undefined && key !== undefined) byKey.set(key, pod);
   }
   return byKey;
@@ -63,12 +64,14 @@ export function podNotes(state: State): readonly Note[] {
     return [noteOnUnknownPods([...new Set(unknown.map(({ pod }) => pod))], files)];
   }
   const pods = [...byKey.values()].filter((pod) => pod !== "unknown");
+  if (pods.some((pod) => containerOf(pod)?.name === "")) return [];
+  const noun = pods.some(containerOf) ? "containers" : "pods";
   return labelColumns
     .filter((column) => pods.every((pod) => podValue(pod, column) === null))
     .map((column) => {
       const name = column.slice(LABEL_PREFIX.length);
       const known = [...new Set(pods.flatMap(({ labels }) => Object.keys(labels)))].sort();
       const hint = known.length === 0 ? "" : ` Their labels are ${nameList(known)}.`;
-      return noteOf("no-such-label", `None of the selected pods has the label "${name}".${hint}`, [], { name });
+      return noteOf("no-such-label", `None of the selected ${noun} has the label "${name}".${hint}`, [], { name });
     });
 }

@@ -1,11 +1,14 @@
 /** Derives what a client needs to know about a snapshot before it writes its queries. */
 
 import type { JobId } from "../base/ids.js";
+import { CONTAINER_NAME, containerOf } from "../job/containers.js";
+import { hasFeature, jobScope } from "../job/features.js";
 import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
 import { type FormatTraits, parseSuppliedFields, suppliedFields } from "../sources/model/format-fields.js";
 import { allComputedNames } from "./computed-fields.js";
+import { plannedFilesOf } from "./file-kinds.js";
 import { scannedFormats, stateOf } from "./manifest-state.js";
 
 export interface SnapshotFacts {
@@ -37,8 +40,10 @@ export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): Snap
   const { fields, traits } =
     ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest), allComputedNames(stateOf(manifest))));
   const { files, lacking } = manifest;
+  const hasContainers =
+    hasFeature(jobScope(manifest), "revisedFormats") && plannedFilesOf(manifest).some(({ pod }) => containerOf(pod));
   return {
-    fields: [...fields],
+    fields: [...fields].filter((name) => name !== CONTAINER_NAME).concat(hasContainers ? CONTAINER_NAME : []),
     traits,
     bytes: files.reduce((sum, file) => sum + (isDropped(manifest, file) ? 0 : file.scanSize), 0),
     files: files.reduce((sum, entry) => sum + fileCountOf(entry), 0),

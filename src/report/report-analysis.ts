@@ -40,7 +40,11 @@ export function reportAnalysis(
     const sinceMs = Math.min(...targets.map(({ baselineMs }) => baselineMs));
     return await analyze(allIn({ sinceMs }), async (run) => {
       const { table } = await run({ sql: "SELECT _file, _node FROM logs GROUP BY 1, 2", sinceMs });
-      const logs = { run, columns: await columnsOf(run), files: filesOf(table) };
+      const logs = {
+        run,
+        columns: await columnsOf(run),
+        files: await filesOf(table, (query) => run({ ...query, sinceMs })),
+      };
       // A sample of the access logs lacks the fields of the others.
       return await compareWindows(
         logs,

@@ -8,6 +8,7 @@ import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { originalOfLeftover, uncompressedPath } from "../base/rotated-names.js";
 import { FormatError } from "../engine/front/formats.js";
+import { binaryLogNote } from "../job/containers.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { CompressedCopies } from "./duplicates/compressed-copies.js";
 import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
@@ -141,7 +142,7 @@ export class Discovery {
     const failedPaths: string[] = [];
     for (const path of snapshot.keys()) {
       if (duplicates.skipped.has(path)) continue;
-      const [known, note, count] = [batched(path), duplicates.notes.get(path), files.length];
+      const [known, note, count] = [batched(path), duplicates.notes.get(path) ?? binaryLogNote(path), files.length];
       for (const found of known ? [known] : await describeOrFail(sourceOf(path), path, snapshot)) {
         if (found instanceof InputError) problems.push(found);
         else

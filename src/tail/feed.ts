@@ -10,7 +10,10 @@ import { FormatError } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
 import type { FeedBatch, FileGap, FollowFeedRequest, TailQuery, TailRecord } from "../generated/logmr/v1/tail.js";
+import { containerIdOf, namesOfPod } from "../job/containers.js";
+import type { PodMetadata } from "../job/pods.js";
 import { takeTurn } from "../runtime/thread-turns.js";
+import { readContainer } from "../sources/files/container-config.js";
 import type { FileText } from "../sources/follow/file-text.js";
 import type { FollowedFile } from "../sources/follow/followed-file.js";
 import { Follower } from "../sources/follow/follower.js";
@@ -82,7 +85,7 @@ export async function* followFeed(
   const positions = request.cursor?.positions.map((position) => ({ ...position, offset: Number(position.offset) }));
   const follower = new Follower(place, { positions, ageMs: request.ageMs, temporaryDirectory });
   try {
-    for await (const batch of new Feed(follower, request).batches(signal)) {
+    for await (const batch of new Feed(follower, place, request).batches(signal)) {
       const stall = globalThis.setTimeout(() => follower.close(), STALL_MS).unref();
       try {
         yield batch;
@@ -112,6 +115,7 @@ interface Parsing {
 
 class Feed {
   readonly #follower: Follower;
+  readonly #place: LogPlace;
   readonly #request: FeedRequest;
   readonly #parsings = new WeakMap<FollowedFile, Parsing>();
   readonly #gaps: FileGap[] = [];
@@ -119,7 +123,8 @@ class Feed {
   readonly #needsMachine: boolean;
   #machine: { readonly paths: string; readonly sql?: string | undefined } = { paths: "" };
 
-  constructor(follower: Follower, request: FeedRequest) {
+  constructor(follower: Follower, place: LogPlace, request: FeedRequest) {
+    this.#place = place;
     this.#follower = follower;
     this.#request = request;
     this.#needsMachine = request.source === undefined && testsNode(parseSearch(request.query.search));
@@ -161,7 +166,13 @@ class Feed {
     }
   }
 
+  #containerOf(path: string): PodMetadata | undefined {
+    return containerIdOf(path) === undefined ? undefined : readContainer(this.#place.locate(path));
+  }
+
   #firstBatch(): FeedBatch {
+    // The metadata may be gone by the time that a container's last lines are read.
+    for (const { position } of this.#follower.files) this.#containerOf(position.path);
     const batch = this.#batchOf("", []);
     const ids = new Set(this.#follower.files.filter(({ hasBatches }) => hasBatches).map(({ position }) => position.id));
     if (!readsJson(this.#request.query.format)) return batch;
@@ -251,7 +262,7 @@ class Feed {
         file: source ? `${source}:${path}` : path,
         node,
         zone,
-        pod: pods?.podOf(path),
+        pod: pods?.podOf(path) ?? this.#containerOf(path),
         scope: { hasNodes: source !== undefined, machine: this.#machine.sql },
       };
       const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk, readAround)) : [];
@@ -282,7 +293,9 @@ class Feed {
 
   #batchOf(path: string, records: readonly LogRecord[]): FeedBatch {
     const { positions, removed, gaps } = this.#follower.takeChanges();
+    const container = namesOfPod(this.#containerOf(path));
     return {
+      ...(container && { container }),
       feed: "",
       path,
       records: records.map(recordToWire),

@@ -6,8 +6,11 @@ import { maskSample } from "../engine/front/masking.js";
 import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
 import { withoutMasks } from "../job/masks.js";
+import { binaryLogNote, containerOf } from "../job/containers.js";
 import type { Note } from "../job/note.js";
+import { noteOf } from "../job/note.js";
 import { LABEL_PREFIX, parsePodPath } from "../job/pods.js";
+import { noteOnUnknownContainers } from "../planner/query-containers.js";
 import { noteOnUnknownPods } from "../planner/query-pods.js";
 import { formatsToScan } from "../planner/query-state.js";
 import { batchFormIn } from "../sources/decoding/json-form.js";
@@ -105,6 +108,9 @@ export class RecordMatcher {
   }
 
   #podNotes({ pod, file }: Chunk): readonly Note[] {
+    const binary = binaryLogNote(file);
+    if (binary !== undefined) return [noteOf("file-remark", binary)];
+    if (containerOf(pod)?.name === "") return [noteOnUnknownContainers([file])];
     const needsLabels = pod === "unknown" && fieldNamesOf(this.#search).some((name) => name.startsWith(LABEL_PREFIX));
     const path = needsLabels ? parsePodPath(file) : undefined;
     return path === undefined ? [] : [noteOnUnknownPods([`${path.namespace}/${path.pod}`], [file])];

@@ -10,6 +10,7 @@ import type { FileDescription as WireDescription } from "../generated/logmr/v1/e
 import { type GapSummary, limitSummaries } from "../job/gap-summaries.js";
 import type { ListingSummary } from "../job/listed-files.js";
 import { isEncoding } from "../job/manifest.js";
+import type { FilePod, PodMetadata } from "../job/pods.js";
 import type { FileDescription, Listing } from "../ports/source-catalog.js";
 import { FRAME_BYTES } from "./frames.js";
 
@@ -221,7 +222,7 @@ export class DescriptionJoiner {
       ...(message.lastMs !== undefined && { lastMs: message.lastMs }),
       ...(message.seekOffset > 0n && { seekOffset: Number(message.seekOffset) }),
       ...(message.ruledOutBytes !== undefined && { ruledOutBytes: Number(message.ruledOutBytes) }),
-      ...(message.pod && { pod: message.pod.workload === "" ? "unknown" : message.pod }),
+      ...(message.pod && { pod: podFromWire(message.pod) }),
       ...(message.hasFormatError && { hasFormatError: true }),
       ...(message.isBeingKept && { isBeingKept: true }),
       ...(message.isKept && { isKept: true }),
@@ -243,4 +244,9 @@ function* digestsOf(bytes: Uint8Array): Generator<Digest, void> {
   for (let start = 0; start < hex.length; start += DIGEST_BYTES * 2) {
     yield hex.slice(start, start + DIGEST_BYTES * 2) as Digest;
   }
+}
+
+function podFromWire({ container, ...pod }: PodMetadata): FilePod {
+  if (container !== undefined) return { ...pod, container };
+  return pod.workload === "" ? "unknown" : pod;
 }

@@ -25,7 +25,11 @@ export function objectWith(fields: Readonly<Record<string, Check>>): Check {
 }
 
 const texts = listOf(isText);
-const isLabeledPod = objectWith({ workload: isText, labels: objectWith({}) });
+const isLabeledPod = objectWith({
+  workload: isText,
+  labels: objectWith({}),
+  container: optional(objectWith({ name: isText, project: isText, image: isText })),
+});
 const pod = optional((value) => value === "unknown" || isLabeledPod(value));
 const selectedBy = optional(listOf(isNumber));
 

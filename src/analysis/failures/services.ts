@@ -1,4 +1,4 @@
-/** Names the service that wrote a record: by a field, by its pod, by its directory, or by the name of its log. */
+/** Names the service that wrote a record: by a field, by its pod or container, by its directory, or by the name of its log. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
@@ -34,6 +34,8 @@ export class Services {
   readonly #common: ReadonlySet<string>;
   /** Whether a machine runs several services, instead of being one. */
   readonly #namesLogs: boolean;
+  /** The services of Docker's containers, by path. */
+  readonly #containers: ReadonlyMap<string, string | undefined>;
   readonly #names = new Map<string, string>();
 
   /** `field` is the column that names the service, if there is one. */
@@ -41,6 +43,7 @@ export class Services {
     this.sql = `_file, _node, ${field === undefined ? "''" : `CAST(${sqlName(field)} AS VARCHAR)`}`;
     this.#field = field;
     this.#files = files;
+    this.#containers = new Map(files.map(({ path, container }) => [path, container?.service]));
     this.#machine = machineOf(files);
     const parents = files.map(({ path }) => parentsOf(path));
     this.#common = new Set(parents[0]?.filter((name) => parents.every((other) => other.includes(name))));
@@ -65,7 +68,7 @@ export class Services {
   /** Returns the service of the records in a file that do not name theirs. */
   nameOf(file: LogFile): string {
     const key = `${file.node} ${file.path}`;
-    return getOrCreate(this.#names, key, () => this.#inferName(file));
+    return getOrCreate(this.#names, key, () => this.#containers.get(file.path) ?? this.#inferName(file));
   }
 
   /** Returns the name that a machine shares with its replicas. */
@@ -91,6 +94,8 @@ export class Services {
     const { service: value, machine, isDeclared, path } = writer;
     if (isDeclared && this.#field !== undefined)
       return { field: this.#field, value, search: fieldTerm(this.#field, value) };
+    if (this.#containers.get(path) !== undefined)
+      return { field: "service", value, search: fieldTerm("_workload", value) };
     const isMachine = this.#files.every(
       (file) => (this.#machineOf(file) === machine) === (this.nameOf(file) === value),
     );

@@ -21,7 +21,10 @@ export const silences: Detector = async (survey) => {
   const check = silenceCheck(timeline.origins, scope);
   const all = (check?.silentIn((await ask(check.sql)).table) ?? []).map((origin): Outage => {
     const node = origin.field === "node" ? origin.value : origin.machine;
-    const { field, value } = node === undefined ? origin : { field: "node", value: node };
+    const container =
+      origin.field === "file" ? files.find(({ path }) => path === origin.lastFile.file)?.container : undefined;
+    const { field, value } =
+      node === undefined ? { ...origin, ...(container && { value: container.name }) } : { field: "node", value: node };
     const period = { fromMs: origin.lastMs, untilMs: endOf(timeline), isOngoing: true };
     const search = (node && machine?.search(node)) ?? searchOf(origin);
     return { ...origin, ...period, field, value, origin, search, isMachine: field === "node" || field === "host" };

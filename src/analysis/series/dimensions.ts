@@ -8,12 +8,14 @@ import {
   literalRegex,
   visibleTerm,
 } from "../../engine/front/search.js";
+import { CONTAINER_NAME, type ContainerNames } from "../../job/containers.js";
 import type { ResultColumn } from "../../job/result.js";
 import { dimensionsOf, isDimension, isRequestId } from "./fields.js";
 
 export interface LogFile {
   readonly node: string | null;
   readonly path: string;
+  readonly container?: ContainerNames | undefined;
 }
 
 export interface Dimension {
@@ -101,6 +103,19 @@ function fileDimension(files: readonly LogFile[]): Dimension {
   return { field: "file", sql, ofPath: stemOf, search: (stem) => `_file:/${literalRegex(stem)}([-_.][^\\/]*)?$/` };
 }
 
+/** Like {@link fileDimension}, with the names of Docker's containers. Returns undefined if there are none. */
+function byContainer(files: readonly LogFile[]): (Dimension & Required<Pick<Dimension, "ofPath">>) | undefined {
+  const names = new Map(files.flatMap(({ path, container }) => (container ? [[path, container.name] as const] : [])));
+  if (names.size === 0) return undefined;
+  const byFile = fileDimension(files);
+  return {
+    field: names.size === files.length ? "container" : byFile.field,
+    sql: names.size === files.length ? sqlName(CONTAINER_NAME) : `coalesce(${sqlName(CONTAINER_NAME)}, ${byFile.sql})`,
+    ofPath: (path) => names.get(path) ?? stemOf(path),
+    search: (name) => ([...names.values()].includes(name) ? fieldTerm("_container", name) : byFile.search(name)),
+  };
+}
+
 export interface Machine extends Dimension {
   /** Whether each machine has one file. */
   readonly isFile: boolean;
@@ -122,6 +137,10 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
   const directories = files.map(({ path }) => path.split("/").slice(0, -1));
   const deepest = directories.reduce((found, other) => (other.length > found.length ? other : found), []);
   const depth = deepest.findIndex((name, index) => directories.some((other) => other[index] !== name));
+  // The directory of a container is named after its ID.
+  const containers =
+    files.some(({ container }, index) => container && directories[index]?.length === depth + 1) && byContainer(files);
+  if (containers) return { ...containers, field: "node", isFile: true, nameOf: containers.ofPath };
   if (depth >= 0) {
     const search = (name: string): string =>
       /^[\w.-]+$/.test(name) ? `_file:${depth === 0 ? "" : "*/"}${name}/*` : `_file:/${literalRegex(`${name}/`)}/`;
@@ -169,7 +188,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     ...(machine === undefined ? [] : [machine]),
     ...own,
     EXCEPTION,
-    ...(machine?.isFile === true ? [] : [fileDimension(files)]),
+    ...(machine?.isFile === true ? [] : [byContainer(files) ?? fileDimension(files)]),
   ];
 }
 

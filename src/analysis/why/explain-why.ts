@@ -4,6 +4,8 @@ import { assert } from "../../base/assert.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import { DAY_MS } from "../../base/time-units.js";
+import { containerIdOf, NAMES_SQL, namesOfRow } from "../../job/containers.js";
+import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import { compareWindows, LOOK_BACK_MS } from "../causes/compare-window.js";
 import {
@@ -73,7 +75,7 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
     return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
   }
   const { measures, timeline } = question;
-  const logs = { run, columns, files: filesOf(timeline.origins), skipFields: request.skipFields };
+  const logs = { run, columns, files: await filesOf(timeline.origins, run), skipFields: request.skipFields };
   if (request.window !== undefined) return await explainWindow(logs, question, request, request.window);
   const showsDates = isEarlier || timeline.isTruncated === true || timeline.lastMs - timeline.startMs > DAY_MS;
   const options = { ...request, ...question, showsDates, minSlowMs: request.slow ? 0 : MIN_SLOW_MS };
@@ -81,7 +83,13 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
   const clock = clockOf(timeline.lastMs, request.timeZone);
   const hasNoErrors = measures.condition === IS_ERROR && sum(timeline.matches) === 0 && !request.healthy;
   const remarks = [...(hasNoErrors ? await lowerLevelSentences(run) : []), ...blipSentences(blips, question, clock)];
-  const result = resultOf(found, question, request, showsDates ? withDates(clock) : clock, remarks);
+  const result = resultOf(
+    found,
+    { ...question, files: logs.files },
+    request,
+    showsDates ? withDates(clock) : clock,
+    remarks,
+  );
   const isRequested = request.sinceMs !== undefined;
   // Unless a longer period was requested, a recent incident is a complete answer.
   if (!timeline.isTruncated || (result.onset !== null && !isRequested)) return result;
@@ -101,9 +109,20 @@ const explainBefore = (run: RunQuery, request: Request, untilMs: number): Promis
     throw error;
   });
 
-/** Takes rows that start with `_file` and `_node`. */
-export const filesOf = ({ rows }: ResultTable): readonly LogFile[] =>
-  rows.map(([path, node]) => ({ path: String(path), node: textOf(node) || null }));
+/** Takes rows that start with `_file` and `_node`. Docker's logs need a query for the names of their containers. */
+export async function filesOf({ rows }: ResultTable, run: RunQuery): Promise<readonly LogFile[]> {
+  const files = rows.map(([path, node]) => ({ path: String(path), node: textOf(node) || null }));
+  if (!files.some(({ path }) => containerIdOf(path))) return files;
+  try {
+    const { table } = await run({ sql: `SELECT DISTINCT _file, ${NAMES_SQL} FROM logs` });
+    const names = new Map(table.rows.map(([path, ...rest]) => [path, namesOfRow(rest)]));
+    return files.map((file) => ({ ...file, container: names.get(file.path) }));
+  } catch (error) {
+    // A cluster with a node of the previous release lacks the columns.
+    if (queryErrorOf(error)?.column === undefined) throw error;
+    return files;
+  }
+}
 
 /** Keeps every query within a time range. */
 export const within =
@@ -231,7 +250,7 @@ export function leadOf(incident: Incident<null> | undefined) {
 
 function resultOf(
   found: readonly FoundIncident[],
-  { measures, timeline, subject }: Question,
+  { measures, timeline, subject, files }: Question & { readonly files: readonly LogFile[] },
   request: Request,
   clock: Clock,
   remarks: readonly string[],
@@ -248,7 +267,7 @@ function resultOf(
     ? []
     : [
         ...calmSentences(subject.noun, own, clock, request.searchText),
-        ...undecidedSentences({ measures, timeline }, filesOf(timeline.origins), clock),
+        ...undecidedSentences({ measures, timeline }, files, clock),
       ];
   const sentences = incidents.flatMap(({ summary }) => summary);
   const unchecked = [...kindLimitSentences(timeline), ...silenceLimitSentences(timeline.origins)];

@@ -281,10 +281,11 @@ class SearchOutput implements SearchEvents {
 
   #textOf(records: readonly LogRecord[], printer: RecordPrinter): string {
     const { output } = printer.options;
-    const { node = null, file = "" } = records[0] ?? {};
+    const { node = null, file = "", container } = records[0] ?? {};
     let text = "";
     if (output === "text") printer.align(records);
-    if (this.#hasContext && output === "text") text = printer.rule([node ?? [], file].flat().join(" "));
+    if (this.#hasContext && output === "text")
+      text = printer.rule([node ?? [], container?.name ?? file].flat().join(" "));
     if (this.#hasContext && output === "raw" && !this.#isFirst) text = "--\n";
     for (const record of records) text += printer.format(record);
     return text;

@@ -145,7 +145,7 @@ export class RecordPrinter {
     this.align([record]);
     if (showsOrigin === true) {
       const origin = this.#origin(record);
-      const pod = parsePodPath(record.file)?.pod;
+      const pod = record.container?.name ?? parsePodPath(record.file)?.pod;
       const style = pod === undefined ? undefined : HUES[podColor(pod, HUES.length)];
       columns.push(this.paint(style ?? "moved", origin + " ".repeat(this.#originWidth - displayWidth(origin))));
     }
@@ -161,11 +161,11 @@ export class RecordPrinter {
     return heading + (isTTY ? wrapWords(text, width, margin.length + INDENT.length) : text);
   }
 
-  #origin({ node, file }: LogRecord): string {
+  #origin({ node, file, container }: LogRecord): string {
     const { shortName = basename } = this.options;
     const path = parsePodPath(file);
     if (path !== undefined) return safeText(`${path.namespace} ${path.pod} ${path.container}`);
-    return safeText(`${node === null ? "" : `${node} `}${shortName(file)}`);
+    return safeText(`${node === null ? "" : `${node} `}${container?.name ?? shortName(file)}`);
   }
 
   /** Returns the formatted first line, followed by the unformatted continuation lines. */

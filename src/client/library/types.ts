@@ -95,7 +95,7 @@ export interface LogRecord {
   /** Null for a local file or a shared source. */
   readonly node: string | null;
   readonly file: string;
-  /** These three are present only for the log of a Kubernetes pod. */
+  /** These three are present only for the log of a Kubernetes pod. A Docker container has `container`, and its Compose project as `namespace`. */
   readonly namespace?: string;
   readonly pod?: string;
   readonly container?: string;

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
+import { CONTAINER_NAME } from "../../job/containers.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/computed-fields.js";
@@ -96,7 +97,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       inputs: skipped.every(({ path }) => files.includes(path)) ? names : logs.map(({ path }) => nameOfFile(path)),
       format,
     },
-    fields,
+    fields: logs.some(({ pod }) => pod) ? new Set([...fields, CONTAINER_NAME]) : fields,
     traits: { ...traits, hasNodes: false },
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
     screened,

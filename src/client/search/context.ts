@@ -60,7 +60,7 @@ async function readContexts(
     const windowOf = ({ node, file, offset, record }: Match): FileRange => {
       return { node, file, start: offset - before * bytes, end: offset + record.raw.length + (after + 1) * bytes };
     };
-    const byFile = await readRanges(snapshot, pending.map(windowOf), columnsOf(request));
+    const byFile = await readRanges(snapshot, pending.map(windowOf), columnsOf(request, snapshot));
     const possibleEnds = pending.flatMap((match) => {
       const records = byFile.get(fileKeyOf(match)) ?? [];
       const { end } = windowOf(match);

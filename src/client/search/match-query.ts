@@ -14,6 +14,7 @@ import {
   type Search,
   valueColumns,
 } from "../../engine/front/search.js";
+import { CONTAINER_NAME, NAMES_SQL } from "../../job/containers.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
@@ -44,8 +45,13 @@ export interface SearchCoverage extends Pick<QueryResult, "status" | "notes"> {
   readonly ruledOutBytes?: number;
 }
 
-export const columnsOf = ({ isRawOnly, columns = [] }: SearchRequest): string =>
-  isRawOnly === true ? RAW_COLUMNS : RECORD_COLUMNS + valueColumns(columns.map(sqlName));
+/** Given a snapshot with Docker's logs, the columns include the names of the containers. */
+export const columnsOf = ({ isRawOnly, columns = [] }: SearchRequest, snapshot?: Snapshot): string =>
+  isRawOnly === true
+    ? RAW_COLUMNS
+    : RECORD_COLUMNS +
+      valueColumns(columns.map(sqlName)) +
+      (snapshot?.fields.has(CONTAINER_NAME) ? `, ${NAMES_SQL}` : "");
 
 export const matchSql = (
   request: SearchRequest,
@@ -112,7 +118,7 @@ export class MatchQuery {
       selection;
     const run = (predicate: string, predicateOf: (other: Search) => string): Promise<Output> => {
       this.predicate = predicate;
-      const sql = matchSql(this.request, predicate, selection);
+      const sql = matchSql(this.request, predicate, { columns: columnsOf(this.request, this.snapshot), ...selection });
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
       return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview }) }, (result) => {
         const { table, stats } = result;

@@ -234,7 +234,7 @@ export class Tail {
     });
   }
 
-  async #deliver({ feed, path, records, gaps, notes }: FeedBatch): Promise<void> {
+  async #deliver({ feed, path, records, gaps, notes, container }: FeedBatch): Promise<void> {
     await this.#emit(
       gaps.map(({ kind, path, message }) => {
         const { node, file } = this.#originOf(feed, path);
@@ -255,7 +255,16 @@ export class Tail {
     const delivered = records
       .filter(({ time }) => since === undefined || (time !== undefined && time >= since))
       .map(({ time = null, offset, raw, level = null, message = raw, isContext, values }) => {
-        const record = { time, ...origin, offset: Number(offset), raw, level, message, match: !isContext };
+        const record = {
+          time,
+          ...origin,
+          offset: Number(offset),
+          raw,
+          level,
+          message,
+          match: !isContext,
+          ...(container && { container }),
+        };
         return values.length === 0 ? record : { ...record, values: values.map(valueFromWire) };
       })
       .filter((record) => !this.#recentBatched.take(record) && !this.#recentKept.take(record));

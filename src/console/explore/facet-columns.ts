@@ -4,6 +4,7 @@ import { dimensionsOf } from "../../analysis/series/fields.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldNamesOf, type Search } from "../../engine/front/search.js";
+import { CONTAINER_NAME } from "../../job/containers.js";
 import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { embeddedFacets, embeddedSampleSql } from "./embedded-facets.js";
@@ -91,7 +92,8 @@ export async function facetColumns(
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
   const node = snapshot.traits.hasNodes ? ["_node"] : [];
-  const pods = parsePodPath(String(file)) === undefined ? [] : POD_COLUMNS;
+  const containers = snapshot.fields.has(CONTAINER_NAME) ? POD_COLUMNS.filter((name) => name !== "_pod") : [];
+  const pods = parsePodPath(String(file)) === undefined ? containers : POD_COLUMNS;
   return [
     ...new Set([
       ...pods,

@@ -73,7 +73,7 @@ export function lineMaker(
 ): (match: Pick<Match, "record" | "time">) => Line {
   const find = matchFinder(search);
   return ({ record, time }) => {
-    const { node, file, offset, level } = record;
+    const { node, file, offset, level, container } = record;
     const summary = summaryOf(unwrappedRecord(record));
     const [message, details, raw] = [cut(summary.message), cut(summary.details), cut(record.raw)];
     const found = [message, raw].flatMap((text) => find(text).map(([start, end]) => text.slice(start, end)));
@@ -90,6 +90,7 @@ export function lineMaker(
       details,
       raw,
       marks,
+      ...(container && { container }),
       ...(columns && fieldsOf(record, columns)),
     };
   };

@@ -1,6 +1,7 @@
 /** The events that the Explore routes send. Times are milliseconds since 1970 UTC. */
 
 import type { Shortfall } from "../../analysis/shortfall.js";
+import type { ContainerNames } from "../../job/containers.js";
 import type { NoteLines } from "../../job/note.js";
 
 export interface Interval {
@@ -19,6 +20,7 @@ export interface LinePosition {
 
 /** A record, prepared for one row of a list. Long texts are truncated. */
 export interface Line extends LinePosition {
+  readonly container?: ContainerNames;
   readonly timeMs: number | null;
   readonly level: string | null;
   /** The first line of the message. For a request, its method, URL and status. */

@@ -28,7 +28,7 @@ export const recordRoute = eventRoute({
   summary: "Return a record with its fields.",
   body: POSITION,
   run: (position, context, emit: Emit<RecordEvent>) =>
-    withRecord(context, position, ", _pattern, *", async ({ row, columns }) => {
+    withRecord(context, position, ", _pattern, *", async ({ row, columns, container }) => {
       const record = recordOf(row.slice(0, RECORD_COLUMN_COUNT));
       const termOf = (name: string, value: string): string | null =>
         value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;
@@ -51,11 +51,15 @@ export const recordRoute = eventRoute({
         ([name, value]) => (value === null ? [] : { name, value, term: termOf(`_${name}`, value) }),
       );
       const { key: _, ...names } = parsePodPath(record.file) ?? { key: "" };
-      const pod = Object.entries<string>(names).map(([name, value]) => ({
-        name: `_${name}`,
-        value,
-        term: termOf(`_${name}`, value),
-      }));
+      const pod = Object.entries<string>(
+        container ? { namespace: container.project, workload: container.service, container: container.name } : names,
+      )
+        .filter(([, value]) => value !== "")
+        .map(([name, value]) => ({
+          name: `_${name}`,
+          value,
+          term: termOf(`_${name}`, value),
+        }));
       const fields = [...own, ...unlisted, ...pod, ...origin].filter(({ value }) => value !== record.message);
       const [traceField] = namesWithRole(
         fields.map(({ name }) => name),

@@ -1,6 +1,7 @@
 /** A record of a log, as `search` and `tail` return it. */
 
 import { compare } from "../../base/compare.js";
+import { type ContainerNames, NAME_COLUMNS, namesOfRow } from "../../job/containers.js";
 import { type PodPath, parsePodPath } from "../../job/pods.js";
 import type { Value } from "../../job/result.js";
 import { isoTimestamp } from "../time/calendar.js";
@@ -27,6 +28,8 @@ export interface LogRecord extends RecordPosition {
   readonly match: boolean;
   /** The values of {@link valueColumns}, with timestamps in ISO 8601. Absent unless the search selected some. */
   readonly values?: readonly Value[];
+  /** Set for a record of a Docker container whose name is known. */
+  readonly container?: ContainerNames;
 }
 
 export const POSITION_COLUMNS = "_time, _node, _file, _offset";
@@ -49,10 +52,17 @@ const valuesOf = (pairs: readonly Value[]): readonly Value[] =>
 
 const textOf = (value: Value | undefined): string | null => (value === null || value === undefined ? null : `${value}`);
 
-/** Converts a row of {@link RECORD_COLUMNS}, or of a prefix of them. The query must not set a time zone. */
+const NAME_COUNT = Object.keys(NAME_COLUMNS).length;
+
+/**
+ * Converts a row of {@link RECORD_COLUMNS}, or of a prefix of them. The pairs of {@link valueColumns} may follow, and then the odd
+ * number of columns in `NAMES_SQL`. The query must not set a time zone.
+ */
 export function recordOf(row: readonly Value[], match = true): LogRecord {
   const [time, node, file, offset, text, level, message] = row;
   const raw = textOf(text) ?? "";
+  const end = (row.length - RECORD_COLUMN_COUNT) % 2 === 1 ? row.length - NAME_COUNT : row.length;
+  const container = end < row.length ? namesOfRow(row.slice(end)) : undefined;
   return {
     time: typeof time === "bigint" ? time : null,
     node: textOf(node),
@@ -62,7 +72,8 @@ export function recordOf(row: readonly Value[], match = true): LogRecord {
     level: textOf(level),
     message: textOf(message) ?? raw,
     match,
-    ...(row.length > RECORD_COLUMN_COUNT && { values: valuesOf(row.slice(RECORD_COLUMN_COUNT)) }),
+    ...(end > RECORD_COLUMN_COUNT && { values: valuesOf(row.slice(RECORD_COLUMN_COUNT, end)) }),
+    ...(container && { container }),
   };
 }
 
@@ -83,14 +94,16 @@ export function compareRecords(left: RecordPosition, right: RecordPosition): num
   );
 }
 
-/** The form of a record in NDJSON and in the library. Only the records of a pod's log have the names of a pod. */
-export interface RecordJson extends Omit<LogRecord, "time" | "values">, Partial<Omit<PodPath, "key">> {
+/** The form of a record in NDJSON and in the library. Only the records of pods and containers have their names. */
+export interface RecordJson extends Omit<LogRecord, "time" | "values" | "container">, Partial<Omit<PodPath, "key">> {
   /** ISO 8601 in UTC. */
   readonly time: string | null;
 }
 
-export function recordJson({ time, level, message, raw, node, file, offset, match }: LogRecord): RecordJson {
+export function recordJson({ time, level, message, raw, node, file, offset, match, container }: LogRecord): RecordJson {
   const json = { time: time === null ? null : isoTimestamp(time), level, message, raw, node, file, offset, match };
+  if (container !== undefined)
+    return { ...json, ...(container.project !== "" && { namespace: container.project }), container: container.name };
   const path = parsePodPath(file);
   return path === undefined ? json : { ...json, namespace: path.namespace, pod: path.pod, container: path.container };
 }

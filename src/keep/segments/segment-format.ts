@@ -80,7 +80,7 @@ export interface Stream {
   readonly startHash?: number | undefined;
   /** The device, inode and birth time of its last file. */
   readonly origin?: string | undefined;
-  /** What the Kubernetes API said about the pod that wrote it. */
+  /** What the Kubernetes API said about the pod that wrote it, or Docker about the container. */
   readonly pod?: PodMetadata | undefined;
   /** For entries of a journal, the units that select them. */
   readonly units?: readonly string[] | undefined;

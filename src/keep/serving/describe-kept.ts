@@ -8,6 +8,7 @@ import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
 import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
+import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { Extent } from "../../job/extent.js";
 import { withoutMasks } from "../../job/masks.js";
 import { storedGlobOf } from "../../job/stored-view.js";
@@ -101,7 +102,8 @@ async function describeStream(
   request: DescribeRequest,
   { node, unreachable, mayBeEmpty }: StreamContext,
 ): Promise<FileDescription | undefined> {
-  const origin = { isKept: true, ...definedOnly({ keptNode: node, pod: kept.stream.pod }) };
+  const pod = kept.stream.pod ?? (containerIdOf(path) === undefined ? undefined : UNKNOWN_CONTAINER);
+  const origin = { isKept: true, ...definedOnly({ keptNode: node, pod }) };
   const { stream } = kept;
   const frames = [...kept.frames];
   let format: StreamFormat;

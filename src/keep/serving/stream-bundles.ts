@@ -8,6 +8,7 @@
 import { digestOf } from "../../base/digest.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { type BundledFile, MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
+import { containerIdOf } from "../../job/containers.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Stream } from "../segments/segment-format.js";
 import { type KeptFrame, KeptStream } from "../segments/segment-set.js";
@@ -76,8 +77,9 @@ export function bundledFilesOf(
   return files;
 }
 
-const isPlainRemoved = ({ isGone, format, directives, forgotten }: Stream): boolean =>
-  isGone && format?.timedFrom === 0 && (directives ?? forgotten) === undefined;
+/** The name of a Docker container is not in its path, so a bundle would lose it. */
+const isPlainRemoved = ({ path, isGone, format, directives, forgotten }: Stream): boolean =>
+  isGone && format?.timedFrom === 0 && (directives ?? forgotten ?? containerIdOf(path)) === undefined;
 
 /** Returns its size if it is a short stream of a journal or of a removed file that the query reads whole, and otherwise 0. */
 function bundledBytes({ path, kept: { stream, frames }, ranges }: NamedStream): number {

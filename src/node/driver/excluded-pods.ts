@@ -3,6 +3,7 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { filtersByPath, mayHaveRows } from "../../engine/plan-ranges.js";
+import { containerOf } from "../../job/containers.js";
 import { fileAt, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { fileName } from "../../job/missing-input.js";
 import { parsePodPath } from "../../job/pods.js";
@@ -25,7 +26,10 @@ export class ExcludedPods {
     return getOrCreate(known, fileIndex, () => {
       const file = fileAt(manifest, fileIndex);
       const [name, pod] = [fileName(file), file.pod ?? "unknown"];
-      return parsePodPath(name) !== undefined && !mayHaveRows(this.#mapOf(manifest), { _file: name, pod });
+      return (
+        (parsePodPath(name) ?? containerOf(pod)) !== undefined &&
+        !mayHaveRows(this.#mapOf(manifest), { _file: name, pod })
+      );
     });
   }
 

@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.js";
 import type { Digest } from "../../base/ids.js";
 import type { ManifestFile } from "../../job/manifest.js";
+import type { PodMetadata } from "../../job/pods.js";
 import type { OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { type InputFile, openedInput } from "../../sources/local/inputs.js";
 
@@ -19,6 +20,7 @@ export class GivenFile implements ManifestFile {
   readonly input: InputFile;
   readonly format: string;
   readonly seekOffset: number;
+  declare readonly pod?: PodMetadata;
   readonly #isRead: boolean;
 
   /**
@@ -29,6 +31,7 @@ export class GivenFile implements ManifestFile {
     this.format = format;
     this.seekOffset = isRead ? seekOffset : 0;
     this.#isRead = isRead;
+    if (input.pod !== undefined) this.pod = input.pod;
   }
 
   get source(): string {

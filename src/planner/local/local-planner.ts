@@ -109,6 +109,7 @@ export class LocalPlanner implements Planner {
         isEmpty: input?.isEmpty ?? true,
         offsetMinutes: input?.offsetMinutes,
         doubts: input?.doubts,
+        pod: input?.pod,
         hasUnlistedKeys: hasUnlistedKeys(this.formats[file] ?? "plain", isFullySampled),
       };
     };

@@ -182,7 +182,7 @@ async function incidentsOf(
   const logs = {
     run: analysis?.run ?? run,
     columns: analysis ? await columnsOf(analysis.run) : [],
-    files: filesOf(timeline.origins),
+    files: await filesOf(timeline.origins, run),
   };
   const { found } = await findIncidents(logs, measures, timeline, {
     noun: "errors",

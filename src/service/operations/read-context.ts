@@ -12,6 +12,14 @@ import { MatchQuery, type SearchCoverage } from "../../client/search/match-query
 import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
 import { compareRecords, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
+import {
+  CONTAINER_NAME,
+  type ContainerNames,
+  containerIdOf,
+  NAME_COLUMNS,
+  NAMES_SQL,
+  namesOfRow,
+} from "../../job/containers.js";
 import { extentOf } from "../../job/extent.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { type BodyOf, integer, required, SELECTION, text } from "../parameters.js";
@@ -35,6 +43,7 @@ export const POSITION = {
 type Position = Omit<BodyOf<typeof POSITION>, "inputs">;
 
 interface FoundRecord {
+  readonly container: ContainerNames | undefined;
   readonly row: readonly Value[];
   readonly columns: ResultTable["columns"];
 }
@@ -43,11 +52,16 @@ interface FoundRecord {
 async function readRecord(snapshot: Snapshot, position: Position, more: string): Promise<FoundRecord | undefined> {
   const { node, file, offset } = position;
   const condition = `${fileCondition({ node: node ?? null, file })} AND _offset = ${offset}`;
-  const { table } = await snapshot.query({ sql: `SELECT ${RECORD_COLUMNS}${more} FROM records() WHERE ${condition}` });
+  const start = snapshot.fields.has(CONTAINER_NAME) ? Object.keys(NAME_COLUMNS).length : 0;
+  const names = start > 0 ? `${NAMES_SQL}, ` : "";
+  const { table } = await snapshot.query({
+    sql: `SELECT ${names}${RECORD_COLUMNS}${more} FROM records() WHERE ${condition}`,
+  });
   const [row] = table.rows;
-  if (row !== undefined) return { row, columns: table.columns };
-  // Where records have no node, `why` names a machine after a part of its files' paths.
-  if (node === undefined || !file.includes(node)) return undefined;
+  if (row !== undefined)
+    return { row: row.slice(start), columns: table.columns.slice(start), container: namesOfRow(row.slice(0, start)) };
+  // Where records have no node, `why` names a machine after a part of its files' paths, or after its container.
+  if (node === undefined || !(file.includes(node) || containerIdOf(file))) return undefined;
   const found = await readRecord(snapshot, { ...position, node: undefined }, more);
   return found && recordOf(found.row).node === null ? found : undefined;
 }
@@ -89,8 +103,8 @@ export const readContext = (
   within: "file" | "node" | "all",
   count: number,
 ): Promise<{ readonly matches: readonly Match[]; readonly coverage: SearchCoverage }> =>
-  withRecord(context, position, "", async ({ row }, snapshot) => {
-    const record = recordOf(row);
+  withRecord(context, position, "", async ({ row, container }, snapshot) => {
+    const record = { ...recordOf(row), ...(container && { container }) };
     const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
     const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
     const search = parseSearch((within === "node" && position.node && machineOf(files)?.search(position.node)) || "");

@@ -6,6 +6,7 @@ import type { Extent } from "../../job/extent.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { Discovery, listAll } from "../discover.js";
+import { readContainer } from "../files/container-config.js";
 import { isJournalName } from "../journal/journal-name.js";
 import { confinement } from "../model/confinement.js";
 import { isUrl } from "../model/object-url.js";
@@ -52,6 +53,10 @@ export async function inspectInputs(
   const { onUnreadable, keepsDuplicates } = options;
   const request = { patterns, sourceOf: await sourcesFor(patterns, options), wallMs: Date.now(), keepsDuplicates };
   const { files, problems } = await new Discovery().discover(request);
+  for (const file of files) {
+    const pod = readContainer(file.path);
+    if (pod !== undefined) file.pod = pod;
+  }
   const [first] = files;
   const notes: string[] = [];
   // Without any file, a note is an error too, but a real error is more likely to be the cause.

@@ -36,6 +36,12 @@ function fromPath(pattern: string): Expression {
   return call("case", "string", call("eq", "bool", found, text("")), text(null), found);
 }
 
+/** Returns a pod column as the path of a log shows it, if paths have that column. */
+export function pathColumnOf(column: string): Expression | undefined {
+  if (column === "workload") return call("pod_workload", "string", fromPath(PATTERNS.pod));
+  return column in PATTERNS ? fromPath(PATTERNS[column as keyof typeof PATTERNS]) : undefined;
+}
+
 /** Returns the field in which a scan supplies a column from the Kubernetes API. */
 export const podField = (column: string): Expression => field(POD_FIELD_PREFIX + column);
 
@@ -63,7 +69,7 @@ export const isPodColumn = (format: string, column: string): boolean =>
 export const hidesPodColumn = (format: string, column: string): boolean =>
   hasWrapper([format], "cri") && formatByName(format).fields.some(({ name }) => name === column);
 
-const hasWrapper = (formats: readonly string[], ...names: readonly string[]): boolean =>
+export const hasWrapper = (formats: readonly string[], ...names: readonly string[]): boolean =>
   formats.some((format) =>
     parseSpec(format).prefixes.some((prefix) => prefix.kind === "wrapper" && names.includes(prefix.name)),
   );

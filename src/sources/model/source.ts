@@ -5,6 +5,7 @@
 
 import type { Encoding } from "../../job/manifest.js";
 import type { ScanMask } from "../../job/masks.js";
+import type { PodMetadata } from "../../job/pods.js";
 import type { Locator } from "../../ports/executor.js";
 import type { FileVersion, Snapshot } from "./file-state.js";
 import type { InputError } from "./input-error.js";
@@ -85,6 +86,8 @@ export interface InputFile extends DescribedFile, SampledFormat {
   readonly startMs?: number;
   /** For an encoded file, its first timestamp, in Unix milliseconds. */
   readonly firstMs?: number;
+  /** Set for the log of a Docker container. */
+  pod?: PodMetadata;
   /** The start of the text, if the input can be read only once. */
   readonly head?: Uint8Array;
   /** Set if the format is `plain` only because detection was deferred. See `DescribeOptions.defersDetection`. */

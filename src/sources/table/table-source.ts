@@ -5,11 +5,13 @@ import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { rotationOf } from "../../base/rotated-names.js";
+import { containerIdOf } from "../../job/containers.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { readContainer } from "../files/container-config.js";
 import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/descriptor-path.js";
 import { isLocalDevice } from "../files/directory-state.js";
 import { identityOf } from "../files/file-identity.js";
@@ -146,8 +148,10 @@ export class TableSource implements Source<DirectoryFile> {
     return files.map((found) => {
       if (found instanceof InputError) return found;
       const kind = found.path === path ? "file" : "member";
+      const pod = containerIdOf(found.path) && readContainer(this.#directory.locate(found.path));
       const description: FileDescription = {
         ...found,
+        ...(pod && { pod }),
         ...(generation !== undefined && { generation }),
         ...(this.#request.detail === "sizes" && end && { listedVersion: { kind, identity, ...end } }),
         ...additionsTo(found),

@@ -32,7 +32,7 @@ function spansOf(lines: readonly Line[], paths: readonly string[]): readonly Spa
   const files = new Map(lines.map((line) => [`${line.node} ${line.file}`, fileOf(line)]));
   for (const path of lines[0]?.node === null ? paths : []) files.set(`null ${path}`, { node: null, path });
   const services = new Services([...files.values()], undefined);
-  return waterfallOf(lines, (line) => services.nameOf(fileOf(line)));
+  return waterfallOf(lines, (line) => line.container?.service ?? services.nameOf(fileOf(line)));
 }
 
 function traceSummary(lines: readonly Line[], spans: readonly SpanRow[], isCut: boolean): string {

@@ -66,7 +66,10 @@ export function columnsOf(
       Math.max(...[...groupBy(values, (value) => value).values()].map(({ length }) => length)) <
       NEARLY_ALL * own.length;
     const isLabel = isVaried && 2 * distinct <= own.length && (name === FILE || length <= MAX_SUGGESTED_LENGTH);
-    const maxWidth = name === FILE && parsePodPath(lines[0]?.file ?? "") === undefined ? MAX_FILE_WIDTH : MAX_WIDTH;
+    const maxWidth =
+      name === FILE && (lines[0]?.container ?? parsePodPath(lines[0]?.file ?? "")) === undefined
+        ? MAX_FILE_WIDTH
+        : MAX_WIDTH;
     return {
       name,
       share: own.length / lines.length,

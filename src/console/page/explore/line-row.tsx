@@ -60,20 +60,25 @@ function PodName({ path: { namespace, pod, container } }: { readonly path: PodPa
   );
 }
 
-function FileName({ file, nameOfFile }: Pick<Line, "file"> & Pick<RowStyle, "nameOfFile">): JSX.Element {
+function FileName({
+  line: { file, container },
+  nameOfFile,
+}: { readonly line: Line } & Pick<RowStyle, "nameOfFile">): JSX.Element {
+  if (container !== undefined)
+    return <span class={`pod clip hue-${podColor(container.name, POD_HUES)}`}>{visible(container.name)}</span>;
   const pod = parsePodPath(file);
   return pod === undefined ? <span class="file muted clip">{nameOfFile(file)}</span> : <PodName path={pod} />;
 }
 
 function Cells({ line, style }: { readonly line: Line; readonly style: RowStyle }): JSX.Element {
-  const { timeMs, level, node, file, marks } = line;
+  const { timeMs, level, node, marks } = line;
   const cell = (width: number, content: ComponentChildren, kind = "", bar?: string): JSX.Element => (
     <span class={`cell clip ${kind}`} style={{ "--width": `${width}ch`, "--bar": bar }}>
       {content}
     </span>
   );
   const field = ({ name, width, isNumeric, longest }: Column): JSX.Element => {
-    if (name === FILE) return cell(width, <FileName file={file} nameOfFile={style.nameOfFile} />);
+    if (name === FILE) return cell(width, <FileName line={line} nameOfFile={style.nameOfFile} />);
     const value = valueIn(line, name);
     const bar = longest && value ? `${Math.min(100, (100 * Number(value)) / longest)}%` : undefined;
     return cell(width, value && <Marked text={value} marks={marks} />, isNumeric ? "is-number" : "", bar);
@@ -96,7 +101,7 @@ function Origin({ line, style }: { readonly line: Line; readonly style: RowStyle
       {timeMs !== null && originMs !== undefined && <span class="offset">+{timeMs - originMs} ms</span>}
       <Level level={level} />
       {parsePodPath(file) === undefined && node !== null && <span class="node clip">{node}</span>}
-      <FileName {...{ file, nameOfFile }} />
+      <FileName {...{ line, nameOfFile }} />
     </>
   );
 }

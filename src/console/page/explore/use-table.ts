@@ -45,13 +45,14 @@ export function useTable(
   const sample = useRef<{ readonly key: string; readonly lines: readonly Line[] }>(undefined);
   const arrived = narrowing === undefined ? result.lines : first;
   if (arrived !== undefined && sample.current?.key !== key) sample.current = { key, lines: arrived.lines };
-  const fileOf = ({ file }: Line): string => parsePodPath(file)?.key ?? nameOfFile(file);
+  const fileOf = ({ file, container }: Line): string => container?.name ?? parsePodPath(file)?.key ?? nameOfFile(file);
   const measure = (lines: readonly Line[] = []): readonly Column[] => columnsOf(lines, durations, fileOf);
   const sampled = useMemo(() => measure(sample.current?.lines), [sample.current, result.columns, nameOfFile]);
   const shown = useMemo(() => measure(first?.lines), [first, result.columns, nameOfFile]);
   const available = [...sampled, ...shown.filter(({ name }) => !sampled.some((one) => one.name === name))];
 
-  const isPod = parsePodPath(sample.current?.lines[0]?.file ?? "") !== undefined;
+  const line = sample.current?.lines[0];
+  const isPod = (line?.container ?? parsePodPath(line?.file ?? "")) !== undefined;
   const leading = [
     ...(isPod ? [FILE] : []),
     ...slowest,

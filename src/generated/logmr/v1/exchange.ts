@@ -474,11 +474,20 @@ export interface PodDescription {
   /** Empty if the holder has no record of the pod. */
   workload: string;
   labels: { [key: string]: string };
+  /** Set for the log of a Docker container. */
+  container?: ContainerDescription | undefined;
 }
 
 export interface PodDescription_LabelsEntry {
   key: string;
   value: string;
+}
+
+/** A value is empty if it is absent or unknown. */
+export interface ContainerDescription {
+  name: string;
+  project: string;
+  image: string;
 }
 
 /** The current state of a file on its holder. */
@@ -3694,7 +3703,7 @@ export const DescribeResponse: MessageFns<DescribeResponse> = {
 };
 
 function createBasePodDescription(): PodDescription {
-  return { workload: "", labels: {} };
+  return { workload: "", labels: {}, container: undefined };
 }
 
 export const PodDescription: MessageFns<PodDescription> = {
@@ -3705,6 +3714,9 @@ export const PodDescription: MessageFns<PodDescription> = {
     globalThis.Object.entries(message.labels).forEach(([key, value]: [string, string]) => {
       PodDescription_LabelsEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
     });
+    if (message.container !== undefined) {
+      ContainerDescription.encode(message.container, writer.uint32(26).fork()).join();
+    }
     return writer;
   },
 
@@ -3738,6 +3750,14 @@ export const PodDescription: MessageFns<PodDescription> = {
             if (entry2.value !== undefined) {
               message.labels[entry2.key] = entry2.value;
             }
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.container = ContainerDescription.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -3795,6 +3815,74 @@ export const PodDescription_LabelsEntry: MessageFns<PodDescription_LabelsEntry> 
             }
 
             message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseContainerDescription(): ContainerDescription {
+  return { name: "", project: "", image: "" };
+}
+
+export const ContainerDescription: MessageFns<ContainerDescription> = {
+  encode(message: ContainerDescription, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    if (message.image !== "") {
+      writer.uint32(26).string(message.image);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ContainerDescription {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseContainerDescription();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.image = reader.string();
             continue;
           }
         }

@@ -124,7 +124,19 @@ export interface FeedBatch {
   /** The ids of positions to delete. */
   removed: number[];
   /** Set when the search first has a note for the file at `path`. */
-  notes?: SearchNotes | undefined;
+  notes?:
+    | SearchNotes
+    | undefined;
+  /** Set if the records are from a Docker container whose name is known. */
+  container?: TailContainer | undefined;
+}
+
+export interface TailContainer {
+  name: string;
+  /** The project under Compose, and otherwise empty. */
+  project: string;
+  /** The service under Compose, and otherwise the name. */
+  service: string;
 }
 
 export interface SearchNotes {
@@ -822,7 +834,16 @@ export const Feed: MessageFns<Feed> = {
 };
 
 function createBaseFeedBatch(): FeedBatch {
-  return { feed: "", path: "", records: [], gaps: [], positions: [], removed: [], notes: undefined };
+  return {
+    feed: "",
+    path: "",
+    records: [],
+    gaps: [],
+    positions: [],
+    removed: [],
+    notes: undefined,
+    container: undefined,
+  };
 }
 
 export const FeedBatch: MessageFns<FeedBatch> = {
@@ -851,6 +872,9 @@ export const FeedBatch: MessageFns<FeedBatch> = {
     }
     if (message.notes !== undefined) {
       SearchNotes.encode(message.notes, writer.uint32(58).fork()).join();
+    }
+    if (message.container !== undefined) {
+      TailContainer.encode(message.container, writer.uint32(98).fork()).join();
     }
     return writer;
   },
@@ -932,6 +956,82 @@ export const FeedBatch: MessageFns<FeedBatch> = {
             }
 
             message.notes = SearchNotes.decode(reader, reader.uint32());
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.container = TailContainer.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTailContainer(): TailContainer {
+  return { name: "", project: "", service: "" };
+}
+
+export const TailContainer: MessageFns<TailContainer> = {
+  encode(message: TailContainer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    if (message.service !== "") {
+      writer.uint32(26).string(message.service);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TailContainer {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTailContainer();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.service = reader.string();
             continue;
           }
         }
