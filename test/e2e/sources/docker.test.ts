@@ -161,7 +161,7 @@ test("why names the service whose errors rose", async () => {
   for (const service of ["api", "web", "db"]) {
     const container = new DockerContainer(root, `shop-${service}-1`, service);
     for (let second = 0; second < 3_600; second += 3) {
-      const fails = service === "db" && second > 3_000;
+      const fails = (service === "db" && second > 3_000) || second % 300 === 0;
       container.write(
         JSON.stringify(fails ? { level: "error", msg: "disk full" } : { level: "info", msg: "ok" }),
         1_772_445_600_000 + second * 1_000,

@@ -23,7 +23,7 @@ import type { Callers } from "../../security/callers.js";
 import { alertMetrics } from "./alert-metrics.js";
 import { keepMetrics } from "./keep-metrics.js";
 import { metricHealth, seriesText } from "./log-series.js";
-import { collectProcessMetrics } from "./process-metrics.js";
+import { collectProcessMetrics, withUntypedTotals } from "./process-metrics.js";
 
 /** The node methods that each scrape calls. */
 type ObservedNode = Pick<NodeService, "view" | "jobCounts" | "backlog" | "scannedBytes">;
@@ -186,9 +186,12 @@ export class NodeMetrics {
       keepMetrics(statuses, this.#startMs, Date.now()),
       metricHealth(fromLogs),
     ];
-    return (await Promise.all([...registries.map((registry) => registry.metrics()), ...fromLogs.map(seriesText)])).join(
-      "\n",
-    );
+    return (
+      await Promise.all([
+        ...registries.map((registry) => registry.metrics().then(withUntypedTotals)),
+        ...fromLogs.map(seriesText),
+      ])
+    ).join("\n");
   }
 
   #collectMembersAndJobs(): void {

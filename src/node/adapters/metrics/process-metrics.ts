@@ -41,3 +41,7 @@ export function collectProcessMetrics(registry: Registry): void {
     return { read, gauge: new Gauge({ name, help, registers: [registry], collect: collectAll }) };
   });
 }
+
+/** Three gauges of prom-client are named like counters, which `promtool check metrics` rejects. Without a type, they keep their names. */
+export const withUntypedTotals = (text: string): string =>
+  text.replace(/^(# TYPE nodejs_active_\w+_total) gauge$/gm, "$1 untyped");
