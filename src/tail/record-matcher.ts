@@ -5,10 +5,9 @@ import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/f
 import { maskSample } from "../engine/front/masking.js";
 import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
-import { withoutMasks } from "../job/masks.js";
 import { binaryLogNote, containerOf } from "../job/containers.js";
-import type { Note } from "../job/note.js";
-import { noteOf } from "../job/note.js";
+import { withoutMasks } from "../job/masks.js";
+import { type Note, noteOf } from "../job/note.js";
 import { LABEL_PREFIX, parsePodPath } from "../job/pods.js";
 import { noteOnUnknownContainers } from "../planner/query-containers.js";
 import { noteOnUnknownPods } from "../planner/query-pods.js";

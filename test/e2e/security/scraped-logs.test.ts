@@ -82,6 +82,7 @@ test("A scraper needs every source of a metric", async () => {
 test.each([
   ["partial", ["--sources", "web:*.log"]],
   ["other", ["--sources", "app"]],
+  ["masked", ["--sources", "web", "--mask", "secrets"]],
 ])("A scraper with %s rights gets no metrics from logs", async (user, grant) => {
   await signIn(user, ...grant);
   const scraped = await scrapeAs(user);
