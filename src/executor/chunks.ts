@@ -106,6 +106,7 @@ export function joinFiles(ranges: readonly ScanRange[]): readonly Chunk[] {
       range.locator.kind === first.locator.kind &&
       range.format === first.format &&
       range.nodeName === first.nodeName &&
+      range.pod === first.pod &&
       bytes + range.end <= JOINED_BYTES;
     if (isNext) following.push(range);
     else {

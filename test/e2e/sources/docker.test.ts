@@ -175,3 +175,9 @@ test("why names the service whose errors rose", async () => {
     expect(stdout).not.toMatch(/[0-9a-f]{40}/);
   }
 });
+
+test("Many small logs of one format each have their own container", async () => {
+  const names = Array.from({ length: 120 }, (_, index) => `job-${index}`);
+  for (const name of names) new DockerContainer(at("small"), name).write(JSON.stringify({ msg: name }));
+  expect(await found("", at("small"))).toEqual(names.map((name) => `${name} ${name}`).sort());
+});
