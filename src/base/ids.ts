@@ -14,3 +14,6 @@ export type VertexKey = Branded<"VertexKey">;
 
 export const nodeId = (text: string): NodeId => text as NodeId;
 export const jobId = (text: string): JobId => text as JobId;
+
+/** Returns the name in `NAME@ID`, under which the segments of a restricted node are stored. Any other name is returned as it is. */
+export const nameOfKeeper = (keeper: string): string => keeper.replace(/@12D3KooW\w{44}$/, "");

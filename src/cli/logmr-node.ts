@@ -55,7 +55,8 @@ function readConfig(arguments_: readonly string[]): { config: NodeConfig; ignore
   const file = given.config ?? (ORIGINAL_ENVIRONMENT.LOGMR_CONFIG || undefined);
   if (typeof file === "string") sources.push(fileSettings(file));
   const overwritten = overwrittenFlags(written).map(overwrittenNote);
-  return { config: parseNodeConfig(sources), ignored: [...overwritten, ...ignoredSettings(sources)] };
+  const config = parseNodeConfig(sources);
+  return { config, ignored: [...overwritten, ...ignoredSettings(sources), ...(config.restricted?.ignored ?? [])] };
 }
 
 function logIgnored(ignored: readonly string[], log: Log): void {
@@ -138,6 +139,7 @@ function fail(error: unknown): never {
 
 /** Retries indefinitely while no seed has a route, because the network or a DNS record may not be up yet. */
 async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
+  if (config.restricted) return { listen: "", grpc: "", http: config.http ?? "" };
   for (;;) {
     const seeds = new Seeds(config, log);
     const found = await resolveListeners(config, () => seeds.routeTargets());
@@ -201,7 +203,7 @@ async function main(): Promise<void> {
   process.stdout.write(`${JSON.stringify({ ready: true, id, listen, grpc, http })}\n`);
   log.info({ id, name, listen, grpc, http, insecure: config.insecure }, "The node is ready");
   if (node.founded !== undefined) invite(node.founded, config, listen);
-  const warning = await loopbackWarning(listeners, node.self, config.join);
+  const warning = config.restricted ? undefined : await loopbackWarning(listeners, node.self, config.join);
   if (warning !== undefined) log.warn({}, warning);
 }
 

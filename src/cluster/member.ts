@@ -1,5 +1,6 @@
 /** Member records and views. */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import type { NodeId } from "../base/ids.js";
 import type { Revisions } from "../job/revisions.js";
 import type { BlockedPort, PortProblem } from "./reachability/blocked-port.js";
@@ -69,7 +70,32 @@ export interface NodeDescription {
   readonly twins?: readonly string[];
   /** Only with `twins`: the identity began at another address, so this node may have displaced its original. */
   readonly mayBeCopy?: boolean;
+  /** Set for a restricted node. Its gateways write its record. */
+  readonly restricted?: Restriction;
 }
+
+export interface Restriction {
+  /** The sources that its certificate permits. */
+  readonly sources: readonly string[];
+  /** The full nodes to which it is linked. */
+  readonly gateways: readonly NodeId[];
+}
+
+export const MAX_GATEWAYS = 3;
+export const MAX_RESTRICTED_SOURCES = 16;
+
+/** Each address in the record of a restricted node. It is well formed, because older releases dial every member. */
+export const NO_ADDRESS = "0.0.0.0:0";
+
+/** Whether a member gossips, stores jobs and rules, and merges the partials of others. */
+export const isFull = ({ restricted }: { readonly restricted?: unknown }): boolean => restricted === undefined;
+
+/** Says in a message where a member is. */
+export const addressText = (member: NodeDescription): string => (isFull(member) ? member.grpc : "restricted");
+
+/** The name under which a member's segments are stored. A restricted node chooses its name, so it must not inherit any by that. */
+export const keeperName = (member: Pick<NodeDescription, "id" | "name" | "restricted">): string =>
+  isFull(member) ? member.name : `${member.name}@${member.id}`;
 
 /** A machine image can have any number of copies. A record names only the first ones. */
 export const MAX_TWINS = 8;
@@ -103,6 +129,7 @@ export const retiredRecord = (member: NodeDescription, { by, atMs }: Retirement)
   semanticsVersion: member.semanticsVersion,
   state: "left",
   retired: { by, atMs },
+  ...(member.restricted && { restricted: { ...member.restricted, sources: [], gateways: [] } }),
 });
 
 /** Announced during a graceful shutdown: the node is expected back, and queries over its private files wait for it. */
@@ -136,6 +163,24 @@ export interface View {
   /** The running members that this node cannot call directly. Omitted if there are none. */
   readonly obstacles?: ReadonlyMap<NodeId, Obstacle>;
 }
+
+const fullViews = new WeakMap<View, View>();
+
+/** Returns a view without its restricted members. */
+export const fullView = (view: View): View =>
+  getOrCreate(fullViews, view, () => {
+    const members = view.members.filter(isFull);
+    if (members.length === view.members.length) return view;
+    return { ...view, members, awaited: new Set(members.flatMap(({ id }) => (view.awaited?.has(id) ? id : []))) };
+  });
+
+const membersById = new WeakMap<View, ReadonlyMap<string, Member>>();
+
+export const memberIn = (view: View, id: string): Member | undefined =>
+  getOrCreate(membersById, view, () => new Map(view.members.map((member) => [member.id, member]))).get(id);
+
+export const isRestrictedIn = (view: View, id: string): boolean =>
+  fullView(view) !== view && memberIn(view, id)?.restricted !== undefined;
 
 export interface Obstacle {
   readonly problem: PortProblem;

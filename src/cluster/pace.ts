@@ -4,6 +4,7 @@
  */
 
 import type { View } from "./member.js";
+import { isFull } from "./member.js";
 import type { Protocol } from "./protocol.js";
 
 /** This many degraded members cause too little traffic to matter. */
@@ -41,7 +42,7 @@ export class Pace {
   }
 
   observe({ members }: View): void {
-    const running = members.filter(({ state }) => state === "alive" || state === "suspect");
+    const running = members.filter(isFull).filter(({ state }) => state === "alive" || state === "suspect");
     const excess = running.filter(({ demoted }) => demoted).length - TOLERATED_DEGRADED;
     const factor = excess > 0 ? Math.min(MAX_FACTOR, 1 + (FACTOR_PER_SHARE * excess) / running.length) : 1;
     for (const name of PACED_SETTINGS) this.#paced[name] = factor * this.#base[name];

@@ -16,6 +16,7 @@ import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../base/ids.js";
 import type { Mask } from "../job/masks.js";
 import { isLimited } from "../job/source-rights.js";
+import { parseStay, type RestrictedIdentity, stayOf } from "./restricted-identity.js";
 
 export const ROLES = ["metrics", "read", "submit", "admin", "code"] as const;
 export type Role = (typeof ROLES)[number];
@@ -40,6 +41,11 @@ export interface NodePrincipal {
   readonly id: NodeId;
 }
 
+export interface RestrictedPrincipal extends RestrictedIdentity {
+  readonly kind: "restricted";
+  readonly cluster: string;
+}
+
 export interface UserPrincipal {
   readonly kind: "user";
   readonly cluster: string;
@@ -62,7 +68,7 @@ export interface UserPrincipal {
 export type Renewal = { readonly validMs: number; readonly untilMs: number } | "sso";
 
 /** The identity in a certificate. */
-export type Principal = NodePrincipal | UserPrincipal;
+export type Principal = NodePrincipal | RestrictedPrincipal | UserPrincipal;
 
 const EPOCH = new Date(0);
 /** RFC 5280's value for a certificate that does not expire. */
@@ -117,6 +123,25 @@ export async function issueNodeCredential(file: Authority, id: NodeId): Promise<
   return { certificate, key: pemOf(privateKey), issuer: file.issuer };
 }
 
+/** Issues a client certificate, so that nobody accepts a restricted node as a server. `publicKey` and the result are in PEM. */
+export async function issueRestrictedCertificate(
+  file: Authority,
+  node: RestrictedIdentity,
+  publicKey: string,
+): Promise<string> {
+  const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
+  const uri = uriOf({ ...node, kind: "restricted", cluster: file.cluster });
+  return await sign({
+    issuer: issuerOf(file),
+    subject: { name: subjectName(file, `restricted ${node.id}`), publicKey: createPublicKey(publicKey) },
+    notAfter: NEVER,
+    extensions: [
+      new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
+      new SubjectAlternativeNameExtension([{ type: "url", value: uri }]),
+    ],
+  });
+}
+
 /** Issues a client certificate for a person or program. `publicKey` and the result are in PEM. */
 export async function issueUserCertificate(
   file: Authority,
@@ -145,6 +170,8 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
   const [cluster = "", kind, name, count, roles, sources, ...limits] = uri[1].split("/").map(decodeURIComponent);
   if (name === undefined) return undefined;
   if (kind === "node") return { kind, cluster, id: nodeId(name) };
+  const restricted = kind === "restricted" && parseStay(name);
+  if (restricted) return { kind: "restricted", cluster, ...restricted };
   const [mask, maxJobs] = kind === MASKED_USER ? limits : [undefined, ...limits];
   if ((kind !== "user" && kind !== LIMITED_USER && !mask) || roles === undefined || sources === undefined)
     return undefined;
@@ -207,6 +234,7 @@ function uriOf(principal: Principal): string {
   const of = (parts: readonly string[]): string =>
     ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/").replaceAll("'", "%27");
   if (principal.kind === "node") return of([principal.id]);
+  if (principal.kind === "restricted") return of([stayOf(principal)]);
   const sources = principal.sources === "all" ? ALL : principal.sources.join(SEPARATOR);
   const maxJobs = principal.maxJobs === undefined ? [] : [String(principal.maxJobs)];
   return of([principal.name, String(principal.count), principal.roles.join(SEPARATOR), sources, ...masks, ...maxJobs]);

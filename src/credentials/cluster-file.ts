@@ -15,9 +15,10 @@ import {
 } from "node:crypto";
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
-import type { NodeId } from "../base/ids.js";
+import { nodeId } from "../base/ids.js";
 import type { Epoch } from "../cluster/membership/epoch.js";
 import { createIssuer } from "./certificates.js";
+import { parseStay } from "./restricted-identity.js";
 
 /** The data signed by the recovery key. It is small enough to send on every connection. */
 export interface SignedIssuer {
@@ -36,7 +37,8 @@ export interface ClusterFile extends Omit<SignedIssuer, "staysDigest"> {
   readonly cluster: string;
   /** The issuer's private key in PEM. */
   readonly issuerKey: string;
-  readonly stays: readonly NodeId[];
+  /** The ID of each full node, and the `stayOf` each restricted one. */
+  readonly stays: readonly string[];
   /** The public recovery key in PEM. */
   readonly recoveryKey: string;
 }
@@ -53,14 +55,14 @@ export async function makeCluster(): Promise<{ readonly file: ClusterFile; reado
 /** Creates the cluster's next file, with a new issuer. Throws if `recovery` is not the cluster's recovery key. */
 export async function renewCluster(
   file: ClusterFile,
-  stays: readonly NodeId[],
+  stays: readonly string[],
   recovery: string,
 ): Promise<ClusterFile> {
   if (publicKeyOf(recovery) !== file.recoveryKey) throw new Error(`this is not the recovery key of ${file.cluster}`);
   return await makeFile(recovery, file.number + 1, stays);
 }
 
-async function makeFile(recovery: string, number: number, stays: readonly NodeId[]): Promise<ClusterFile> {
+async function makeFile(recovery: string, number: number, stays: readonly string[]): Promise<ClusterFile> {
   const recoveryKey = publicKeyOf(recovery);
   const cluster = clusterOf(recoveryKey);
   const { issuer, issuerKey } = await createIssuer(cluster, number);
@@ -74,7 +76,7 @@ const publicKeyOf = (recovery: string): string =>
 
 const clusterOf = (recoveryKey: string): string => digestOf("cluster\n", recoveryKey).slice(0, CLUSTER_DIGITS);
 
-const staysDigest = (stays: readonly NodeId[]): string => hash("sha256", stays.join("\n"), "hex");
+const staysDigest = (stays: readonly string[]): string => hash("sha256", stays.join("\n"), "hex");
 
 const signedBytes = ({ number, issuer, staysDigest: stays }: Omit<SignedIssuer, "signature">): Buffer =>
   Buffer.from(`logmr issuer\n${canonicalJson({ number, issuer, stays })}`);
@@ -91,7 +93,10 @@ export function isSignedBy(recoveryKey: string, signed: SignedIssuer): boolean {
 }
 
 /** The membership epoch that starts with this file. */
-export const epochOf = ({ issuer, stays }: ClusterFile): Epoch => ({ issuer: issuerHash(issuer), stays });
+export const epochOf = ({ issuer, stays }: ClusterFile): Epoch => ({
+  issuer: issuerHash(issuer),
+  stays: stays.map((entry) => parseStay(entry)?.id ?? nodeId(entry)),
+});
 
 /** Orders issuers by number. Ties are broken by hash, so that all nodes choose the same issuer. */
 export function isNewer(left: Pick<SignedIssuer, "number" | "issuer">, right: typeof left): boolean {

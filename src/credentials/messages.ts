@@ -14,6 +14,15 @@ const FIELDS = {
   applicant: {},
   /** Redeems a node token. `name` identifies the node in messages. */
   join: { secret: "string", name: "string" },
+  /** Redeems a restricted token. `sources` are those in the token, and `offered` those of the node, both separated by commas. */
+  "join-restricted": { secret: "string", name: "string", publicKey: "string", sources: "string", offered: "string" },
+  /** Sent by a restricted node whose issuer has been replaced. */
+  recertify: { publicKey: "string" },
+  /** A restricted node's certificate, and the public key with which it verifies later issuers. */
+  enrolled: { certificate: "string", recoveryKey: "string", grpc: "string" },
+  /** Asks for the `HOST:PORT` of the node's gRPC listener. */
+  "find-gateway": {},
+  gateway: { grpc: "string" },
   /** Redeems a user token. `publicKey` is the key to certify, in PEM. */
   "sign-in": { secret: "string", publicKey: "string" },
   /** Asks how to sign in with single sign-on. */

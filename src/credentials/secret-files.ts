@@ -8,6 +8,11 @@ const TRUST = "trust";
 
 export const CLUSTER_FILE = "cluster.json";
 
+/** Has the certificate and key of a restricted node, which has no cluster file. */
+const ENROLLMENT_FILE = "restricted.json";
+
+export const enrollmentFile = (dataDir: string): string => join(dataDir, TRUST, ENROLLMENT_FILE);
+
 export const trustDirectory = (dataDir: string): string => join(dataDir, TRUST);
 
 export const hasClusterFile = (dataDir: string): boolean => existsSync(join(trustDirectory(dataDir), CLUSTER_FILE));

@@ -20,7 +20,10 @@ export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sourc
 }
 
 /** Whom a token admits. Only a `node` receives the issuer's key. */
-export type Grant = { readonly admits: "node" } | { readonly admits: "user"; readonly user: UserGrant };
+export type Grant =
+  | { readonly admits: "node" }
+  | { readonly admits: "restricted"; readonly sources: readonly string[] }
+  | { readonly admits: "user"; readonly user: UserGrant };
 
 export interface NewToken {
   readonly uses: number;
@@ -35,7 +38,9 @@ export interface Redeemer {
   readonly address: string;
 }
 
-export type Redemption = Pick<Message<"join" | "sign-in">, "kind" | "secret">;
+export type Redemption =
+  | Pick<Message<"join" | "sign-in">, "kind" | "secret">
+  | Pick<Message<"join-restricted">, "kind" | "secret" | "sources">;
 
 /** A decoded token. `issuer` lets the applicant authenticate the cluster before it reveals the secret. */
 export interface Token {
@@ -45,6 +50,7 @@ export interface Token {
 }
 
 const PREFIX = "logmr-join-";
+export const RESTRICTED_PREFIX = "logmr-restricted-";
 const SECRET_BYTES = 16;
 const HEX_DIGITS = 2 * SECRET_BYTES;
 
@@ -55,9 +61,26 @@ export function decodeToken(text: string): Token | undefined {
   return { secret: hex.slice(0, HEX_DIGITS), issuer: hex.slice(HEX_DIGITS) };
 }
 
-/** `secret` is 32 hex digits, and `issuer` is the certificate that the token is bound to. */
-export const encodeToken = (secret: string, issuer: string): string =>
-  PREFIX + Buffer.from(secret + fingerprintOf(issuer), "hex").toString("base64url");
+export interface RestrictedToken extends Token {
+  readonly sources: readonly string[];
+}
+
+/** Like {@link decodeToken}. The sources let a node check its settings before it uses up the token. */
+export function decodeRestrictedToken(text: string): RestrictedToken | undefined {
+  const bytes = Buffer.from(
+    text.startsWith(RESTRICTED_PREFIX) ? text.slice(RESTRICTED_PREFIX.length) : "",
+    "base64url",
+  );
+  const token = decodeToken(PREFIX + bytes.toString("base64url", 0, 2 * SECRET_BYTES));
+  const sources = bytes.toString("utf8", 2 * SECRET_BYTES);
+  return token && sources !== "" ? { ...token, sources: sources.split(",") } : undefined;
+}
+
+/** `secret` is 32 hex digits, and `issuer` is the certificate that the token is bound to. With `sources`, the token is restricted. */
+export function encodeToken(secret: string, issuer: string, sources?: readonly string[]): string {
+  const bytes = Buffer.concat([Buffer.from(secret + fingerprintOf(issuer), "hex"), Buffer.from(sources?.join() ?? "")]);
+  return (sources === undefined ? PREFIX : RESTRICTED_PREFIX) + bytes.toString("base64url");
+}
 
 /** Identifies a cluster's issuer in 32 hex digits. */
 export const fingerprintOf = (issuer: string): string => issuerHash(issuer).slice(0, HEX_DIGITS);
@@ -92,14 +115,14 @@ export class TokenRegistry {
     this.#removeExpired();
     const secret = (this.#tag + randomBytes(SECRET_BYTES).toString("hex")).slice(0, HEX_DIGITS);
     this.#entries.set(secret, { ...token, expiresAtMs: this.#nowMs() + token.redeemMs, usedBy: new Map() });
-    return encodeToken(secret, issuer);
+    return encodeToken(secret, issuer, token.grant.admits === "restricted" ? token.grant.sources : undefined);
   }
 
   /**
    * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
    * response may have been lost.
    */
-  redeem({ kind, secret }: Redemption, by: Redeemer, canMask = true): Grant | string {
+  redeem({ kind, secret }: Pick<Redemption, "kind" | "secret">, by: Redeemer, canMask = true): Grant | string {
     this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) return UNKNOWN_TOKEN;
@@ -110,6 +133,9 @@ export class TokenRegistry {
     if (kind === "sign-in" && grant.admits !== "user") return NOT_A_SIGN_IN_TOKEN;
     if (!canMask && grant.admits === "user" && grant.user.mask !== undefined)
       return "this node is too old to mask logs; upgrade it, or sign in at a newer node";
+    // A node of 0.6 that forwards a token answers any grant without a user with the issuer's key.
+    if ((kind === "join-restricted") !== (grant.admits === "restricted"))
+      return "the token was altered, and is not of this kind";
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
     return grant;
@@ -136,6 +162,7 @@ function usedText({ usedBy, grant }: Entry): string {
     return `${name} (${parseHostPort(address).host}) at ${at.toISOString().slice(11, 16)}`;
   });
   const machine = another === undefined ? first?.name : "NODE";
-  const remedy = user === undefined ? `remove ${machine}` : `revoke ${user.name}`;
-  return `the token was already used by ${texts.join(", ")} UTC. If you do not recognize this, run: logmr cluster ${remedy}`;
+  const removal = grant.admits === "restricted" ? "members retire" : "cluster remove";
+  const remedy = user === undefined ? `${removal} ${machine}` : `cluster revoke ${user.name}`;
+  return `the token was already used by ${texts.join(", ")} UTC. If you do not recognize this, run: logmr ${remedy}`;
 }

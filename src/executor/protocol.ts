@@ -4,6 +4,7 @@ import type { MessagePort } from "node:worker_threads";
 import type { VertexKey } from "../base/ids.js";
 import type { FinishOutput, FinishTask, MergeAccumulator, UnparsedLine } from "../engine/front/execution.js";
 import type { GroupBucket, RowBlock, SpilledRuns } from "../engine/front/partials.js";
+import type { PartialOwner } from "../engine/partial/vet-partial.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { ScanCounters } from "../job/result.js";
 import type { MergeOptions, PrunedCounters, ScanRange, ScanStop, ScanStops, ZoneStats } from "../ports/executor.js";
@@ -46,6 +47,11 @@ export interface TaskPriority {
   readonly yields?: boolean;
 }
 
+/** Checks what a restricted node has sent. The reply is `vetted` or `failed`. */
+export type VetRequest =
+  | { readonly kind: "vet-partial"; readonly map: MapPlan; readonly partial: Uint8Array; readonly owner: PartialOwner }
+  | { readonly kind: "vet-formats"; readonly formats: readonly string[] };
+
 export type ThreadRequest =
   /** Scan all chunks in the list into one sealed partial. `work` identifies the task: see `pieceOf`. */
   | {
@@ -74,6 +80,7 @@ export type ThreadRequest =
       /** Where rows are streamed. */
       readonly output?: RowOutputOrder;
     }
+  | VetRequest
   /** After a `scan-shared`: run one task of the parallel finish, then exit. */
   | { readonly kind: "finish-task"; readonly task: FinishTask }
   | ({
@@ -132,6 +139,7 @@ export type ThreadReply =
   | { readonly kind: "finish-output"; readonly output: FinishOutput<ThreadRows> }
   /** The result is encoded, so that a node's event loop receives bytes rather than row objects. */
   | { readonly kind: "answer"; readonly answer: Uint8Array }
+  | { readonly kind: "vetted" }
   | { readonly kind: "failed"; readonly error: TransferredError };
 
 /** An error sent between threads. It keeps its code but loses its class. */

@@ -17,7 +17,7 @@ import { SoloRuns } from "./isolation/solo-runs.js";
 import { SuspectRegistry } from "./isolation/suspect-registry.js";
 import type { ThreadDied } from "./isolation/thread-died.js";
 import { bucketCountFor, canFinishInParallel, finishInParallel } from "./parallel-finish.js";
-import { receiveError, type ThreadMemory, type ThreadReply, type ThreadRequest } from "./protocol.js";
+import { receiveError, type ThreadMemory, type ThreadReply, type ThreadRequest, type VetRequest } from "./protocol.js";
 import { SEALED_SLICES } from "./sealed-slices.js";
 import { SpanScan } from "./span-scan.js";
 import { bytesOf, handleOf } from "./stored-partials.js";
@@ -29,6 +29,9 @@ const BYTES_PER_STALL_TIMEOUT = 64 * 1024 * 1024;
 
 /** Merging or finishing more than this is a bulk task, whatever its job. */
 const SMALL_PARTIAL_BYTES = 4 * 1024 * 1024;
+
+/** The share of the stall timeout that small untrusted input may take. */
+const VET_TIMEOUT_FACTOR = 0.1;
 
 export interface ThreadPoolOptions {
   readonly program?: ThreadProgram;
@@ -130,6 +133,21 @@ export class ThreadPool implements Executor {
       ledger.cancel();
       forget();
     };
+  }
+
+  /** Checks untrusted input. Rejects with the reason, or with a `ThreadDied` if the input has crashed or stalled its thread. */
+  vet(request: VetRequest): Promise<void> {
+    const bytes = request.kind === "vet-partial" ? request.partial.length : 0;
+    return new Promise((resolve, reject) => {
+      this.#set.run({
+        request,
+        steps: () => 0,
+        urgency: bytes <= SMALL_PARTIAL_BYTES ? "small" : "bulk",
+        timeoutFactor: VET_TIMEOUT_FACTOR + bytes / BYTES_PER_STALL_TIMEOUT,
+        onReply: (reply) => (reply.kind === "failed" ? reject(receiveError(reply.error)) : resolve()),
+        onDied: reject,
+      });
+    });
   }
 
   /** Terminates the threads. Running tasks never call back. */

@@ -3,10 +3,12 @@
 import type { MessagePort } from "node:worker_threads";
 import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
+import { formatByName } from "../engine/formats/definitions/formats.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
 import { closeCodeProcess } from "../engine/front/code.js";
 import { runFinishTask } from "../engine/front/execution.js";
 import { ALL_GROUPS, PendingPartial } from "../engine/front/partials.js";
+import { vetPartial } from "../engine/partial/vet-partial.js";
 import type { MapPlan } from "../engine/plan.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { RESULT_TOO_LARGE, type ScanStop, type ZoneStats } from "../ports/executor.js";
@@ -34,6 +36,7 @@ import {
   type ThreadState,
   threadRowsOf,
   transferError,
+  type VetRequest,
 } from "./protocol.js";
 import { makeQuota, quotaOf } from "./row-quota.js";
 import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
@@ -114,7 +117,8 @@ class RequestHandler {
       else if (request.kind === "scan-shared") this.#scanShared(request);
       else if (request.kind === "merge") this.#merge(request);
       else if (request.kind === "finish") this.#finish(request);
-      else this.#runFinishTask(request);
+      else if (request.kind === "finish-task") this.#runFinishTask(request);
+      else this.#vet(request);
     } catch (error) {
       // Any other error ends the thread, and the pool starts a new one with fresh memory.
       if (!isOperatingError(error)) throw error;
@@ -187,6 +191,12 @@ class RequestHandler {
     const rows = threadRowsOf(accumulator);
     this.#reply({ kind: "rows", ...rows, groups: accumulator.groupCount, counters, coverageBytes, firstUnparsed });
     ledger.noteAnswer(request.thread);
+  }
+
+  #vet(request: VetRequest): void {
+    if (request.kind === "vet-formats") for (const format of request.formats) formatByName(format);
+    else vetPartial(this.#accumulators.begin(request.map), request.map, request.partial, request.owner);
+    this.#reply({ kind: "vetted" });
   }
 
   #merge(request: RequestOf<"merge">): void {

@@ -53,7 +53,11 @@ export const usesExcerpts = (manifest: Manifest): boolean => commonPartOf(manife
 /** Returns the excerpt that covers the vertices, or undefined if the job uses none. */
 export function encodeExcerpt(manifest: Manifest, vertices: readonly Vertex[]): Uint8Array | undefined {
   const common = commonPartOf(manifest);
-  if (common === null) return undefined;
+  return common === null ? undefined : excerptWith(common, manifest, vertices);
+}
+
+/** Like {@link encodeExcerpt}, for any job with kinds. The caller chooses what is sent beside the entries. */
+export function excerptWith(common: Common, manifest: Manifest, vertices: readonly Vertex[]): Uint8Array {
   const ranges = vertices.map((vertex) => filesOf(treeShapeOf(manifest), vertex));
   const first = Math.min(...ranges.map((range) => range.first));
   const files = manifest.files.slice(first, Math.max(...ranges.map(({ end }) => end)));

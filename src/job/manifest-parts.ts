@@ -32,6 +32,7 @@ const SCAN_HEADER: Fields<ScanHeader> = {
   revisions: true,
   lackingFeatures: true,
   parts: true,
+  compiledMap: true,
   nowMs: true,
   kinds: true,
 };

@@ -56,6 +56,8 @@ export interface FileKind
   readonly hasInvalidUtf8?: boolean;
   /** The names of the sets of computed fields whose globs match the files. Absent if the request has no such set. */
   readonly fieldSets?: readonly string[];
+  /** Set if a restricted node holds any of the job's files of this source. See `planner/restricted-scans.ts`. */
+  readonly hasRestrictedHolder?: boolean;
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];
 }
@@ -98,6 +100,8 @@ export interface ManifestSubquery {
   readonly counters: ScanCounters;
   /** The FROM clause that it read; absent unless the manifest has `inputs`. */
   readonly from?: string;
+  /** Set if its rows must not reach a restricted node. */
+  readonly isPrivate?: boolean;
 }
 
 /** The files of a query whose FROM clauses differ. Each scan reads the files of one clause. */
@@ -134,7 +138,7 @@ export interface FileSnapshot {
   readonly spanLevel: SpanLevel;
   /** Sorted by source, node and path. */
   readonly files: readonly ManifestEntry[];
-  /** Set if any entry is a listing. The kinds of all files then determine the plan, in place of `files`. */
+  /** Set if any entry is a listing, or is on a restricted node. The kinds of all files then determine the plan, in place of `files`. */
   readonly kinds?: readonly FileKind[];
   /** The zones that hold the files. Absent if the cluster has only one zone. */
   readonly zones?: readonly JobZone[];
@@ -175,6 +179,8 @@ export interface ScanHeader extends Pick<FileSnapshot, "nowMs" | "kinds"> {
   readonly lackingFeatures?: LackingFeatures;
   /** Results of the finished subqueries, if any. */
   readonly parts?: readonly ManifestSubquery[];
+  /** The JSON of the scan's `MapPlan`. A restricted node receives it in place of `parts`, which have the rows of other nodes. */
+  readonly compiledMap?: string;
 }
 
 export interface Manifest extends FileSnapshot, ScanHeader {

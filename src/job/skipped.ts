@@ -13,6 +13,8 @@ export interface SkippedRange {
   readonly end: number;
   /** The path of the file, if the manifest's entry represents a list of files. */
   readonly path?: string;
+  /** Set if a restricted node has not delivered the range. It names that node. */
+  readonly reason?: string;
 }
 
 /** The last byte of a truncated gzip file stands for its missing rest. Nodes of any version can pass on such a range. */
@@ -61,5 +63,5 @@ export const skippedNames = (manifest: Pick<Manifest, "files">, ranges: readonly
   ranges.map((range) => {
     const part = isCutEnd(range) ? "which ends in the middle of its gzip data" : `bytes ${range.start} to ${range.end}`;
     const file = manifest.files[range.file];
-    return `${fileName(file && { source: file.source, path: range.path ?? pathOf(file) })}, ${part}`;
+    return `${fileName(file && { source: file.source, path: range.path ?? pathOf(file) })}, ${range.reason ?? part}`;
   });

@@ -18,8 +18,10 @@ export interface KeepRule {
 
 export interface KeepSettings {
   readonly rules: readonly KeepRule[];
-  /** An absolute path or an `s3://` URL. Undefined keeps the segments in the data directory. */
+  /** An absolute path, an `s3://` URL or {@link CLUSTER_DESTINATION}. Undefined keeps the segments in the data directory. */
   readonly destination: string | undefined;
+  /** The server of `ClusterStore`, on a running restricted node. */
+  readonly clusterUrl?: string | undefined;
   /** Requested with each upload to a bucket. */
   readonly encryption?: ServerEncryption;
   /** New lines are committed at least this often. */
@@ -27,6 +29,9 @@ export interface KeepSettings {
   /** Keeping pauses while less of a disk is free, from 0 to 1. */
   readonly minFreeShare: number;
 }
+
+/** On a restricted node, this value of `--keep-in` selects that of its gateways. */
+export const CLUSTER_DESTINATION = "cluster";
 
 export const DEFAULT_DELAY_MS = 10_000;
 export const DEFAULT_MIN_FREE_PERCENT = 20;

@@ -48,6 +48,7 @@ import { commitStream, planSource, type SourcePlan } from "./serving/plan-source
 import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
 import { describeUnlisted, type UnlistedSegments } from "./serving/unlisted-segments.js";
+import { ClusterStore } from "./stores/cluster-store.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
 import { nodeDirectory } from "./stores/segment-store.js";
@@ -90,10 +91,12 @@ export class KeptSources {
     const remote =
       destination === undefined
         ? undefined
-        : openDestination(destination, {
-            encryption: start.encryption,
-            onWarning: (message) => log.warn({ destination }, message),
-          });
+        : start.clusterUrl !== undefined
+          ? new ClusterStore(start.clusterUrl)
+          : openDestination(destination, {
+              encryption: start.encryption,
+              onWarning: (message) => log.warn({ destination }, message),
+            });
     const footers = new DirectoryStore(footersDirectory(dataDir), { key: dataKey() }).below(
       digestOf(destination ?? ""),
     );
@@ -111,7 +114,7 @@ export class KeptSources {
       this.columns.noteRemoval();
     };
     const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
-    const defaultBytes = isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES;
+    const defaultBytes = isS3Url(destination ?? "") || start.clusterUrl ? Number.POSITIVE_INFINITY : DISK_BYTES;
     for (const { source, input, logZone, ageMs, maxBytes: given, globs: rules } of start.sources) {
       const owner = keeperIn(this.#settings, source);
       const own = `${source}/${nodeDirectory(node)}`;

@@ -1,6 +1,9 @@
 /** Locks a node's data directory, and opens its store, identity, credentials and audit log. */
 
+import { rmSync } from "node:fs";
 import { hostname } from "node:os";
+import { enrollmentFile } from "../credentials/secret-files.js";
+import type { PseudonymKeyOf } from "../job/masks.js";
 import type { Log } from "../ports/log.js";
 import { openFilesWarning } from "../runtime/open-files.js";
 import { type Identity, loadIdentity } from "../transport/libp2p/identity.js";
@@ -10,9 +13,13 @@ import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
 import { deleteDefaultName, resolveName } from "./data-dir/node-name.js";
 import { deleteIdentity, refuseRetired, wasRetired } from "./data-dir/retired-node.js";
+import { refuseFormerFullNode } from "./links/restricted/enrollment.js";
 import { loadKeys } from "./load-keys.js";
 import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
+import { onlyKey, pseudonymKeysOf } from "./security/pseudonym-key.js";
 import type { NodeConfig } from "./settings/config.js";
+import { ConfigError } from "./settings/config.js";
+import { readToken } from "./settings/credentials.js";
 import { refuseNetworkDisk } from "./settings/network-disk.js";
 
 export interface DataDir extends ObtainedTrust {
@@ -21,6 +28,7 @@ export interface DataDir extends ObtainedTrust {
   readonly name: string;
   readonly audit: Audit | undefined;
   readonly log: Log;
+  readonly pseudonymKeyOf: PseudonymKeyOf;
 }
 
 /** Adds a cleanup function to `closers` for each thing that it opens. */
@@ -29,16 +37,20 @@ export async function openDataDir(config: NodeConfig, log: Log, closers: (() => 
   const openFiles = openFilesWarning();
   if (openFiles !== undefined) log.warn({}, openFiles);
   refuseNetworkDisk(dataDir);
+  if (config.restricted) refuseFormerFullNode(config);
   if (process.getuid?.() === 0) {
     log.warn({}, "The node is running as root; run it as an unprivileged user with read access to the logs");
   }
   const { oldKey } = await loadKeys(config, log);
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
+  if (newIdentity && config.restricted && readToken(config) === undefined)
+    throw new ConfigError("bad-value", "--new-identity needs a new --token on a restricted node");
   // Nobody can pass --new-identity to one pod of a DaemonSet.
   if (newIdentity || (config.kubernetes !== undefined && wasRetired(dataDir))) {
     deleteIdentity(dataDir);
     deleteDefaultName(dataDir);
+    rmSync(enrollmentFile(dataDir), { force: true });
   }
   refuseRetired(dataDir);
   const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
@@ -56,7 +68,9 @@ export async function openDataDir(config: NodeConfig, log: Log, closers: (() => 
   const name = resolveName(dataDir, config.name, hostname());
   const obtained = await obtainTrust(config, identity, name, log);
   const audit = obtained.trust && { file: new AuditLog(dataDir), log };
-  return { store, identity, name, audit, log, ...obtained };
+  const { trust, enrollment } = obtained;
+  const pseudonymKeyOf = enrollment ? onlyKey(() => enrollment.pseudonymKey) : pseudonymKeysOf(trust);
+  return { store, identity, name, audit, log, pseudonymKeyOf, ...obtained };
 }
 
 const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>

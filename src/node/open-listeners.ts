@@ -4,17 +4,25 @@ import { isLoopback, parseHostPort } from "../base/host-port.js";
 import { messageOf } from "../base/message-of.js";
 import type { ExchangeServer } from "../generated/logmr/v1/exchange.js";
 import type { Log } from "../ports/log.js";
-import type { PeerNetwork } from "../ports/peer-network.js";
 import { processClock } from "../runtime/clock.js";
 import { addressesOfHost, interfaceWith, isWildcard } from "../runtime/host-addresses.js";
 import type { Identity } from "../transport/libp2p/identity.js";
 import { GrpcExchange } from "./adapters/grpc/peers/exchange.js";
+import { MemberCheckOverTcp } from "./adapters/grpc/peers/member-check.js";
 import { type Audit, writeAudit } from "./adapters/grpc/services/audit-calls.js";
-import { type GrpcServer, openGrpcServer } from "./adapters/grpc/services/server.js";
-import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
+import { openGrpcServer } from "./adapters/grpc/services/server.js";
+import { openStatusServer } from "./adapters/http/status-server.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
 import type { TwinHandler } from "./adapters/libp2p/twin-streams.js";
+import type { Connections } from "./connections.js";
 import type { AuditEntry } from "./data-dir/audit-log.js";
+import { Gateway } from "./links/gateway/gateway.js";
+import { LinkRouter } from "./links/gateway/link-router.js";
+import { linkService } from "./links/gateway/link-service.js";
+import { SegmentService } from "./links/gateway/segment-service.js";
+import { guardedExchange } from "./links/guard/guarded-exchange.js";
+import { GuardedServices } from "./links/guard/guarded-services.js";
+import { Inspector } from "./links/guard/inspector.js";
 import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
@@ -31,29 +39,18 @@ interface ListenerOptions {
   readonly log: Log;
 }
 
-interface OpenListeners {
-  readonly exchange: GrpcExchange;
-  readonly dialer: GrpcExchange["dialer"];
-  readonly grpc: GrpcServer;
-  readonly http: StatusServer;
-  readonly network: PeerNetwork;
-  /** Absent on a node without credentials. */
-  readonly sso: SingleSignOn | undefined;
-  /** The addresses with their real ports. */
-  readonly bound: Readonly<Record<"listen" | "grpc" | "http", string>>;
-  /** Sets the receiver of reports that another process has this node's identity. */
-  serveTwins(handler: TwinHandler): void;
-}
-
 /** Adds a cleanup function to `closers` for each listener. Throws an error that names the flag if a port is in use. */
 export async function openListeners(
   listeners: Listeners,
   { identity, trust, audit, log }: ListenerOptions,
   advertisedGrpc: () => string,
   closers: (() => unknown)[],
-): Promise<OpenListeners> {
+): Promise<Connections> {
   const exchange = new GrpcExchange(trust);
   closers.push(() => exchange.close());
+  const gateway = new Gateway(log);
+  const segments = new SegmentService(gateway);
+  trust?.onRenewed(() => gateway.closeLinks("the cluster has a new issuer"));
   let twins: TwinHandler | undefined;
   const who: ExchangeServer["who"] = (call, callback) => {
     exchange.server.who(call, callback);
@@ -62,15 +59,27 @@ export async function openListeners(
   const grpc = await explainListenError(
     "grpc",
     listeners,
-    openGrpcServer(listeners.grpc, { ...exchange.server, who }, trust, audit, log),
+    openGrpcServer(
+      listeners.grpc,
+      { ...exchange.server, who },
+      trust,
+      audit,
+      log,
+      trust && ((gate) => linkService(gateway, segments, gate)),
+    ),
   );
-  closers.push(() => grpc.stop(STOP_GRACE_MS));
+  closers.push(
+    () => grpc.stop(STOP_GRACE_MS),
+    () => gateway.stop(),
+  );
   const record = (entry: AuditEntry): void => audit && writeAudit(audit, entry);
   const http = await explainListenError("http", listeners, openStatusServer(listeners.http, trust, log, record));
   closers.push(() => http.stop());
   const relay = trust && new TokenRelay(trust, processClock);
   const sso = trust && new SingleSignOn(trust, record);
-  const admission = trust && relay && sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso };
+  const admission = trust &&
+    relay &&
+    sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso, roster: gateway };
   const network = await explainListenError("listen", listeners, openPeerNetwork(identity, listeners.listen, admission));
   closers.push(() => network.stop());
   const shared = relay && sso ? sso.attach(relay.attach(network)) : network;
@@ -79,10 +88,35 @@ export async function openListeners(
     twins = handler;
     network.serveTwins(handler);
   };
-  return { exchange, dialer: exchange.dialer, grpc, http, network: shared, sso, bound, serveTwins };
+  return {
+    ...{
+      dialer: exchange.dialer,
+      network: shared,
+      memberCheck: new MemberCheckOverTcp(trust, exchange),
+      sso,
+      bound,
+      serveTwins,
+    },
+    exchangeWith: (ports) => {
+      const router = new LinkRouter(gateway, (member) => exchange.channelTo(member));
+      const inspector = new Inspector({ ...ports, send: (...call) => router.send(...call) });
+      exchange.dialer.restricted = new GuardedServices(inspector);
+      return guardedExchange(exchange, inspector);
+    },
+    configure: ({ keep }) => {
+      segments.configure(keep);
+      return keep;
+    },
+    serve: async ({ driver, served, metrics }) => {
+      if (trust !== undefined) gateway.start(driver);
+      grpc.serve(served);
+      http.serve(metrics, driver);
+    },
+    reportNotServing: () => grpc.reportNotServing(),
+  };
 }
 
-async function explainListenError<Opened>(
+export async function explainListenError<Opened>(
   flag: keyof Listeners,
   all: Listeners,
   opened: Promise<Opened>,
@@ -93,7 +127,8 @@ async function explainListenError<Opened>(
     const { host } = parseHostPort(all[flag]);
     const problem = await hostProblem(host);
     // The other listeners inherit the host of --listen.
-    const blamed = problem !== undefined && host === parseHostPort(all.listen).host ? "listen" : flag;
+    const blamed =
+      problem !== undefined && all.listen !== "" && host === parseHostPort(all.listen).host ? "listen" : flag;
     const reason = problem ?? messageOf(cause);
     throw new Error(`cannot listen on ${all[blamed]}; choose another address with --${blamed}. ${reason}`, { cause });
   }

@@ -13,6 +13,7 @@ import { withNeighborTimes } from "../analysis/search/neighbor-times.js";
 import { withPredicate } from "../analysis/search/with-predicate.js";
 import { assert } from "../base/assert.js";
 import type { NodeId } from "../base/ids.js";
+import { nameOfKeeper } from "../base/ids.js";
 import { messageOf } from "../base/message-of.js";
 import { nameList } from "../base/name-list.js";
 import { sqlString } from "../base/sql-text.js";
@@ -57,6 +58,8 @@ export interface SelectedStream {
   readonly stream: string;
   /** The node that has kept it, or undefined if that is absent. */
   readonly holder: NodeId | undefined;
+  /** The `keeperName` of the absent node. */
+  readonly keeper: string | undefined;
   /** Ascending. */
   readonly offsets: number[];
 }
@@ -294,10 +297,14 @@ class SearchJobs {
     for (const { source, path, node, generation = "" } of allFilesOf(manifest).filter(isFile)) {
       const version = parseGeneration(generation);
       if (version === undefined || node === null) continue;
-      const key = fileKeyOf({ node: version.node ?? names.get(node) ?? null, file: `${source}:${path}` });
+      const key = fileKeyOf({
+        node: (version.node && nameOfKeeper(version.node)) ?? names.get(node) ?? null,
+        file: `${source}:${path}`,
+      });
       const known = this.streams.get(key) ?? {
         stream: version.stream,
         holder: version.node === undefined ? node : undefined,
+        keeper: version.node,
         offsets: [],
       };
       if (known.stream !== version.stream) throw changed;

@@ -18,6 +18,7 @@ export async function startMovableNode(
   onUnusable: (error: unknown) => void,
 ): Promise<RunningNode> {
   let node = await startNode(config, listeners, log, onUnusable);
+  if (config.restricted) return node;
   let current: NodeConfig = { ...config, newIdentity: false };
   let restarting: Promise<void> | undefined;
   let isStopping = false;

@@ -1,6 +1,5 @@
 /** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
-import { rmSync } from "node:fs";
 import { digestOf } from "../base/digest.js";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
@@ -17,14 +16,13 @@ import { hasPredecessor } from "../cluster/membership/replacements.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { epochOf } from "../credentials/cluster-file.js";
+import type { QueryPlan } from "../engine/plan.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
-import { SEMANTICS_VERSION } from "../job/manifest.js";
+import { type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
 import { SETTLED_IN_MEMBERS } from "../job/releases.js";
 import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
 import type { JobStatus } from "../job/status.js";
-import { KeptCatalog } from "../keep/kept-catalog.js";
-import { adoptSegments } from "../keep/renamed-node.js";
 import { planningPorts } from "../planner/planning-ports.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
@@ -33,39 +31,31 @@ import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
-import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
-import { nodeIndexDirectory } from "../sources/index/index-directories.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
-import { NodeFeeds } from "../tail/node-feeds.js";
 import { LACKS_CREDENTIALS } from "../transport/libp2p/dial-problem.js";
 import { type Identity, identityCreatedMs, nextIncarnation } from "../transport/libp2p/identity.js";
-import { MemberCheckOverTcp } from "./adapters/grpc/peers/member-check.js";
-import { openAdminServer } from "./adapters/grpc/services/admin-server.js";
-import { adminService } from "./adapters/grpc/services/admin-service.js";
-import { cacheClearer } from "./adapters/grpc/services/clear-cache.js";
-import { healthCollector } from "./adapters/grpc/services/collect-health.js";
-import { forgetHandler } from "./adapters/grpc/services/forget.js";
 import { meteredExchange, meteredExecutor, meteredSmallQueries } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
 import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
+import type { Connections } from "./connections.js";
 import { saveRetirement } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
-import { startKubernetes } from "./kubernetes/start-kubernetes.js";
-import { LogMetrics } from "./log-metrics/log-metrics.js";
+import { openUplinks } from "./links/restricted/open-uplinks.js";
 import { readMetricsFile } from "./log-metrics/metrics-file.js";
+import { type Catalogs, openCatalogs } from "./open-catalogs.js";
 import { type DataDir, openDataDir } from "./open-data-dir.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { startQueue } from "./queue/start-queue.js";
 import { beginEpoch } from "./security/begin-epoch.js";
-import { pseudonymKeysOf } from "./security/pseudonym-key.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { Seeds } from "./seeds.js";
+import { serveClients } from "./serve-clients.js";
 import { checkSources } from "./settings/check-sources.js";
 import { ConfigError, type NodeConfig, refusePrivateSources } from "./settings/config.js";
 import { provisionedClusterFile } from "./settings/credentials.js";
@@ -78,9 +68,6 @@ import { SmallQueries } from "./small/small-queries.js";
 import type { SmallService } from "./small/small-service.js";
 import { Twins, twinNotes } from "./twins.js";
 import { watchedExchange } from "./watched-exchange.js";
-
-/** Enough for about 100 GiB of text. */
-const DEFAULT_INDEX_BYTES = 2 * 2 ** 30;
 
 export interface RunningNode {
   readonly self: NodeDescription;
@@ -148,22 +135,25 @@ async function assemble(
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
   checkSources(config.sources);
   const opened = await openDataDir(config, log, closers);
-  const { store, identity, name, trust, isFounder, audit } = opened;
-  const listeners = await openListeners(wanted, opened, () => self.grpc, closers);
-  const { exchange, dialer, grpc, http, network, sso, bound } = listeners;
+  const { store, identity, name, trust, isFounder, enrollment } = opened;
+  const connections = await connect(config, wanted, opened, (): string => self.grpc, closers);
+  const { network, memberCheck, bound } = connections;
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
-  const { files, kept, catalog: sources, kubernetes, feeds, logMetrics } = await openCatalogs(config, opened, closers);
+  const catalogs = await openCatalogs({ ...config, keep: connections.configure(config) }, opened, closers);
+  const { files, kept, catalog: sources, kubernetes, logMetrics } = catalogs;
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept, logMetrics);
   metrics.watchCaches(() => files.cacheSizes());
-  const discovery = new Seeds(config, log);
+  const discovery = new Seeds(enrollment ? { ...config, join: [], peersFile: undefined } : config, log);
   await discovery.register(self, formerMembers(store, identity));
   const seeds = discovery.current;
   // Queries must never skip a successor: its predecessor's logs were required.
   const mayBeSkipped = seeds.length > 0 && !config.replaceDead;
   const firstCall = new FirstCall(store, mayBeSkipped, () => driver.updateDescription({ isUntried: false }));
   const later = { node: (): NodeDriver => driver, small: (): SmallService => small };
+  const planOf = (header: ScanHeader): QueryPlan => planning.planner.planOfHeader(header);
+  const exchange = connections.exchangeWith({ ...opened, vet: (request) => executor.vet(request), planOf });
   const watched = watchedExchange(exchange, watchOf(firstCall, later.node));
   const planning = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
   const shared = { clock: processClock, network, store, protocol: protocolOf(config), trust, log };
@@ -175,7 +165,7 @@ async function assemble(
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, ...planning },
     exchange: meteredExchange(watched, metrics),
-    ...{ memberCheck: new MemberCheckOverTcp(trust, exchange), jobGuard, log, pseudonymKeyOf: pseudonymKeysOf(trust) },
+    ...{ ...(memberCheck && { memberCheck }), jobGuard, log, pseudonymKeyOf: opened.pseudonymKeyOf },
     executor: meteredExecutor(executor, metrics),
   };
   const settings = {
@@ -193,12 +183,12 @@ async function assemble(
   const [journal, driver] = [new Journal(log), new NodeDriver(ports, settings)];
   const small = addSmallQueries(driver, { ...ports, secret: () => trust?.file.issuerKey ?? "" }, journal, metrics);
   const twins = new Twins({ ...opened, self, dataDir: config.dataDir, node: driver, onUnusable });
-  listeners.serveTwins(twins);
+  connections.serveTwins(twins);
   driver.start();
   trust?.onRenewed(beginEpoch(trust, driver, log));
   const stopDiscovery = discovery.follow(self, (changed) => driver.join(changed));
   closers.push(() => {
-    grpc.reportNotServing();
+    connections.reportNotServing();
     return Promise.all([stopDiscovery(), new Promise<void>((resolve) => driver.stop(resolve))]);
   });
   alerts.start();
@@ -206,22 +196,23 @@ async function assemble(
   kept.expireAbsentNodes(() => (driver.isReady() ? standInDuty(driver.view()) : undefined));
   kept.hasPredecessor = () => hasPredecessor(self, driver.view().members);
   kubernetes?.retireDeletedNodes(driver);
-  const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
-  closers.push(startJournal(journal, driver, diskUse), twins.start());
-  const stopping = new AbortController();
-  const clearCache = cacheClearer(driver, { store, kept, files }, dialer, log);
-  const forget = forgetHandler({ ...shared, dialer, node: driver, catalog: kept, alerts, clearCaches: clearCache });
-  const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse }, dialer);
-  const calls = { tails: { feeds, trust, dialer, stopping: stopping.signal }, alerts, clearCache, forget, health };
-  const served = { node: driver, small, finder: planning.finder, revocations, clocks, diskUse, ...calls };
-  grpc.serve(served);
-  const admin = adminService(trust, self.listen, () => driver.view(), sso);
-  closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
-  metrics.serve(driver, clocks, alerts);
-  http.serve(metrics, driver);
+  closers.push(startJournal(journal, driver, store.diskUse.bind(store)), twins.start());
+  const running = { ...opened, ...catalogs, ...shared, ...planning, driver, small, alerts, clocks, revocations };
+  await serveClients({ ...running, ...settings, config, metrics, connections, onUnusable }, closers);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
-  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, kept, driver, logMetrics) };
+  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, connections, catalogs, driver) };
 }
+
+const connect = (
+  config: NodeConfig,
+  wanted: Listeners,
+  opened: DataDir,
+  advertisedGrpc: () => string,
+  closers: (() => unknown)[],
+): Promise<Connections> =>
+  opened.enrollment
+    ? openUplinks(config, opened.enrollment, opened, closers)
+    : openListeners(wanted, opened, advertisedGrpc, closers);
 
 const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
   clock: processClock,
@@ -241,38 +232,6 @@ function addSmallQueries(
     node.withSmallQueries((driver) => new SmallQueries({ ...ports, driver, onEnded })),
     metrics,
   );
-}
-
-/** `files` has the declared sources, `kept` adds their kept logs, and `catalog` the pods that wrote them. */
-async function openCatalogs(config: NodeConfig, { name, store, log, trust }: DataDir, closers: (() => unknown)[]) {
-  const { sources, followLinks, dataDir, zone } = config;
-  const metrics = readMetricsFile(config);
-  const problem = adoptSegments(config.keep, dataDir, name);
-  if (problem !== undefined) throw new ConfigError("bad-value", problem);
-  const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
-  const kept = new KeptCatalog(files, { node: name, zone, dataDir, log, cache: store.cache });
-  kept.configure(config.keep);
-  closers.push(() => kept.close().finally(() => files.close()), startIndexing(files, config, log));
-  const kubernetes =
-    config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
-  closers.push(() => kubernetes?.stop());
-  if (kubernetes) kept.watchPods(kubernetes.pods);
-  const feeds = new NodeFeeds(files, dataDir, zone, kubernetes?.pods, pseudonymKeysOf(trust));
-  const logMetrics = new LogMetrics(feeds, dataDir, { name, log });
-  closers.push(() => logMetrics.stop());
-  await logMetrics.define(metrics);
-  return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes, feeds, logMetrics };
-}
-
-/** Returns a function that stops it. An ephemeral node would not live to use its indexes. */
-function startIndexing(catalog: NodeCatalog, config: NodeConfig, log: Log): () => unknown {
-  const { ephemeral, indexBytes = DEFAULT_INDEX_BYTES } = config;
-  if (ephemeral || indexBytes === 0) {
-    rmSync(nodeIndexDirectory(config.dataDir), { recursive: true, force: true });
-    return () => undefined;
-  }
-  const indexer = catalog.startIndexing(indexBytes, log);
-  return () => indexer.close();
 }
 
 /** Returns the other members of this node's previous run, or undefined on its first start. */
@@ -299,17 +258,17 @@ function openSideChannels(
 const reloader =
   (
     config: NodeConfig,
-    files: NodeCatalog,
-    catalog: KeptCatalog,
+    connections: Connections,
+    { files, kept, logMetrics }: Catalogs,
     driver: NodeDriver,
-    logMetrics: LogMetrics,
   ): RunningNode["reload"] =>
   ({ sources, followLinks, keep, metricsFile }) => {
     if (config.ephemeral) refusePrivateSources(sources);
     checkSources(sources);
     const metrics = readMetricsFile({ metricsFile, sources });
+    const keeping = connections.configure({ sources, keep });
     files.offer(sources, followLinks);
-    catalog.configure(keep);
+    kept.configure(keeping);
     void logMetrics.define(metrics);
     driver.updateDescription({ sources: offersOf({ sources, keep }) });
   };
@@ -343,6 +302,7 @@ const clusterSettings = (
   clusterNotes: (view: View) => [
     ...clocks.notes(view),
     ...twinNotes(view),
+    ...(config.restricted ? [OWN_LOGS_NOTE] : []),
     ...(trust && seeds.length > 0 ? noteIfAlone(view) : []),
   ],
 });
@@ -350,6 +310,11 @@ const clusterSettings = (
 /** Other nodes may exist if the credentials were created elsewhere, or if a peer has connected with them before. */
 const mayHavePeers = (config: NodeConfig, { firstSeen }: Trust): boolean =>
   provisionedClusterFile(config) !== undefined || Object.keys(firstSeen.times).length > 0;
+
+const OWN_LOGS_NOTE = noteOf(
+  "node-alone",
+  "This is a restricted node, so the result covers only its own logs. To query the cluster, use logmr login.",
+);
 
 const noteIfAlone = ({ members }: View): readonly Note[] =>
   members.length > 1
@@ -392,10 +357,12 @@ const describeSelf = async (
   id: identity.id,
   name,
   incarnation: nextIncarnation(config.dataDir),
-  ...(await advertised(bound, config, {
-    formerPeers: formerMembers(store, identity)?.map(({ listen }) => listen) ?? [],
-    log,
-  })),
+  ...(config.restricted
+    ? bound
+    : await advertised(bound, config, {
+        formerPeers: formerMembers(store, identity)?.map(({ listen }) => listen) ?? [],
+        log,
+      })),
   threads,
   zone: config.zone,
   sources: offersOf(config),

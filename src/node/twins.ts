@@ -7,7 +7,7 @@
 import { hostname } from "node:os";
 import { isHostPort, parseHostPort } from "../base/host-port.js";
 import { nameList } from "../base/name-list.js";
-import { generationOf, MAX_TWINS, type NodeDescription, type View } from "../cluster/member.js";
+import { fullView, generationOf, MAX_TWINS, type NodeDescription, type View } from "../cluster/member.js";
 import type { NodeProcess } from "../generated/logmr/v1/exchange.js";
 import { type Note, noteOf } from "../job/note.js";
 import { monotonicMs } from "../runtime/clock.js";
@@ -111,7 +111,7 @@ export class Twins implements TwinHandler {
   #update(isAdded: boolean): void {
     const { node, self } = this.#options;
     const before = this.#twins.size;
-    const others = node.view().members.filter(({ id, state }) => id !== self.id && state === "alive");
+    const others = fullView(node.view()).members.filter(({ id, state }) => id !== self.id && state === "alive");
     const [addresses, names] = [new Set(others.map(({ grpc }) => grpc)), new Set(others.map(({ name }) => name))];
     for (const [grpc, name] of this.#twins) if (addresses.has(grpc) || names.has(name)) this.#twins.delete(grpc);
     if (isAdded || this.#twins.size < before)

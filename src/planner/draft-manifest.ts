@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
+import { fullView, isFull } from "../cluster/member.js";
 import { isPlaced } from "../cluster/placement/ring.js";
 import { MAX_HINTED_MEMBERS } from "../cluster/placement/runs.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
@@ -35,6 +36,7 @@ import {
   versionNotes,
 } from "./missing-files.js";
 import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
+import { withRestrictions } from "./restricted-scans.js";
 import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 
@@ -72,12 +74,14 @@ export function draftManifest(
     seek: request.seek,
     extent: listedExtentOf(request),
     repeats: isRepeated(request),
-    allowsRuns: job.view.members.filter(isPlaced).length <= MAX_HINTED_MEMBERS,
+    allowsRuns: fullView(job.view).members.filter(isPlaced).length <= MAX_HINTED_MEMBERS,
     nowMs: header.nowMs,
   });
   const described = found.map(({ format }) => format);
   const scanned = formatsToScan(described, request.format);
-  const isListed = explicit.length < found.length;
+  // A restricted node receives only its own entries, so the kinds must determine the plan.
+  const isListed =
+    explicit.length < found.length || found.some(({ node, holders }) => node !== null && !holders.every(isFull));
   const withText = withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
   const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });
   const tables = joinedTables(request.sql, filesByFrom, (file) => {
@@ -98,7 +102,7 @@ export function draftManifest(
     ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request), gaps: gapsOf(inputs) }),
   };
-  const typed = isListed ? withKinds(frozen, kindsOf(found, files, request.format)) : frozen;
+  const typed = isListed ? withKinds(frozen, withRestrictions(kindsOf(found, files, request.format), found)) : frozen;
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([

@@ -29,6 +29,7 @@ import { isEmptyFile, type PlannedFile, plannedFilesOf } from "./file-kinds.js";
 import { labelColumnsOf } from "./query-pods.js";
 import type { FilesByFrom, QueryParameters, QueryState } from "./query-state.js";
 import { relevantNotes } from "./relevant-notes.js";
+import { checkDisclosure } from "./restricted-scans.js";
 import { fallbackNotes } from "./revisions/fallback-notes.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 import { fromTextsOf } from "./source-glob.js";
@@ -59,6 +60,7 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
     ...jobScope(manifest),
+    ...(kinds?.some(({ hasRestrictedHolder }) => hasRestrictedHolder) && { maxListValues: 0 }),
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
 }
@@ -82,6 +84,7 @@ export function planNextScan(draft: ManifestDraft): Manifest {
     indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(draft)));
   const scanned = draft.inputs ? scannedEntries(draft.inputs, plan) : [...all.keys()];
   const files = withoutRuledOut(all, isIndexed ? indexed.ruledOut : [], scanned);
+  checkDisclosure({ ...draft, files }, state, map);
   const revisions = {
     ...planRevisions(plan),
     ...draft.revisions,

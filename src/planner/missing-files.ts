@@ -6,6 +6,7 @@ import { nameList } from "../base/name-list.js";
 import { shellWord } from "../base/shell-word.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
+import { addressText, isFull } from "../cluster/member.js";
 import { blockageRemedy, blockageText } from "../cluster/reachability/blocked-port.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
@@ -76,8 +77,9 @@ const MAX_UNREACHED_NOTES = 5;
 /** Says why holders that have not stopped are missing from an incomplete result. */
 export function unreachedNotes({ source, found }: FoundInput): readonly Note[] {
   const notes = found.unreachable.flatMap(({ members, isUntried, blockage }) => {
-    const { name, grpc } = members.find((member) => member.grpc === blockage?.address) ?? members[0] ?? {};
-    const problem = isUntried ? `is new, and no member has reached ${grpc} yet` : blockage && blockageText(blockage);
+    const { name, grpc, restricted } = members.find((member) => member.grpc === blockage?.address) ?? members[0] ?? {};
+    const lack = restricted ? "has not reached the gRPC port of any full node" : `no member has reached ${grpc}`;
+    const problem = isUntried ? `is new, and ${lack} yet` : blockage && blockageText(blockage);
     const remedy = blockage === undefined ? "" : `; ${blockageRemedy(blockage)}`;
     return problem ? noteOf("node-skipped", `${name} ${problem}: its "${source}" logs were skipped${remedy}`) : [];
   });
@@ -183,7 +185,10 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     outdated.length > 0 && `upgrade ${nameList(outdated.map(({ name }) => name))} to ${PREVIOUS_RELEASE} or later`,
     firstBlocked !== undefined &&
       blockageRemedy({ ...firstBlocked.blockage, address: nameList(blocked.map(({ blockage }) => blockage.address)) }),
-    refusesCode && "start every node with --allow-code",
+    refusesCode &&
+      (found.unreachable.every(({ members }) => members.every(isFull))
+        ? "start every node with --allow-code"
+        : "use SQL, since restricted nodes never run user code"),
     incompatible.length > 0 && !refusesCode && outdated.length === 0 && "run the same version of logmr on all nodes",
     (absent.some((member) => !isOutdated(member)) || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
@@ -209,7 +214,8 @@ function describeHolder(source: string, holder: UnreachableHolder): readonly str
   const { members, remembered = [], why, disagreements } = holder;
   const files = nameList(remembered.map((file) => `${source}:${file.path}`));
   return members.map((member) => {
-    const { name, grpc, semanticsVersion, version: release = "0.1", blocked = [] } = member;
+    const { name, semanticsVersion, version: release = "0.1", blocked = [] } = member;
+    const grpc = addressText(member);
     if (disagreements !== undefined || (why === "version" && isOutdated(member)))
       return `${name} (${grpc}, version ${release})`;
     const version = why === "version" ? `, semantics version ${semanticsVersion}` : "";

@@ -44,6 +44,7 @@ import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats 
 import type { FoundInput } from "./missing-files.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { readRefusal } from "./read-refusal.js";
+import { isPrivatePart, withPartLimits } from "./restricted-scans.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
@@ -58,6 +59,8 @@ const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "S
 const MIB = 2 ** 20;
 /** Subquery results are part of the manifest, which is sent to every node that works on the job. */
 const MAX_SUBQUERY_BYTES = 8 * MIB;
+
+const NO_FINISH: QueryPlan["finish"] = { columns: [], having: null, orderBy: [], limit: null, offset: 0 };
 
 export class SourcePlanner implements Planner {
   readonly #self: NodeId;
@@ -105,7 +108,8 @@ export class SourcePlanner implements Planner {
   }
 
   widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
-    if (hasElementMisfit(findings)) {
+    // A restricted node could report a misfit forever.
+    if (hasElementMisfit(findings) && !manifest.parts?.some(({ id }) => id === MISFIT_PART)) {
       const answer = Buffer.from(encodeResult({ columns: [], rows: [], counters: NO_COUNTERS })).toString();
       return restart({
         ...manifest,
@@ -120,7 +124,7 @@ export class SourcePlanner implements Planner {
     const stage = this.#stageOf(manifest);
     const id = stage.plan.part;
     if (id === undefined) return undefined;
-    const next = resumeAfter(stateOf(manifest), stage, answer);
+    const next = resumeAfter(stateOf(manifest), { ...stage, plan: withPartLimits(stage.plan, manifest) }, answer);
     if ("formats" in next) {
       const notes = next.notes.length > 0 && storeNotes([...loadNotes(manifest), ...next.notes]);
       return restart({ ...withFormats(manifest, next.formats), ...notes });
@@ -136,7 +140,8 @@ export class SourcePlanner implements Planner {
       return { code: "invalid-argument", message: `${problem}; group or filter its rows` };
     }
     const from = manifest.inputs && { from: manifest.inputs.current };
-    const part = { id, answer: Buffer.from(encoded).toString(), counters: result.counters, ...from };
+    const privacy = isPrivatePart(stage.plan, result, manifest) && { isPrivate: true };
+    const part = { id, answer: Buffer.from(encoded).toString(), counters: result.counters, ...from, ...privacy };
     return restart({ ...manifest, parts: [...(manifest.parts ?? []), part] });
   }
 
@@ -178,7 +183,11 @@ export class SourcePlanner implements Planner {
   }
 
   #stageOf(manifest: Manifest | ScanHeader): Stage {
-    return getOrCreate(this.#stages, manifest, () => compileStage(stateOf({ files: [], ...manifest })));
+    return getOrCreate(this.#stages, manifest, () =>
+      manifest.compiledMap === undefined
+        ? compileStage(stateOf({ files: [], ...manifest }))
+        : { plan: { map: JSON.parse(manifest.compiledMap), finish: NO_FINISH, from: null } },
+    );
   }
 
   #applyIndexes(

@@ -57,7 +57,7 @@ export interface QueryState {
   readonly filesByFrom: FilesByFrom | undefined;
   /** The small tables that the query joins, by the text of their FROM clause. */
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
-  /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
+  /** See `CompileOptions.maxListValues`. A cluster has it only for restricted nodes, and otherwise limits the size of a subquery. */
   readonly maxListValues?: number | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;

@@ -6,9 +6,10 @@
 import { compare } from "../base/compare.js";
 import { preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
+import { nameOfKeeper } from "../base/ids.js";
 import { Lifetime } from "../base/lifetime.js";
 import { nameList } from "../base/name-list.js";
-import { blockageOf, type Member, type View } from "../cluster/member.js";
+import { blockageOf, isFull, keeperName, type Member, type View } from "../cluster/member.js";
 import type { PortProblem } from "../cluster/reachability/blocked-port.js";
 import type { SourceGaps } from "../job/gap-summaries.js";
 import { type Note, noteOf } from "../job/note.js";
@@ -30,7 +31,7 @@ import { callCatalog, EMPTY_LISTING, filesOf } from "../sources/model/listing.js
 import { askHolders } from "./ask-holders.js";
 import { fileNotes } from "./file-notes.js";
 import { gapNotes, type NodeGaps, sourceGapsOf } from "./gap-notes.js";
-import { downNodeNote, goneNodeNotes } from "./kept-notes.js";
+import { downNodeNote, goneNodeNotes, namesakeNotes } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
 import { listingFor } from "./revisions/previous-listing.js";
@@ -129,7 +130,7 @@ function goneNotes(members: View["members"], source: string): readonly Note[] {
 }
 
 const gapsOf = ({ holder, listing: { gaps = [] } }: HolderListing): readonly NodeGaps[] =>
-  gaps.map(({ keptNode = holder.name, ...summary }) => ({ ...summary, node: keptNode }));
+  gaps.map(({ keptNode = holder.name, ...summary }) => ({ ...summary, node: nameOfKeeper(keptNode) }));
 
 const remarksOf = (source: string, listings: readonly HolderListing[]): readonly Note[] =>
   fileNotes(
@@ -143,12 +144,14 @@ const listsOf = (source: string, listings: readonly HolderListing[]): readonly S
     lists.map((list) => ({ source, node: holder.id, holders: [holder], list })),
   );
 
-/** A file that is named like the glob excludes all other matches. A holder that has such a file makes no list. */
+/** A file that is named like the glob excludes all other matches, unless it is a restricted node's. Its holder makes no list. */
 export function exactMatches(
   glob: string,
   { files, lists }: Pick<FoundFiles, "files" | "lists">,
 ): Pick<FoundFiles, "files" | "lists"> {
-  if (!/[*?[{]/.test(glob) || !files.some(({ description }) => description.path === glob)) return { files, lists };
+  const isExact = ({ description: { path, keptNode = "" }, holders }: SourceFile): boolean =>
+    path === glob && holders.every(isFull) && nameOfKeeper(keptNode) === keptNode;
+  if (!/[*?[{]/.test(glob) || !files.some(isExact)) return { files, lists };
   return { files: preferExactMatch(glob, files, ({ description }) => description.path), lists: [] };
 }
 
@@ -268,16 +271,19 @@ export class SourceFinder {
           filesOf(listing).map((description) => ({ source, node: holder.id, holders: [holder], description })),
         );
         const unreachable = found.unreachable.flatMap((holder) => {
-          const watermarkMs = holder.node === null ? undefined : watermarks.get(holder.members[0]?.name ?? "");
+          const watermarkMs =
+            holder.node === null ? undefined : watermarks.get(holder.members.map(keeperName)[0] ?? "");
           if (watermarkMs === undefined) return holder;
           return endsBefore(extent, watermarkMs) ? [] : { ...holder, remembered: undefined, watermarkMs };
         });
-        const isDead = (node: string): boolean => dead.some(({ name }) => name === node);
+        const isDead = (node: string): boolean => dead.map(keeperName).includes(node);
         const cutOff = [...watermarks].filter(([, watermarkMs]) => !endsBefore(extent, watermarkMs));
         // A node may have logged after its last upload, but is not expected to have lines from after its retirement.
         const sinceMs = extent?.sinceMs ?? 0;
         const retiredSince = new Set(
-          view.members.flatMap(({ name, retired }) => (retired !== undefined && retired.atMs >= sinceMs ? name : [])),
+          view.members.flatMap((member) =>
+            member.retired !== undefined && member.retired.atMs >= sinceMs ? keeperName(member) : [],
+          ),
         );
         const gone = cutOff.filter(
           ([node, watermarkMs]) => !isDead(node) && (sinceMs <= watermarkMs || retiredSince.has(node)),
@@ -288,10 +294,11 @@ export class SourceFinder {
         const keptNotes = [
           ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark)),
           ...goneNodeNotes(source, gone),
+          ...namesakeNotes(source, gone, present),
           ...gapNotes(gaps),
           ...remarksOf(source, listings),
         ];
-        const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < sinceMs);
+        const skipped = view.members.filter((member) => (watermarks.get(keeperName(member)) ?? -1) < sinceMs);
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         const displaced = present.flatMap(({ holder: { name, mayBeCopy, twins = [] } }) =>
           mayBeCopy ? twins.map((grpc) => `${name} at ${grpc}`) : [],

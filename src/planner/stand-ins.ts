@@ -4,7 +4,7 @@
  */
 
 import { ringHash } from "../base/ring-hash.js";
-import { isRetired, type Member, type View } from "../cluster/member.js";
+import { isFull, isRetired, keeperName, type Member, type View } from "../cluster/member.js";
 import type { Extent } from "../job/extent.js";
 import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
@@ -18,10 +18,10 @@ export interface HolderListing {
 const destinationOf = ({ sources }: Member, source: string): string | undefined =>
   sources.find(({ name }) => name === source)?.keptIn;
 
-/** The order is the same for every query, so that one node caches the footers and the vertices. */
+/** Only full nodes stand in. The order is the same for every query, so that one node caches the footers and the vertices. */
 function inStandInOrder(members: readonly Member[], source: string): readonly Member[] {
   const hashOf = ({ name }: Member): number => ringHash(`${source} ${name}`);
-  return [...members].sort((left, right) => hashOf(left) - hashOf(right));
+  return members.filter(isFull).sort((left, right) => hashOf(left) - hashOf(right));
 }
 
 /** Returns the names of the running members, and the sources for which this node is the first stand-in among them. */
@@ -33,7 +33,7 @@ export function standInDuty({ self, members }: View): Readonly<Record<"running" 
       const peers = running.filter((member) => keptIn !== undefined && destinationOf(member, name) === keptIn);
       return inStandInOrder(peers, name)[0]?.id === self;
     });
-  return { running: running.map(({ name }) => name), sources: sources?.map(({ name }) => name) ?? [] };
+  return { running: running.map(keeperName), sources: sources?.map(({ name }) => name) ?? [] };
 }
 
 /**
@@ -54,12 +54,12 @@ export function askStandIns(
   for (const destination of destinations) {
     const isThere = (holder: Member): boolean => destinationOf(holder, source) === destination;
     const standIn = {
-      present: [...holders.present, ...holders.alsoRunning].map(({ name }) => name),
+      present: [...holders.present, ...holders.alsoRunning].map(keeperName),
       // The record of a retired member has no sources.
       departures: holders.left
         .filter((member) => isRetired(member) || isThere(member))
-        .map(({ name, id, incarnation }) => ({ node: name, key: `${id} ${incarnation}` })),
-      dead: holders.dead.filter(isThere).map(({ name }) => name),
+        .map((member) => ({ node: keeperName(member), key: `${member.id} ${member.incarnation}` })),
+      dead: holders.dead.filter(isThere).map(keeperName),
     };
     const ask = ([holder, ...others]: readonly Member[]): void => {
       if (holder === undefined) return;
@@ -74,7 +74,7 @@ export function askStandIns(
   }
 }
 
-/** Returns the time up to which each absent node's logs are kept, by its name. */
+/** Returns the time up to which each absent node's logs are kept, by its `keeperName`. */
 export const watermarksOf = (answers: readonly HolderListing[]): ReadonlyMap<string, number> =>
   new Map(answers.flatMap(({ listing }) => listing.watermarks ?? []).map(({ keptNode, timeMs }) => [keptNode, timeMs]));
 

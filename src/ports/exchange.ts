@@ -9,7 +9,9 @@ import type { JobId, NodeId } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
 import type { PulledWant, VertexFailure, VertexProgress } from "../cluster/reduction/reduction-events.js";
 import type { FinishedVertex } from "../job/hash-bucket.js";
+import type { Manifest } from "../job/manifest.js";
 import type { SkippedRange } from "../job/skipped.js";
+import type { Vertex } from "../job/tree.js";
 import type { Cancel } from "./clock.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "./holder-requests.js";
 import type { CatalogRequest, Listing } from "./source-catalog.js";
@@ -31,6 +33,8 @@ export interface PullRequest {
   readonly excerpt?: Uint8Array;
   /** The key that the puller derived for the vertex. A node that derives another one refuses the pull. */
   readonly vertexKey?: string;
+  /** Set in place of the last two for a restricted node. It does not leave the puller. */
+  readonly guarded?: { readonly manifest: Manifest; readonly vertex: Vertex };
 }
 
 export type PullProgress = VertexProgress;

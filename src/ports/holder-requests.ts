@@ -36,6 +36,8 @@ export interface HolderRequest {
   /** What to scan for. With the action `list`, its kinds are a guess. */
   readonly header?: ScanHeader | undefined;
   readonly tasks: readonly HolderTask[];
+  /** For a restricted holder, the size beyond which its scan is `too-large`. */
+  readonly maxPartialBytes?: number;
 }
 
 export interface OmittedBytes {

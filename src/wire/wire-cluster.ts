@@ -1,7 +1,9 @@
 /** Converts members and sources to and from the wire format. */
 
 import type { NodeId } from "../base/ids.js";
+import { nameOfKeeper } from "../base/ids.js";
 import type { Member, MemberState, SourceOffer } from "../cluster/member.js";
+import { isFull } from "../cluster/member.js";
 import type { BlockedPort } from "../cluster/reachability/blocked-port.js";
 import {
   type BlockedPort as WireBlockedPort,
@@ -26,7 +28,11 @@ interface ListedSource extends SourceOffer {
 }
 
 /** A member in a ListMembers response. */
-export interface ListedMember extends Omit<Member, "away" | "sources" | "gone"> {
+export interface ListedMember extends Omit<Member, "away" | "sources" | "gone" | "restricted"> {
+  /** The member serves only its own logs. Its addresses are empty. Absent if false. */
+  readonly restricted?: true;
+  /** The IDs of the full nodes to which a restricted member is linked. */
+  readonly gateways?: readonly string[];
   readonly sources: readonly ListedSource[];
   /** The member shut down gracefully and is expected back. Absent if false. */
   readonly away?: true;
@@ -72,6 +78,8 @@ export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs,
     awaitedMs: BigInt(Math.round(awaitedMs)),
     clockSkewMs: BigInt(clockSkewMs),
     retired: member.retired && { by: member.retired.by, atMs: BigInt(member.retired.atMs) },
+    restricted: !isFull(member),
+    gateways: member.state === "alive" ? [...(member.restricted?.gateways ?? [])] : [],
     twins: [...(member.twins ?? [])],
     cluster: member.cluster ?? "",
     blocked: (member.blocked ?? []).map((port) => ({ ...port, from: [...port.from], cameFrom: port.cameFrom ?? "" })),
@@ -107,6 +115,7 @@ export function memberFromWire(wire: WireMember): ListedMember {
     ...(wire.clockSkewMs === 0n ? {} : { clockSkewMs: Number(wire.clockSkewMs) }),
     ...(wire.retired === undefined ? {} : { retired: { by: wire.retired.by, atMs: Number(wire.retired.atMs) } }),
     ...(wire.twins.length === 0 ? {} : { twins: wire.twins }),
+    ...(wire.restricted && { restricted: true, gateways: wire.gateways, listen: "", grpc: "", http: "" }),
     ...(wire.cluster === "" ? {} : { cluster: wire.cluster }),
     ...(wire.blocked.length === 0 ? {} : { blocked: wire.blocked.map(blockedFromWire) }),
   };
@@ -127,7 +136,7 @@ export function sourceFileToWire(file: SourceFile): WireSourceFile {
     name: file.source,
     path: file.description.path,
     bytes: BigInt(file.description.size),
-    holders: keptNode === undefined ? running.map(({ name }) => name) : [keptNode],
+    holders: keptNode === undefined ? running.map(({ name }) => name) : [nameOfKeeper(keptNode)],
     format: file.description.format,
     shared: file.node === null,
     tailBytes: BigInt(file.description.size - (file.description.holeSize ?? 0) - file.description.scanSize),

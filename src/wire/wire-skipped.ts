@@ -3,16 +3,18 @@
 import type { SkippedRange as WireSkipped } from "../generated/logmr/v1/exchange.js";
 import type { SkippedRange } from "../job/skipped.js";
 
-export const skippedToWire = ({ file, start, end, path = "" }: SkippedRange): WireSkipped => ({
+export const skippedToWire = ({ file, start, end, path = "", reason }: SkippedRange): WireSkipped => ({
   file,
   start: BigInt(start),
   end: BigInt(end),
   path,
+  reason,
 });
 
-export const skippedFromWire = ({ file, start, end, path }: WireSkipped): SkippedRange => ({
+export const skippedFromWire = ({ file, start, end, path, reason }: WireSkipped): SkippedRange => ({
   file,
   start: Number(start),
   end: Number(end),
   ...(path !== "" && { path }),
+  ...(reason !== undefined && { reason }),
 });

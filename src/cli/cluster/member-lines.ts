@@ -39,7 +39,7 @@ export function memberLines(
     return cells.map((cell) => cell.padEnd(width));
   });
   return members.map((member, index) => {
-    const state = `${stateText(member, cluster)}${member.ephemeral === true ? "; ephemeral" : ""}${skewText(member)}`;
+    const state = `${stateText(member, cluster)}${member.ephemeral === true ? "; ephemeral" : ""}${member.restricted ? "; restricted" : ""}${skewText(member)}`;
     return [...padded.map((cells) => cells[index]), state].join("  ");
   });
 }
@@ -90,7 +90,7 @@ function privateSources(
   others: readonly ListedMember[],
 ): Record<"lost" | "served", Sources> {
   const own = sources.filter(({ shared }) => !shared);
-  const offers = others.flatMap((other) => (other.state === "alive" ? other.sources : []));
+  const offers = others.flatMap((other) => (other.state === "alive" && !other.restricted ? other.sources : []));
   const served = own.filter(
     ({ name, keptIn }) =>
       keptIn !== undefined && offers.some((offer) => offer.name === name && offer.keptIn === keptIn),

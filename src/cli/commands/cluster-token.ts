@@ -5,6 +5,7 @@ import { shortDuration } from "../../base/duration.js";
 import { splitList } from "../../base/glob-braces.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { RESTRICTED_PREFIX } from "../../credentials/tokens.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
@@ -18,6 +19,7 @@ interface TokenFlags {
   readonly dataDir?: string;
   readonly uses: number;
   readonly reusable: boolean;
+  readonly restricted: boolean;
   readonly for: number;
   readonly user?: string;
   readonly roles: readonly string[];
@@ -51,13 +53,21 @@ export function tokenCommand(): Command {
         .conflicts(["uses", "user"])
         .default(false),
     )
+    .addOption(
+      new Option("--restricted", "admit a node that serves only its own logs of --sources, and only dials out")
+        .conflicts("user")
+        .default(false),
+    )
     .addOption(option("--for <time>", "expire the token after this time", parseDuration, "30m"))
     .option("--user <name>", "create a sign-in token for this person or program")
     .addOption(
       option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin, code", names, "read,submit"),
     )
     .addOption(
-      new Option("--sources <names>", "restrict the user to these sources or globs, such as 'web,pods:shop_*/**'")
+      new Option(
+        "--sources <names>",
+        "limit the user or the restricted node to these sources; a user can have globs, such as 'web,pods:shop_*/**'",
+      )
         .argParser(names)
         .default([], "all"),
     )
@@ -70,10 +80,22 @@ export function tokenCommand(): Command {
       ),
     )
     .action(async (flags: TokenFlags, command: Command) => {
-      if (flags.user === undefined) refuseUserFlags(command);
+      if (flags.user === undefined) refuseUserFlags(command, flags);
       const user = flags.user === undefined ? undefined : userOf(flags.user, flags);
-      const request = { uses: flags.uses, redeemMs: BigInt(flags.for), user, reusable: flags.reusable };
+      const request = {
+        uses: flags.uses,
+        redeemMs: BigInt(flags.for),
+        user,
+        reusable: flags.reusable,
+        restrictedSources: flags.restricted ? [...flags.sources] : [],
+      };
       const { token, address, warnings } = await withAdmin(flags.dataDir, (admin) => admin.createToken(request));
+      // An older node ignores the sources, and its token would admit a full node.
+      if (flags.restricted && !token.startsWith(RESTRICTED_PREFIX))
+        throw new CommandError(
+          EXIT.usage,
+          "the running node is too old for restricted tokens; upgrade all nodes first",
+        );
       for (const warning of warnings) standardError().write(`logmr: warning: ${safeText(warning)}\n`);
       const stream = standardOutput();
       if (stream.isTTY !== true) {
@@ -85,19 +107,27 @@ export function tokenCommand(): Command {
     });
 }
 
-function refuseUserFlags(command: Command): void {
+function refuseUserFlags(command: Command, { restricted, sources }: TokenFlags): void {
+  if (restricted && sources.length === 0)
+    throw new CommandError(
+      EXIT.usage,
+      "--restricted needs --sources with the names that the node may offer, as in web,system",
+    );
+  const refused = USER_FLAGS.filter((name) => !restricted || name !== "sources");
   const given = command.options.find(
-    (flag) => USER_FLAGS.includes(flag.name()) && command.getOptionValueSource(flag.attributeName()) === "cli",
+    (flag) => refused.includes(flag.name()) && command.getOptionValueSource(flag.attributeName()) === "cli",
   );
   if (given === undefined) return;
-  const reason = "without it, the token admits a node, which can read every log and never expires";
+  const reason = restricted
+    ? "it does not apply to a restricted node"
+    : "without it, the token admits a node, which can read every log and never expires";
   throw new CommandError(EXIT.usage, `${given.long} needs --user NAME; ${reason}`);
 }
 
-function invitation({ user, uses, reusable, for: forMs }: TokenFlags): string {
+function invitation({ user, uses, restricted, reusable, for: forMs }: TokenFlags): string {
   const times = reusable ? "any number of times" : uses === 1 ? "once" : `${uses} times`;
   const command = user === undefined ? "logmr-node --join" : "logmr login";
-  return `For ${user ?? "a new node"} (usable ${times} within ${shortDuration(forMs)}):  ${command}`;
+  return `For ${user ?? (restricted ? "a restricted node" : "a new node")} (usable ${times} within ${shortDuration(forMs)}):  ${command}`;
 }
 
 const userOf = (name: string, { roles, sources, valid, renewFor, maxJobs, mask }: TokenFlags): UserGrant => ({

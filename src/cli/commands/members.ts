@@ -20,7 +20,7 @@ const COLUMNS: readonly ListingColumn<ListedMember>[] = [
   { name: "state", type: "string", value: (member) => (member.away === true ? "away" : member.state) },
   { name: "version", type: "string", value: versionOf, dropOrder: 6 },
   { name: "listen", type: "string", value: (member) => member.listen, dropOrder: 4 },
-  { name: "grpc", type: "string", value: (member) => member.grpc },
+  { name: "grpc", type: "string", value: (member) => (member.restricted ? "restricted" : member.grpc) },
   { name: "threads", type: "i64", value: (member) => BigInt(member.threads), dropOrder: 3 },
   { name: "zone", type: "string", value: (member) => member.zone },
   { name: "sources", type: "string", value: (member) => member.sources.map(({ name }) => name).join(" ") },

@@ -40,7 +40,7 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
   const remaining = members.filter((member) => !chosen.has(member));
   if (!yes && !(await confirm([...chosen].map((member) => describeRemoval(member, remaining)).join("\n")))) return;
   const label = nameList([...chosen].map(({ name }) => safeText(name)));
-  const other = remaining.find(({ state, ephemeral }) => state === "alive" && ephemeral !== true);
+  const other = remaining.find(({ state, ephemeral, restricted }) => state === "alive" && !ephemeral && !restricted);
   const includesSelf = [...chosen].some(({ id }) => id === self);
   if (includesSelf && other === undefined) {
     const problem = chosen.size === 1 ? "is the only member; stop it" : "are the only members; stop them";
@@ -50,7 +50,7 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
     Promise.all([...chosen].map(({ id }) => client.retire(id))),
   );
   const copies = Math.min(...counts);
-  const offline = remaining.filter(({ state }) => state === "dead" || state === "suspect");
+  const offline = remaining.filter(({ state, restricted }) => !restricted && (state === "dead" || state === "suspect"));
   const pending = offline.map(
     (absent) =>
       `; ${safeText(absent.name)} is ${absent.away ? "away" : absent.state} and will be updated after reconnecting`,

@@ -36,7 +36,7 @@ export async function clusterFacts(
 ): Promise<Omit<ClusterFacts, "rules">> {
   const { self, members, isJoining } = await clusterAfterJoin(client);
   const running = members.filter(({ state }) => state === "alive");
-  const capable = running.filter((member) => !isOutdated(member));
+  const capable = running.filter((member) => !isOutdated(member) && !member.restricted);
   const collect = async (): Promise<GetHealthResponse> => {
     if (capable.some(({ id }) => id === self)) return await requestHealth(client, within);
     if (capable.length === 0) return { nodes: [], outdated: running.map(({ id }) => id), nowMs: Date.now() };

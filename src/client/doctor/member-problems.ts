@@ -7,11 +7,11 @@ import { LARGE_PACKETS_DROPPED, MTU_REMEDY, unreachedText } from "../../cluster/
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { type Problem, problemOf } from "./diagnosis.js";
 
-export const unresponsiveProblem = ({ name: node, grpc }: ListedMember): Problem =>
+export const unresponsiveProblem = ({ name: node, grpc, restricted }: ListedMember): Problem =>
   problemOf("node-unresponsive", { node }, [
     `${node} is not responding.`,
     "It may be frozen, overloaded or cut off by the network.",
-    `Check the machine and its port ${grpc}, and restart the node if this lasts.`,
+    `Check the machine and its ${restricted ? "connection to the full nodes" : `port ${grpc}`}, and restart the node if this lasts.`,
   ]);
 
 export const largePacketsProblem = (node: string, detail: string): Problem =>
@@ -21,7 +21,8 @@ export const largePacketsProblem = (node: string, detail: string): Problem =>
     MTU_REMEDY,
   ]);
 
-export function twinProblems({ name: node, grpc, twins = [] }: ListedMember): readonly Problem[] {
+export function twinProblems({ name: node, grpc: address, twins = [] }: ListedMember): readonly Problem[] {
+  const grpc = address || "the first machine";
   if (twins.length === 0) return [];
   return [
     problemOf("duplicate-identity", { node }, [
@@ -34,7 +35,7 @@ export function twinProblems({ name: node, grpc, twins = [] }: ListedMember): re
 
 /** Says which logs a result lacks without a member. */
 export function lossText({ sources }: ListedMember, members: readonly ListedMember[]): string {
-  const offers = members.flatMap((other) => (other.state === "alive" ? other.sources : []));
+  const offers = members.flatMap((other) => (other.state === "alive" && !other.restricted ? other.sources : []));
   const lost = sources.filter(({ name, shared }) => !shared || !offers.some((offer) => offer.name === name));
   if (lost.length === 0) return "No logs are missing.";
   const hasStandIn = lost.some(

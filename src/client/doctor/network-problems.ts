@@ -44,7 +44,7 @@ function problemFrom(
       node,
       `It is running, but only small packets pass between it and ${observers(ProbeOutcome.SMALL_PACKETS)}.`,
     );
-  if (state !== "dead" || awaitedMs !== undefined) return undefined;
+  if (state !== "dead" || awaitedMs !== undefined || member.restricted) return undefined;
   const loss = lossText(member, members);
   const check = `the routes and firewalls between the members, for ${listen} and ${grpc}`;
   if (outcomes.has(ProbeOutcome.RUNNING))

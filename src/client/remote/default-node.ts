@@ -1,11 +1,12 @@
 /**
- * Chooses the node for a command without `--node`: `$LOGMR_NODE`, then a node on this machine, then the cluster that
- * the user is signed in to.
+ * Chooses the node for a command without `--node`: `$LOGMR_NODE`, then a full node on this machine, then the cluster that
+ * the user is signed in to, and then a restricted node on this machine.
  */
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { nameList } from "../../base/name-list.js";
+import { enrollmentFile } from "../../credentials/secret-files.js";
 import { socketAddress } from "../../transport/grpc/node-address.js";
 import { adminSocket } from "../../transport/local/admin-socket.js";
 import { defaultDataDir } from "../../transport/local/default-data-dir.js";
@@ -19,12 +20,15 @@ export const SERVICE_DATA_DIR = "/var/lib/logmr";
 export function defaultNode(): string | undefined {
   if (process.env.LOGMR_NODE) return process.env.LOGMR_NODE;
   // A data directory that was named explicitly never falls back to another cluster.
-  if (process.env.LOGMR_DATA_DIR || hasOwnNode()) return localNode();
+  if (process.env.LOGMR_DATA_DIR || findAdminSocket(dataDirsToSearch().filter(isOfFullNode))) return localNode();
   const [signedIn, another] = allSignedIn();
+  if (signedIn === undefined && hasOwnNode()) return localNode();
   if (another === undefined) return signedIn && addressesOf(signedIn).join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
   throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
 }
+
+const isOfFullNode = (dataDir: string): boolean => !existsSync(enrollmentFile(dataDir));
 
 /** Whether this user can reach a local node through its admin socket, which needs no certificate. */
 export const hasOwnNode = (): boolean => findAdminSocket(dataDirsToSearch()) !== undefined;

@@ -65,7 +65,9 @@ export class SignedAccess implements NodeAccess {
   /** Saves the current members' addresses for later commands. */
   readonly learn = (members: readonly ListedMember[]): void => {
     if (this.#chosen === undefined) return;
-    const addresses = members.filter(({ state }) => state !== "left").map(({ grpc }) => grpc);
+    const addresses = members
+      .filter(({ state, restricted }) => state !== "left" && !restricted)
+      .map(({ grpc }) => grpc);
     saveNodes(this.#chosen, addresses);
   };
 

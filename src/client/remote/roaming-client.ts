@@ -235,7 +235,9 @@ export class RoamingClient {
       (members) => {
         this.#hasResponded = true;
         this.#access.learn?.(members);
-        const alive = members.filter((member) => member.state === "alive" && member.grpc !== this.#current.address);
+        const alive = members.filter(
+          (member) => member.state === "alive" && !member.restricted && member.grpc !== this.#current.address,
+        );
         this.#others = [...new Set([...alive.map((member) => member.grpc), ...this.#others])];
       },
       () => undefined,

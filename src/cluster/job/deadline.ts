@@ -7,7 +7,7 @@ import { isOutdatedFor } from "../../job/releases.js";
 import { computes } from "../../job/revisions.js";
 import { NOTHING_SKIPPED, skippedBytes } from "../../job/skipped.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
-import { isRetired, type View } from "../member.js";
+import { addressText, isRetired, type View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { isPlaced } from "../placement/ring.js";
 import type { CoverAnswer } from "./job-events.js";
@@ -83,8 +83,8 @@ function deadlineFailure(manifest: Manifest, missing: readonly number[], view: V
   if (missing.length === 0) return { code: "DEADLINE", message: `${passed} before the job finished; raise --deadline` };
   const advice = "resubmit with a new --id if the files were truncated or replaced, or raise --deadline";
   const nodes = new Set(missing.map((index) => manifest.files[index]?.node));
-  const holders = view.members.flatMap(({ id, name, grpc }) =>
-    nodes.has(id) && id !== view.self ? `${name} (${grpc})` : [],
+  const holders = view.members.flatMap((member) =>
+    nodes.has(member.id) && member.id !== view.self ? `${member.name} (${addressText(member)})` : [],
   );
   const check = holders.length === 0 ? "" : `. logmr doctor checks the connection to ${nameList(holders)}`;
   return {

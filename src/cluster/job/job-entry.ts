@@ -4,7 +4,7 @@ import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import { isTerminal, type JobActivity } from "../../job/status.js";
 import { isEvaluation } from "../../job/submitter.js";
-import { generationOf, isRetired, type Member, type View } from "../member.js";
+import { fullView, generationOf, isRetired, type Member, type View } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import type { Caller, ClientAction } from "./job-events.js";
@@ -176,7 +176,7 @@ export function announcementOf({ id, shown, copies: known }: JobEntry, view: Vie
 }
 
 export const aliveMembers = (view: View): readonly Member[] =>
-  view.members.filter((member) => member.state === "alive");
+  fullView(view).members.filter((member) => member.state === "alive");
 
 /**
  * Returns the number of replicas required before a record is acknowledged or shown as finished: two, or fewer if fewer
@@ -199,7 +199,7 @@ export function awaitsSecondZone(entry: JobEntry, view: View, protocol: Protocol
 
 /** Returns the number of zones with a durable replica, or undefined if the members that store jobs are all in one zone. */
 export function confirmedZones(entry: JobEntry, view: View): number | undefined {
-  const durable = view.members.filter((member) => member.ephemeral !== true && !isRetired(member));
+  const durable = fullView(view).members.filter((member) => member.ephemeral !== true && !isRetired(member));
   const zones = new Set(durable.map(({ zone }) => zone));
   return zones.size > 1 ? zoneCount(confirmedNodes(entry, view), view) : undefined;
 }

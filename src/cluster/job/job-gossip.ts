@@ -7,7 +7,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { treeShapeOf } from "../../job/manifest.js";
 import { isJobPhase, isTerminal } from "../../job/status.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
-import { generationOf } from "../member.js";
+import { fullView, generationOf } from "../member.js";
 import { isOverloaded } from "../placement/overload.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
@@ -209,7 +209,7 @@ export class JobGossip {
     // The root normally has a replica, but ephemeral members store none.
     const { view } = this.#table;
     const needsRecord = (): boolean =>
-      view.members.every(({ ephemeral, state }) => ephemeral || state !== "alive") &&
+      fullView(view).members.every(({ ephemeral, state }) => ephemeral || state !== "alive") &&
       rootRanks(jobId, view).slice(0, this.#protocol.recordCopies).includes(view.self);
     if (excerpts === undefined || needsRecord()) this.#fetchFrom(from, jobId, record);
     else this.#table.announced.set({ id: jobId, user: excerpts.user, node: from, atMs: nowMs });

@@ -2,6 +2,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { View } from "../member.js";
+import { fullView } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { aliveMembers } from "./job-entry.js";
@@ -97,6 +98,6 @@ export class Lookups {
 
 /** A suspect may still be alive and have the job. Dead members are excluded: a job known only to them is lost. */
 function silentOf({ queried, answered }: Lookup, view: View): readonly NodeId[] {
-  const mayAnswer = view.members.filter(({ id, state }) => queried.has(id) || state === "suspect");
+  const mayAnswer = fullView(view).members.filter(({ id, state }) => queried.has(id) || state === "suspect");
   return mayAnswer.map(({ id }) => id).filter((id) => id !== view.self && !answered.has(id));
 }

@@ -1,6 +1,6 @@
 /** The part of a view that determines where replicas belong and which confirmations are still valid. */
 
-import { blockageOf, generationOf, type View } from "../member.js";
+import { blockageOf, fullView, generationOf, type View } from "../member.js";
 import { isPlaced, weightOf } from "../placement/ring.js";
 
 /** The key for a record that was loaded at startup. No view has it. */
@@ -15,8 +15,8 @@ const keys = new WeakMap<View, string>();
 export function replicaPlacementKey(view: View): string {
   const known = keys.get(view);
   if (known !== undefined) return known;
-  const key = view.members
-    .filter((member) => isPlaced(member) && member.ephemeral !== true && !blockageOf(view, member.id))
+  const key = fullView(view)
+    .members.filter((member) => isPlaced(member) && member.ephemeral !== true && !blockageOf(view, member.id))
     .map((member) => `${member.id} ${weightOf(member)} ${member.state} ${generationOf(member.incarnation)}`)
     .join("\n");
   keys.set(view, key);

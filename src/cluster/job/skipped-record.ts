@@ -30,7 +30,7 @@ export function endedRecord(
     return failedRecord(record, { code: "INPUT_SKIPPED", message });
   }
   const shape = treeShapeOf(manifest);
-  const share = 1 - skippedBytes(skipped) / bytesOf(shape, rootOf(shape));
+  const share = 1 - skippedBytes(skipped) / Math.max(1, bytesOf(shape, rootOf(shape)));
   return incompleteRecord(record, {
     result,
     counters,

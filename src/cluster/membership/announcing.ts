@@ -5,6 +5,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { View } from "../member.js";
+import { isFull } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 
@@ -17,7 +18,7 @@ export const announceFactor = (members: number): number =>
 
 /** Returns all other members if the node is connected to exactly those, and undefined otherwise. */
 export function audienceOf({ self, members }: View, connected: ReadonlySet<NodeId>): readonly NodeId[] | undefined {
-  const others = members.filter((member) => isPlaced(member) && member.id !== self);
+  const others = members.filter((member) => isPlaced(member) && isFull(member) && member.id !== self);
   const isFullMesh = others.length === connected.size && others.every(({ id }) => connected.has(id));
   return isFullMesh ? others.map(({ id }) => id) : undefined;
 }

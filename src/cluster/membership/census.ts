@@ -1,6 +1,7 @@
-/** Counts live and suspect members, lazily and once per view. */
+/** Counts the live full members and all suspects, lazily and once per view. */
 
 import type { View } from "../member.js";
+import { fullView } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 
 export class Census {
@@ -11,7 +12,7 @@ export class Census {
   of(view: View): { readonly alive: number; readonly suspects: number } {
     if (this.#counted !== view) {
       this.#counted = view;
-      this.#alive = view.members.filter(isPlaced).length;
+      this.#alive = fullView(view).members.filter(isPlaced).length;
       this.#suspects = view.members.filter(({ state }) => state === "suspect").length;
     }
     return { alive: this.#alive, suspects: this.#suspects };

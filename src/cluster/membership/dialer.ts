@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { hasDeparted, isRetired, type Member } from "../member.js";
+import { hasDeparted, isFull, isRetired, type Member } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import { Redial } from "./redial.js";
@@ -79,7 +79,7 @@ export class Dialer {
     for (const address of addresses) this.#dialedAtMs.set(address, nowMs);
     // Already connected to every member.
     if (connected.size >= members.length - 1) return addresses;
-    this.#redial.count(members.filter((member) => !isPlaced(member)).length);
+    this.#redial.count(members.filter((member) => !isPlaced(member) && isFull(member)).length);
     return [...addresses, ...this.dueOf(members, nowMs, random, connected)];
   }
 
@@ -91,7 +91,8 @@ export class Dialer {
     const addresses: string[] = [];
     for (const member of members) {
       const { id, listen } = member;
-      if (connected.has(id) || id === this.#self || isRetired(member) || hasDeparted(member)) continue;
+      if (connected.has(id) || id === this.#self || isRetired(member) || hasDeparted(member) || !isFull(member))
+        continue;
       // An isolated node dials without delay, because no peer may be dialing it.
       const delayMs = this.#self < id || connected.size === 0 ? 0 : this.#protocol.higherIdDialDelayMs;
       if (this.#redial.begin(listen, nowMs, random, { delayMs })) addresses.push(listen);

@@ -3,7 +3,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { hasDeparted, type Member, type MemberState, type View } from "../member.js";
+import { fullView, hasDeparted, type Member, type MemberState, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { announceFactor } from "./announcing.js";
 import type { Census } from "./census.js";
@@ -108,16 +108,16 @@ export class FailureDetector {
     const { self, members } = view;
     const { alive, suspects } = this.#census.of(view);
     // Fast path: fully connected, with no suspects.
-    if (suspects === 0 && connected.size >= members.length - 1) return [];
+    if (suspects === 0 && connected.size >= fullView(view).members.length - 1) return [];
     const verdicts: Verdict[] = [];
     const silenceMs = this.#protocol.silenceMs * announceFactor(alive);
-    for (const { id, state } of members) {
+    for (const { id, state, restricted } of members) {
       if (id === self) continue;
       if (state === "suspect") {
         const sinceMs = this.#table.changedAtMs(id);
         const isOver = this.#suspicions.hasExpired(id, alive, sinceMs, nowMs, this.#protocol);
         if (isOver) verdicts.push({ id, state: "dead" });
-      } else if (state === "alive" && !connected.has(id)) {
+      } else if (state === "alive" && restricted === undefined && !connected.has(id)) {
         const lastSeenAtMs = Math.max(this.#lastSeenAtMs.get(id) ?? 0, this.#table.changedAtMs(id));
         if (nowMs - lastSeenAtMs >= silenceMs) verdicts.push({ id, state: "suspect" });
       }

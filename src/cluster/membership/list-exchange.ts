@@ -143,10 +143,19 @@ export const updatesOf = (members: readonly Member[]): readonly MembershipMessag
 
 /** About as many revisions as take the space of one record. */
 const REVISIONS_PER_RECORD = 16;
+/** The same for the sources of a restricted node, which its record lists twice. */
+const GRANTS_PER_RECORD = 4;
 
 /** Returns the size of some records, in the units of {@link MAX_SYNC_MEMBERS}. */
 const sizeOf = (members: readonly Member[]): number =>
-  members.reduce((sum, { revisions = {} }) => sum + 1 + Object.keys(revisions).length / REVISIONS_PER_RECORD, 0);
+  members.reduce(
+    (sum, { revisions = {}, restricted }) =>
+      sum +
+      1 +
+      (restricted ? 1 + restricted.sources.length / GRANTS_PER_RECORD : 0) +
+      Object.keys(revisions).length / REVISIONS_PER_RECORD,
+    0,
+  );
 
 function batchesOf(members: readonly Member[]): readonly (readonly Member[])[] {
   const largest = members.reduce((max, member) => Math.max(max, sizeOf([member])), 1);

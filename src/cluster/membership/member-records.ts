@@ -6,6 +6,7 @@ import type { Absences } from "./absences.js";
 import type { FailureDetector } from "./failure-detector.js";
 import { updatesOf } from "./list-exchange.js";
 import type { MemberTable } from "./member-table.js";
+import type { LinkChanges } from "./membership-events.js";
 import type { MembershipMessage } from "./messages.js";
 import { replacementsOf } from "./replacements.js";
 
@@ -85,6 +86,12 @@ export class MemberRecords {
     }
     this.#isChanged = true;
     return true;
+  }
+
+  /** Stores and gossips what this node has seen as a gateway. */
+  applyLinks(nowMs: number, { records, unlinked }: LinkChanges): void {
+    for (const id of unlinked) this.declare(nowMs, id, "suspect");
+    for (const record of records) if (this.receive(nowMs, this.#view.self, record)) this.announce(record.id);
   }
 
   /** Ends a step. Returns the messages to gossip, and whether {@link view} changed. */

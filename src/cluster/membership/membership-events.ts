@@ -15,6 +15,11 @@ export type DescriptionChanges = Partial<
   Pick<NodeDescription, "blocked" | "cluster" | "isUntried" | "sources" | "twins" | "mayBeCopy">
 >;
 
+export interface LinkChanges {
+  readonly records: readonly Member[];
+  readonly unlinked: readonly NodeId[];
+}
+
 export type MembershipInput =
   /** `address` is the dialed address, if known. */
   | { readonly kind: "connected"; readonly peer: NodeId; readonly address: string | undefined }
@@ -33,6 +38,8 @@ export type MembershipInput =
   | { readonly kind: "seeds"; readonly seeds: readonly string[] }
   /** This node's description changed. */
   | { readonly kind: "own"; readonly changes: DescriptionChanges }
+  /** This node is a gateway, and has new records of restricted members, or has found some without a link. */
+  | ({ readonly kind: "links" } & LinkChanges)
   | { readonly kind: "tick" }
   /** This node has no membership history, but its credentials show that the cluster may have other members. */
   | { readonly kind: "await-peers" }

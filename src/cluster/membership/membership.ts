@@ -154,6 +154,9 @@ export class Membership {
       case "own":
         if (this.#own.change(input.changes)) this.#records.publish(nowMs, this.#own.member);
         break;
+      case "links":
+        this.#records.applyLinks(nowMs, input);
+        break;
       case "tick":
         this.#onTick(nowMs, random);
         break;

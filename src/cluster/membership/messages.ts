@@ -3,7 +3,14 @@
 import { type NodeId, nodeId } from "../../base/ids.js";
 import { decodeValidJson, encodeJson, isObject } from "../../base/json-bytes.js";
 import { MAX_REVISIONS } from "../../job/revisions.js";
-import { MAX_TWINS, type Member, type MemberState, type Retirement } from "../member.js";
+import {
+  MAX_GATEWAYS,
+  MAX_RESTRICTED_SOURCES,
+  MAX_TWINS,
+  type Member,
+  type MemberState,
+  type Retirement,
+} from "../member.js";
 import { areBlockedPorts } from "../reachability/reach-messages.js";
 import { isClusterName } from "./hello.js";
 
@@ -190,14 +197,19 @@ export function isMember(value: unknown): value is Member {
     (value.cluster === undefined || isClusterName(value.cluster)) &&
     (value.blocked === undefined || areBlockedPorts(value.blocked)) &&
     isOptionalFlag(value.mayBeCopy) &&
-    (value.twins === undefined || areTwins(value.twins)) &&
+    (value.restricted === undefined || isRestriction(value.restricted)) &&
+    (value.twins === undefined || areTexts(value.twins, MAX_TWINS)) &&
     Array.isArray(value.sources) &&
     value.sources.length <= MAX_SOURCES &&
     value.sources.every(isOffer)
   );
 }
 
-const areTwins = (value: unknown): boolean => Array.isArray(value) && value.length <= MAX_TWINS && value.every(isText);
+const areTexts = (value: unknown, maxCount: number): boolean =>
+  Array.isArray(value) && value.length <= maxCount && value.every(isText);
+
+const isRestriction = (value: unknown): boolean =>
+  isObject(value) && areTexts(value.sources, MAX_RESTRICTED_SOURCES) && areTexts(value.gateways, MAX_GATEWAYS);
 
 const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
 

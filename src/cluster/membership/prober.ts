@@ -6,6 +6,7 @@
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member } from "../member.js";
+import { isFull } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { Awareness } from "./awareness.js";
@@ -133,7 +134,7 @@ export class Prober {
   #next(members: MemberTable, random: number): Member | undefined {
     const targetOf = (id: NodeId): Member | undefined => {
       const member = id === this.#self ? undefined : members.get(id);
-      return member !== undefined && isPlaced(member) ? member : undefined;
+      return member !== undefined && isPlaced(member) && isFull(member) ? member : undefined;
     };
     if (!this.#round.some((id) => targetOf(id) !== undefined)) {
       const rank = new Map(members.values().map(({ id }) => [id, ringHash(`${id}#${random}`)]));

@@ -1,12 +1,13 @@
 /** A degraded member is avoided because others are faster. If many are degraded, the cluster is overloaded, and none is. */
 
 import type { View } from "../member.js";
+import { isFull } from "../member.js";
 
 const MIN_DEGRADED = 3;
 const MIN_DEGRADED_SHARE = 1 / 3;
 
 export function isOverloaded({ members }: View): boolean {
-  const alive = members.filter(({ state }) => state === "alive" || state === "suspect");
+  const alive = members.filter(isFull).filter(({ state }) => state === "alive" || state === "suspect");
   const degraded = alive.filter(({ demoted }) => demoted === true).length;
   return degraded >= MIN_DEGRADED && degraded > MIN_DEGRADED_SHARE * alive.length;
 }

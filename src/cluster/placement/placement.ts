@@ -20,6 +20,7 @@ import {
   vertexName,
 } from "../../job/tree.js";
 import type { Member, View } from "../member.js";
+import { fullView } from "../member.js";
 import { viewPlacementKey } from "./placement-key.js";
 import { isPlaced, ringOf, weightOf } from "./ring.js";
 import { firstOfRun, hasRuns } from "./runs.js";
@@ -147,7 +148,7 @@ export class Placement {
     const known = this.#ownersOfBuckets.get(bits);
     if (known !== undefined) return known;
     const buckets = hashBuckets(bits);
-    const compatible = this.#view.members.filter(
+    const compatible = fullView(this.#view).members.filter(
       (member) => this.#isCompatible(member) && !this.#unhealthy.has(member.id),
     );
     const weights = compatible.reduce((sum, member) => sum + weightOf(member), 0);
@@ -203,7 +204,9 @@ export class Placement {
 
   #eligibleFor(span: Vertex): readonly Member[] {
     const file = this.#shape.files.length === 0 ? undefined : this.#manifest.files[filesOf(this.#shape, span).first];
-    return file === undefined ? this.#view.members.filter((member) => this.#isCompatible(member)) : this.#holders(file);
+    return file === undefined
+      ? fullView(this.#view).members.filter((member) => this.#isCompatible(member))
+      : this.#holders(file);
   }
 
   /**

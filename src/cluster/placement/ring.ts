@@ -8,6 +8,7 @@ import { countBefore } from "../../base/binary-search.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member, View } from "../member.js";
+import { fullView } from "../member.js";
 
 const VIRTUAL_NODES = 128;
 
@@ -143,11 +144,11 @@ const rings = new WeakMap<View, Ring>();
 const MAX_CACHED_RINGS = 64;
 const ringsByMembers = new Map<string, Ring>();
 
-/** Returns the ring of a view's live members, cached by view and by member set. */
+/** Returns the ring of a view's live full members, cached by view and by member set. */
 export function ringOf(view: View): Ring {
   const known = rings.get(view);
   if (known !== undefined) return known;
-  const placed = view.members.filter(isPlaced);
+  const placed = fullView(view).members.filter(isPlaced);
   const name = placed.map((member) => `${weightOf(member)} ${member.id}`).join("\n");
   const ring = ringsByMembers.get(name) ?? buildRing(placed);
   if (ringsByMembers.size >= MAX_CACHED_RINGS) ringsByMembers.clear();

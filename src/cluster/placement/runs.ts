@@ -7,6 +7,7 @@ import type { Manifest } from "../../job/manifest.js";
 import { isEvaluation } from "../../job/submitter.js";
 import { FAN_IN, type SpanLevel, type Vertex, withoutRun } from "../../job/tree.js";
 import type { View } from "../member.js";
+import { isFull } from "../member.js";
 import { isPlaced } from "./ring.js";
 
 /** Each node sends its hints to every member of its zone, so a larger zone sends none. */
@@ -24,7 +25,7 @@ export function hasRuns(manifest: Manifest, scanned: readonly Vertex[], { member
   const followers = spans.filter(
     (span) => span.kind === "range" && span.index > 0 && manifest.files[span.file]?.node === null,
   );
-  return 2 * followers.length >= spans.length && members.filter(isPlaced).length <= MAX_HINTED_MEMBERS;
+  return 2 * followers.length >= spans.length && members.filter(isFull).filter(isPlaced).length <= MAX_HINTED_MEMBERS;
 }
 
 /** The leaves at the end of a file go with the spans before them. */

@@ -3,7 +3,7 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { isOutdated } from "../../job/releases.js";
-import { blockageOf, type View } from "../member.js";
+import { blockageOf, fullView, type View } from "../member.js";
 import { ringOf } from "./ring.js";
 
 /** The alive members of a view, apart from outdated and blocked ones. */
@@ -20,7 +20,7 @@ const eligibleIn = new WeakMap<View, Eligible>();
 function eligibleOf(view: View): Eligible {
   const known = eligibleIn.get(view);
   if (known !== undefined) return known;
-  const alive = view.members.filter(
+  const alive = fullView(view).members.filter(
     (member) =>
       member.state === "alive" && !blockageOf(view, member.id) && (member.id === view.self || !isOutdated(member)),
   );

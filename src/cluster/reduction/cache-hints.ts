@@ -13,6 +13,7 @@ import { decodeJson } from "../../base/json-bytes.js";
 import { isEvaluation } from "../../job/submitter.js";
 import type { Vertex } from "../../job/tree.js";
 import type { View } from "../member.js";
+import { isFull } from "../member.js";
 import { MAX_HINTED_MEMBERS } from "../placement/runs.js";
 import type { JobContext } from "./job-context.js";
 
@@ -117,7 +118,9 @@ const takeHint = ({ scanned, split }: Record<HintList, VertexKey[]>): CacheHint 
 
 function recipientsIn({ self, members }: View): readonly NodeId[] {
   const zone = members.find(({ id }) => id === self)?.zone;
-  const inZone = members.filter((member) => member.zone === zone && ["alive", "suspect"].includes(member.state));
+  const inZone = members.filter(
+    (member) => member.zone === zone && isFull(member) && ["alive", "suspect"].includes(member.state),
+  );
   return inZone.length > MAX_HINTED_MEMBERS ? [] : inZone.map(({ id }) => id).filter((id) => id !== self);
 }
 

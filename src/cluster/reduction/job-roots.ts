@@ -5,6 +5,7 @@
 
 import type { JobId, VertexKey } from "../../base/ids.js";
 import { ALL_BUCKETS, type FinishedVertex, hashBuckets } from "../../job/hash-bucket.js";
+import { fullView } from "../member.js";
 import { Cover } from "./cover.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
 import { lostDetail } from "./lost-values.js";
@@ -108,7 +109,7 @@ export class JobRoots implements FetchOutcomes {
   #advanceBuckets({ buckets }: RunningJob): void {
     if (buckets === undefined || buckets.isOver) return;
     const { view, options } = this.#state;
-    for (const fetch of buckets.wanted(view.members.length, options.protocol)) this.fetches.advance(fetch);
+    for (const fetch of buckets.wanted(fullView(view).members.length, options.protocol)) this.fetches.advance(fetch);
     if (buckets.isOver || !buckets.isComplete) return;
     buckets.isOver = true;
     const keys = buckets.fetches.map((fetch) => fetch.key);

@@ -5,6 +5,7 @@
 import type { NodeId } from "../../base/ids.js";
 import type { FinishedVertex } from "../../job/hash-bucket.js";
 import { isDivisible, isRun } from "../../job/tree.js";
+import { isRestrictedIn } from "../member.js";
 import { SPLIT } from "./cache-hints.js";
 import { digestMismatchMessage, keysOfPartials } from "./computing/serve-values.js";
 import type { VertexTask } from "./computing/vertex-task.js";
@@ -185,8 +186,8 @@ export class VertexFetches {
   pullProgressed(pull: Pull, progress: VertexProgress): void {
     const open = this.#pulls.get(pull);
     if (open === undefined) return;
-    const { loads, contacts, nowMs } = this.#state;
-    loads.report(open.attempt.node, progress, nowMs);
+    const { loads, contacts, nowMs, view } = this.#state;
+    if (!isRestrictedIn(view, open.attempt.node)) loads.report(open.attempt.node, progress, nowMs);
     contacts.record(open.attempt.node, nowMs, progress.isTransfer === true && isShuffled(open.fetch.want));
     this.reportProgress(open.fetch, open.attempt, progress);
   }

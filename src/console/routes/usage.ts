@@ -13,7 +13,9 @@ export const usageRoute = jsonRoute({
   summary: "List the uptime, scanned bytes and free disk space of the nodes that respond.",
   body: {},
   async run(_body, scope): Promise<readonly NodeUsage[]> {
-    const alive = scope.cluster?.members.filter(({ state }) => state === "alive").slice(0, MAX_NODES) ?? [];
+    const alive =
+      scope.cluster?.members.filter(({ state, restricted }) => state === "alive" && !restricted).slice(0, MAX_NODES) ??
+      [];
     // Local access reaches only its own node, and only at the address that the console was started with.
     const addresses = alive.length === 0 ? [] : [nodeOf(scope), ...alive.map(({ grpc }) => grpc)];
     const responses = await Promise.allSettled(addresses.map((node) => withNode(node, (client) => client.cluster())));

@@ -2,6 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { getOrCreate } from "../../base/get-or-create.js";
+import { nameOfKeeper } from "../../base/ids.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Locator } from "../../ports/executor.js";
@@ -50,7 +51,10 @@ export function openKept(
   const { frames, runs } = found;
   archive.usedAtMs = archive.clock.nowMs();
   const locator = locatorOf(frames);
-  const origin = node === undefined ? {} : { origin: { node, zone: archive.set.segments.at(-1)?.zone || undefined } };
+  const origin =
+    node === undefined
+      ? {}
+      : { origin: { node: nameOfKeeper(node), zone: archive.set.segments.at(-1)?.zone || undefined } };
   const { encoding, scanSize } = file;
   if (encoding !== undefined) {
     const within = { start: ranges[0]?.start ?? 0, end: ranges.at(-1)?.end ?? 0 };

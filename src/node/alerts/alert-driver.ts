@@ -6,6 +6,7 @@ import type { AlertEffect, AlertInput, AttemptResult, Replicated } from "../../c
 import type { AlertTable } from "../../cluster/alerts/alert-table.js";
 import { type Entry, isEntry } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
+import { fullView } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import type { Cancel, Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
@@ -104,7 +105,12 @@ export class AlertDriver {
     const { clock, clocks } = this.#ports;
     try {
       for (const next of this.#inbox) {
-        const context = { nowMs: clock.nowMs(), ...clocks.clusterTime(), view: node.view(), isReady: node.isReady() };
+        const context = {
+          nowMs: clock.nowMs(),
+          ...clocks.clusterTime(),
+          view: fullView(node.view()),
+          isReady: node.isReady(),
+        };
         for (const effect of this.#core.step(context, next)) this.#run(effect);
       }
     } finally {

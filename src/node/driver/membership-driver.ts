@@ -3,6 +3,7 @@
 import type { NodeId } from "../../base/ids.js";
 import type { GateInput } from "../../cluster/identity/cluster-gate.js";
 import type { Retirement, View } from "../../cluster/member.js";
+import { fullView } from "../../cluster/member.js";
 import { type Epoch, staying } from "../../cluster/membership/epoch.js";
 import { Membership } from "../../cluster/membership/membership.js";
 import type { MembershipEffect } from "../../cluster/membership/membership-events.js";
@@ -134,7 +135,7 @@ export class MembershipDriver {
         peerNetwork?.hangUp(effect.peer);
         return;
       case "check-connection":
-        peerNetwork?.checkConnection?.(effect.peer, this.#core.view.members);
+        peerNetwork?.checkConnection?.(effect.peer, fullView(this.#core.view).members);
         return;
       case "send":
         peerNetwork?.send(effect.to, encodeControl({ core: "membership", message: effect.message }));

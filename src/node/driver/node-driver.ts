@@ -11,8 +11,9 @@ import type { JobRecord } from "../../cluster/job/job-record.js";
 import { decodeRecord } from "../../cluster/job/record-codec.js";
 import { decodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import type { View } from "../../cluster/member.js";
+import { fullView } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
-import type { DescriptionChanges } from "../../cluster/membership/membership-events.js";
+import type { DescriptionChanges, LinkChanges } from "../../cluster/membership/membership-events.js";
 import { ReductionCore } from "../../cluster/reduction/reduction-core.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
@@ -81,7 +82,7 @@ export class NodeDriver implements NodeService {
     this.#membership = new MembershipDriver(ports, config, this.#inbox, {
       onView: (view, joined) => {
         this.#inbox.job({ kind: "view", view: this.reach.withObstacles(view), joined });
-        this.reach.take({ kind: "view", view });
+        this.reach.take({ kind: "view", view: fullView(view) });
       },
       onCaughtUp: (numbers) => this.#jobEffects.caughtUp(numbers),
     });
@@ -246,6 +247,10 @@ export class NodeDriver implements NodeService {
   /** Publishes a change to this node's description. */
   updateDescription(changes: DescriptionChanges): void {
     this.#inbox.membership({ kind: "own", changes });
+  }
+
+  updateLinks(changes: LinkChanges): void {
+    this.#inbox.membership({ kind: "links", ...changes });
   }
 
   submit(

@@ -1,6 +1,7 @@
 /** Handles calls from peers: pulling vertices, storing and fetching records, and describing files. */
 
 import { decodeRecord, encodeForPeers } from "../../cluster/job/record-codec.js";
+import { isFull } from "../../cluster/member.js";
 import { isPlaced } from "../../cluster/placement/ring.js";
 import { isOutdatedFor, outdatedJobMessage } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
@@ -26,7 +27,8 @@ export class PeerCalls {
   handlers(): ExchangeHandlers {
     return {
       onWho: () => ({ id: this.#parts.config.self.id, cluster: this.#cluster() }),
-      onCarry: (id) => this.#parts.members().find((member) => member.id === id && isPlaced(member))?.grpc,
+      onCarry: (id) =>
+        this.#parts.members().find((member) => member.id === id && isPlaced(member) && isFull(member))?.grpc,
       onPull: (request, responder) => this.#onPull(request, responder),
       onReplicate: (bytes, done) => {
         const record = decodeRecord(bytes);

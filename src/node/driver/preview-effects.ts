@@ -11,7 +11,7 @@ import type { Cancel } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
 import type { DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
-import { pullRequestOf } from "./pull-request.js";
+import { pullRequestFor } from "./pull-request.js";
 import type { VertexWorker } from "./vertex-worker.js";
 
 type Effect<Kind extends ReductionEffect["kind"]> = Extract<ReductionEffect, { kind: Kind }>;
@@ -54,7 +54,7 @@ export class PreviewEffects {
       answered(undefined, 0);
       return;
     }
-    const request = { ...pullRequestOf(manifest, vertex), kind: "reduce" as const, previewMs };
+    const request = { ...pullRequestFor(member, manifest, vertex), kind: "reduce" as const, previewMs };
     const cancel = this.#ports.exchange.pull(member, request, {
       onProgress: () => undefined,
       newDraft: this.#worker.values.newDraft,

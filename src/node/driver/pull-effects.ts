@@ -11,7 +11,7 @@ import type { Cancel } from "../../ports/clock.js";
 import type { PullEvents, PullRequest } from "../../ports/exchange.js";
 import type { DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
-import { pullRequestOf } from "./pull-request.js";
+import { pullRequestFor } from "./pull-request.js";
 import { isPullable } from "./pullable.js";
 import type { VertexWorker } from "./vertex-worker.js";
 import { encodeControl } from "./wire.js";
@@ -49,7 +49,7 @@ export class PullEffects {
       this.#inbox.reduction({ kind: "pull-failed", pull, failure: "unreachable", detail: from });
       return;
     }
-    const request = pullRequestOf(manifest, vertex, want);
+    const request = pullRequestFor(member, manifest, vertex, want);
     let isOver = false;
     const end = (): boolean => {
       const isFirst = !isOver;

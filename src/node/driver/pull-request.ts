@@ -1,5 +1,6 @@
 /** Builds the request that pulls a vertex from a peer. */
 
+import { isFull, type Member } from "../../cluster/member.js";
 import { type VertexWant, WHOLE } from "../../cluster/reduction/vertex-want.js";
 import { encodeExcerpt } from "../../job/excerpt.js";
 import { type Manifest, manifestDigest, treeShapeOf } from "../../job/manifest.js";
@@ -20,6 +21,13 @@ export function pullRequestOf(manifest: Manifest, vertex: Vertex, want: VertexWa
     ...(excerpt && { excerpt }),
     ...(excerpt && !isBatch && { vertexKey: vertexKeysOf(manifest).keyOf(vertex) }),
   };
+}
+
+/** Like {@link pullRequestOf}, for any member. What a restricted one receives is up to its guard. */
+export function pullRequestFor(member: Member, manifest: Manifest, vertex: Vertex, want?: VertexWant): PullRequest {
+  if (isFull(member)) return pullRequestOf(manifest, vertex, want);
+  const names = { jobId: manifest.jobId, vertex: vertexName(vertex), manifestDigest: manifestDigest(manifest) };
+  return { ...names, kind: "map", ...wireWantOf(want ?? WHOLE), guarded: { manifest, vertex } };
 }
 
 /** Converts a request to its wire form. A request for the whole value is the default and is omitted. */

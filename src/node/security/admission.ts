@@ -5,6 +5,7 @@
  *     member     member →, ← member, then each side sends welcome or refused, or the file if its issuer is newer
  *     applicant  applicant →, ← member, then, only if that is the token's cluster: secret →, ← file or certificate
  *                with single sign-on, instead of the secret: find-provider →, ← provider; or id-token →, ← certificate
+ *                a restricted node: join-restricted or recertify →, ← enrolled; or find-gateway →, ← gateway
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -26,21 +27,26 @@ import {
 } from "../../credentials/handshake.js";
 import type { Message } from "../../credentials/messages.js";
 import { isPassFor } from "../../credentials/passes.js";
-import type { Grant, Redeemer, Redemption, UserGrant } from "../../credentials/tokens.js";
+import type { UserGrant } from "../../credentials/tokens.js";
+import { type Certifier, enrollRestricted, recertify } from "./enroll-restricted.js";
 import { type SingleSignOn, SSO_IS_OFF } from "./sso/single-sign-on.js";
-import type { Trust } from "./trust.js";
 
 /** What a secured node needs for the handshake. */
-export interface Admission {
-  readonly trust: Trust;
-  /** Returns this node's gRPC address, which is given to users who sign in. */
-  readonly grpc: () => string;
-  /** Resolves with a token's grant, or with the reason for refusing it. Rejects if the applicant should retry. */
-  readonly redeem: (redemption: Redemption, by: Redeemer) => Promise<Grant | string>;
+export interface Admission extends Certifier {
   readonly sso: Pick<SingleSignOn, "provider" | "signIn">;
 }
 
-type ApplicantRequest = Message<"join" | "sign-in" | "find-provider" | "id-token">;
+const REQUESTS = [
+  "join",
+  "join-restricted",
+  "recertify",
+  "find-gateway",
+  "sign-in",
+  "find-provider",
+  "id-token",
+] as const;
+
+type ApplicantRequest = Message<(typeof REQUESTS)[number]>;
 
 /** An ID token can list hundreds of groups. */
 const MAX_REQUEST_BYTES = 64 * 1024;
@@ -99,7 +105,7 @@ function checkPeer(
 }
 
 async function serveApplicant(admission: Admission, channel: HandshakeChannel): Promise<never> {
-  const request = await receiveMessage(channel, ["join", "sign-in", "find-provider", "id-token"], MAX_REQUEST_BYTES);
+  const request = await receiveMessage(channel, REQUESTS, MAX_REQUEST_BYTES);
   const { file } = admission.trust;
   const granted = await answerOf(request, admission, channel);
   // The token or the identity provider was trusted under the old issuer, perhaps at the request of a node that is now removed.
@@ -115,6 +121,9 @@ async function answerOf(
   { peer, address }: HandshakeChannel,
 ): Promise<Message | string> {
   const { trust, redeem, sso } = admission;
+  if (request.kind === "join-restricted") return await enrollRestricted(request, admission, { peer, address });
+  if (request.kind === "recertify") return await recertify(request, admission, peer);
+  if (request.kind === "find-gateway") return { kind: "gateway", grpc: admission.grpc() };
   if (request.kind === "find-provider") {
     const provider = sso.provider();
     return provider === undefined ? SSO_IS_OFF : { kind: "provider", ...provider };

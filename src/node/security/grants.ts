@@ -1,6 +1,7 @@
 /** Validates the rights that a token or a group of single sign-on grants. */
 
 import { expandBraces } from "../../base/glob-braces.js";
+import { MAX_RESTRICTED_SOURCES } from "../../cluster/member.js";
 import { isRole, isUserName, type UserPrincipal } from "../../credentials/certificates.js";
 import type { UserGrant } from "../../credentials/tokens.js";
 import type { UserGrant as WireGrant } from "../../generated/logmr/v1/admin.js";
@@ -64,6 +65,19 @@ export function ineffectiveLimits({ roles, sources, maxJobs, masked }: WireRight
     ...(maxJobs === undefined || submits ? [] : ["the job limit has no effect without the role submit"]),
     ...covered.map((entry) => `"${entry}" limits nothing, because all of "${sourceOfEntry(entry)}" is granted too`),
   ];
+}
+
+/** Validates the sources of a restricted token. Throws like {@link grantOf}. */
+export function restrictedSourcesOf(given: readonly string[]): readonly string[] {
+  const sources = [...new Set(given)].sort();
+  const invalid = sources.find((source) => !isSourceName(source));
+  if (invalid !== undefined)
+    throw new Error(
+      `${JSON.stringify(invalid)} is not a source name; a restricted token takes names without globs, as in web,system`,
+    );
+  if (sources.length > MAX_RESTRICTED_SOURCES)
+    throw new Error(`a restricted token can have at most ${MAX_RESTRICTED_SOURCES} sources`);
+  return sources;
 }
 
 /** Validates `NAME` or `NAME:glob`. A glob that ends in a slash includes everything below. */

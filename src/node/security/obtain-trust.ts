@@ -2,19 +2,17 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { type ClusterFile, isNewer, makeCluster } from "../../credentials/cluster-file.js";
-import { AdmissionError } from "../../credentials/handshake.js";
 import { hasClusterFile } from "../../credentials/secret-files.js";
 import { decodeToken } from "../../credentials/tokens.js";
 import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { tokenProblem } from "../../transport/grpc/node-problem.js";
 import type { Identity } from "../../transport/libp2p/identity.js";
 import { join as joinAt } from "../../transport/libp2p/redeem-token.js";
-import { Seeds } from "../seeds.js";
+import { type Enrollment, obtainEnrollment } from "../links/restricted/enrollment.js";
 import { ConfigError, type NodeConfig } from "../settings/config.js";
-import { provisionedClusterFile, readTokenFile } from "../settings/credentials.js";
+import { provisionedClusterFile, readToken } from "../settings/credentials.js";
+import { redeemAtSeeds } from "./redeem-at-seeds.js";
 import {
   deleteTrust,
   openTrust,
@@ -24,13 +22,13 @@ import {
   type Trust,
 } from "./trust.js";
 
-const RETRY_MS = 1_000;
-
 export interface ObtainedTrust {
   /** Undefined for a node without credentials. */
   readonly trust: Trust | undefined;
   /** Whether the cluster was created during this startup. */
   readonly isFounder: boolean;
+  /** The credentials of a restricted node, which has no `trust`. */
+  readonly enrollment?: Enrollment;
 }
 
 /** `name` identifies this node to the token's creator. Throws a ConfigError if the credentials cannot be obtained. */
@@ -43,6 +41,8 @@ export async function obtainTrust(
   const { dataDir, newCluster, newIdentity } = config;
   const recoveryFile = join(dataDir, "recovery.key");
   removeUnfinishedSecrets(dataDir);
+  if (config.restricted)
+    return { trust: undefined, isFounder: false, enrollment: await obtainEnrollment(config, identity, name, log) };
   const token = newIdentity || !hasClusterFile(dataDir) ? readToken(config) : undefined;
   if (newIdentity && token !== undefined) deleteTrust(dataDir);
   let trust = await openTrust(dataDir, identity.id);
@@ -69,9 +69,6 @@ export async function obtainTrust(
   return { trust, isFounder };
 }
 
-const readToken = ({ token, tokenFile }: NodeConfig): string | undefined =>
-  tokenFile === undefined ? token : readTokenFile(tokenFile);
-
 /** Adopts a configured cluster file, unless the node has already received a newer one from the cluster. */
 async function adoptFile(dataDir: string, trust: Trust | undefined, path: string): Promise<void> {
   const file = readClusterFile(path);
@@ -85,7 +82,6 @@ async function adoptFile(dataDir: string, trust: Trust | undefined, path: string
   }
 }
 
-/** Tries every seed, because some may not be connected to the token's creator. Retries until all of them have refused. */
 async function redeem(
   config: NodeConfig,
   text: string,
@@ -95,25 +91,6 @@ async function redeem(
 ): Promise<ClusterFile> {
   const token = decodeToken(text);
   if (token === undefined)
-    throw new ConfigError("bad-value", "the token is not valid; a token starts with logmr-join-");
-  const discovery = new Seeds(config, log);
-  for (;;) {
-    const refusals: string[] = [];
-    const seeds = await discovery.refresh();
-    if (seeds.length === 0) log.warn({}, "No member is known that could redeem the token; retrying");
-    for (const seed of seeds) {
-      try {
-        return await joinAt(seed, token, identity, name);
-      } catch (error) {
-        if (error instanceof AdmissionError) {
-          refusals.push(error.message);
-        } else {
-          const reason = await tokenProblem(seed, error);
-          log.warn({ address: seed, reason }, "Cannot connect; retrying");
-        }
-      }
-    }
-    if (seeds.length > 0 && refusals.length === seeds.length) throw new ConfigError("refused", refusals.join("; "));
-    await setTimeout(RETRY_MS);
-  }
+    throw new ConfigError("bad-value", "the token is not valid; a token starts with logmr-join- or logmr-restricted-");
+  return await redeemAtSeeds(config, log, (seed) => joinAt(seed, token, identity, name));
 }

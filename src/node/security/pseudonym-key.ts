@@ -16,10 +16,13 @@ export function pseudonymKeyOf(trust: Keyed): PseudonymKey | undefined {
 const idOf = (key: PseudonymKey | undefined): string | undefined => key && digestOf("logmr key ID\0", key).slice(0, 16);
 
 /** For scans and tails. Checking the ID keeps a result from mixing the pseudonyms of two issuers. */
-export const pseudonymKeysOf =
-  (trust: Keyed): PseudonymKeyOf =>
+export const pseudonymKeysOf = (trust: Keyed): PseudonymKeyOf => onlyKey(() => pseudonymKeyOf(trust));
+
+/** Like {@link pseudonymKeysOf}, for a key from anywhere. */
+export const onlyKey =
+  (current: () => PseudonymKey | undefined): PseudonymKeyOf =>
   (keyId) => {
-    const key = pseudonymKeyOf(trust);
+    const key = current();
     return idOf(key) === keyId ? key : undefined;
   };
 

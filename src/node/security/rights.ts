@@ -8,20 +8,21 @@
  * or cached data. That protects against bugs, not against a compromised node.
  */
 
-import type { NodePrincipal, Role, UserPrincipal } from "../../credentials/certificates.js";
+import type { Principal, Role } from "../../credentials/certificates.js";
+import type { RestrictedIdentity } from "../../credentials/restricted-identity.js";
 import { type Mask, masksOf } from "../../job/masks.js";
 import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
 import type { JobStatus } from "../../job/status.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 
 /** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
-export type Caller = { readonly kind: "local" } | NodePrincipal | UserPrincipal;
+export type Caller = { readonly kind: "local" } | Principal;
 
 /** What a call may access: everything, the caller's permitted sources, or the caller's own jobs. */
 type Scope = "all" | "own-sources" | "own-jobs";
 
 /** A user gets the scopes of all their roles, and `code` has those of `submit`. `local` may use every listed call. */
-type Row = Readonly<Partial<Record<Exclude<Role, "code"> | "node", Scope>>>;
+type Row = Readonly<Partial<Record<Exclude<Role, "code"> | "node" | "restricted", Scope>>>;
 
 const EVERYONE: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
 const USERS: Row = { read: "all", submit: "all", admin: "all" };
@@ -29,6 +30,7 @@ const BY_SOURCE: Row = { read: "own-sources", submit: "own-sources", admin: "all
 const JOB_READERS: Row = { read: "own-sources", submit: "own-jobs", admin: "all" };
 const SUBMITTERS: Row = { submit: "own-sources", admin: "all" };
 const NODES: Row = { node: "all" };
+const RESTRICTED: Row = { restricted: "own-sources" };
 const LOCAL: Row = {};
 
 export const RIGHTS: Readonly<Record<string, Row>> = {
@@ -78,6 +80,10 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Exchange/Describe": NODES,
   "/logmr.v1.Exchange/Ask": NODES,
   "/logmr.v1.Exchange/Carry": NODES,
+  "/logmr.v1.Link/Attach": RESTRICTED,
+  "/logmr.v1.Link/Reply": RESTRICTED,
+  "/logmr.v1.Link/Segments": RESTRICTED,
+  "/logmr.v1.Link/Relay": NODES,
   "/logmr.v1.Admin/CreateToken": LOCAL,
   "/logmr.v1.Admin/FirstSeen": LOCAL,
   "/logmr.v1.Admin/Renew": LOCAL,
@@ -132,6 +138,11 @@ export class Permit {
     return { name: this.#caller.name, sources: this.sources };
   }
 
+  /** Undefined unless the caller is a restricted node. */
+  get restrictedNode(): RestrictedIdentity | undefined {
+    return this.#caller.kind === "restricted" ? this.#caller : undefined;
+  }
+
   /** The revocation count in the caller's certificate. */
   get revocationCount(): number {
     return this.#caller.kind === "user" ? this.#caller.count : 0;
@@ -172,6 +183,7 @@ export class Permit {
   }
 
   get sources(): Sources {
+    if (this.#caller.kind === "restricted") return [];
     return this.#caller.kind !== "user" || this.#scopes.has("all") ? "all" : this.#caller.sources;
   }
 }
@@ -181,7 +193,7 @@ export function permitFor(caller: Caller, call: string): Permit | undefined {
   const row = Object.hasOwn(RIGHTS, call) ? RIGHTS[call] : undefined;
   if (row === undefined) return undefined;
   if (caller.kind === "local") return new Permit(caller, new Set(["all"]));
-  const roles = caller.kind === "node" ? (["node"] as const) : caller.roles;
+  const roles = caller.kind === "user" ? caller.roles : [caller.kind];
   const scopes = new Set(roles.flatMap((role) => row[role === "code" ? "submit" : role] ?? []));
   return scopes.size === 0 ? undefined : new Permit(caller, scopes);
 }

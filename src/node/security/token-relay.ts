@@ -28,7 +28,7 @@ type Outcome = Awaited<ReturnType<Admission["redeem"]>>;
 /** A request has `redemption` and `by`, and its reply has `outcome`. Only admitted members can send either. */
 interface RelayMessage {
   readonly number: number;
-  readonly redemption?: Redemption;
+  readonly redemption?: Pick<Redemption, "kind" | "secret">;
   readonly by?: Redeemer;
   /** Without it, the previous release refuses to redeem a token for part of a source. */
   readonly canLimit?: boolean;
@@ -65,12 +65,15 @@ export class TokenRelay {
   }
 
   /** Implements {@link Admission.redeem}. */
-  async redeem({ kind, secret }: Redemption, by: Redeemer): Promise<Outcome> {
-    const expiryMs = reusableExpiryMs(this.#trust.file, secret);
+  async redeem(request: Redemption, by: Redeemer): Promise<Outcome> {
+    const { kind, secret } = request;
+    const sources = request.kind === "join-restricted" ? request.sources.split(",") : undefined;
+    const expiryMs = reusableExpiryMs(this.#trust.file, secret, sources);
     if (expiryMs !== undefined) {
       if (kind === "sign-in") return NOT_A_SIGN_IN_TOKEN;
-      if (this.#clock.wallMs() < expiryMs) return { admits: "node" };
-      return `the token expired at ${new Date(expiryMs).toISOString()}. Create one with: logmr cluster token --reusable`;
+      if (this.#clock.wallMs() < expiryMs)
+        return sources === undefined ? { admits: "node" } : { admits: "restricted", sources };
+      return `the token expired at ${new Date(expiryMs).toISOString()}. Create one with: logmr cluster token --reusable${sources ? ` --restricted --sources ${sources.join()}` : ""}`;
     }
     let outcome: Outcome = this.#trust.tokens.redeem({ kind, secret }, by);
     for (const peer of [...(this.#channel?.peers ?? [])]) {
@@ -80,7 +83,7 @@ export class TokenRelay {
     return outcome;
   }
 
-  #forward(to: NodeId, redemption: Redemption, by: Redeemer): Promise<Outcome> {
+  #forward(to: NodeId, redemption: Pick<Redemption, "kind" | "secret">, by: Redeemer): Promise<Outcome> {
     this.#lastNumber += 1;
     const number = this.#lastNumber;
     return new Promise<Outcome>((resolve, reject) => {

@@ -18,6 +18,7 @@ import { defaultDataDir } from "../../transport/local/default-data-dir.js";
 import { keepSettingsOf, problemWithDestination, problemWithKeeping, segmentDirectories } from "./keeping.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
+import { ignoredOnRestrictedNode, isRestrictedNode, problemOnRestrictedNode } from "./restricted-settings.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
 
 export interface QueueConfig {
@@ -81,6 +82,8 @@ export interface NodeConfig {
   readonly tokenFile: string | undefined;
   readonly trust: string | undefined;
   readonly insecure: boolean;
+  /** Set for a restricted node, with a warning for each setting that it ignores. */
+  readonly restricted?: { readonly ignored: readonly string[] };
 }
 
 /** An invalid setting. The message says where it was set, its value, and what is expected. */
@@ -137,13 +140,7 @@ export const environmentName = (setting: string): string => `LOGMR_${setting.toU
 /** Merges the sources; the first one that has a setting wins. Throws a {@link ConfigError}. */
 export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   for (const source of sources) refuseUnknown(source);
-  const given = (name: SettingName): readonly string[] => {
-    for (const source of sources) {
-      const value = source.values[name];
-      if (value !== undefined) return validatedValues(name, source, value);
-    }
-    return [];
-  };
+  const given = (name: SettingName): readonly string[] => valuesIn(sources, name);
   const first = (name: SettingName): string | undefined => given(name)[0];
   const threads = first("threads");
   const memory = first("memory");
@@ -154,7 +151,8 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   const ephemeral = first("ephemeral") === "true";
   const keyPaths = KEY_SETTINGS.flatMap(given).flatMap(absolutePathsOf);
   const dataDir = resolve(first("data-dir") ?? defaultDataDir());
-  const keep = keepSettingsOf(given);
+  const restricted = restrictionOf(given, dataDir);
+  const keep = keepSettingsOf(given, restricted !== undefined);
   const keptPaths = segmentDirectories(keep, dataDir).flatMap(absolutePathsOf);
   const sourceDirectories = withLogZones(
     declaredSources(given("logs"), given("shared-logs"), [...given("exclude"), ...keyPaths, ...keptPaths]),
@@ -206,7 +204,20 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     tokenFile: first("token-file"),
     trust: first("trust"),
     insecure: first("insecure") === "true",
+    ...(restricted && { restricted }),
   });
+}
+
+function valuesIn(sources: readonly SettingSource[], name: SettingName): readonly string[] {
+  const source = sources.find(({ values }) => values[name] !== undefined);
+  return source === undefined ? [] : validatedValues(name, source, source.values[name]);
+}
+
+function restrictionOf(given: (name: SettingName) => readonly string[], dataDir: string): NodeConfig["restricted"] {
+  if (!isRestrictedNode(given, dataDir)) return undefined;
+  const problem = problemOnRestrictedNode(given);
+  if (problem !== undefined) throw new ConfigError("bad-value", problem);
+  return { ignored: ignoredOnRestrictedNode(given) };
 }
 
 /** Returns the absolute path, and also its target if it leads through a symlink. */

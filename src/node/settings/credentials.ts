@@ -23,6 +23,10 @@ export function readTokenFile(path: string): string {
   }
 }
 
+/** Throws a ConfigError. */
+export const readToken = ({ token, tokenFile }: NodeConfig): string | undefined =>
+  tokenFile === undefined ? token : readTokenFile(tokenFile);
+
 /** Whether the node requires credentials from peers and clients. Throws a ConfigError for conflicting settings. */
 export function isSecured(config: NodeConfig): boolean {
   const { dataDir, newCluster, insecure } = config;

@@ -1,9 +1,10 @@
 /** Parses and validates `--keep` and its companions. */
 
-import { resolve } from "node:path";
+import { isAbsolute, resolve } from "node:path";
 import { durationMs } from "../../base/duration.js";
 import { columnsDirectory } from "../../keep/columns/column-directory.js";
 import {
+  CLUSTER_DESTINATION,
   DEFAULT_DELAY_MS,
   DEFAULT_MIN_FREE_PERCENT,
   footersDirectory,
@@ -29,14 +30,17 @@ export function problemWithDestination(text: string): string | undefined {
 }
 
 /** `given` returns the validated values of a setting. */
-export function keepSettingsOf(given: (name: SettingName) => readonly string[]): KeepSettings {
+export function keepSettingsOf(given: (name: SettingName) => readonly string[], isRestricted = false): KeepSettings {
   const [[destination], [delay = ""], [minFree]] = [given("keep-in"), given("keep-delay"), given("keep-min-free")];
   const [keyId] = given("keep-sse-key");
   const [algorithm = keyId && "aws:kms"] = given("keep-sse");
   return {
     ...(algorithm !== undefined && { encryption: { algorithm, keyId } }),
     rules: given("keep").flatMap((text) => parseKeepRule(text) ?? []),
-    destination: destination && (isS3Url(destination) ? destination.replace(/\/+$/, "") : resolve(destination)),
+    destination:
+      isRestricted && destination === CLUSTER_DESTINATION
+        ? destination
+        : destination && (isS3Url(destination) ? destination.replace(/\/+$/, "") : resolve(destination)),
     delayMs: Math.max(MIN_DELAY_MS, durationMs(delay) ?? DEFAULT_DELAY_MS),
     minFreeShare: (minFree === undefined ? DEFAULT_MIN_FREE_PERCENT : Number.parseInt(minFree, 10)) / 100,
   };
@@ -44,7 +48,7 @@ export function keepSettingsOf(given: (name: SettingName) => readonly string[]):
 
 /** Returns the directories that no source may list, because their segments would count as logs of their own. */
 export function segmentDirectories({ rules, destination }: KeepSettings, dataDir: string): readonly string[] {
-  const shared = destination === undefined || isS3Url(destination) ? [] : [destination];
+  const shared = destination === undefined || !isAbsolute(destination) ? [] : [destination];
   return rules.length === 0
     ? []
     : [keptDirectory(dataDir), footersDirectory(dataDir), columnsDirectory(dataDir), ...shared];
@@ -91,7 +95,7 @@ export function problemWithKeeping(
     if (!("directory" in source) && !source.location.startsWith(JOURNAL))
       return `keep names the source "${name}", which is not a directory or a journal`;
   }
-  if (rules.length === 0 || destination === undefined || isS3Url(destination)) return undefined;
+  if (rules.length === 0 || destination === undefined || !isAbsolute(destination)) return undefined;
   const hidden = sources.find((source) => "directory" in source && isWithin(source.directory, destination));
   if (hidden !== undefined)
     return `keep-in is ${destination}, which contains the source "${hidden.name}"; choose a directory of its own`;

@@ -2,21 +2,31 @@
 
 import { compare } from "../../base/compare.js";
 import { gather } from "../../base/gather.js";
+import { groupBy } from "../../base/group-by.js";
+import type { NodeId } from "../../base/ids.js";
 import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
-import { callableMember, type Member } from "../../cluster/member.js";
+import { ringHash } from "../../base/ring-hash.js";
+import { callableMember, isFull, isRestrictedIn, type Member, memberIn, type View } from "../../cluster/member.js";
 import { isEvaluation } from "../../job/submitter.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "./admission.js";
 import { combineReplies } from "./combine-replies.js";
-import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES } from "./limits.js";
+import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES, MAX_RESTRICTED_BYTES } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type Done = (reply: HolderReply) => void;
 
 const NO_REPLY: HolderReply = { holders: [], scan: "unscanned" };
+
+/** Divides the restricted holders among their gateways. Undefined stands for this node. */
+function relayOf(view: View, holder: NodeId): Member | undefined {
+  const gateways = memberIn(view, holder)?.restricted?.gateways ?? [];
+  const chosen = memberIn(view, gateways[ringHash(holder) % gateways.length] ?? "");
+  return chosen?.state === "alive" && chosen.id !== view.self && isFull(chosen) ? chosen : undefined;
+}
 
 export class HolderTree {
   readonly #ports: SmallPorts;
@@ -30,7 +40,42 @@ export class HolderTree {
   }
 
   /** Calls `done` once, unless the request is withdrawn. The reply omits the holders that did not respond. */
-  ask(request: HolderRequest, done: Done, lifetime: Lifetime): void {
+  ask(request: HolderRequest, done: Done, lifetime: Lifetime, isRelayed = false): void {
+    const view = this.#ports.driver.view();
+    const restricted = request.tasks.filter(({ holder }) => isRestrictedIn(view, holder));
+    const full = request.tasks.filter(({ holder }) => !isRestrictedIn(view, holder));
+    const isSpread = !isRelayed && restricted.length > FAN_OUT;
+    const byGateway = groupBy(restricted, ({ holder }) => (isSpread ? relayOf(view, holder) : undefined));
+    gather(
+      [...byGateway, undefined],
+      (group, replied: Done) =>
+        group === undefined
+          ? this.#askFull({ ...request, tasks: full }, replied, lifetime)
+          : this.#askRestricted(group[0], { ...request, tasks: group[1] }, replied, lifetime),
+      (replies) => done(combineReplies(replies)),
+    );
+  }
+
+  /** Restricted nodes pass nothing on. This node calls each of them, unless their gateway does. */
+  #askRestricted(gateway: Member | undefined, request: HolderRequest, done: Done, lifetime: Lifetime): void {
+    const maxPartialBytes = Math.min(MAX_PARTIAL_BYTES, Math.floor(MAX_RESTRICTED_BYTES / request.tasks.length));
+    const askEach = (): void =>
+      gather(
+        request.tasks,
+        (task, replied: Done) => this.#delegate({ ...request, maxPartialBytes, tasks: [task] }, replied, lifetime),
+        (replies) => done(combineReplies(replies)),
+      );
+    if (gateway === undefined) askEach();
+    else
+      this.#call(
+        gateway,
+        request,
+        (reply) => (reply === "unreachable" ? askEach() : done(reply)),
+        new Lifetime(lifetime),
+      );
+  }
+
+  #askFull(request: HolderRequest, done: Done, lifetime: Lifetime): void {
     const { self, members } = this.#ports.driver.view();
     const zones = new Map(request.tasks.length > FAN_OUT ? members.map(({ id, zone }) => [id, zone]) : []);
     const others = request.tasks
@@ -70,6 +115,7 @@ export class HolderTree {
       request,
       request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, lifetime),
       lifetime,
+      true,
     );
     return lifetime.end;
   }
@@ -131,7 +177,7 @@ export class HolderTree {
     // Counting the checks, rather than the time, does not blame the holder for a stall of this node.
     const check = (): void => {
       silentChecks += 1;
-      const current = driver.view().members.find(({ id }) => id === member.id);
+      const current = memberIn(driver.view(), member.id);
       const isDead = current?.state === "dead" && current.away === undefined;
       if (isDead || (request.action !== "list" && silentChecks * idleTickMs > pullSilenceMs)) end("unreachable");
       else stopChecking = clock.setTimer(idleTickMs, check);

@@ -41,6 +41,9 @@ export const MAX_SCAN_MS = 5_000;
 export const MAX_TASK_MS = 60_000;
 /** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */
 export const MAX_PARTIAL_BYTES = 4 * MIB;
+/** The partials of all restricted nodes that one node calls for a request. Each gets an equal share. */
+export const MAX_RESTRICTED_BYTES = 16 * MAX_PARTIAL_BYTES;
+
 /** The JSON of what each request repeats: the SQL, joined tables, formats and the results of subqueries. */
 export const MAX_HEADER_CHARACTERS = 256 * 1024;
 

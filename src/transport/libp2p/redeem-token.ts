@@ -59,7 +59,7 @@ export const presentIdToken = (
  * Runs a handshake with the node at a peer-to-peer address. Throws an AdmissionError if the node refuses the request, and
  * another error if it does not respond.
  */
-async function request<Answer>(
+export async function request<Answer>(
   address: string,
   handshake: (channel: HandshakeChannel) => Promise<Answer>,
   identity?: Identity,

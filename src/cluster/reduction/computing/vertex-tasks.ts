@@ -8,6 +8,7 @@ import type { VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import { manifestDigest } from "../../../job/manifest.js";
 import { childrenOf, isRun, isTop, prefixOf, type Vertex } from "../../../job/tree.js";
+import { isRestrictedIn } from "../../member.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { JobContext } from "../job-context.js";
@@ -282,7 +283,8 @@ export class VertexTasks {
         continue;
       }
       const size = options.sizeOf(key, context.manifest);
-      if (size === undefined) return undefined;
+      // A request for a slice would tell a restricted node about the groups of other nodes.
+      if (size === undefined || isRestrictedIn(view, source ?? view.self)) return undefined;
       all.push({ ...size, vertex, node: source ?? view.self });
       if (source === view.self) this.#state.pin(context.manifest.jobId, key, size.bytes);
     }

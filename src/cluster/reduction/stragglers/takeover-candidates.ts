@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../../base/ids.js";
 import type { Member } from "../../member.js";
+import { fullView } from "../../member.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
 
@@ -33,7 +34,7 @@ export class IdleThreads {
     this.#state = state;
     const { slow, fast } = loads.speedClasses(view, nowMs);
     this.#fast = fast;
-    const idle = view.members.filter((member) => {
+    const idle = fullView(view).members.filter((member) => {
       return isHealthy(member) && !slow.has(member.id) && !loads.isBusy(member.id, rates.lastOf(member.id), nowMs);
     });
     this.#threads = new Map(idle.map(({ id, threads }) => [id, threads]));

@@ -38,6 +38,8 @@ export interface CreateTokenRequest {
     | undefined;
   /** Creates a node token without a usage limit, which every node accepts until it expires or the issuer is replaced. */
   reusable: boolean;
+  /** If not empty, the token admits a restricted node, which may offer only these sources. */
+  restrictedSources: string[];
 }
 
 export interface UserGrant {
@@ -169,7 +171,7 @@ export interface SsoGroup {
 }
 
 function createBaseCreateTokenRequest(): CreateTokenRequest {
-  return { uses: undefined, redeemMs: undefined, user: undefined, reusable: false };
+  return { uses: undefined, redeemMs: undefined, user: undefined, reusable: false, restrictedSources: [] };
 }
 
 export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
@@ -188,6 +190,9 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
     }
     if (message.reusable !== false) {
       writer.uint32(32).bool(message.reusable);
+    }
+    for (const v of message.restrictedSources) {
+      writer.uint32(42).string(v!);
     }
     return writer;
   },
@@ -235,6 +240,14 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
             }
 
             message.reusable = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.restrictedSources.push(reader.string());
             continue;
           }
         }

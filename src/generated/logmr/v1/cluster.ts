@@ -375,6 +375,10 @@ export interface Member {
   revisions: { [key: string]: number };
   /** The gRPC addresses of other machines that have used the member's identity. Queries lack their logs. */
   twins: string[];
+  /** The member serves only its own logs, and has no listeners. Its addresses are 0.0.0.0:0. */
+  restricted: boolean;
+  /** Ids of the full nodes to which a restricted member is linked. */
+  gateways: string[];
 }
 
 export interface Member_RevisionsEntry {
@@ -2562,6 +2566,8 @@ function createBaseMember(): Member {
     ephemeral: false,
     revisions: {},
     twins: [],
+    restricted: false,
+    gateways: [],
   };
 }
 
@@ -2647,6 +2653,12 @@ export const Member: MessageFns<Member> = {
     });
     for (const v of message.twins) {
       writer.uint32(242).string(v!);
+    }
+    if (message.restricted !== false) {
+      writer.uint32(248).bool(message.restricted);
+    }
+    for (const v of message.gateways) {
+      writer.uint32(258).string(v!);
     }
     return writer;
   },
@@ -2849,6 +2861,22 @@ export const Member: MessageFns<Member> = {
             }
 
             message.twins.push(reader.string());
+            continue;
+          }
+          case 31: {
+            if (tag !== 248) {
+              break;
+            }
+
+            message.restricted = reader.bool();
+            continue;
+          }
+          case 32: {
+            if (tag !== 258) {
+              break;
+            }
+
+            message.gateways.push(reader.string());
             continue;
           }
         }

@@ -305,6 +305,8 @@ export interface SkippedRange {
   end: bigint;
   /** The path of the file, if the manifest's entry represents a list of files. */
   path: string;
+  /** Set if a restricted node has not delivered the range. */
+  reason?: string | undefined;
 }
 
 export interface PullFailure {
@@ -2397,7 +2399,7 @@ export const PartialPlaces: MessageFns<PartialPlaces> = {
 };
 
 function createBaseSkippedRange(): SkippedRange {
-  return { file: 0, start: 0n, end: 0n, path: "" };
+  return { file: 0, start: 0n, end: 0n, path: "", reason: undefined };
 }
 
 export const SkippedRange: MessageFns<SkippedRange> = {
@@ -2419,6 +2421,9 @@ export const SkippedRange: MessageFns<SkippedRange> = {
     }
     if (message.path !== "") {
       writer.uint32(34).string(message.path);
+    }
+    if (message.reason !== undefined) {
+      writer.uint32(42).string(message.reason);
     }
     return writer;
   },
@@ -2466,6 +2471,14 @@ export const SkippedRange: MessageFns<SkippedRange> = {
             }
 
             message.path = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.reason = reader.string();
             continue;
           }
         }

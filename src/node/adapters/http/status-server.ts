@@ -7,6 +7,7 @@ import { TLSSocket } from "node:tls";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
 import { messageOf } from "../../../base/message-of.js";
 import type { View } from "../../../cluster/member.js";
+import { fullView } from "../../../cluster/member.js";
 import { blockedText } from "../../../cluster/reachability/blocked-port.js";
 import { secureContextOf } from "../../../credentials/secure-context.js";
 import type { Log } from "../../../ports/log.js";
@@ -127,7 +128,7 @@ async function respond(
   else if (permit === undefined) {
     end(401, "metrics require a certificate from this cluster; get one with logmr login\n");
   } else if (path === "/targets") {
-    end(200, `${JSON.stringify(scrapeTargets(serving.node.view()))}\n`, "application/json");
+    end(200, `${JSON.stringify(scrapeTargets(fullView(serving.node.view())))}\n`, "application/json");
   } else if (path === "/metrics") {
     const { metrics } = serving;
     end(200, await metrics.text(permit.sources, permit.mask), metrics.contentType);

@@ -1,10 +1,19 @@
 /** Opens every gRPC connection that carries this node's calls to a member: directly, or through a relay if the member is blocked. */
 
 import { type ChannelCredentials, type ChannelOptions, type Client, connectivityState } from "@grpc/grpc-js";
+import { assert } from "../../../../base/assert.js";
 import type { NodeId } from "../../../../base/ids.js";
 import { blockageOf, type Member, type Obstacle } from "../../../../cluster/member.js";
 import { blockageRemedy, blockageText } from "../../../../cluster/reachability/blocked-port.js";
+import type {
+  ClearCacheRequest,
+  ForgetRequest,
+  ForgetResponse,
+  GetHealthRequest,
+  NodeHealth,
+} from "../../../../generated/logmr/v1/cluster.js";
 import { ExchangeClient } from "../../../../generated/logmr/v1/exchange.js";
+import type { FeedBatch, FollowFeedRequest } from "../../../../generated/logmr/v1/tail.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
@@ -16,13 +25,32 @@ type ClientClass<Service> = new (address: string, credentials: ChannelCredential
 /** A shared connection might be waiting in the kernel's backoff. */
 const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
+/** The calls to a restricted member that are not part of the exchange. The message of an error follows the member's name. */
+export interface RestrictedCalls {
+  /** Throws a `FeedError`. */
+  follow(member: Member, request: FollowFeedRequest, signal: AbortSignal): AsyncGenerator<FeedBatch, void>;
+  health(member: Member, request: GetHealthRequest, timeoutMs: number): Promise<NodeHealth>;
+  forget(member: Member, request: ForgetRequest): Promise<Pick<ForgetResponse, "logs" | "failures">>;
+  clearCache(member: Member, request: ClearCacheRequest): Promise<void>;
+}
+
 export class Dialer {
+  #restricted: RestrictedCalls | undefined;
   readonly #trust: Trust | undefined;
   readonly #tunnels = new Map<NodeId, Tunnel>();
   #obstacles: ReadonlyMap<NodeId, Obstacle> = new Map();
 
   constructor(trust: Trust | undefined) {
     this.#trust = trust;
+  }
+
+  get restricted(): RestrictedCalls {
+    assert(this.#restricted !== undefined, "a node with restricted members has their guard");
+    return this.#restricted;
+  }
+
+  set restricted(calls: RestrictedCalls) {
+    this.#restricted = calls;
   }
 
   reroute(obstacles: ReadonlyMap<NodeId, Obstacle>): void {

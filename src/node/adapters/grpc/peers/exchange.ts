@@ -210,6 +210,11 @@ export class GrpcExchange implements Exchange {
     return responds;
   }
 
+  /** Returns the connection to a full member, for the calls of another service. */
+  channelTo(member: Member): ReturnType<ExchangeClient["getChannel"]> {
+    return this.#channel(member).client.getChannel();
+  }
+
   /** Closes the channels. In-flight calls fail as unreachable. */
   close(): void {
     this.#handlers = undefined;

@@ -1,12 +1,13 @@
 /** The `logmr.v1.Admin` service: creates tokens, sets up single sign-on and replaces the issuer. */
 
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
-import { nodeId } from "../../../../base/ids.js";
 import { messageOf } from "../../../../base/message-of.js";
 import { nameList } from "../../../../base/name-list.js";
 import type { View } from "../../../../cluster/member.js";
+import { memberIn } from "../../../../cluster/member.js";
 import { renewCluster } from "../../../../credentials/cluster-file.js";
 import { isSafeUrl } from "../../../../credentials/provider.js";
+import { stayOf } from "../../../../credentials/restricted-identity.js";
 import type { Grant } from "../../../../credentials/tokens.js";
 import { fingerprintOf, type UserGrant } from "../../../../credentials/tokens.js";
 import type {
@@ -23,7 +24,8 @@ import type {
 import { sourceOfEntry } from "../../../../job/source-rights.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { grantOf, ineffectiveLimits, rightsOf } from "../../../security/grants.js";
+import { releaseObjection } from "../../../links/gateway/restricted-records.js";
+import { grantOf, ineffectiveLimits, restrictedSourcesOf, rightsOf } from "../../../security/grants.js";
 import { reusableToken } from "../../../security/reusable-tokens.js";
 import { settingsWarnings } from "../../../security/sso/settings-warnings.js";
 import type { SingleSignOn } from "../../../security/sso/single-sign-on.js";
@@ -35,6 +37,13 @@ export function unsecuredNodeError(): Refusal {
   return refusal(status.FAILED_PRECONDITION, problem, { reason: "OPEN_NODE" });
 }
 
+export const restrictedNodeError = (): Refusal =>
+  refusal(
+    status.FAILED_PRECONDITION,
+    "this is a restricted node, which can only read its own logs; run the command on a full node",
+    { reason: "RESTRICTED_NODE" },
+  );
+
 const REDEEM_MS = 30 * 60_000;
 
 /** `trust` and `sso` are undefined on a node without credentials. `listen` is the advertised peer-to-peer address. */
@@ -43,12 +52,13 @@ export function adminService(
   listen: string,
   view: () => View,
   sso?: SingleSignOn,
+  refuseAll: () => Refusal = unsecuredNodeError,
 ): AdminServer {
   const secured =
     <Request, Response>(answer: (trust: Trust, request: Request) => Response | Promise<Response>) =>
     ({ request }: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
       if (trust === undefined) {
-        callback(unsecuredNodeError());
+        callback(refuseAll());
         return;
       }
       const refuse = (error: unknown): void => {
@@ -82,6 +92,15 @@ export function adminService(
     createToken: secured(({ tokens, file, users }: Trust, request: CreateTokenRequest) => {
       const { uses = 1, redeemMs, user } = request;
       const token = { uses, redeemMs: Number(redeemMs ?? REDEEM_MS) };
+      if (request.restrictedSources.length > 0) {
+        if (user !== undefined) throw new Error("a sign-in token cannot be restricted");
+        const [sources, problem] = [restrictedSourcesOf(request.restrictedSources), releaseObjection(view())];
+        if (problem !== undefined) throw new Error(problem);
+        const text = request.reusable
+          ? reusableToken(file, Date.now() + token.redeemMs, sources)
+          : tokens.make(file.issuer, { ...token, grant: { admits: "restricted", sources } });
+        return { token: text, address: listen, warnings: [] };
+      }
       if (request.reusable) {
         if (user !== undefined) throw new Error("a sign-in token cannot be reusable");
         return { token: reusableToken(file, Date.now() + token.redeemMs), address: listen, warnings: [] };
@@ -97,10 +116,17 @@ export function adminService(
       return { firstSeenMs: Object.fromEntries(times) };
     }),
     renew: secured(async (trust: Trust, { recoveryKey, stays }: RenewRequest): Promise<RenewResponse> => {
-      await trust.renew(await renewCluster(trust.file, [trust.id, ...stays.map(nodeId)], recoveryKey));
+      await trust.renew(
+        await renewCluster(trust.file, [trust.id, ...stays.map((id) => stayIn(view(), id))], recoveryKey),
+      );
       return {};
     }),
   };
+}
+
+function stayIn(view: View, id: string): string {
+  const member = memberIn(view, id);
+  return member?.restricted ? stayOf({ ...member, ...member.restricted }) : id;
 }
 
 /** An unknown source is not an error, because a node may offer it later. */

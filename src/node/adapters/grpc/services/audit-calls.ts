@@ -69,10 +69,16 @@ const isRefusal = (outcome: status): boolean =>
   outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
 
 /** A node's calls serve a user's request, which the node that received it has logged. */
-function auditingRefusals(audit: Audit, path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
+function auditingRefusals(
+  audit: Audit,
+  path: string,
+  call: ServerInterceptingCallInterface,
+  name: string | null = null,
+): ServerInterceptingCall {
   return new ServerInterceptingCall(call, {
     sendStatus: (sent, next) => {
-      if (isRefusal(sent.code)) writeAudit(audit, refusedEntry(callName(path), call.getPeer(), status[sent.code]));
+      if (isRefusal(sent.code))
+        writeAudit(audit, { ...refusedEntry(callName(path), call.getPeer(), status[sent.code]), name });
       next(sent);
     },
   });
@@ -83,6 +89,8 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
   return ({ path }, call) => {
     const caller = callers.callerOf(call.getAuthContext().sslPeerCertificate);
     if ("kind" in caller && caller.kind === "node") return auditingRefusals(audit, path, call);
+    if ("kind" in caller && caller.kind === "restricted")
+      return auditingRefusals(audit, path, call, `restricted node ${caller.name}`);
     const user = "kind" in caller && caller.kind === "user" ? caller : undefined;
     const from = isLocal ? null : call.getPeer();
     let job: string | null = null;

@@ -3,7 +3,7 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import { resetDerivedState } from "../../../../base/derived-state.js";
 import { messageOf } from "../../../../base/message-of.js";
-import { isRetired, type Member } from "../../../../cluster/member.js";
+import { isFull, isRetired, type Member } from "../../../../cluster/member.js";
 import {
   type ClearCacheRequest,
   type ClearCacheResponse,
@@ -62,6 +62,7 @@ export function cacheClearer(
 
 /** Rejects with the reason why the member's cache was not cleared. */
 function forward(member: Member, request: ClearCacheRequest, dialer: Dialer): Promise<void> {
+  if (!isFull(member)) return dialer.restricted.clearCache(member, request);
   const problem = dialer.problemWith(member);
   if (problem !== undefined) return Promise.reject(new Error(problem));
   const client = dialer.open(ClusterClient, member);

@@ -3,7 +3,7 @@
 import { status } from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
 import { type DiskSpace, freeShareOf } from "../../../../base/disk-space.js";
-import { blockedPortsOf, isRetired, type Member } from "../../../../cluster/member.js";
+import { blockedPortsOf, fullView, isRetired, type Member } from "../../../../cluster/member.js";
 import { isUserName } from "../../../../credentials/certificates.js";
 import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
@@ -21,6 +21,7 @@ import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
 import type { ClearCaches } from "./clear-cache.js";
 import type { CollectHealth } from "./collect-health.js";
+import { type Forget, forgetHandler } from "./forget.js";
 import type { Gate } from "./gate.js";
 import { renewalHandler } from "./renew-certificate.js";
 import { SourcePages } from "./source-pages.js";
@@ -38,7 +39,7 @@ export interface ServedNode {
   readonly alerts: ServedAlerts;
   readonly health: CollectHealth;
   readonly clearCache: ClearCaches;
-  readonly forget: ClusterServer["forget"];
+  readonly forget: Forget;
 }
 
 export function clusterService(
@@ -46,7 +47,7 @@ export function clusterService(
   gate: Gate,
 ): ClusterServer {
   return {
-    forget,
+    forget: forgetHandler(forget),
     renewCertificate: renewalHandler(tails.trust),
     clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
     getHealth: async (call, callback) => callback(null, await health(call.request, gate.permit(call))),
@@ -105,7 +106,7 @@ export function clusterService(
         callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
       } else {
         const { acknowledgedBy, isKnownUser } = await revocations.revoke(name);
-        const { self, members } = node.view();
+        const { self, members } = fullView(node.view());
         const others = members.filter((member) => member.id !== self && !isRetired(member));
         const absent = others.filter(({ id }) => !acknowledgedBy.has(id)).map((member) => member.name);
         callback(null, { knowing: others.length - absent.length + 1, absent, unknownUser: !isKnownUser });

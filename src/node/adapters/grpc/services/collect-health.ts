@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata } from "@grpc/grpc-js";
 import type { Member } from "../../../../cluster/member.js";
+import { isFull } from "../../../../cluster/member.js";
 import {
   ClusterClient,
   type GetHealthRequest,
@@ -50,6 +51,7 @@ export const healthCollector =
     );
     const requested = new Set(probe);
     const absent = members
+      .filter(isFull)
       .filter(({ id, state }) => (thisNodeOnly ? requested.has(id) : state === "dead" && !awaited?.has(id)))
       .slice(0, MAX_PROBED_MEMBERS);
     const probing = absent.map((member) => probeOf(member, parts));
@@ -57,9 +59,9 @@ export const healthCollector =
       .filter((member) => !isOutdated(member))
       .map((member, index) => {
         const ids = (index + 1) * absent.length <= MAX_FORWARDED_PROBES ? absent.map(({ id }) => id) : [];
-        const turn = sleep(index * CALL_SPACING_MS);
+        const turn = sleep(isFull(member) ? index * CALL_SPACING_MS : 0);
         const report = turn.then(() => forward(member, rights, ids, dialer));
-        probing.push(turn.then(() => probeRunning(member, report, parts)));
+        if (isFull(member)) probing.push(turn.then(() => probeRunning(member, report, parts)));
         return report;
       });
     const own = ownHealth(parts, rights).then(async (health) => ({
@@ -101,8 +103,9 @@ async function probeRunning(member: Member, report: Promise<unknown>, parts: Nod
 /** Resolves with undefined if the member does not respond. */
 function forward(member: Member, rights: Sources, probe: string[], dialer: Dialer): Promise<NodeHealth | undefined> {
   if (dialer.problemWith(member) !== undefined) return Promise.resolve(undefined);
-  const client = dialer.open(ClusterClient, member);
   const request = { within: rights === "all" ? undefined : { entries: [...rights] }, thisNodeOnly: true, probe };
+  if (!isFull(member)) return dialer.restricted.health(member, request, FORWARD_TIMEOUT_MS);
+  const client = dialer.open(ClusterClient, member);
   return new Promise((resolve) => {
     client.getHealth(request, new Metadata(), { deadline: Date.now() + FORWARD_TIMEOUT_MS }, (error, response) => {
       client.close();

@@ -1,11 +1,11 @@
 /** The handler of `Cluster/Forget`, which runs the search, and sends each node the positions of its matching records. */
 
 import { Metadata, status } from "@grpc/grpc-js";
-import type { NodeId } from "../../../../base/ids.js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
 import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
 import type { Member, View } from "../../../../cluster/member.js";
+import { isFull, keeperName } from "../../../../cluster/member.js";
 import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
 import {
   ClusterClient,
@@ -37,10 +37,18 @@ interface ForgetParts extends SelectingNode {
 
 type Outcome = Pick<ForgetResponse, "logs" | "failures">;
 
+/** Rejects if the request is invalid. */
+export type Forget = (request: ForgetRequest) => Promise<ForgetResponse>;
+
+export const forgetter =
+  (parts: ForgetParts): Forget =>
+  (request) =>
+    forget(parts, request);
+
 export const forgetHandler =
-  (parts: ForgetParts): ClusterServer["forget"] =>
+  (run: Forget): ClusterServer["forget"] =>
   ({ request }, callback) => {
-    forget(parts, request).then(
+    run(request).then(
       (response) => callback(null, response),
       (error: unknown) => callback(refusal(status.INVALID_ARGUMENT, messageOf(error), { reason: "INVALID_ARGUMENT" })),
     );
@@ -71,12 +79,12 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     holders.map(async (holder): Promise<Outcome> => {
       const own = {
         query,
-        selection: selectionFor(holder.id, streams),
+        selection: selectionFor(holder, streams),
         thisNodeOnly: true,
-        members: members.map(({ name }) => name),
+        members: members.map(keeperName),
         standsInFor: standInSources(
           holder,
-          holders.filter((other) => !isOutdated(other)),
+          holders.filter((other) => !isOutdated(other) && isFull(other)),
         ),
       };
       try {
@@ -111,9 +119,12 @@ function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly So
   return isRead && [...alerts, ...history].some(({ labels }) => Object.keys(labels).length > 0);
 }
 
-const selectionFor = (member: NodeId, streams: readonly SelectedStream[]): ForgetSelection => ({
+/** A stream without a holder was read by a stand-in. Its node may have returned since. A restricted node learns only of its own. */
+const selectionFor = (member: Member, streams: readonly SelectedStream[]): ForgetSelection => ({
   streams: streams
-    .filter(({ holder = member }) => holder === member)
+    .filter(({ holder, keeper }) =>
+      holder === undefined ? isFull(member) || keeper === keeperName(member) : holder === member.id,
+    )
     .map(({ stream, offsets }) => ({
       stream,
       offsetDeltas: offsets.map((offset, at) => BigInt(offset - (offsets[at - 1] ?? 0))),
@@ -186,6 +197,7 @@ const CONNECT_TIMEOUT_MS = 20_000;
 
 /** The call has no deadline, because it may rewrite all segments of the member. */
 function forward(member: Member, request: ForgetRequest, dialer: Dialer): Promise<Outcome> {
+  if (!isFull(member)) return dialer.restricted.forget(member, request);
   const problem = dialer.problemWith(member);
   if (problem !== undefined) return Promise.reject(new Error(problem));
   const client = dialer.open(ClusterClient, member);

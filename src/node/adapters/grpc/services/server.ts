@@ -8,6 +8,7 @@ import { ClusterService } from "../../../../generated/logmr/v1/cluster.js";
 import { DashboardsService } from "../../../../generated/logmr/v1/dashboards.js";
 import { type ExchangeServer, ExchangeService } from "../../../../generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../generated/logmr/v1/jobs.js";
+import { type LinkServer, LinkService } from "../../../../generated/logmr/v1/link.js";
 import { TailService } from "../../../../generated/logmr/v1/tail.js";
 import type { Log } from "../../../../ports/log.js";
 import { GuardedServer } from "../../../../transport/grpc/guarded-server.js";
@@ -58,6 +59,7 @@ export async function openGrpcServer(
   trust?: Trust,
   audit?: Audit,
   log?: Log,
+  links?: (gate: Gate) => LinkServer,
 ): Promise<GrpcServer> {
   // Errors are thrown anyway, and the library's own output would break the log format on stderr.
   if (process.env.GRPC_VERBOSITY === undefined) setLogVerbosity(logVerbosity.NONE);
@@ -70,6 +72,7 @@ export async function openGrpcServer(
   const pull = { ...ExchangeService.pull, responseSerialize: pullResponseToBytes };
   const pullMany = { ...ExchangeService.pullMany, responseSerialize: pullManyResponseToBytes };
   server.addService({ ...ExchangeService, pull, pullMany }, exchange);
+  if (links !== undefined) server.addService(LinkService, links(gate));
   health.addToServer(server);
   addReflection(server);
   const port = await bind(

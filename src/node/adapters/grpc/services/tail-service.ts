@@ -4,6 +4,7 @@ import { type EventEmitter, setMaxListeners } from "node:events";
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { Member } from "../../../../cluster/member.js";
+import { isFull } from "../../../../cluster/member.js";
 import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
 import {
   type FeedBatch,
@@ -226,10 +227,12 @@ async function* followAt(
   { submitter, dialer }: { readonly submitter: Submitter | undefined; readonly dialer: Dialer },
   signal: AbortSignal,
 ): AsyncGenerator<FeedBatch, void> {
+  const wire = { ...request, source, cursor, submitter: submitterToWire(submitter) };
+  if (!isFull(holder)) return yield* dialer.restricted.follow(holder, wire, signal);
   const problem = dialer.problemWith(holder);
   if (problem !== undefined) throw new FeedError(problem);
   const client = dialer.open(TailClient, holder, FEED_CHANNEL);
-  const call = client.followFeed({ ...request, source, cursor, submitter: submitterToWire(submitter) });
+  const call = client.followFeed(wire);
   const cancel = (): void => call.cancel();
   const timeout = setTimeout(cancel, CONNECT_TIMEOUT_MS[holder.demoted ? "degraded" : "healthy"]);
   call.on("metadata", () => clearTimeout(timeout)).on("error", () => undefined);

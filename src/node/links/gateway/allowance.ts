@@ -1,0 +1,24 @@
+/** A token bucket. */
+
+import { monotonicMs } from "../../../runtime/clock.js";
+
+export class Allowance {
+  readonly #burst: number;
+  readonly #refillMs: number;
+  /** When the bucket will be full again, on the monotonic clock. */
+  #fullAtMs = 0;
+
+  constructor({ burst, refillMs }: { readonly burst: number; readonly refillMs: number }) {
+    this.#burst = burst;
+    this.#refillMs = refillMs;
+  }
+
+  /** Returns false if no token is left. */
+  take(): boolean {
+    const nowMs = monotonicMs();
+    const fullAtMs = Math.max(nowMs, this.#fullAtMs) + this.#refillMs;
+    if (fullAtMs - nowMs > this.#burst * this.#refillMs) return false;
+    this.#fullAtMs = fullAtMs;
+    return true;
+  }
+}

@@ -1,0 +1,85 @@
+/** Brings a call to a restricted node: over this node's own link, or through one of that node's gateways. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ChannelInterface as Channel, credentials } from "@grpc/grpc-js";
+import type { NodeId } from "../../../base/ids.js";
+import { blockageOf, fullView, isRetired, type Member, memberIn } from "../../../cluster/member.js";
+import { isPlaced } from "../../../cluster/placement/ring.js";
+import { LinkClient, type LinkFrame } from "../../../generated/logmr/v1/link.js";
+import { monotonicMs } from "../../../runtime/clock.js";
+import { framesOf } from "../../../wire/frames.js";
+import { cancelUnlessConnected } from "../../adapters/grpc/peers/dialer.js";
+import type { Gateway } from "./gateway.js";
+import { Link } from "./link.js";
+
+/** A node that has lost its links usually has a new one by then. */
+const RELINK_MS = 1_000;
+const CONNECT_TIMEOUT_MS = 4_000;
+
+export class LinkRouter {
+  readonly #gateway: Gateway;
+  readonly #channelTo: (member: Member) => Channel;
+
+  /** `channelTo` returns the exchange's connection to a full member. */
+  constructor(gateway: Gateway, channelTo: (member: Member) => Channel) {
+    this.#gateway = gateway;
+    this.#channelTo = channelTo;
+  }
+
+  /** Yields the frames of the reply. Another route is tried only until the first frame. Throws if none works. */
+  async *send({ id }: Member, call: Buffer, signal: AbortSignal): AsyncGenerator<LinkFrame, void> {
+    const startedMs = monotonicMs();
+    for (const isLastRound of [false, true]) {
+      for (const route of this.#routesTo(id)) {
+        const frames = route instanceof Link ? route.call(call, signal) : this.#relay(route, id, call, signal);
+        const first = await frames.next().then(
+          ({ value }) => value,
+          () => undefined,
+        );
+        try {
+          signal.throwIfAborted();
+          if (first === undefined) continue;
+          yield first;
+          return yield* frames;
+        } finally {
+          void frames.return();
+        }
+      }
+      if (isLastRound || memberIn(this.#gateway.view, id)?.state === "dead") break;
+      await sleep(Math.max(0, startedMs + RELINK_MS - monotonicMs()), undefined, { signal });
+    }
+    throw new Error("no gateway has a working link to the node");
+  }
+
+  /** A retired node is called no more, even if a link is still open. */
+  #routesTo(id: NodeId): readonly (Link | Member)[] {
+    const { view } = this.#gateway;
+    const member = memberIn(view, id);
+    if (member?.restricted === undefined || isRetired(member)) return [];
+    const gateways = member.restricted.gateways
+      .flatMap((gateway) => memberIn(fullView(view), gateway) ?? [])
+      .filter((gateway) => gateway.id !== view.self && isPlaced(gateway) && !blockageOf(view, gateway.id))
+      .sort((left, right) => Number(left.state !== "alive") - Number(right.state !== "alive"));
+    return [this.#gateway.linkOf(id) ?? [], gateways].flat();
+  }
+
+  async *#relay(gateway: Member, member: NodeId, call: Buffer, signal: AbortSignal): AsyncGenerator<LinkFrame, void> {
+    // The channel has its own address and credentials.
+    const client = new LinkClient("", credentials.createInsecure(), { channelOverride: this.#channelTo(gateway) });
+    const stream = client.relay().on("error", () => undefined);
+    const [cancel, stopTimer] = [
+      (): void => stream.cancel(),
+      cancelUnlessConnected(client, stream, CONNECT_TIMEOUT_MS),
+    ];
+    signal.addEventListener("abort", cancel);
+    try {
+      for (const data of framesOf(call)) stream.write({ member, data });
+      stream.end();
+      for await (const { frame } of stream) yield frame;
+    } finally {
+      signal.removeEventListener("abort", cancel);
+      stopTimer();
+      cancel();
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/** Two clusters have the same logs. In one of them, two of the three nodes are restricted. */
+
+import { writeFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
+
+const [mixed, full] = [new MixedCluster(), new MixedCluster()];
+afterAll(() => Promise.all([mixed.processes.close(), full.processes.close()]));
+
+const lines = (count: number, lineOf: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${lineOf(index)}\n`).join("");
+const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2) + second * 1000).toISOString();
+
+function writeLogs(cluster: MixedCluster, name: string, node: number): void {
+  const request = (at: number): string =>
+    `10.0.${node}.${at % 50} - u${at % 7} [02/Mar/2026:${timeOf(3 * at + node).slice(11, 19)} +0000] "GET /item/${at * (node + 1)} HTTP/1.1" ${at % 97 === 0 ? 500 : 200} ${at % 1000} "-" "curl/8"`;
+  cluster.append(name, "web/access.log", lines(20_000, request));
+  cluster.append(name, "web/access.log.1.gz", gzipSync(lines(500, (at) => request(20_000 + at))));
+  const event = (at: number): string =>
+    JSON.stringify({
+      ...{
+        time: timeOf(3 * at + node),
+        level: at > 2_500 && node === 1 ? "error" : "info",
+        message: `order ${at} paid`,
+      },
+      ...{ user: `u${at % 5}`, amount: at === 1_500 && node === 2 ? 0.5 : at, items: [{ price: at % 3 }] },
+      ...(at === 1_501 && node === 0 && { coupon: "spring" }),
+    });
+  cluster.append(name, "app/app.json", lines(3_000, event));
+}
+
+beforeAll(async () => {
+  for (const cluster of [mixed, full]) {
+    for (const [node, name] of ["a", "b", "c"].entries()) writeLogs(cluster, name, node);
+    cluster.append("shared", "people.csv", `name,team\n${lines(4, (at) => `u${at},team${at % 2}`)}`);
+    await cluster.addFull(
+      "a",
+      ["web", "app"],
+      ["--shared-logs", `staff=${cluster.path("logs", "shared")}`, "--zone", "core"],
+    );
+    const add = cluster === mixed ? "addRestricted" : "addFull";
+    await Promise.all([cluster[add]("b", ["web", "app"]), cluster[add]("c", ["web", "app"], ["--zone", "edge"])]);
+    await cluster.members();
+  }
+  writeFileSync(mixed.path("codes.csv"), "status,meaning\n200,ok\n500,broken\n");
+});
+
+const QUERIES = [
+  "SELECT _node, _zone, _file, count(*), sum(bytes) FROM 'web:' GROUP BY ALL ORDER BY 1, 3",
+  "SELECT url, count(*) FROM 'web:' GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 5",
+  "SELECT count(DISTINCT url), median(bytes), p99(bytes), stddev(bytes), approx_count_distinct(remote_addr), min(url) FROM 'web:'",
+  "SELECT time, _node, url FROM 'web:' ORDER BY time",
+  "SELECT url FROM 'web:access.log' WHERE _node = 'c' LIMIT 3",
+  "SELECT count(*) FROM 'web:' WHERE bytes > (SELECT avg(bytes) FROM 'web:')",
+  "SELECT count(*) FROM 'web:' WHERE remote_user IN (SELECT user FROM 'app:' WHERE amount < 2)",
+  "SELECT count(*) FROM 'web:' WHERE remote_user NOT IN (SELECT user FROM 'app:')",
+  "SELECT team, count(*) FROM 'app:' AS a LEFT JOIN 'staff:people.csv' AS p ON a.user = p.name GROUP BY 1 ORDER BY 1",
+  `SELECT meaning, count(*) FROM 'web:' JOIN '${mixed.path("codes.csv")}' USING (status) GROUP BY 1 ORDER BY 1`,
+  "SELECT user, count(*) FROM 'app:' GROUP BY 1 UNION ALL SELECT remote_user, count(*) FROM 'web:' GROUP BY 1 ORDER BY 1, 2",
+  "SELECT sum(amount), count(coupon), sum(items[1].price) FROM 'app:'",
+];
+
+const COMMANDS = [
+  ...QUERIES.map((sql) => ["query", sql]),
+  ["search", "status:500", "web:", "-n", "20", "-C", "1", "--output", "ndjson"],
+  ["search", "coupon:spring", "app:", "--output", "ndjson"],
+  ["search", "-c", "u1"],
+  ["search", "node:b paid", "app:", "--since", timeOf(8_900), "--output", "ndjson"],
+  ["patterns", "app:", "--output", "json"],
+  ["why", "app:", "--output", "json"],
+  ["report", "web:", "--output", "csv"],
+];
+
+test.each(COMMANDS.map((command) => [command.join(" "), command]))("%s", async (_, command) => {
+  const [actual, expected] = await Promise.all([mixed.run(command), full.run(command)]);
+  expect(expected, expected.stderr).toMatchObject({ code: 0, stdout: expect.stringMatching(/\w/) });
+  expect(actual.code, actual.stderr).toBe(0);
+  expect(actual.stdout).toBe(expected.stdout);
+});
+
+test("Pseudonyms are the same on full and restricted nodes", async () => {
+  for (const name of ["a", "b"]) mixed.append(name, "app/mail.log", "sent to ada@example.com\n");
+  for (const command of [
+    ["search", "sent", "--output", "ndjson"],
+    ["query", "SELECT _raw AS raw"],
+  ]) {
+    const { stdout, stderr } = await mixed.run([...command, "app:mail.log", "--mask", "emails"]);
+    const [first, ...others] = stdout
+      .split("\n")
+      .slice(0, -1)
+      .map((line) => JSON.parse(line).raw);
+    expect(others, stderr).toEqual([first]);
+    expect(first).not.toContain("ada@example.com");
+  }
+});
+
+test("A subquery whose rows would reach a restricted node is refused", async () => {
+  const { code, stderr } = await mixed.run([
+    "query",
+    "SELECT count(*) FROM records('web:') WHERE remote_user IN (SELECT user FROM 'app:')",
+  ]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('to the restricted nodes that hold "web"')]);
+});
+
+test("The commands for operators cover restricted nodes", async () => {
+  expect(await mixed.members()).toMatchObject({ b: { restricted: true, grpc: "", gateways: [mixed.nodes.a.id] } });
+  const holders = JSON.parse((await mixed.run(["sources", "--output", "json"])).stdout).flatMap((file) => file.holders);
+  expect(new Set(holders)).toEqual(new Set(["a", "b", "c"]));
+  const { problems } = JSON.parse((await mixed.run(["doctor", "--output", "json"])).stdout);
+  expect(problems.filter(({ code }) => code.startsWith("node-"))).toEqual([]);
+  expect(await mixed.run(["cache", "clear"])).toMatchObject({ code: 0 });
+  expect(mixed.nodes.b.log()).toContain("Cache cleared");
+  expect(mixed.nodes.a.log()).not.toContain("invalid reply");
+});
+
+test("On a restricted node, commands read only its own logs, and say so", async () => {
+  const own = await mixed.run(["query", "SELECT DISTINCT _node FROM 'web:'"], "b");
+  expect(own).toMatchObject({
+    code: 0,
+    stdout: '{"_node":"b"}\n',
+    stderr: expect.stringContaining("only its own logs"),
+  });
+  expect((await mixed.run(["cluster", "token"], "b")).stderr).toContain("run the command on a full node");
+});
