@@ -39,6 +39,7 @@ exclude:
 
 # To join a cluster at any time, run: sudo logmr-join HOST:7400 --token TOKEN
 # That command writes /etc/logmr/join.env, which overrides `new-cluster`, `join` and `token-file`.
+# A restricted token must name every source in `logs`, and needs no `listen` or open port.
 #
 # Otherwise, choose one of the following before the first start. To switch later, stop the node and empty its data directory.
 

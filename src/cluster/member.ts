@@ -79,6 +79,8 @@ export interface Restriction {
   readonly sources: readonly string[];
   /** The full nodes to which it is linked. */
   readonly gateways: readonly NodeId[];
+  /** The ID of the Kubernetes cluster that has proven its name. */
+  readonly provenIn?: string;
 }
 
 export const MAX_GATEWAYS = 3;
@@ -93,9 +95,9 @@ export const isFull = ({ restricted }: { readonly restricted?: unknown }): boole
 /** Says in a message where a member is. */
 export const addressText = (member: NodeDescription): string => (isFull(member) ? member.grpc : "restricted");
 
-/** The name under which a member's segments are stored. A restricted node chooses its name, so it must not inherit any by that. */
+/** The name under which a member's segments are stored. A restricted node that chose its own name must not inherit any by that. */
 export const keeperName = (member: Pick<NodeDescription, "id" | "name" | "restricted">): string =>
-  isFull(member) ? member.name : `${member.name}@${member.id}`;
+  isFull(member) || member.restricted?.provenIn !== undefined ? member.name : `${member.name}@${member.id}`;
 
 /** A machine image can have any number of copies. A record names only the first ones. */
 export const MAX_TWINS = 8;

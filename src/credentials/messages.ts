@@ -16,6 +16,10 @@ const FIELDS = {
   join: { secret: "string", name: "string" },
   /** Redeems a restricted token. `sources` are those in the token, and `offered` those of the node, both separated by commas. */
   "join-restricted": { secret: "string", name: "string", publicKey: "string", sources: "string", offered: "string" },
+  /** Like `join-restricted`, with the projected service account token of a pod. */
+  "join-pod": { token: "string", name: "string", publicKey: "string", offered: "string" },
+  /** The pod should try again. */
+  deferred: { reason: "string" },
   /** Sent by a restricted node whose issuer has been replaced. */
   recertify: { publicKey: "string" },
   /** A restricted node's certificate, and the public key with which it verifies later issuers. */
@@ -46,10 +50,11 @@ const FIELDS = {
   certificate: { certificate: "string", issuer: "string", grpc: "string" },
 } as const satisfies Record<string, Readonly<Record<string, "string" | "number">>>;
 
-/** The fields that a client of version 0.3 does not send. */
+/** The fields that a client of version 0.3 does not send, or that only pods receive. */
 const OPTIONAL_FIELDS = {
   provider: { clientAuth: "string", usesProxy: "boolean", startStamp: "string" },
   "id-token": { startStamp: "string" },
+  enrolled: { hasPredecessor: "boolean" },
 } as const;
 
 type Kind = keyof typeof FIELDS;

@@ -7,6 +7,8 @@ export interface RestrictedIdentity {
   readonly name: string;
   /** The only sources that it may offer. */
   readonly sources: readonly string[];
+  /** The ID of the Kubernetes cluster that has proven its name. Absent if the node chose the name. */
+  readonly provenIn?: string;
 }
 
 export const RESTRICTED_NAME_RULE =
@@ -16,11 +18,13 @@ export const RESTRICTED_NAME_RULE =
 export const isRestrictedName = (text: string): boolean => /^[A-Za-z0-9][\w.-]{0,199}$/.test(text);
 
 /** Returns its entry in `ClusterFile.stays`. A bare ID there would earn the issuer's key. */
-export const stayOf = ({ id, name, sources }: RestrictedIdentity): string =>
-  ["restricted", id, name, sources.join()].join(":");
+export const stayOf = ({ id, name, sources, provenIn }: RestrictedIdentity): string =>
+  ["restricted", id, name, sources.join(), provenIn ?? []].flat().join(":");
 
 /** Reverses {@link stayOf}. Returns undefined for the entry of a full node. */
 export function parseStay(entry: string): RestrictedIdentity | undefined {
-  const [kind, id = "", name = "", sources = ""] = entry.split(":");
-  return kind === "restricted" ? { id: nodeId(id), name, sources: sources.split(",") } : undefined;
+  const [kind, id = "", name = "", sources = "", provenIn] = entry.split(":");
+  return kind === "restricted"
+    ? { id: nodeId(id), name, sources: sources.split(","), ...(provenIn && { provenIn }) }
+    : undefined;
 }

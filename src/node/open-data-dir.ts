@@ -44,13 +44,15 @@ export async function openDataDir(config: NodeConfig, log: Log, closers: (() => 
   const { oldKey } = await loadKeys(config, log);
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
-  if (newIdentity && config.restricted && readToken(config) === undefined)
+  const isPod = config.restricted?.pod !== undefined;
+  if (newIdentity && config.restricted && !isPod && readToken(config) === undefined)
     throw new ConfigError("bad-value", "--new-identity needs a new --token on a restricted node");
   // Nobody can pass --new-identity to one pod of a DaemonSet.
-  if (newIdentity || (config.kubernetes !== undefined && wasRetired(dataDir))) {
+  if (newIdentity || ((isPod || config.kubernetes !== undefined) && wasRetired(dataDir))) {
     deleteIdentity(dataDir);
     deleteDefaultName(dataDir);
-    rmSync(enrollmentFile(dataDir), { force: true });
+    // A pod needs its old enrollment to verify an issuer that is newer than its fingerprint.
+    if (newIdentity || !isPod) rmSync(enrollmentFile(dataDir), { force: true });
   }
   refuseRetired(dataDir);
   const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {

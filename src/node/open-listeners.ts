@@ -16,6 +16,8 @@ import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
 import type { TwinHandler } from "./adapters/libp2p/twin-streams.js";
 import type { Connections } from "./connections.js";
 import type { AuditEntry } from "./data-dir/audit-log.js";
+import { PodAdmission } from "./kubernetes/pod-admission.js";
+import { openKubernetesApi } from "./kubernetes/start-kubernetes.js";
 import { Gateway } from "./links/gateway/gateway.js";
 import { LinkRouter } from "./links/gateway/link-router.js";
 import { linkService } from "./links/gateway/link-service.js";
@@ -26,6 +28,7 @@ import { Inspector } from "./links/guard/inspector.js";
 import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
+import type { KubernetesSettings } from "./settings/kubernetes-settings.js";
 import type { Listeners } from "./settings/listeners.js";
 import { chooseHost, ownInterfaces } from "./settings/own-host.js";
 
@@ -37,12 +40,23 @@ interface ListenerOptions {
   readonly trust: Trust | undefined;
   readonly audit: Audit | undefined;
   readonly log: Log;
+  readonly kubernetes?: KubernetesSettings | undefined;
+}
+
+function openPodAdmission(
+  settings: KubernetesSettings,
+  log: Log,
+  closers: (() => unknown)[],
+): PodAdmission | undefined {
+  const stopping = new AbortController();
+  closers.push(() => stopping.abort());
+  return settings.enrolls && new PodAdmission(settings.enrolls, openKubernetesApi(settings, stopping.signal), log);
 }
 
 /** Adds a cleanup function to `closers` for each listener. Throws an error that names the flag if a port is in use. */
 export async function openListeners(
   listeners: Listeners,
-  { identity, trust, audit, log }: ListenerOptions,
+  { identity, trust, audit, log, kubernetes }: ListenerOptions,
   advertisedGrpc: () => string,
   closers: (() => unknown)[],
 ): Promise<Connections> {
@@ -77,9 +91,10 @@ export async function openListeners(
   closers.push(() => http.stop());
   const relay = trust && new TokenRelay(trust, processClock);
   const sso = trust && new SingleSignOn(trust, record);
+  const pods = kubernetes && openPodAdmission(kubernetes, log, closers);
   const admission = trust &&
     relay &&
-    sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso, roster: gateway };
+    sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso, roster: gateway, pods };
   const network = await explainListenError("listen", listeners, openPeerNetwork(identity, listeners.listen, admission));
   closers.push(() => network.stop());
   const shared = relay && sso ? sso.attach(relay.attach(network)) : network;
@@ -89,14 +104,8 @@ export async function openListeners(
     network.serveTwins(handler);
   };
   return {
-    ...{
-      dialer: exchange.dialer,
-      network: shared,
-      memberCheck: new MemberCheckOverTcp(trust, exchange),
-      sso,
-      bound,
-      serveTwins,
-    },
+    ...{ dialer: exchange.dialer, network: shared, sso, bound, serveTwins },
+    memberCheck: new MemberCheckOverTcp(trust, exchange),
     exchangeWith: (ports) => {
       const router = new LinkRouter(gateway, (member) => exchange.channelTo(member));
       const inspector = new Inspector({ ...ports, send: (...call) => router.send(...call) });
@@ -109,6 +118,7 @@ export async function openListeners(
     },
     serve: async ({ driver, served, metrics }) => {
       if (trust !== undefined) gateway.start(driver);
+      if (pods !== undefined) pods.node = driver;
       grpc.serve(served);
       http.serve(metrics, driver);
     },

@@ -194,7 +194,7 @@ async function assemble(
   alerts.start();
   closers.push(() => alerts.stop(), watchSharedSources(driver, files, watched, processClock));
   kept.expireAbsentNodes(() => (driver.isReady() ? standInDuty(driver.view()) : undefined));
-  kept.hasPredecessor = () => hasPredecessor(self, driver.view().members);
+  kept.hasPredecessor = () => enrollment?.hasPredecessor ?? hasPredecessor(self, driver.view().members);
   kubernetes?.retireDeletedNodes(driver);
   closers.push(startJournal(journal, driver, store.diskUse.bind(store)), twins.start());
   const running = { ...opened, ...catalogs, ...shared, ...planning, driver, small, alerts, clocks, revocations };
@@ -212,7 +212,7 @@ const connect = (
 ): Promise<Connections> =>
   opened.enrollment
     ? openUplinks(config, opened.enrollment, opened, closers)
-    : openListeners(wanted, opened, advertisedGrpc, closers);
+    : openListeners(wanted, { ...opened, kubernetes: config.kubernetes }, advertisedGrpc, closers);
 
 const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
   clock: processClock,

@@ -99,6 +99,36 @@ nodes:
   affinity: {}
   podAnnotations: {}
 
+# Runs the DaemonSet as restricted nodes, which mount no Secret and serve only their own logs. See docs/install.md#restricted-pods.
+restricted:
+  enabled: false
+  # Identifies the cluster to new pods. By default, Helm computes it from credentialsSecret, which `helm template` cannot read:
+  #   jq -r .issuer cluster.json | openssl x509 -outform der | sha256sum | cut -c-32
+  fingerprint: ""
+  # Replaces nodes.kubernetesApi. With true, queries can use labels, but every host can read the specifications of all pods.
+  kubernetesApi: false
+  # The StatefulSet that has the cluster's key. Put it, the workers and the console on dedicated hosts.
+  fullNodes:
+    replicas: 3
+    # The size of each volume claim. With "", the pods use an emptyDir, and rules and dashboards are lost if all stop at once.
+    storage: 10Gi
+    storageClass: ""
+    # The others are as for the nodes.
+    serviceAccount:
+      annotations: {}
+    podSecurityContext: {}
+    securityContext: {}
+    cacheSize: 2GiB
+    resources:
+      requests: { cpu: 250m, memory: 512Mi }
+      limits: { memory: 2Gi }
+    tolerations: []
+    nodeSelector:
+      kubernetes.io/os: linux
+    # By default, the pods prefer different hosts.
+    affinity: {}
+    podAnnotations: {}
+
 # Stateless workers. They scan shared sources, and help to merge large results.
 workers:
   enabled: false

@@ -209,7 +209,10 @@ const areTexts = (value: unknown, maxCount: number): boolean =>
   Array.isArray(value) && value.length <= maxCount && value.every(isText);
 
 const isRestriction = (value: unknown): boolean =>
-  isObject(value) && areTexts(value.sources, MAX_RESTRICTED_SOURCES) && areTexts(value.gateways, MAX_GATEWAYS);
+  isObject(value) &&
+  areTexts(value.sources, MAX_RESTRICTED_SOURCES) &&
+  areTexts(value.gateways, MAX_GATEWAYS) &&
+  (value.provenIn === undefined || isText(value.provenIn));
 
 const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
 

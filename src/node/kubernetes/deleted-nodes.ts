@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
-import type { Member } from "../../cluster/member.js";
+import { isFull, type Member } from "../../cluster/member.js";
 import type { Log } from "../../ports/log.js";
 import type { NodeService } from "../node-service.js";
 import type { KubernetesApi } from "./kubernetes-api.js";
@@ -55,7 +55,7 @@ export class DeletedNodes {
     const { self, members } = this.#options.node.view();
     const cluster = members.find(({ id }) => id === self)?.kubernetes?.cluster;
     const peers = members.filter(({ kubernetes }) => cluster !== undefined && kubernetes?.cluster === cluster);
-    const checkers = peers.filter(({ state }) => state === "alive").slice(0, CHECKERS);
+    const checkers = peers.filter((member) => member.state === "alive" && isFull(member)).slice(0, CHECKERS);
     return checkers.some(({ id }) => id === self) ? peers.filter(({ state }) => state === "dead") : [];
   }
 }

@@ -1,8 +1,8 @@
-/** Reads the metadata of objects from the Kubernetes API. See https://kubernetes.io/docs/reference/using-api/api-concepts/. */
+/** Reads the metadata of objects from the Kubernetes API, and has it review tokens. See https://kubernetes.io/docs/reference/using-api/api-concepts/. */
 
 import { readFile } from "node:fs/promises";
-import { get as getHttp, type IncomingMessage } from "node:http";
-import { get as getHttps } from "node:https";
+import { type IncomingMessage, request as requestHttp } from "node:http";
+import { request as requestHttps } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { digestOf } from "../../base/digest.js";
@@ -33,6 +33,13 @@ export interface ApiObject {
 export interface WatchEvent {
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
   readonly object: ApiObject;
+}
+
+/** The `status` of a TokenReview. */
+export interface TokenStatus {
+  readonly authenticated?: boolean;
+  readonly audiences?: readonly string[];
+  readonly user?: { readonly username?: string; readonly extra?: Readonly<Record<string, readonly string[]>> };
 }
 
 interface WatchOptions {
@@ -117,26 +124,44 @@ export class KubernetesApi {
     }
   }
 
+  async reviewToken(token: string, audience: string): Promise<TokenStatus> {
+    const apiVersion = "authentication.k8s.io/v1";
+    const review = { apiVersion, kind: "TokenReview", spec: { token, audiences: [audience] } };
+    const response = await this.#request(`/apis/${apiVersion}/tokenreviews`, "application/json", TIMEOUT_MS, review);
+    return (JSON.parse(await text(response)) as { readonly status?: TokenStatus }).status ?? {};
+  }
+
   #podsPath(query: Readonly<Record<string, string>>): string {
     return `/api/v1/pods?${new URLSearchParams({ fieldSelector: `spec.nodeName=${this.#config.node}`, ...query })}`;
   }
 
   /** Asks for metadata only, so that this process never receives the environment variables of other pods. */
-  async #get(path: string, kind: string, idleMs: number): Promise<IncomingMessage> {
+  #get(path: string, kind: string, idleMs: number): Promise<IncomingMessage> {
+    return this.#request(path, `application/json;as=${kind};g=meta.k8s.io;v=v1, application/json`, idleMs);
+  }
+
+  /** With a `body`, the method is POST. */
+  async #request(path: string, accept: string, idleMs: number, body?: object): Promise<IncomingMessage> {
     // The kubelet replaces the token before it expires.
     const [token, ca] = await Promise.all([this.#accountFile("token"), this.#accountFile("ca.crt")]);
     const headers = {
-      accept: `application/json;as=${kind};g=meta.k8s.io;v=v1, application/json`,
+      accept,
+      ...(body && { "content-type": "application/json" }),
       ...(token !== undefined && { authorization: `Bearer ${token.trim()}` }),
     };
     const url = new URL(this.#config.url.replace(/\/$/, "") + path);
     const options = { headers, agent: false, signal: this.#signal, timeout: idleMs, ...(ca !== undefined && { ca }) };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = (url.protocol === "https:" ? getHttps : getHttp)(url, options, resolve);
+      const request = (url.protocol === "https:" ? requestHttps : requestHttp)(
+        url,
+        { ...options, method: body ? "POST" : "GET" },
+        resolve,
+      );
       request.on("error", reject);
       request.on("timeout", () => request.destroy(new Error(`no response within ${idleMs / 1000} s`)));
+      request.end(body && JSON.stringify(body));
     });
-    if (response.statusCode === 200) return response;
+    if (response.statusCode === 200 || response.statusCode === 201) return response;
     throw new KubernetesError({ ...parseStatus(await text(response)), code: response.statusCode ?? 0 });
   }
 

@@ -7,7 +7,8 @@ import type { CatalogRequest, FileDescription, Listing, SourceCatalog } from "..
 import { monotonicMs } from "../../runtime/clock.js";
 import { callCatalog } from "../../sources/model/listing.js";
 import type { WatchedPods } from "../../sources/model/pod-table.js";
-import { ConfigError, type KubernetesSettings } from "../settings/config.js";
+import { ConfigError } from "../settings/config.js";
+import type { KubernetesSettings } from "../settings/kubernetes-settings.js";
 import { DeletedNodes, type DeletedNodesOptions } from "./deleted-nodes.js";
 import { KubernetesApi } from "./kubernetes-api.js";
 import { PodWatcher, type PodWatcherOptions } from "./pod-watcher.js";
@@ -33,6 +34,10 @@ function inClusterUrl(): string {
   return `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
+/** `signal` aborts all requests. Throws a {@link ConfigError}. */
+export const openKubernetesApi = (config: KubernetesSettings, signal: AbortSignal): KubernetesApi =>
+  new KubernetesApi({ ...config, url: config.url ?? inClusterUrl() }, signal);
+
 /** Throws a {@link ConfigError}. */
 export async function startKubernetes(
   config: KubernetesSettings,
@@ -40,7 +45,7 @@ export async function startKubernetes(
 ): Promise<RunningKubernetes> {
   const stopping = new AbortController();
   const { signal } = stopping;
-  const api = new KubernetesApi({ ...config, url: config.url ?? inClusterUrl() }, signal);
+  const api = openKubernetesApi(config, signal);
   const cluster = await api.clusterId();
   const pods = new PodWatcher({ ...options, api });
   const running: Promise<void>[] = [];

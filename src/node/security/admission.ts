@@ -5,7 +5,7 @@
  *     member     member →, ← member, then each side sends welcome or refused, or the file if its issuer is newer
  *     applicant  applicant →, ← member, then, only if that is the token's cluster: secret →, ← file or certificate
  *                with single sign-on, instead of the secret: find-provider →, ← provider; or id-token →, ← certificate
- *                a restricted node: join-restricted or recertify →, ← enrolled; or find-gateway →, ← gateway
+ *                a restricted node: join-restricted, join-pod or recertify →, ← enrolled; or find-gateway →, ← gateway
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -28,7 +28,7 @@ import {
 import type { Message } from "../../credentials/messages.js";
 import { isPassFor } from "../../credentials/passes.js";
 import type { UserGrant } from "../../credentials/tokens.js";
-import { type Certifier, enrollRestricted, recertify } from "./enroll-restricted.js";
+import { type Certifier, enrollPod, enrollRestricted, recertify } from "./enroll-restricted.js";
 import { type SingleSignOn, SSO_IS_OFF } from "./sso/single-sign-on.js";
 
 /** What a secured node needs for the handshake. */
@@ -39,6 +39,7 @@ export interface Admission extends Certifier {
 const REQUESTS = [
   "join",
   "join-restricted",
+  "join-pod",
   "recertify",
   "find-gateway",
   "sign-in",
@@ -122,6 +123,7 @@ async function answerOf(
 ): Promise<Message | string> {
   const { trust, redeem, sso } = admission;
   if (request.kind === "join-restricted") return await enrollRestricted(request, admission, { peer, address });
+  if (request.kind === "join-pod") return await enrollPod(request, admission, peer);
   if (request.kind === "recertify") return await recertify(request, admission, peer);
   if (request.kind === "find-gateway") return { kind: "gateway", grpc: admission.grpc() };
   if (request.kind === "find-provider") {

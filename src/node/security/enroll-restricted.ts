@@ -21,6 +21,21 @@ export interface Roster {
   enroll(node: RestrictedIdentity, offered: readonly string[]): void;
 }
 
+/** What a pod claims. Only `id` is authenticated. */
+export interface PodApplicant extends Pick<RestrictedIdentity, "id" | "name"> {
+  readonly token: string;
+  readonly offered: readonly string[];
+}
+
+export type PodVerdict =
+  | Message<"refused" | "deferred">
+  | { readonly kind: "proven"; readonly node: RestrictedIdentity; readonly hasPredecessor: boolean };
+
+export interface PodReviewer {
+  /** Retires a dead restricted member whose name the pod has proven. Never rejects. */
+  review(pod: PodApplicant): Promise<PodVerdict>;
+}
+
 /** What a full node needs for these handshakes. */
 export interface Certifier {
   readonly trust: Trust;
@@ -30,9 +45,11 @@ export interface Certifier {
   readonly redeem: (redemption: Redemption, by: Redeemer) => Promise<Grant | string>;
   /** Without it, restricted tokens are refused. */
   readonly roster?: Roster | undefined;
+  /** Without it, service account tokens are refused. */
+  readonly pods?: PodReviewer | undefined;
 }
 
-type Answer = Promise<Message<"enrolled"> | string>;
+type Answer = Promise<Message<"enrolled" | "refused" | "deferred"> | string>;
 
 /** A string is the reason for a refusal. */
 export async function enrollRestricted(
@@ -52,6 +69,21 @@ export async function enrollRestricted(
   return objection ?? answer;
 }
 
+/** Like {@link enrollRestricted}, for a pod with a service account token. */
+export async function enrollPod(request: Message<"join-pod">, admission: Certifier, id: NodeId): Answer {
+  const [{ name, token }, { roster, pods }] = [request, admission];
+  if (roster === undefined || pods === undefined) return "this node enrolls no pods; start it with --kubernetes-enroll";
+  if (!isRestrictedName(name)) return RESTRICTED_NAME_RULE;
+  const offered = request.offered.split(",").filter((source) => source !== "");
+  const verdict = await pods.review({ id, name, token, offered });
+  if (verdict.kind !== "proven") return verdict;
+  const { node, hasPredecessor } = verdict;
+  const answer = await certify(admission, node, request.publicKey);
+  const objection = roster.objectionTo(node);
+  if (objection === undefined) roster.enroll(node, offered);
+  return objection ?? { ...answer, hasPredecessor };
+}
+
 /** The connection has proven the peer's ID, and the recovery key has signed the rest of its identity. */
 export async function recertify({ publicKey }: Message<"recertify">, admission: Certifier, peer: NodeId): Answer {
   const node = admission.trust.file.stays.map(parseStay).find((one) => one?.id === peer);
@@ -59,7 +91,11 @@ export async function recertify({ publicKey }: Message<"recertify">, admission: 
   return "the cluster has a new issuer, and this node was removed. To rejoin, start it with --new-identity, --join and --token";
 }
 
-async function certify({ trust: { file }, grpc }: Certifier, node: RestrictedIdentity, publicKey: string): Answer {
+async function certify(
+  { trust: { file }, grpc }: Certifier,
+  node: RestrictedIdentity,
+  publicKey: string,
+): Promise<Message<"enrolled">> {
   const certificate = await issueRestrictedCertificate(file, node, publicKey);
   return { kind: "enrolled", certificate, recoveryKey: file.recoveryKey, grpc: grpc() };
 }

@@ -16,6 +16,13 @@ import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../../sources/catalog/source-types.js";
 import { defaultDataDir } from "../../transport/local/default-data-dir.js";
 import { keepSettingsOf, problemWithDestination, problemWithKeeping, segmentDirectories } from "./keeping.js";
+import {
+  type KubernetesSettings,
+  kubernetesOf,
+  type PodCredentials,
+  podCredentialsOf,
+  problemWithPodEnrollment,
+} from "./kubernetes-settings.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { ignoredOnRestrictedNode, isRestrictedNode, problemOnRestrictedNode } from "./restricted-settings.js";
@@ -26,16 +33,6 @@ export interface QueueConfig {
   readonly name: string;
   readonly submitter: Submitter;
   readonly credentialsFile: string | undefined;
-}
-
-export interface KubernetesSettings {
-  /** The name of the Kubernetes node that this process runs on. */
-  readonly node: string;
-  /** Undefined for the API server of the pod's own cluster. */
-  readonly url: string | undefined;
-  /** The directory with the files `token` and `ca.crt` of a service account. */
-  readonly account: string;
-  readonly retireAfterMs: number;
 }
 
 /** The result of {@link parseNodeConfig}. A value is undefined if its default is determined later. */
@@ -83,7 +80,7 @@ export interface NodeConfig {
   readonly trust: string | undefined;
   readonly insecure: boolean;
   /** Set for a restricted node, with a warning for each setting that it ignores. */
-  readonly restricted?: { readonly ignored: readonly string[] };
+  readonly restricted?: { readonly ignored: readonly string[]; readonly pod: PodCredentials | undefined };
 }
 
 /** An invalid setting. The message says where it was set, its value, and what is expected. */
@@ -159,8 +156,8 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     given("log-tz"),
   );
   if (ephemeral) refusePrivateSources(sourceDirectories);
-  const keepProblem = problemWithKeeping(keep, sourceDirectories, dataDir);
-  if (keepProblem !== undefined) throw new ConfigError("bad-value", keepProblem);
+  const problem = problemWithKeeping(keep, sourceDirectories, dataDir) ?? problemWithPodEnrollment(given);
+  if (problem !== undefined) throw new ConfigError("bad-value", problem);
   return Object.freeze({
     listen: first("listen"),
     grpc: first("grpc"),
@@ -190,7 +187,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     maxResultBytes: maxResult === undefined ? undefined : parseResultCap(maxResult),
     maxJobs: maxJobs === undefined ? undefined : Number(maxJobs),
     queue: queueOf(given),
-    kubernetes: kubernetesOf(first),
+    kubernetes: kubernetesOf(given),
     proxyReceivers: first("proxy-receivers") === "true",
     logLevel: (first("log-level") as LogLevel | undefined) ?? "info",
     logFormat: first("log-format") as LogFormat | undefined,
@@ -217,7 +214,7 @@ function restrictionOf(given: (name: SettingName) => readonly string[], dataDir:
   if (!isRestrictedNode(given, dataDir)) return undefined;
   const problem = problemOnRestrictedNode(given);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
-  return { ignored: ignoredOnRestrictedNode(given) };
+  return { ignored: ignoredOnRestrictedNode(given), pod: podCredentialsOf(given) };
 }
 
 /** Returns the absolute path, and also its target if it leads through a symlink. */
@@ -228,17 +225,6 @@ function absolutePathsOf(path: string): readonly string[] {
     // Loading the key reports the error.
     return [resolve(path)];
   }
-}
-
-function kubernetesOf(first: (name: SettingName) => string | undefined): KubernetesSettings | undefined {
-  const node = first("kubernetes-node");
-  if (node === undefined) return undefined;
-  return {
-    node,
-    url: first("kubernetes-api"),
-    account: resolve(first("kubernetes-account") ?? "/var/run/secrets/kubernetes.io/serviceaccount"),
-    retireAfterMs: durationMs(first("kubernetes-retire-after") ?? "") ?? 120_000,
-  };
 }
 
 function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig | undefined {

@@ -23,6 +23,9 @@ const NEEDS: Relation = {
   "kubernetes-api": "kubernetes-node",
   "kubernetes-account": "kubernetes-node",
   "kubernetes-retire-after": "kubernetes-node",
+  "kubernetes-enroll": "kubernetes-node",
+  "kubernetes-enroll-sources": "kubernetes-enroll",
+  "issuer-fingerprint": "kubernetes-token-file",
 };
 
 /** Each key has no effect with its value. */

@@ -203,6 +203,26 @@ export const NODE_SETTINGS = {
     "TIME",
     "retire a dead member once its Kubernetes node has been deleted for this long (default: 2m)",
   ),
+  "kubernetes-enroll": setting(
+    "text",
+    "ACCOUNT",
+    "enroll the pods of the service account NAMESPACE:NAME as restricted nodes",
+  ),
+  "kubernetes-enroll-sources": repeated(
+    "name",
+    "NAME",
+    "let enrolled pods offer the source NAME; required with --kubernetes-enroll",
+  ),
+  "kubernetes-token-file": setting(
+    "text",
+    "FILE",
+    "enroll as a restricted node with the projected service account token in FILE",
+  ),
+  "issuer-fingerprint": setting(
+    "text",
+    "HEX",
+    "send --kubernetes-token-file only to the cluster whose issuer has this fingerprint",
+  ),
   "proxy-receivers": setting(
     "switch",
     "",

@@ -12,6 +12,7 @@ type Verdict = "applies" | "ignored" | `because ${string}`;
 
 const NO_QUEUE = "because the queue has the queries of all nodes";
 const NO_CONSUL = "because it could register false members; use --join";
+const NO_ISSUER = "because only full nodes issue certificates";
 const NO_CLUSTER = "because it would hold the cluster's key";
 
 export const ON_RESTRICTED_NODE: Readonly<Record<SettingName, Verdict>> = {
@@ -23,6 +24,8 @@ export const ON_RESTRICTED_NODE: Readonly<Record<SettingName, Verdict>> = {
   ...{ "cache-size": "applies", "index-size": "applies", threads: "applies", memory: "applies" },
   ...{ "part-size": "applies", "max-result": "applies", "log-level": "applies", "log-format": "applies" },
   ...{ "kubernetes-node": "applies", "kubernetes-api": "applies", "kubernetes-account": "applies" },
+  ...{ "kubernetes-token-file": "applies", "issuer-fingerprint": "applies" },
+  ...{ "kubernetes-enroll": NO_ISSUER, "kubernetes-enroll-sources": NO_ISSUER },
   ...{ listen: "ignored", grpc: "ignored", advertise: "ignored", "gone-after": "ignored", "replace-dead": "ignored" },
   ...{ "max-jobs": "ignored", "proxy-receivers": "ignored", "kubernetes-retire-after": "ignored" },
   ...{
@@ -51,7 +54,7 @@ type Given = (name: SettingName) => readonly string[];
 export function isRestrictedNode(given: Given, dataDir: string): boolean {
   const token =
     given("token")[0] ?? orElse(() => given("token-file").map((path) => readSecret(path).trim())[0], undefined);
-  if (token?.startsWith(RESTRICTED_PREFIX)) return true;
+  if (token?.startsWith(RESTRICTED_PREFIX) || given("kubernetes-token-file").length > 0) return true;
   return existsSync(enrollmentFile(dataDir)) && !(given("new-identity")[0] === "true" && token !== undefined);
 }
 

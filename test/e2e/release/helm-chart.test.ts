@@ -9,12 +9,14 @@ import { removeDirectory, temporaryDirectory } from "../../support/directories.j
 
 const hasHelm = spawnSync("helm", ["version"]).status === 0;
 
-function podsWith(values: object): object[] {
+function render(values: object) {
   const input = JSON.stringify({ console: { enabled: true }, workers: { enabled: true }, ...values });
   const flags = ["template", "deploy/helm/logmr", "--kube-version=1.30.0", "--values=-"];
-  const documents = parseAllDocuments(execFileSync("helm", flags, { input, encoding: "utf8" }));
-  return documents.flatMap((document) => document.toJS()?.spec?.template?.spec ?? []);
+  const documents = parseAllDocuments(execFileSync("helm", flags, { input, encoding: "utf8", stdio: "pipe" }));
+  return documents.flatMap((document) => document.toJS() ?? []);
 }
+
+const podsWith = (values: object): object[] => render(values).flatMap(({ spec }) => spec?.template?.spec ?? []);
 
 describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" : " (needs helm)"}`, () => {
   test("have a priority class", () => {
@@ -93,4 +95,47 @@ test.skipIf(!hasHelm)("The chart's notes run commands on a terminal, where they 
   const { notes } = parse(execFileSync("helm", flags, { encoding: "utf8" }));
   expect(notes).toContain("logmr cluster init");
   expect(notes).toMatch(/kubectl exec -it .* logmr members/);
+});
+
+describe.skipIf(!hasHelm)(`With restricted.enabled${hasHelm ? "" : " (needs helm)"}`, () => {
+  const restricted = { enabled: true, fingerprint: "ab".repeat(16) };
+
+  test("only the full nodes have secrets, API rights and clients", () => {
+    const all = render({
+      restricted,
+      keep: { bucket: "s3://secret-bucket", credentialsSecret: "keys" },
+      queueCredentialsSecret: "queue",
+      settings: { queue: "nats://secret-host", threads: 2 },
+      extraEnv: [{ name: "https_proxy", value: "http://user:secret@proxy" }],
+      extraVolumes: [{ name: "extra", secret: { secretName: "extra" } }],
+    });
+    const ofKind = (wanted: string) => all.filter(({ kind }) => kind === wanted);
+    const [pod, full] = ["DaemonSet", "StatefulSet"].map((kind) => ofKind(kind)[0].spec.template.spec);
+    expect(JSON.stringify(pod)).not.toMatch(/(?<!imagePull)secret|cluster\.json/i);
+    expect(pod.automountServiceAccountToken).toBe(false);
+    expect(pod.containers[0].args).toContain("--keep-in=cluster");
+    expect(pod.containers[0].env).toContainEqual({ name: "LOGMR_THREADS", value: "2" });
+    expect(pod.volumes.flatMap(({ projected }) => projected?.sources ?? [])).toMatchObject([
+      { serviceAccountToken: { audience: "logmr" } },
+    ]);
+    const flags = [
+      `--kubernetes-enroll=default:${pod.serviceAccountName}`,
+      "--logs=pods=/logs/pods",
+      "--keep=pods=1d",
+      "--keep-in=s3://secret-bucket",
+    ];
+    expect(full.containers[0].args).toEqual(expect.arrayContaining(flags));
+    expect(ofKind("ClusterRoleBinding")).toMatchObject([{ subjects: [{ name: full.serviceAccountName }] }]);
+    const selected = ofKind("Service").map(({ spec }) => spec.selector["app.kubernetes.io/component"]);
+    expect(selected.sort()).toEqual(["console", "full", "full"]);
+  });
+
+  test.each([
+    [{ restricted: { enabled: true } }, "set restricted.fingerprint"],
+    [{ encryption: { secret: "key" } }, "every host would have the key"],
+    [{ metrics: [{ name: "lines_total", sources: ["pods"] }] }, "cannot scrape"],
+    [{ nodes: { serviceAccount: { annotations: { role: "keeper" } } } }, "every host a role"],
+  ])("%j is refused", (values, message) => {
+    expect(() => render({ restricted, ...values })).toThrow(message);
+  });
 });

@@ -2,7 +2,8 @@
 
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { ObjectMeta } from "../../../src/node/kubernetes/kubernetes-api.js";
+import { json } from "node:stream/consumers";
+import type { ObjectMeta, TokenStatus } from "../../../src/node/kubernetes/kubernetes-api.js";
 
 interface Change {
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
@@ -26,6 +27,8 @@ const failure = (code: number, message: string, details = {}): object => ({
 export class KubernetesServer {
   token = "first-token";
   readonly nodes = new Set<string>();
+  /** What a TokenReview knows about each valid token. */
+  readonly podTokens = new Map<string, TokenStatus>();
   /** The verb and resource of each request that was authorized. */
   readonly requests: string[] = [];
   /** The resource version of a change is its index plus one. */
@@ -73,6 +76,8 @@ export class KubernetesServer {
     const accepted = `application/json;as=PartialObjectMetadata${verb === "list" ? "List" : ""};g=meta.k8s.io;v=v1`;
     if (this.#isDown) send(503, failure(503, "the server is shutting down"));
     else if (request.headers.authorization !== `Bearer ${this.token}`) send(401, failure(401, "Unauthorized"));
+    else if (request.method === "POST" && pathname === "/apis/authentication.k8s.io/v1/tokenreviews")
+      void this.#review(request).then((status) => send(201, { kind: "TokenReview", status }));
     else if (request.headers.accept?.split(",")[0] !== accepted)
       send(406, failure(406, "expected a request for metadata"));
     else if (name !== undefined) {
@@ -85,6 +90,14 @@ export class KubernetesServer {
       if (verb === "list") send(200, this.#list(node));
       else this.#watch(response, node, Number(query.get("resourceVersion")), Number(query.get("timeoutSeconds")));
     }
+  }
+
+  async #review(request: IncomingMessage): Promise<TokenStatus> {
+    this.requests.push("create tokenreviews");
+    const { spec } = (await json(request)) as { spec: { token: string; audiences: string[] } };
+    const known = this.podTokens.get(spec.token);
+    const isValid = known && (known.audiences?.some((audience) => spec.audiences.includes(audience)) ?? true);
+    return isValid ? { authenticated: true, ...known } : { user: {} };
   }
 
   #list(node: string): object {

@@ -101,7 +101,8 @@ describe("a node's configuration", () => {
       }),
     );
     const excluded = ["/d/*", ...Array(3).fill(resolve("text")), "/d/kept", "/d/kept-footers", "/d/columns"];
-    expect(parseNodeConfig([flags({ ephemeral: false }), environmentSettings(variables)])).toEqual({
+    const compatible = { ephemeral: false, "kubernetes-token-file": [], "kubernetes-enroll": "logs:node" };
+    expect(parseNodeConfig([flags(compatible), environmentSettings(variables)])).toEqual({
       listen: "10.0.0.1:7",
       grpc: "10.0.0.1:7",
       http: "10.0.0.1:7",
@@ -138,7 +139,13 @@ describe("a node's configuration", () => {
         submitter: { name: "name", sources: ["name"] },
         credentialsFile: "text",
       },
-      kubernetes: { node: "text", url: "http://127.0.0.1:8500", account: "/d", retireAfterMs: 90_000 },
+      kubernetes: {
+        node: "text",
+        url: "http://127.0.0.1:8500",
+        account: "/d",
+        retireAfterMs: 90_000,
+        enrolls: { account: "logs:node", sources: ["name"] },
+      },
       zone: "text",
       threads: 2,
       logLevel: "error",
@@ -224,4 +231,16 @@ describe("a node's configuration", () => {
     );
     expect(() => parseNodeConfig([file({ grpcs: "a:1" })])).toThrow('did you mean "grpc" in node.yaml?');
   });
+});
+
+const POD = { "kubernetes-token-file": "/token", "issuer-fingerprint": "0".repeat(32) };
+
+test.each([
+  [{ ...POD, "issuer-fingerprint": "0" }, "32 hex digits"],
+  [POD, "requires --join"],
+  [{ ...POD, token: "text" }, "cannot be used with --token"],
+  [{ "kubernetes-node": "a", "kubernetes-enroll": "node" }, "expected NAMESPACE:ACCOUNT"],
+  [{ "kubernetes-node": "a", "kubernetes-enroll": "logs:node" }, "requires --kubernetes-enroll-sources"],
+])("the enrollment of pods rejects %j", (values, message) => {
+  expect(() => parseNodeConfig([flags(values)])).toThrow(message);
 });

@@ -37,12 +37,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* Not empty if the DaemonSet reads the Kubernetes API. An upgrade with --reuse-values lacks the value. */}}
 {{- define "logmr.readsApi" -}}
-{{- if dig "kubernetesApi" true .Values.nodes }}true{{ end -}}
+{{- if include "logmr.isRestricted" . -}}
+{{- if .Values.restricted.kubernetesApi }}true{{ end -}}
+{{- else if dig "kubernetesApi" true .Values.nodes }}true{{ end -}}
 {{- end -}}
 
 {{/* The name of the DaemonSet's service account, or "" if it needs none. */}}
 {{- define "logmr.nodeAccount" -}}
-{{- if or (include "logmr.readsApi" .) (dig "serviceAccount" "annotations" dict .Values.nodes) -}}
+{{- if or (include "logmr.readsApi" .) (include "logmr.isRestricted" .) (dig "serviceAccount" "annotations" dict .Values.nodes) -}}
 {{- include "logmr.name" . }}-node
 {{- end -}}
 {{- end -}}
@@ -89,19 +91,24 @@ imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
 {{/*
-The pod template of both workloads. The argument is a dictionary:
+The pod template of all nodes. The argument is a dictionary:
   root       the chart's context
-  component  "node" or "worker"
-  values     .Values.nodes or .Values.workers
+  component  "node", "full" or "worker"
+  values     .Values.nodes, .Values.restricted.fullNodes or .Values.workers
   args       additional flags of logmr-node
   mounts     maps each path in the container to a volume source, which is mounted read-only
   dataPath   the data directory on the host, or "" for an emptyDir
   s3         the region, endpoint and credentialsSecret for buckets; optional
   account    the name of the service account; optional
   readsApi   not empty if the pod reads the Kubernetes API; optional
+  hasClaim   true if a volume claim provides the data directory; optional
+  isRestricted  not empty for a restricted node; optional
 */}}
 {{- define "logmr.pod" -}}
 {{- $root := .root -}}
+{{- $shared := $root.Values -}}
+{{- if .isRestricted }}{{ $shared = include "logmr.restrictedValues" $root | fromJson }}{{ end -}}
+{{- $scheme := empty .isRestricted | ternary "https" "http" -}}
 metadata:
   labels:
     {{- include "logmr.labels" $root | nindent 4 }}
@@ -115,7 +122,7 @@ spec:
   automountServiceAccountToken: {{ not (empty .readsApi) }}
   enableServiceLinks: false
   terminationGracePeriodSeconds: 20
-  {{- with include (eq .component "node" | ternary "logmr.nodePriorityClass" "logmr.priorityClass") $root }}
+  {{- with include (ne .component "worker" | ternary "logmr.nodePriorityClass" "logmr.priorityClass") $root }}
   priorityClassName: {{ . }}
   {{- end }}
   imagePullSecrets: {{ toJson $root.Values.image.pullSecrets }}
@@ -151,25 +158,34 @@ spec:
     - name: logmr
       {{- include "logmr.image" . | nindent 6 }}
       args:
+        {{- if .isRestricted }}
+        - --http=0.0.0.0:7402
+        {{- else }}
         - --listen=0.0.0.0:7400
         - --advertise=$(POD_IP)
+        {{- end }}
         - --join={{ include "logmr.name" $root }}-peers:7400
-        {{- if hasKey $root.Values.settings "join" }}
+        {{- if hasKey $shared.settings "join" }}
         {{- fail "settings.join has no effect, because the chart passes --join; list the addresses in the top-level value join" }}
         {{- end }}
-        {{- range $root.Values.join }}
+        {{- range $shared.join }}
         - {{ printf "--join=%s" . | quote }}
         {{- end }}
+        {{- if .isRestricted }}
+        - --kubernetes-token-file=/etc/logmr/token
+        - --issuer-fingerprint={{ include "logmr.fingerprint" $root }}
+        {{- else }}
         - --trust=/etc/logmr/cluster.json
+        {{- end }}
         - --cache-size={{ .values.cacheSize }}
         {{- with $root.Values.zone }}
         - {{ printf "--zone=%s" . | quote }}
         {{- end }}
-        {{- if $root.Values.queueCredentialsSecret }}
+        {{- if $shared.queueCredentialsSecret }}
         - --queue-credentials=/etc/logmr-queue/credentials
         {{- end }}
-        {{- range $setting, $key := $root.Values.encryption.keys }}
-        {{- if and $root.Values.encryption.secret $key }}
+        {{- range $setting, $key := $shared.encryption.keys }}
+        {{- if and $shared.encryption.secret $key }}
         - {{ printf "--%s=/etc/logmr-encryption/%s" $setting $key | quote }}
         {{- end }}
         {{- end }}
@@ -184,11 +200,11 @@ spec:
           valueFrom: { fieldRef: { fieldPath: status.podIP } }
         - name: NODE_NAME
           valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-        {{- range $name, $value := $root.Values.settings }}
+        {{- range $name, $value := $shared.settings }}
         - name: LOGMR_{{ $name | upper | replace "-" "_" }}
           value: {{ join "," $value | quote }}
         {{- end }}
-        {{- range $root.Values.extraEnv }}
+        {{- range $shared.extraEnv }}
         - {{ toJson . }}
         {{- end }}
       {{- with .s3 }}
@@ -204,69 +220,81 @@ spec:
       {{- end }}
       {{- end }}
       ports:
+        {{- if not .isRestricted }}
         - { name: peers, containerPort: 7400 }
         - { name: grpc, containerPort: 7401 }
-        - { name: https, containerPort: 7402 }
+        {{- end }}
+        - { name: {{ $scheme }}, containerPort: 7402 }
       # A node checks its stores before it opens its ports, which takes up to a minute each.
       startupProbe:
-        httpGet: { path: /livez, port: https, scheme: HTTPS }
+        httpGet: { path: /livez, port: {{ $scheme }}, scheme: {{ upper $scheme }} }
         periodSeconds: 1
         timeoutSeconds: 5
         failureThreshold: 180
       livenessProbe:
-        httpGet: { path: /livez, port: https, scheme: HTTPS }
+        httpGet: { path: /livez, port: {{ $scheme }}, scheme: {{ upper $scheme }} }
         periodSeconds: 20
         timeoutSeconds: 10
       readinessProbe:
-        httpGet: { path: /readyz, port: https, scheme: HTTPS }
+        httpGet: { path: /readyz, port: {{ $scheme }}, scheme: {{ upper $scheme }} }
         periodSeconds: 5
         timeoutSeconds: 5
+      {{- if not .isRestricted }}
       lifecycle:
         # Lets the Service stop sending new clients to the pod before the node shuts down.
         preStop:
           sleep: { seconds: 3 }
+      {{- end }}
       resources: {{ toJson .values.resources }}
       securityContext: {{ include "logmr.containerSecurity" .values }}
       volumeMounts:
         - { name: data, mountPath: /var/lib/logmr }
         - { name: tmp, mountPath: /tmp }
         - { name: credentials, mountPath: /etc/logmr, readOnly: true }
-        {{- if $root.Values.queueCredentialsSecret }}
+        {{- if $shared.queueCredentialsSecret }}
         - { name: queue, mountPath: /etc/logmr-queue, readOnly: true }
         {{- end }}
-        {{- if $root.Values.encryption.secret }}
+        {{- if $shared.encryption.secret }}
         - { name: encryption, mountPath: /etc/logmr-encryption, readOnly: true }
         {{- end }}
         {{- range $path, $_ := .mounts }}
         - { name: logs-{{ sha256sum $path | trunc 8 }}, mountPath: {{ quote $path }}, readOnly: true }
         {{- end }}
-        {{- range $root.Values.extraVolumeMounts }}
+        {{- range $shared.extraVolumeMounts }}
         - {{ toJson . }}
         {{- end }}
   volumes:
+    {{- if not .hasClaim }}
     - name: data
       {{- if .dataPath }}
       hostPath: { path: {{ quote .dataPath }}, type: DirectoryOrCreate }
       {{- else }}
       emptyDir: {}
       {{- end }}
+    {{- end }}
     - name: tmp
       emptyDir: {}
     - name: credentials
+      {{- if .isRestricted }}
+      # The token proves the name of the Kubernetes node to logmr. The API server does not accept this audience.
+      projected:
+        sources: [{ serviceAccountToken: { path: token, audience: logmr, expirationSeconds: 600 } }]
+      {{- else }}
       secret:
         secretName: {{ quote $root.Values.credentialsSecret }}
         items: [{ key: cluster.json, path: cluster.json }]
+      {{- end }}
         # 0440: logmr refuses credentials that are world-readable.
         defaultMode: 288
-    {{- with $root.Values.queueCredentialsSecret }}
+    {{- with $shared.queueCredentialsSecret }}
     - name: queue
       secret: { secretName: {{ quote . }}, defaultMode: 288 }
     {{- end }}
-    {{- with $root.Values.encryption.secret }}
+    {{- with $shared.encryption.secret }}
     - name: encryption
       secret: { secretName: {{ quote . }}, defaultMode: 288 }
     {{- end }}
-    {{- range $root.Values.extraVolumes }}
+    {{- range $shared.extraVolumes }}
     - {{ toJson . }}
     {{- end }}
     {{- range $path, $volume := .mounts }}

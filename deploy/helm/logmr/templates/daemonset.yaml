@@ -1,4 +1,6 @@
-{{- $args := list "--name=$(NODE_NAME)" "--replace-dead" }}
+{{- $isRestricted := include "logmr.isRestricted" . }}
+{{- $args := list "--name=$(NODE_NAME)" }}
+{{- if not $isRestricted }}{{ $args = append $args "--replace-dead" }}{{ end }}
 {{- range $name, $path := .Values.nodes.logs }}
 {{- $args = append $args (printf "--logs=%s=%s" $name $path) }}
 {{- end }}
@@ -10,34 +12,11 @@
 {{- fail (printf "settings.%s would also apply to the workers; use the top-level value %s" $setting (trimSuffix "-in" $setting)) }}
 {{- end }}
 {{- end }}
-{{- /* An upgrade with --reuse-values lacks the defaults of new values. */}}
-{{- $keep := .Values.keep | default dict }}
+{{- $args = concat $args (include "logmr.keepRules" . | fromJsonArray) }}
 {{- $s3 := dict }}
-{{- if dig "enabled" true $keep }}
-{{- $size := $keep.size | default (empty $keep.bucket | ternary "2GiB" "") }}
-{{- $limits := list ($keep.age | default "1d") $size | compact | join ":" }}
-{{- range $name := dig "sources" (list "pods") $keep }}
-{{- if get $.Values.nodes.logs $name }}
-{{- $args = append $args (printf "--keep=%s=%s" $name $limits) }}
-{{- else if ne $name "pods" }}
-{{- fail (printf "keep.sources has %q, which is not in nodes.logs" $name) }}
-{{- end }}
-{{- end }}
-{{- /* The first matching glob wins. In reverse order, a name precedes the patterns that match it. */}}
-{{- range $namespace := $keep.namespaces | default dict | keys | sortAlpha | reverse }}
-{{- if not (has (printf "--keep=pods=%s" $limits) $args) }}
-{{- fail "keep.namespaces needs the source pods in keep.sources and in nodes.logs" }}
-{{- end }}
-{{- $rule := get $keep.namespaces $namespace }}
-{{- if kindIs "map" $rule }}
-{{- $own := list ($rule.age | default $keep.age | default "1d") ($rule.size | default $size) | compact | join ":" }}
-{{- $args = append $args (printf "--keep=pods:%s_*/**=%s" $namespace (dig "enabled" true $rule | ternary $own "off")) }}
-{{- end }}
-{{- end }}
-{{- with $keep.bucket }}
-{{- $args = append $args (printf "--keep-in=%s" .) }}
-{{- $s3 = $keep }}
-{{- end }}
+{{- with include "logmr.bucket" . }}
+{{- $args = append $args (printf "--keep-in=%s" (empty $isRestricted | ternary . "cluster")) }}
+{{- if not $isRestricted }}{{ $s3 = $.Values.keep }}{{ end }}
 {{- end }}
 {{- /* Directories keep their paths from the host, so that symbolic links resolve. */}}
 {{- $mounts := dict }}
@@ -74,4 +53,4 @@ spec:
   updateStrategy:
     type: {{ .Values.nodes.updateStrategy }}
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "node" "values" $nodes "args" $args "mounts" $mounts "dataPath" $dataPath "s3" $s3 "readsApi" $readsApi "account" $account) | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "node" "values" $nodes "args" $args "mounts" $mounts "dataPath" $dataPath "s3" $s3 "readsApi" $readsApi "account" $account "isRestricted" $isRestricted) | nindent 4 }}

@@ -9,7 +9,7 @@ spec:
   type: {{ .Values.service.type }}
   selector:
     {{- include "logmr.selector" . | nindent 4 }}
-    app.kubernetes.io/component: node
+    app.kubernetes.io/component: {{ include "logmr.servingComponent" . }}
   ports:
     - { name: login, port: 7400, targetPort: peers }
     - { name: grpc, port: 7401, targetPort: grpc, appProtocol: tcp }
@@ -26,6 +26,6 @@ spec:
   publishNotReadyAddresses: true
   selector:
     {{- include "logmr.selector" . | nindent 4 }}
-    app.kubernetes.io/component: node
+    app.kubernetes.io/component: {{ include "logmr.servingComponent" . }}
   ports:
     - { name: peers, port: 7400, targetPort: peers }

@@ -99,7 +99,7 @@ export const clusterDestination = (view: View, source: string): string | undefin
 
 /** The record of a node that has a certificate, but has never had a link. */
 export const enrolledRecord = (
-  { id, name, sources }: RestrictedIdentity,
+  { id, name, sources, provenIn }: RestrictedIdentity,
   offered: readonly string[],
   self: Member,
 ): Member => ({
@@ -110,7 +110,8 @@ export const enrolledRecord = (
     ...definedOnly({ cluster: self.cluster, version: self.version }),
   },
   sources: sources.filter((source) => offered.includes(source)).map((source) => ({ name: source, shared: false })),
-  restricted: { sources, gateways: [] },
+  restricted: { sources, gateways: [], ...definedOnly({ provenIn }) },
+  ...(provenIn && { kubernetes: { cluster: provenIn, node: name } }),
   state: "dead",
   isUntried: true,
 });
@@ -126,7 +127,15 @@ export function linkedRecord(node: RestrictedIdentity, status: LinkStatus, self:
   const others = status.gateways.map(nodeId).filter((id) => !isRestrictedIn(view, id));
   const gateways = [...new Set([self.id, ...others])].slice(0, MAX_GATEWAYS).sort();
   return {
-    ...{ ...base, incarnation, threads, zone, version, sources, restricted: { sources: node.sources, gateways } },
+    ...{
+      ...base,
+      incarnation,
+      threads,
+      zone,
+      version,
+      sources,
+      restricted: { ...base.restricted, sources: node.sources, gateways },
+    },
     ...(twins.length > 0 && { twins }),
     ...(returnMs === undefined
       ? { state: "alive" }

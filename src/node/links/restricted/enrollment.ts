@@ -34,10 +34,13 @@ import type { Identity } from "../../../transport/libp2p/identity.js";
 import { request } from "../../../transport/libp2p/redeem-token.js";
 import { redeemAtSeeds } from "../../security/redeem-at-seeds.js";
 import { ConfigError, type NodeConfig } from "../../settings/config.js";
-import { isSecured, provisionedClusterFile, readToken } from "../../settings/credentials.js";
+import { isSecured, provisionedClusterFile, readToken, readTokenFile } from "../../settings/credentials.js";
+import type { PodCredentials } from "../../settings/kubernetes-settings.js";
 
 /** The content of `trust/restricted.json`. Only `key` is secret. */
-interface StoredEnrollment extends Credential, Pick<ClusterFile, "number" | "recoveryKey"> {}
+interface StoredEnrollment extends Credential, Pick<ClusterFile, "number" | "recoveryKey"> {
+  readonly hasPredecessor?: boolean | undefined;
+}
 
 export class Enrollment {
   readonly #path: string;
@@ -66,6 +69,11 @@ export class Enrollment {
     }
   }
 
+  /** Whether an earlier member may have left segments that this node inherits. */
+  get hasPredecessor(): boolean {
+    return this.#stored.hasPredecessor === true;
+  }
+
   get credential(): Credential {
     return this.#stored;
   }
@@ -81,8 +89,7 @@ export class Enrollment {
   async #handshake(channel: HandshakeChannel): Promise<string> {
     const member = await greet(channel);
     const own = this.#stored;
-    if (!isSignedBy(own.recoveryKey, member) || isNewer(own, member))
-      throw new Error("it belongs to another cluster, or has a replaced issuer");
+    if (!isCurrentFor(own, member)) throw new Error("it belongs to another cluster, or has a replaced issuer");
     if (member.issuer === own.issuer) {
       await channel.send({ kind: "find-gateway" });
       return (await receiveMessage(channel, ["gateway"], MAX_UNAUTHENTICATED_BYTES)).grpc;
@@ -96,6 +103,10 @@ export class Enrollment {
   }
 }
 
+/** Whether a member has the issuer of an enrollment, or a later one of the same cluster. */
+const isCurrentFor = (own: StoredEnrollment, member: Message<"member">): boolean =>
+  isSignedBy(own.recoveryKey, member) && !isNewer(own, member);
+
 async function greet(channel: HandshakeChannel): Promise<Message<"member">> {
   await channel.send({ kind: "applicant" });
   const member = await receiveMessage(channel, ["member"], MAX_UNAUTHENTICATED_BYTES);
@@ -105,14 +116,19 @@ async function greet(channel: HandshakeChannel): Promise<Message<"member">> {
 }
 
 async function certificateFor(
-  asked: Message<"join-restricted" | "recertify">,
+  asked: Message<"join-restricted" | "join-pod" | "recertify">,
   channel: HandshakeChannel,
 ): Promise<Message<"enrolled">> {
   await channel.send(asked);
-  const answer = await receiveMessage(channel, ["refused", "enrolled"], MAX_FILE_BYTES).catch((cause: unknown) => {
-    throw new Error(`it closed the connection; it may be starting, or have a version older than ${RELEASE}`, { cause });
-  });
+  const answer = await receiveMessage(channel, ["refused", "deferred", "enrolled"], MAX_FILE_BYTES).catch(
+    (cause: unknown) => {
+      throw new Error(`it closed the connection; it may be starting, or have a version older than ${RELEASE}`, {
+        cause,
+      });
+    },
+  );
   if (answer.kind === "refused") throw new AdmissionError(`${channel.address}: ${safeText(answer.reason)}`);
+  if (answer.kind === "deferred") throw new Error(safeText(answer.reason));
   return answer;
 }
 
@@ -147,12 +163,47 @@ export async function obtainEnrollment(
   name: string,
   log: Log,
 ): Promise<Enrollment> {
-  if (!existsSync(enrollmentFile(config.dataDir))) await enroll(config, identity, name, log);
+  if (config.restricted?.pod) await enrollAsPod(config, config.restricted.pod, identity, name, log);
+  else if (!existsSync(enrollmentFile(config.dataDir))) await enroll(config, identity, name, log);
   const enrollment = new Enrollment(config.dataDir, identity);
   checkGranted(config.sources, enrollment.node.sources);
   if (enrollment.node.name === name) return enrollment;
   const problem = `this restricted node was enrolled as ${enrollment.node.name}, and cannot be renamed to ${name}`;
   throw new ConfigError("refused", `${problem}; pass --name ${enrollment.node.name}, or retire it and enroll it again`);
+}
+
+/** Does nothing if the pod has a certificate for its identity and all its sources. */
+async function enrollAsPod(
+  config: NodeConfig,
+  pod: PodCredentials,
+  identity: Identity,
+  name: string,
+  log: Log,
+): Promise<void> {
+  const [path, offered] = [enrollmentFile(config.dataDir), config.sources.map((source) => source.name)];
+  const granted = orElse(() => new Enrollment(config.dataDir, identity).node.sources, undefined);
+  if (granted !== undefined && offered.every((source) => granted.includes(source))) return;
+  const previous = orElse(() => JSON.parse(readSecret(path)) as StoredEnrollment, undefined);
+  const { key, publicKey } = newUserKey();
+  // An unreadable file is reported at once.
+  readTokenFile(pod.tokenFile);
+  const handshake = async (channel: HandshakeChannel): Promise<StoredEnrollment> => {
+    const member = await greet(channel);
+    const { issuer, number } = member;
+    // The fingerprint may be that of an issuer which has since been replaced, because its key was stolen.
+    if (previous ? !isCurrentFor(previous, member) : fingerprintOf(issuer) !== pod.fingerprint) {
+      const problem = previous
+        ? `has a replaced issuer, or belongs to another cluster than ${config.dataDir}`
+        : "does not match --issuer-fingerprint, which changes with each new issuer";
+      throw new AdmissionError(`the node at ${channel.address} ${problem}; the token was not sent`);
+    }
+    // The kubelet replaces the token before it expires.
+    const token = readTokenFile(pod.tokenFile);
+    const asked = { kind: "join-pod", token, name, publicKey, offered: offered.join() } as const;
+    const { certificate, recoveryKey, hasPredecessor } = await certificateFor(asked, channel);
+    return { certificate, key, issuer, number, recoveryKey, hasPredecessor };
+  };
+  save(path, await redeemAtSeeds(config, log, (seed) => request(seed, handshake, identity)));
 }
 
 async function enroll(config: NodeConfig, identity: Identity, name: string, log: Log): Promise<void> {

@@ -84,7 +84,11 @@ export async function openUplinks(
           if (call.pseudonymKey !== "") enrollment.pseudonymKey = call.pseudonymKey;
           return answerCall(node, call, reply);
         },
-        onRemoved: (reason) => onUnusable(new ConfigError("refused", reason)),
+        // A retired pod enrolls again when it restarts, if Kubernetes still accepts its token.
+        onRemoved: (reason) =>
+          config.restricted?.pod
+            ? retire({ by: "a new issuer", atMs: Date.now() })
+            : onUnusable(new ConfigError("refused", reason)),
       });
       await Promise.race([links.accepted, sleep(FIRST_LINK_MS, undefined, { ref: false })]);
     },
