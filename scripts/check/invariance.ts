@@ -21,6 +21,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --seed S         seed for the records, their storage and the commands (default 1)
   --build DIR      test the nodes of another built checkout
   --previous DIR   compare with this built checkout (default: $LOGMR_PREVIOUS_RELEASE)
+  --restricted     make the second node a restricted one
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
   --stages A,…     compare only at these of ${STAGES.join(", ")}
@@ -37,6 +38,7 @@ const values = readFlags(HELP, {
   seed: { type: "string", default: "1" },
   build: { type: "string" },
   previous: { type: "string" },
+  restricted: { type: "boolean", default: false },
   shrink: { type: "string", default: "1" },
   only: { type: "string" },
   stages: { type: "string", default: STAGES.join() },
@@ -71,6 +73,7 @@ function report({ failure, simplifications }: Shrunk, endSeconds: number): void 
     // Unless shrinking has shown otherwise, the failure may need what the other checks have cached.
     ...(subject.checks.length === 1 ? [`--check ${check.number}`] : []),
     ...(names === "" ? [] : [`--simplify ${names}`]),
+    ...(values.restricted ? ["--restricted"] : []),
     ...(values.build === undefined ? [] : [`--build ${shellWord(values.build)}`]),
   ];
   console.log(`  ${subject.records.length} records: ${JSON.stringify(subject.storage)}`);
@@ -90,7 +93,14 @@ const isCompared = ({ verdict }: Comparison): boolean => verdict !== "skipped";
 installDuckDb();
 const duckDb = await DuckDb.open();
 const previous = values.previous ?? process.env.LOGMR_PREVIOUS_RELEASE;
-const options = { oracle: new Oracle(duckDb), stages, build: values.build, previous, saveIn: values.keep };
+const options = {
+  oracle: new Oracle(duckDb),
+  stages,
+  build: values.build,
+  previous,
+  saveIn: values.keep,
+  isRestricted: values.restricted,
+};
 const hasJournal = missingJournalTools() === "";
 if (!hasJournal) console.log(`Scenarios with a journal${missingJournalTools()}`);
 const all: Comparison[] = [];

@@ -5,7 +5,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "../base/message-of.js";
-import type { Member, View } from "../cluster/member.js";
+import { isFull, type Member, type View } from "../cluster/member.js";
 import type { Feed, FeedBatch, FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
 import { isOutdated, TOO_OLD } from "../job/releases.js";
 import { firstHolders } from "../planner/ask-holders.js";
@@ -49,6 +49,8 @@ interface WantedFeed extends Pick<Feed, "id" | "source" | "node"> {
 interface RunningFeed {
   wanted: WantedFeed;
   readonly stop: AbortController;
+  /** The number that were forwarded. */
+  batches: number;
   state: "connecting" | "following" | { readonly problem: string };
 }
 
@@ -93,7 +95,7 @@ export class ClusterTail {
     for (const [id, feed] of wanted) {
       const running = this.#feeds.get(id);
       if (running !== undefined) running.wanted = feed;
-      else void this.#follow({ wanted: feed, stop: new AbortController(), state: "connecting" });
+      else void this.#follow({ wanted: feed, stop: new AbortController(), batches: 0, state: "connecting" });
     }
   }
 
@@ -151,12 +153,15 @@ export class ClusterTail {
         failed.clear();
         continue;
       }
+      const { batches } = feed;
       try {
         await this.#forward(feed, holder);
       } catch (error) {
         problem = messageOf(error);
       }
-      failed.add(holder.id);
+      // Only a gateway may have failed, so a restricted node is tried again before it is reported.
+      if (!isFull(holder) && problem === NO_RESPONSE && feed.batches > batches) await setTimeout(MIN_RETRY_MS);
+      else failed.add(holder.id);
     }
   }
 
@@ -187,6 +192,7 @@ export class ClusterTail {
       if (isAtStart && this.#listed !== undefined && cursors.of(id) === undefined) return;
       const batch = { ...read, feed: id };
       cursors.apply(batch);
+      feed.batches += 1;
       // At the start, the list follows the starting positions. Later, it announces a feed before its batches.
       const isNew = feed.state !== "following";
       feed.state = "following";

@@ -49,6 +49,7 @@ export const STEPS: readonly Step[] = [
   step("small-jobs", "bench-cluster --only small --runs 3"),
   step("idle", "bench-idle --settle 125 --seconds 60 --freezes 3"),
   step("metrics", "bench-metrics"),
+  step("links", "bench-links"),
   step("neighbor", "bench-neighbor", "root"),
   ...["groups", "shuffle", "cores", "repeat", "private", "shared", "surge"].map((only) =>
     step(`scale-${only}`, `${SCALE} --only ${only}`),

@@ -5,8 +5,10 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { withNode } from "../../../src/client/remote/connect.js";
+import { localNode } from "../../../src/client/remote/default-node.js";
 import { segmentsIn } from "../../support/clusters/keep-cluster.js";
 import type { NodeProcess, Processes } from "../../support/node-process.js";
+import { runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { freeListeners, nodeFile } from "../../support/spawn-node.js";
 import type { LogRecord, Storage } from "./scenario.js";
@@ -43,8 +45,13 @@ export class NodePair {
     this.peer = peer;
   }
 
-  /** `build` is a built checkout, by default this one. */
-  static async start(processes: Processes, sources: readonly Source[], build: string | undefined): Promise<NodePair> {
+  /** `build` is a built checkout, by default this one. With a restricted owner, every client uses the peer. */
+  static async start(
+    processes: Processes,
+    sources: readonly Source[],
+    build: string | undefined,
+    isRestricted = false,
+  ): Promise<NodePair> {
     const created = (name: string): string => {
       mkdirSync(join(processes.directory, name), { recursive: true });
       return join(processes.directory, name);
@@ -64,20 +71,40 @@ export class NodePair {
           "--keep-min-free",
           "0",
         ],
-        ...["--data-dir", join(processes.directory, name), "--keep-in", created("kept")],
+        ...[
+          "--data-dir",
+          join(processes.directory, name),
+          "--keep-in",
+          isRestricted && name === "owner" ? "cluster" : created("kept"),
+        ],
         ...sources.flatMap((source) => (source.storage.isKept ? ["--keep", `${source.name}=3650d`] : [])),
       ]);
     const offer = (name: string, input: string, zone: string): readonly string[] => [
       ...["--logs", `${name}=${input}`],
       ...(zone === "UTC" ? [] : ["--log-tz", `${name}=${zone}`]),
     ];
-    const owner = await start(
-      "owner",
-      sources.flatMap(({ name, input, storage }) => offer(name, input, storage.zone)),
-    );
+    const own = sources.flatMap(({ name, input, storage }) => offer(name, input, storage.zone));
     const empty = sources.flatMap(({ name, storage }) =>
       offer(name, created(`empty-${name}`), storage.sharesZone ? storage.zone : "Europe/Berlin"),
     );
+    if (isRestricted) {
+      const full = await start("peer", ["--new-cluster", ...empty]);
+      const dataDir = join(processes.directory, "peer");
+      const { stdout: token } = await runClient([
+        "cluster",
+        "token",
+        "--restricted",
+        "--sources",
+        sources.map(({ name }) => name).join(),
+        "--data-dir",
+        dataDir,
+      ]);
+      const restricted = await start("owner", ["--join", full.listen, "--token", token.trim(), ...own]);
+      const grpc = localNode(dataDir);
+      await untilState({ ...full, grpc }, restricted, "alive");
+      return new NodePair(processes.directory, { ...restricted, grpc }, { ...full, grpc });
+    }
+    const owner = await start("owner", own);
     const peer = await start("peer", ["--join", owner.listen, ...empty]);
     await Promise.all([untilState(owner, peer, "alive"), untilState(peer, owner, "alive")]);
     return new NodePair(processes.directory, owner, peer);

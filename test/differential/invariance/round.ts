@@ -54,6 +54,8 @@ export interface RoundOptions {
   readonly build?: string | undefined;
   /** The built checkout of the previous release, with which the local stage is compared. */
   readonly previous?: string | undefined;
+  /** Whether the node that has the logs is restricted. */
+  readonly isRestricted?: boolean;
   /** The stages at which checks run. The logs and the nodes go through the earlier ones regardless. */
   readonly stages: readonly Stage[];
   /** A directory that receives a copy of the logs of the local stage. */
@@ -209,7 +211,7 @@ async function runStage(
 async function runOnNodes(
   cases: readonly Case[],
   forRules: boolean,
-  { oracle, build, stages }: RoundOptions,
+  { oracle, build, stages, isRestricted }: RoundOptions,
 ): Promise<RoundResult> {
   const isRun = (check: Check): boolean => runsOnNodes(check) && (check.command === "rule") === forRules;
   const subjects = cases.filter(({ checks }) => checks.some(isRun));
@@ -228,7 +230,7 @@ async function runOnNodes(
     });
     for (const { log } of served) log.write(0);
     const sources = served.map(({ name, log, subject }) => ({ name, input: log.input, storage: subject.storage }));
-    const nodes = await NodePair.start(processes, sources, build);
+    const nodes = await NodePair.start(processes, sources, build, isRestricted);
     const comparisons: Comparison[] = [];
     for (const stage of passed) {
       await enter(stage, served, nodes);

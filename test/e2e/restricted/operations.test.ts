@@ -19,11 +19,12 @@ function log(file = "app.log"): void {
   cluster.append("edge", `app/${file}`, `${written.at(-1)}\n`);
 }
 
+/** Omits the gaps of the dead gateways. */
 const linesOf = (ndjson: string): string[] =>
   ndjson
     .split("\n")
     .slice(0, -1)
-    .map((line) => JSON.parse(line).raw);
+    .flatMap((line) => JSON.parse(line).raw ?? (line.includes("edge") ? line : []));
 
 async function search(node = cluster.entry) {
   const { code, stdout, stderr } = await cluster.run(["search", "node:edge", "app:", "--output", "ndjson"], node);
@@ -115,6 +116,7 @@ test("While it is cut off, it restarts and keeps its logs, and then it links wit
   await cluster.start("edge");
   await until(() => segmentsIn("edge", "kept").some((name) => !before.includes(name)), cluster.nodes.edge.log);
   rmSync(cluster.path("logs", "edge", "app", "short-lived.log"));
+  cluster.dropSeed("d");
   await cluster.start("d");
   await untilAllFound();
 });

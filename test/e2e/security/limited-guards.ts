@@ -247,6 +247,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Dashboards/ListDashboards": [[{}, /for-shop/]],
   "/logmr.v1.Dashboards/DeleteDashboard": [[{ name: "ledger" }, NO_ITEM]],
   ...forbidden("Alerts", ["DeleteReceiver"]),
+  ...forbidden("Link", ["Attach", "Reply", "Segments", "Relay"]),
   ...forbidden("Tail", ["FollowFeed"]),
   ...forbidden("Cluster", ["RetireMember", "Revoke", "ClearCache", "Forget"]),
   ...forbidden("Exchange", ["Who", "Pull", "PullMany", "Replicate", "FetchRecord", "Describe", "Ask", "Carry"]),

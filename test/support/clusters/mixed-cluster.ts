@@ -2,6 +2,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 import { freePort, type NodeProcess, Processes, runClient } from "../node-process.js";
 import { eventually } from "../polling.js";
 
@@ -11,6 +12,10 @@ export class MixedCluster {
   readonly #flags: Record<string, readonly string[]> = {};
   /** The full node through which commands run and nodes join. */
   entry = "";
+
+  get #seed(): string {
+    return this.nodes[this.entry]?.listen ?? "";
+  }
 
   path(...parts: string[]): string {
     return join(this.processes.directory, ...parts);
@@ -34,9 +39,7 @@ export class MixedCluster {
 
   /** The first node creates the cluster. */
   async addFull(name: string, sources: readonly string[], flags: readonly string[] = [], variables = {}) {
-    const joining = this.entry
-      ? ["--join", this.nodes[this.entry].listen, "--token", await this.token()]
-      : ["--new-cluster"];
+    const joining = this.entry ? ["--join", this.#seed, "--token", await this.token()] : ["--new-cluster"];
     const ports = [
       "--listen",
       `127.0.0.1:${await freePort()}`,
@@ -51,15 +54,10 @@ export class MixedCluster {
 
   async addRestricted(name: string, sources: readonly string[], flags: readonly string[] = [], variables = {}) {
     const token = await this.token("--restricted", "--sources", sources.join());
-    return await this.#add(
-      name,
-      sources,
-      ["--join", this.nodes[this.entry].listen, "--token", token, ...flags],
-      variables,
-    );
+    return await this.#add(name, sources, ["--join", this.#seed, "--token", token, ...flags], variables);
   }
 
-  #add(name: string, sources: readonly string[], flags: readonly string[], variables) {
+  #add(name: string, sources: readonly string[], flags: readonly string[], variables: NodeJS.ProcessEnv) {
     for (const source of sources) mkdirSync(this.path("logs", name, source), { recursive: true });
     const logs = sources.flatMap((source) => ["--logs", `${source}=${this.path("logs", name, source)}`]);
     this.#flags[name] = [...flags, ...logs, "--name", name, "--data-dir", this.path(name), "--threads", "1"];
@@ -67,19 +65,28 @@ export class MixedCluster {
   }
 
   async start(name: string, variables = {}): Promise<NodeProcess> {
-    this.nodes[name] = await this.processes.nodeWith(this.#flags[name], variables);
+    this.nodes[name] = await this.processes.nodeWith(this.#flags[name] ?? [], variables);
     return this.nodes[name];
   }
 
-  stop(name: string, signal: NodeJS.Signals): Promise<number | null> {
-    this.nodes[name].process.kill(signal);
-    return this.nodes[name].ended;
+  /** A full node whose seed is gone would wait for it after a restart. */
+  dropSeed(name: string): void {
+    const flags = this.#flags[name] ?? [];
+    this.#flags[name] = flags.slice(flags.indexOf("--listen"));
+  }
+
+  async stop(name: string, signal: NodeJS.Signals) {
+    this.nodes[name]?.process.kill(signal);
+    return await this.nodes[name]?.ended;
   }
 
   /** Waits until the members, by name, pass the test. */
-  members(test = (all) => Object.keys(this.nodes).every((name) => all[name]?.state === "alive"), node = this.entry) {
+  members(
+    test = (all: Record<string, ListedMember>) => Object.keys(this.nodes).every((name) => all[name]?.state === "alive"),
+    node = this.entry,
+  ) {
     return eventually(async () => {
-      const listed = JSON.parse((await this.run(["members", "--output", "json"], node)).stdout || "[]");
+      const listed: ListedMember[] = JSON.parse((await this.run(["members", "--output", "json"], node)).stdout || "[]");
       const seen = Object.fromEntries(listed.map((member) => [member.name, member]));
       return { found: test(seen) ? seen : undefined, seen };
     });

@@ -19,6 +19,9 @@ import { identityAt } from "../../../../src/node/adapters/grpc/peers/node-identi
 import { type GrpcServer, openGrpcServer } from "../../../../src/node/adapters/grpc/services/server.js";
 import { openStatusServer, type StatusServer } from "../../../../src/node/adapters/http/status-server.js";
 import { NodeMetrics } from "../../../../src/node/adapters/metrics/node-metrics.js";
+import { Gateway } from "../../../../src/node/links/gateway/gateway.js";
+import { linkService } from "../../../../src/node/links/gateway/link-service.js";
+import { SegmentService } from "../../../../src/node/links/gateway/segment-service.js";
 import type { Trust } from "../../../../src/node/security/trust.js";
 import { channelSecurity } from "../../../../src/transport/grpc/secure-channel.js";
 import { memberAt, refuseAll } from "../../../support/exchange-pair.js";
@@ -68,7 +71,9 @@ beforeAll(async () => {
   trust = await trustOf(file, "server");
   const exchange = new GrpcExchange(trust);
   exchange.start({ ...refuseAll, onWho: () => ({ id: nodeId("server"), cluster: "c" }) });
-  grpc = await openGrpcServer("127.0.0.1:0", exchange.server, trust);
+  const gateway = new Gateway(console);
+  const links = (gate) => linkService(gateway, new SegmentService(gateway), gate);
+  grpc = await openGrpcServer("127.0.0.1:0", exchange.server, trust, undefined, undefined, links);
   http = await openStatusServer("127.0.0.1:0", trust);
   answerWith(grpc, {
     submit: (_key, { submitter }, done, terms) => {

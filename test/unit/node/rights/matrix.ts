@@ -1,7 +1,7 @@
 import type { Role } from "../../../../src/credentials/certificates.js";
 
 /** The callers that may use each method. All others are denied. */
-type Who = "local" | "node" | Role;
+type Who = "local" | "node" | "restricted" | Role;
 
 export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/healthz": ["local", "node", "metrics", "read", "submit", "admin"],
@@ -49,6 +49,10 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Exchange/Describe": ["local", "node"],
   "/logmr.v1.Exchange/Carry": ["local", "node"],
   "/logmr.v1.Exchange/Ask": ["local", "node"],
+  "/logmr.v1.Link/Attach": ["local", "restricted"],
+  "/logmr.v1.Link/Reply": ["local", "restricted"],
+  "/logmr.v1.Link/Segments": ["local", "restricted"],
+  "/logmr.v1.Link/Relay": ["local", "node"],
   "/logmr.v1.Admin/CreateToken": ["local"],
   "/logmr.v1.Admin/FirstSeen": ["local"],
   "/logmr.v1.Admin/Renew": ["local"],

@@ -11,6 +11,7 @@ import { ClusterService } from "../../../../src/generated/logmr/v1/cluster.js";
 import { DashboardsService } from "../../../../src/generated/logmr/v1/dashboards.js";
 import { ExchangeService } from "../../../../src/generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../src/generated/logmr/v1/jobs.js";
+import { LinkService } from "../../../../src/generated/logmr/v1/link.js";
 import { TailService } from "../../../../src/generated/logmr/v1/tail.js";
 import { addReflection } from "../../../../src/node/adapters/grpc/services/reflection.js";
 import { type Caller, permitFor, RIGHTS } from "../../../../src/node/security/rights.js";
@@ -23,6 +24,7 @@ const person = (...roles: readonly Role[]): Caller => ({
 const CALLERS = {
   local: { kind: "local" },
   node: { kind: "node", cluster, id: nodeId("a") },
+  restricted: { kind: "restricted", cluster, id: nodeId("b"), name: "b", sources: ["web"] },
   metrics: person("metrics"),
   read: person("read"),
   submit: person("submit"),
@@ -37,6 +39,7 @@ const SERVICES = [
   DashboardsService,
   ExchangeService,
   JobsService,
+  LinkService,
   TailService,
   healthService,
 ];
