@@ -127,7 +127,7 @@ await run("bench-links", async () => {
       cluster.append(name, "web/access.log", LINE);
       await cluster.addFull(name, ["web"]);
     }
-    const { a: seed } = await cluster.members();
+    const seed = (await cluster.members())?.a;
     assert(seed !== undefined, "the first node is a member");
     await measure(cluster, "no restricted node", searches, seconds);
     while (mocks.length < nodes) mocks.push(await startMock(cluster, `edge-${mocks.length}`, seed));

@@ -21,7 +21,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --seed S         seed for the records, their storage and the commands (default 1)
   --build DIR      test the nodes of another built checkout
   --previous DIR   compare with this built checkout (default: $LOGMR_PREVIOUS_RELEASE)
-  --restricted     make the second node a restricted one
+  --restricted     put the logs on a restricted node
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
   --stages A,…     compare only at these of ${STAGES.join(", ")}

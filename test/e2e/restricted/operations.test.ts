@@ -160,7 +160,7 @@ test("Without its own copies, it reads its segments through a gateway", async ()
   await cluster.start("edge");
   await untilAllFound();
   expect(new Set(segmentsIn("bucket").map((name) => name.split("/")[1]))).toEqual(
-    new Set([`edge@${cluster.nodes.edge.id}`]),
+    new Set([`edge%40${cluster.nodes.edge.id}`]),
   );
 });
 
