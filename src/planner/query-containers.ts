@@ -6,11 +6,12 @@ import type { Expression } from "../engine/plan.js";
 import { containerIdOf, containerOf, NAME_COLUMNS } from "../job/containers.js";
 import { hasFeature } from "../job/features.js";
 import { type Note, noteOf } from "../job/note.js";
-import { LABEL_PREFIX } from "../job/pods.js";
+import { LABEL_PREFIX, podValue } from "../job/pods.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { hasWrapper, isPodColumn, pathColumnOf, podField } from "../sources/model/pod-columns.js";
 import { queriesOf } from "./computed-fields.js";
 import type { QueryState } from "./query-state.js";
+import { nextSearch } from "./unknown-columns.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf" | "lacking">;
 
@@ -43,11 +44,19 @@ function namedColumns(state: State): readonly string[] {
 const isKeyIn = (formats: readonly string[], name: string): boolean =>
   fieldsOfFormats(formats).some((field) => field.name.toLowerCase() === name.toLowerCase());
 
+/** Whether the logs must first be searched for a field of this name, which their samples may have missed. */
+function mayBeOwnField(state: QueryState, name: string): boolean {
+  const isAmbiguous = isLabel(name)
+    ? state.formats.every((_, file) => podValue(state.traitsOf(file).pod, name) === null)
+    : BARE_NAMES.includes(name);
+  return isAmbiguous && nextSearch(state, name) !== undefined;
+}
+
 /** Adds hidden columns to the `fields` of these `formats`. A log's own key of such a name stays as it is. */
 export function withContainerColumns(
   fields: readonly FieldName[],
   formats: readonly string[],
-  state: State,
+  state: QueryState,
 ): readonly FieldName[] {
   const names = namedColumns(state);
   if (names.length === 0) return fields;
@@ -59,6 +68,7 @@ export function withContainerColumns(
   for (const name of names) {
     const applies = hasContainers || name in NAME_COLUMNS || (hasLinks && name.startsWith("_"));
     if (!applies || isKeyIn(formats, name)) continue;
+    if (!columns.has(name) && mayBeOwnField(state, name)) continue;
     const column = COLUMNS.get(name) ?? name;
     const fromPath = hasLinks && !(name in NAME_COLUMNS) ? pathColumnOf(column) : undefined;
     const ofPods = columns.get(name)?.definition ?? fromPath;

@@ -5,6 +5,7 @@ import { columnNamesOf } from "../engine/front/sql.js";
 import { containerIdOf, containerOf } from "../job/containers.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type FilePod, LABEL_PREFIX, parsePodPath, podValue } from "../job/pods.js";
+import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { podField, type QueryPods } from "../sources/model/pod-columns.js";
 import { queriesOf } from "./computed-fields.js";
 import type { QueryParameters, QueryState } from "./query-state.js";
@@ -66,7 +67,9 @@ export function podNotes(state: State): readonly Note[] {
   const pods = [...byKey.values()].filter((pod) => pod !== "unknown");
   if (pods.some((pod) => containerOf(pod)?.name === "")) return [];
   const noun = pods.some(containerOf) ? "containers" : "pods";
+  const keys = noun === "pods" ? [] : fieldsOfFormats(state.formats).map(({ name }) => name.toLowerCase());
   return labelColumns
+    .filter((column) => !keys.includes(column.toLowerCase()))
     .filter((column) => pods.every((pod) => podValue(pod, column) === null))
     .map((column) => {
       const name = column.slice(LABEL_PREFIX.length);

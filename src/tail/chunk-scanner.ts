@@ -16,6 +16,7 @@ import {
 import { QueryError } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
 import { ThreadAccumulator } from "../executor/scanning.js";
+import { containerOf } from "../job/containers.js";
 import { segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
 import { queryErrorOf } from "../job/query-error-details.js";
@@ -138,8 +139,10 @@ export class ChunkScanner {
         const stage = compileStage(state);
         if (stage.plan.part === undefined) {
           const mayGainNames = state.traitsOf(0).hasUnlistedKeys || mayHaveEmbeddedFields(state, null);
-          // A probe without a match may have been for a column of a computed field.
-          const hasAllInputs = state.results.size === 0 || fieldSetsOf(this.#requested).length === 0;
+          // A probe without a match may have been for a column of a computed field, or for a key named like a container's column.
+          const hasAllInputs =
+            state.results.size === 0 ||
+            (fieldSetsOf(this.#requested).length === 0 && containerOf(chunk.pod) === undefined);
           const hasAllNames =
             hasAllInputs && compiler.unknownNames.length === 0 && this.#columns.every((name) => present.has(name));
           if (hasAllNames || !mayGainNames) this.#plan = stage.plan;

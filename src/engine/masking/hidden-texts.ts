@@ -10,11 +10,12 @@ export interface HiddenText {
   encode(masked: Buffer): Buffer;
 }
 
-const NEWLINE = 0x0a;
 const STAR = 0x2a;
-/** The number of lines at each end of a text that show its wrapper. */
-const EXAMINED_LINES = 2;
-const MAX_HEADER_BYTES = 64;
+const CONTAINER_LINES = 1;
+const JOURNAL_ENTRIES = 2;
+/** A field that an entry has several times is an array of strings and of arrays of bytes. */
+const ARRAY_FIELD = /"([A-Z\d_]+)" ?: ?(?=\[)/g;
+const ARRAY_PART = /\[ ?\d[\d, ]*\]|"[^"\\]*(?:\\.[^"\\]*)*"|null|[[, ]/gy;
 const CRI_HEADER = /^\d{4}-\S+ (stdout|stderr) ([PF]) /;
 const DOCKER_START = '{"log":"';
 const DOCKER_END = '","stream":"';
@@ -61,42 +62,36 @@ function splitLinesIn(log: Buffer): HiddenText[] {
   }));
 }
 
+function byteArrayOf(field: string, array: string, start: number): HiddenText {
+  // With its name in front, a field such as PASSWORD is recognized.
+  const name = Buffer.from(`${field} = `);
+  const bytes = Buffer.from(array.slice(1, -1).split(",").map(Number));
+  const encode = (text: Buffer): Buffer => {
+    // A number of one digit has no room for an asterisk, and a pseudonym may need more digits than the address.
+    const masked = bytes.map((byte, at) => (byte < 10 ? byte : (text[name.length + at] ?? STAR)));
+    const fitting =
+      masked.join().length + 2 <= array.length ? masked : masked.map((byte, at) => (byte === bytes[at] ? byte : STAR));
+    return Buffer.from(bytes.equals(masked) ? array : `[${fitting.join()}]`.padEnd(array.length));
+  };
+  return { ranges: [{ start, end: start + array.length }], text: Buffer.concat([name, bytes]), encode };
+}
+
 function byteArraysIn(log: Buffer): HiddenText[] {
-  return Array.from(log.toString("latin1").matchAll(/("[A-Z\d_]+" ?: ?)(\[ ?\d[\d, ]*\])/g), (found) => {
-    const [, key = "", array = ""] = found;
-    const start = found.index + key.length;
-    // With its name in front, a field such as PASSWORD is recognized.
-    const name = Buffer.from(`${key.split('"')[1]} = `);
-    const bytes = Buffer.from(array.slice(1, -1).split(",").map(Number));
-    const encode = (text: Buffer): Buffer => {
-      // A number of one digit has no room for an asterisk, and a pseudonym may need more digits than the address.
-      const masked = bytes.map((byte, at) => (byte < 10 ? byte : (text[name.length + at] ?? STAR)));
-      const fitting =
-        masked.join().length + 2 <= array.length
-          ? masked
-          : masked.map((byte, at) => (byte === bytes[at] ? byte : STAR));
-      return Buffer.from(bytes.equals(masked) ? array : `[${fitting.join()}]`.padEnd(array.length));
-    };
-    return { ranges: [{ start, end: start + array.length }], text: Buffer.concat([name, bytes]), encode };
-  });
-}
-
-function outerLinesOf(log: Buffer): Buffer[] {
-  const lines: Buffer[] = [];
-  for (let count = 0, start = 0, end = log.length; count < EXAMINED_LINES && start < end; count += 1) {
-    // Expired parts of a kept log read as newlines.
-    while (log[start] === NEWLINE) start += 1;
-    while (log[end - 1] === NEWLINE) end -= 1;
-    const [next, last] = [log.indexOf(NEWLINE, start) + 1 || end, log.lastIndexOf(NEWLINE, end - 1) + 1];
-    lines.push(log.subarray(start, next), log.subarray(last, end));
-    [start, end] = [next, last];
+  const arrays: HiddenText[] = [];
+  let offset = 0;
+  for (const line of log.toString("latin1").split("\n")) {
+    for (const key of line.includes('"__REALTIME_TIMESTAMP"') ? line.matchAll(ARRAY_FIELD) : []) {
+      const start = key.index + key[0].length;
+      for (const { 0: part, index } of line.slice(start).matchAll(ARRAY_PART))
+        if (part.endsWith("]")) arrays.push(byteArrayOf(key[1] ?? "", part, offset + start + index));
+    }
+    offset += line.length + 1;
   }
-  return lines;
+  return arrays;
 }
 
-export function hiddenTextsIn(log: Buffer): readonly HiddenText[] {
-  const lines = outerLinesOf(log);
-  const headers = lines.map((line) => line.toString("latin1", 0, MAX_HEADER_BYTES));
-  if (headers.some((header) => header.startsWith(DOCKER_START) || CRI_HEADER.test(header))) return splitLinesIn(log);
-  return lines.some((line) => line.includes('"__REALTIME_TIMESTAMP"')) ? byteArraysIn(log) : [];
-}
+/** `wrappers` is the result of the kernel `findWrappers`. */
+export const hiddenTextsIn = (log: Buffer, wrappers: number): readonly HiddenText[] => [
+  ...(wrappers & JOURNAL_ENTRIES ? byteArraysIn(log) : []),
+  ...(wrappers & CONTAINER_LINES ? splitLinesIn(log) : []),
+];

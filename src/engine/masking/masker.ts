@@ -18,8 +18,11 @@ class Masker {
   readonly #settings = new Map<string, readonly Address[]>();
   #region: Region | undefined;
 
-  /** Returns the masked text, which is valid until the next call, and a bit for each kind that was found. */
-  run(text: Uint8Array, mask: ScanMask): { readonly masked: Buffer; readonly found: number } {
+  /** Returns the masked text, which is valid until the next call, and a bit for each kind and each wrapper that was found. */
+  run(
+    text: Uint8Array,
+    mask: ScanMask,
+  ): { readonly masked: Buffer; readonly found: number; readonly wrappers: number } {
     const { memory, call } = this.#kernels;
     const layers = this.#settingsOf(mask);
     const capacity = Math.max(MIN_TEXT_BYTES, text.length) + SLACK_BYTES;
@@ -29,9 +32,10 @@ class Masker {
     // Unlike `set`, `fill` copies into shared memory at full speed from any address.
     if (text.length > 0) masked.fill(text);
     memory.bytes.fill(0, address + text.length, address + text.length + SLACK_BYTES);
+    const wrappers = call.findWrappers(address, text.length);
     let found = 0;
     for (const settings of layers) found |= call.maskText(settings, address, text.length, address + capacity, 1);
-    return { masked, found };
+    return { masked, found, wrappers };
   }
 
   #settingsOf({ layers, key }: ScanMask): readonly Address[] {
@@ -55,8 +59,9 @@ let masker: Masker | undefined;
 /** Masks lines of a log. The result has the same length, and is valid only until this thread masks anything else. */
 export function maskedView(lines: Uint8Array, mask: ScanMask): Buffer {
   masker ??= new Masker();
-  const hidden = hiddenTextsIn(Buffer.from(lines.buffer, lines.byteOffset, lines.length));
-  if (hidden.length === 0) return masker.run(lines, mask).masked;
+  const { masked, wrappers } = masker.run(lines, mask);
+  const hidden = hiddenTextsIn(Buffer.from(lines.buffer, lines.byteOffset, lines.length), wrappers);
+  if (hidden.length === 0) return masked;
   const rest = Buffer.from(lines);
   for (const { start, end } of hidden.flatMap(({ ranges }) => ranges)) rest.fill(" ", start, end);
   rest.fill(masker.run(rest, mask).masked);

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Cache } from "../../base/cache.js";
 import { orElse } from "../../base/or-else.js";
+import { isMaskable } from "../../engine/front/masking.js";
 import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { PodMetadata } from "../../job/pods.js";
 
@@ -66,9 +67,16 @@ function parseConfig(text: string, id: string): PodMetadata | undefined {
   return { workload: service || name, labels, container: { name, project, image: textOf(config?.Image) } };
 }
 
+/** Proxies such as Traefik take their configuration from labels, including the hashes of passwords. */
+const withoutSecret = (name: string, value: string): string =>
+  /(?:basic|digest)_?auth\.|auth\.basic/i.test(name) ||
+  isMaskable(`${name}=${value.slice(0, MAX_LABELS_LENGTH)}`, { layers: ["secrets"] })
+    ? "***"
+    : value;
+
 function labelsOf(all: object): PodMetadata["labels"] {
   const lengthOf = ([name, value]: readonly [string, string]): number => name.length + value.length;
-  const entries = Object.entries(all).map(([name, value]) => [name, textOf(value)] as const);
+  const entries = Object.entries(all).map(([name, value]) => [name, withoutSecret(name, textOf(value))] as const);
   let length = 0;
   const fits = (entry: readonly [string, string]): boolean => {
     length += lengthOf(entry);

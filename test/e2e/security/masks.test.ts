@@ -141,6 +141,26 @@ describe("With --mask", () => {
 
   test("tail", () => expectMaskedTail([write("live.log", twinLog(0, 1)), "--mask", "all"], local, [at("live.log")]));
 
+  test("the console and the MCP server mask the attributes of OTLP", async () => {
+    const attributes = [{ key: "password", value: { stringValue: `${PROBE}x` } }];
+    const logRecords = [{ timeUnixNano: `${END_MS}000000`, attributes }];
+    const batch = { resourceLogs: [{ resource: { attributes }, scopeLogs: [{ logRecords }] }] };
+    const flags = [write("otlp.json", `${JSON.stringify(batch)}\n`), "--mask", "secrets"];
+    const query = { sql: "SELECT *, _raw FROM logs" };
+    const [server, client] = [
+      await startConsole(processes, flags, local),
+      new McpClient({ name: "test", version: "1" }),
+    ];
+    await client.connect(new StdioClientTransport({ command: process.execPath, args: [CLIENT_FILE, "mcp", ...flags] }));
+    const responses = [
+      await (await server.call("query", query)).text(),
+      JSON.stringify(await client.callTool({ name: "query", arguments: query })),
+    ];
+    await Promise.all([server.stop(), client.close()]);
+    for (const response of responses) expect(response).toContain("*".repeat(8));
+    expect(responses.join()).not.toMatch(ORIGINAL);
+  });
+
   test("an unknown kind is a usage error", async () => {
     expect(await output(local, "search", "x", at("a"), "--mask", "mails")).toMatch(/not a kind of mask.*exit 2/s);
   });

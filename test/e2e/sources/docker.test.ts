@@ -181,3 +181,15 @@ test("Many small logs of one format each have their own container", async () => 
   for (const name of names) new DockerContainer(at("small"), name).write(JSON.stringify({ msg: name }));
   expect(await found("", at("small"))).toEqual(names.map((name) => `${name} ${name}`).sort());
 });
+
+test("A log's own field wins even if no sample has it, and labels show no secrets", async () => {
+  const root = at("rare");
+  const container = new DockerContainer(root, "shop-api-1", "api");
+  for (let line = 0; line < 6_000; line += 1)
+    container.write(
+      JSON.stringify({ msg: "ok ".repeat(300), ...(line === 2_061 && { namespace: "billing", label: { x: "y" } }) }),
+    );
+  const labels = '"label.x", "label.backup.url", "label.traefik.http.middlewares.a.basicauth.users"';
+  const rows = await rowsOf("query", `SELECT workload, ${labels} WHERE namespace = 'billing'`, root);
+  expect(rows.map(Object.values)).toEqual([["api", "y", "***", "***"]]);
+});

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { gzipSync } from "node:zlib";
 
-/** In the environment and the command line of every container. */
+/** In the environment and the command line of every container, and in two labels of each service. */
 export const CONTAINER_SECRET = "hunter2-canary";
 
 export class DockerContainer {
@@ -36,6 +36,8 @@ export class DockerContainer {
       "com.docker.compose.project": "shop",
       "com.docker.compose.service": service,
       tier: `${service}-tier`,
+      "backup.url": `postgres://ann:${CONTAINER_SECRET}@db`,
+      "traefik.http.middlewares.a.basicauth.users": `ann:${CONTAINER_SECRET}`,
     };
     const config = {
       Image: `${service ?? "busybox"}:1`,

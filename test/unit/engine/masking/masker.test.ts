@@ -37,6 +37,21 @@ test.each([
   "\x1b[36mpassword\x1b[0m=\x1b[1m«abc»\x1b[0m x",
   "mysql --password «abc» -h db; CREATE USER ann IDENTIFIED BY '«a''b»';",
   "Cookie: «a=1; b=2» sent Bearer «aaaaaaaaaaa1»",
+  "10:15:30,123 password=«a,b» token=«a,b»,user=ann",
+  '{"n":1,"msg":"password=«a,b», retrying"}',
+  "1,login password=«abc»,2",
+  'password:\t«abc» password\t=\t«abc» {"token":\t"«abc»"} password:\tuser:ann',
+  'password= «abc» password= "«a b»" "GET /?password= HTTP/1.1"',
+  'password: «Some(»"«a b»") <a href="/?token=«abc=»">x</a> password=«a"b» x',
+  'Authorization: Digest «username=»"«ann»", «nc=1», «response=»"«abc»" sent',
+  'Authorization: Bearer  "«abc»" Authorization: Basic «YQ==», user=ann',
+  "Authorization: «AWS» «id:abc1» Authorization: Failed for ann {Authorization=[«Basic» «abc»], Accept=[a]}",
+  'Cookie: «a=»"«x»"; «b=1,2; sid=abc» sent',
+  "[('Authorization', '«Basic abc»'), (b'cookie', b'«a=1»')] ['password', 'email']",
+  '{"args":["--password","«abc»","--token","--help"],"flag":"--token","n":1}',
+  '{Name:DB_PASSWORD,Value:«abc»,ValueFrom:nil} <w:Password Type="urn:a/text">«abc»</w:Password>',
+  'REDIS_PASS=«abc» /?u=a&pass=«abc» {"pass":"«abc»"} {"pass":12} pass=2',
+  `saw «ghs_12_eyJ${"A".repeat(30)}.${"B".repeat(30)}.${"C".repeat(30)}».`,
   "redis://:«a@b»@cache ann:«abc»@tcp(db) http://host:8080/a@b",
   `blk_-${CARD} 0.${CARD} a${CARD} 1767225600000`,
   "Failed password for root; invalid token: signature expired; PWD=/home (using password: YES)",
@@ -84,6 +99,9 @@ test("Masked JSON stays valid, whatever its strings contain", () => {
     "password:",
     "cookie: ",
     "%22",
+    "--token",
+    "Authorization: Digest a=",
+    "('token', '",
     "a",
     "u",
     "b@c.de",
@@ -149,6 +167,15 @@ test("A journal's array of bytes is masked", () => {
   const entry = journal([...Buffer.from("\x1b[1mpassword=xyzABC ok")]);
   expect(masked(entry)).toHaveLength(entry.length);
   expect(Buffer.from(JSON.parse(masked(entry)).MESSAGE).toString()).toBe("\x1b[1mpassword=****** ok");
+});
+
+test("Split lines and arrays of bytes are masked among any other lines", () => {
+  const logOf = (value: string): string => {
+    const bytes = [...Buffer.from(`token=${value}`)];
+    const split = [cri, docker].map((wrap) => wrap("pass", true) + wrap(`word=${value}`));
+    return ["", ...split, journal(bytes), journal([bytes, "a", bytes]), ""].join("other\n".repeat(3));
+  };
+  expect(masked(logOf("ABC"))).toBe(logOf("***"));
 });
 
 function longLog(random: RandomStream, separator: string): Buffer {

@@ -2,14 +2,14 @@
 
 import { isDigit, isLetter } from "../ascii";
 import {
-  APOSTROPHE, AT, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange, isAlphanumeric,
-  isBase64, isLower, isNameByte, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, PLUS, QUOTE, SEMICOLON, SLASH, SPACE,
-  splat, STAR, ZERO,
+  AMPERSAND, APOSTROPHE, AT, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange,
+  isAlphanumeric, isBase64, isLower, isNameByte, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
+  QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, UNDERSCORE, ZERO,
 } from "./characters";
 import { delimits, depthAt, endsLine, fill, textEnd, textStart, URL_DEPTH } from "./decoded-text";
 import { classOfWord, LITERAL, MaskSettings, NAMED_KEYS, nextState, ROOT, SCHEME, SECRETS, stateValue } from "./settings";
 import { maskBearerToken, maskPrivateKey, maskUrlPassword } from "./tokens";
-import { closesString, maskNested, maskScalar, quotedEnd, startsPair, unquotedEnd } from "./value-ends";
+import { closesString, maskNested, maskScalar, opensString, quotedEnd, startsPair, unquotedEnd } from "./value-ends";
 
 /** The values in the trie of keys. `secret-words.ts` describes them. `NAMED` is a flag for `key:NAME`. */
 const STRONG: u32 = 1;
@@ -21,6 +21,7 @@ const INDIRECT: u32 = 6;
 const NAMED: u32 = 8;
 
 const MAX_KEY_BYTES: usize = 96;
+const MAX_TAG_BYTES: usize = 256;
 const MAX_SPACES: usize = 32;
 const MIN_VAGUE_BYTES: usize = 16;
 const MAX_PROSE_WORD_BYTES: usize = 14;
@@ -50,7 +51,37 @@ function classOfName(keys: usize, valueKey: usize): u32 {
   let at = valueKey - usize(isQuote(byteAt(valueKey - 1)));
   if (byteAt(at - 1) == SPACE) at--;
   if (byteAt(at - 1) == COMMA) at--;
-  return isQuote(byteAt(at - 1)) ? classOfKey(keys, at - 1) : 0;
+  if (isQuote(byteAt(at - 1))) return classOfKey(keys, at - 1);
+  // The kubelet logs `{Name:DB_PASSWORD,Value:…}`.
+  return hasWord(nameStart(at) - 5, "name") ? classOfKey(keys, at) : 0;
+}
+
+/** Returns the class of the name of an XML element whose attributes end at `end`. */
+function classOfElement(keys: usize, end: usize): u32 {
+  let nameEnd = end;
+  for (let at = end; end - at < MAX_TAG_BYTES && !endsLine(at) && byteAt(at) != GREATER; at--) {
+    if (byteAt(at) == SPACE) nameEnd = at;
+    if (byteAt(at) == LESS) return classOfKey(keys, nameEnd);
+  }
+  return 0;
+}
+
+/** Whether `pass` means a password: in `REDIS_PASS=`, in `&pass=`, or as a key of JSON with a string. */
+function isShortForPassword(keyEnd: usize): bool {
+  if (!hasWord(keyEnd - 4, "pass")) return false;
+  const before = byteAt(keyEnd - 5);
+  if (isQuote(before)) return byteAt(keyEnd + 2 + usize(byteAt(keyEnd + 2) == SPACE)) == before;
+  return before == AMPERSAND || before == QUESTION || (before == UNDERSCORE && isUpper(byteAt(keyEnd - 1)));
+}
+
+function blanksEnd(at: usize): usize {
+  while (byteAt(at) == SPACE || byteAt(at) == TAB) at++;
+  return at;
+}
+
+function lettersEnd(at: usize): usize {
+  while (isLetter(byteAt(at))) at++;
+  return at;
 }
 
 function nameStart(end: usize): usize {
@@ -89,6 +120,24 @@ function isLongWord(start: usize, end: usize): bool {
   return end - start >= MIN_VAGUE_BYTES;
 }
 
+/** Masks a word and a string that is attached to it, as in `Some("abc")`. Returns the end of both. */
+function maskWord(start: usize, end: usize, depth: u32): usize {
+  const isArgument = end == start || byteAt(end - 1) == EQUALS || byteAt(end - 1) == OPEN_PAREN;
+  fill(start, end, STAR);
+  if (!opensString(end)) return end;
+  if (!isArgument && !isAlphanumeric(byteAt(end + 1))) return end;
+  const close = isArgument ? quotedEnd(end) : unquotedEnd(end + 1, depth, 0);
+  const isClosed = byteAt(close) == QUOTE && depthAt(close) == depthAt(end);
+  fill(end + usize(isArgument || isClosed), close, STAR);
+  return close + usize(isClosed);
+}
+
+/** Whether a word that is not a known scheme precedes credentials, as in `Authorization: AWS id:signature`. */
+function isOtherScheme(keyEnd: usize, start: usize, end: usize, depth: u32): bool {
+  if (!hasWord(keyEnd - 13, "authorization") || !isUpper(byteAt(start)) || lettersEnd(start) != end) return false;
+  return byteAt(end) == SPACE && !isProse(end + 1, unquotedEnd(end + 1, depth, 0));
+}
+
 function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separator: usize, start: usize): usize {
   const depth = depthAt(separator);
   const isJson = isQuote(byteAt(keyEnd)) && byteAt(separator) == COLON;
@@ -99,8 +148,10 @@ function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separato
   if (word == LITERAL || end == start) return end;
   // OpenStack logs the digest of a token in its place.
   if (hasWord(start, "{sha") && hasWord(keyEnd - 5, "token")) return start;
-  if (word == SCHEME && byteAt(end) == SPACE) {
-    start = end + 1;
+  const hasScheme = word == SCHEME ? byteAt(end) == SPACE : isOtherScheme(keyEnd, start, end, depth);
+  if (hasScheme) {
+    if (word != SCHEME) fill(start, end, STAR);
+    start = blanksEnd(end);
     end = unquotedEnd(start, depth, context);
   } else if (kind == VAGUE) {
     if (!isLongWord(start, end)) return start;
@@ -110,9 +161,20 @@ function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separato
     const isDirectory = byteAt(start) == SLASH && hasWord(keyEnd - 3, "pwd");
     if (isDirectory || (!isJson && byteAt(separator) != EQUALS && isProse(start, end))) return start;
   }
-  while (kind == COOKIE && (byteAt(end) == SEMICOLON || hasWord(end - 1, "; "))) end = unquotedEnd(end + 1, depth, 0);
-  if (isJson) maskScalar(settings, start, end);
-  else fill(start, end, STAR);
+  if (isJson && !hasScheme && kind != COOKIE) {
+    maskScalar(settings, start, end);
+    return end;
+  }
+  // Schemes such as Digest have a list of parameters (RFC 9110, section 11.4), unlike Base64 with its padding.
+  const isList = hasScheme && startsPair(start) && (byteAt(end - 1) != EQUALS || opensString(end));
+  do {
+    while (kind == COOKIE && (byteAt(end) == SEMICOLON || hasWord(end - 1, "; "))) end = unquotedEnd(end + 1, depth, 0);
+    end = maskWord(start, end, depth);
+    if (kind == COOKIE ? byteAt(end) != SEMICOLON : !isList || byteAt(end) != COMMA) break;
+    start = blanksEnd(end + 1);
+    if (!startsPair(start)) break;
+    end = unquotedEnd(start, depth, 0);
+  } while (true);
   return end;
 }
 
@@ -121,15 +183,20 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
   const sign = byteAt(separator);
   const isKeyQuoted = isQuote(byteAt(keyEnd));
   let start = separator + 1;
-  if (sign == GREATER) return kind == VAGUE || byteAt(nameStart(keyEnd) - 1) == SLASH ? start : maskElement(start);
+  if (sign == GREATER) return kind == VAGUE || (!isKeyQuoted && byteAt(nameStart(keyEnd) - 1) == SLASH) ? start : maskElement(start);
   if (sign == COLON && byteAt(start) == COLON) return start;
-  const isSpaced = byteAt(separator - 1) == SPACE;
+  const isSpaced = byteAt(separator - 1) == SPACE || byteAt(separator - 1) == TAB;
   const isArrow = sign == EQUALS && byteAt(start) == GREATER && (isKeyQuoted || isSpaced || isQuote(byteAt(start + 1)));
   if (isArrow) start++;
   // In `password= user=ann`, the value is empty.
   if (sign != EQUALS || isArrow || isSpaced) {
     const isForm = isKeyQuoted && depthAt(separator) >= URL_DEPTH;
     while (byteAt(start) == SPACE || (isForm && byteAt(start) == PLUS)) start++;
+  }
+  // After other blanks, anything but the next pair is the value. In a URL, a blank ends it.
+  const next = blanksEnd(start);
+  if (next > start && (sign != EQUALS || isSpaced || (kind == STRONG && byteAt(nameStart(keyEnd) - 1) <= SPACE))) {
+    if (!startsPair(next) && !startsPair(next, COLON)) start = next;
   }
   // Python marks bytes and Unicode strings.
   if (hasWord(start, "b'") || hasWord(start, "u'")) start++;
@@ -149,6 +216,8 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
   } else if ((first == OPEN_BRACKET || first == OPEN_BRACE) && kind != VAGUE) {
     if (byteAt(keyEnd) == QUOTE) return maskNested(settings, start, depthAt(keyEnd));
     if (byteAt(start + 1) == QUOTE && !closesString(start + 1)) return maskNested(settings, start, depthAt(start + 1));
+    // Java prints headers as {Authorization=[Basic …]}.
+    if (kind == COOKIE || classOfWord(settings, start + 1, lettersEnd(start + 1)) == SCHEME) return maskNested(settings, start, 1);
     // Go prints headers as map[Authorization:[Basic …]].
     if (isKeyQuoted || byteAt(start + 1) == APOSTROPHE || byteAt(start - 1) == COLON) return maskNested(settings, start, 1);
   }
@@ -157,11 +226,13 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
 
 function maskPair(settings: MaskSettings, separator: usize): usize {
   let keyEnd = separator;
-  while (byteAt(keyEnd - 1) == SPACE && separator - keyEnd < MAX_SPACES) keyEnd--;
+  while ((byteAt(keyEnd - 1) == SPACE || byteAt(keyEnd - 1) == TAB) && separator - keyEnd < MAX_SPACES) keyEnd--;
   if (byteAt(keyEnd - 1) == CLOSE_BRACKET) keyEnd--;
   if (isQuote(byteAt(keyEnd - 1))) keyEnd -= 1 + usize(byteAt(keyEnd - 2) == QUOTE);
   let kind = classOfKey(settings.keys, keyEnd);
   if (kind == 0 && isDigit(byteAt(keyEnd - 1))) kind = u32(classOfKey(settings.keys, keyEnd - 1) == STRONG);
+  if (kind == 0 && byteAt(separator) == GREATER && isQuote(byteAt(keyEnd))) kind = classOfElement(settings.keys, keyEnd);
+  if (kind == VAGUE && isShortForPassword(keyEnd)) kind = WEAK;
   if (kind == INDIRECT) kind = classOfName(settings.keys, keyEnd - 5);
   if (kind == 0 || kind == HARMLESS || kind == INDIRECT) return separator;
   // A path is not a key, as in `/etc/passwd: permission denied`.
@@ -169,15 +240,30 @@ function maskPair(settings: MaskSettings, separator: usize): usize {
   return maskValue(settings, kind, keyEnd, separator);
 }
 
+/** Whether a quote ends an element of a list whose next element is a string, but neither an option nor a key. */
+function precedesString(quote: usize): bool {
+  if (!isQuote(byteAt(quote)) || byteAt(quote + 1) != COMMA) return false;
+  let next = blanksEnd(quote + 2);
+  if (hasWord(next, "b'")) next++;
+  if (byteAt(next) != byteAt(quote) || depthAt(next) != depthAt(quote) || hasWord(next + 1, "--")) return false;
+  return byteAt(quotedEnd(next) + 1) != COLON;
+}
+
 /** Returns where the search continues. */
 function maskCandidate(settings: MaskSettings, at: usize): usize {
   const byte = byteAt(at);
   if (byte == COLON || byte == EQUALS || byte == GREATER) return maskPair(settings, at);
   const before = byteAt(at - 1);
-  if (byte == DASH && byteAt(at - 2) == SPACE && isLetter(byteAt(at + 1))) {
+  if (byte == DASH && (byteAt(at - 2) == SPACE || isQuote(byteAt(at - 2))) && isLetter(byteAt(at + 1))) {
     let end = at;
     while (isNameByte(byteAt(end))) end++;
+    if (isQuote(byteAt(at - 2)) && precedesString(end)) return max(at, maskPair(settings, end + 1));
     return byteAt(end) == SPACE && byteAt(end + 1) != DASH ? max(at, maskPair(settings, end)) : at;
+  }
+  if (byte == APOSTROPHE && precedesString(at)) {
+    // Python prints headers as [('Authorization', 'Basic …')].
+    const name = nameStart(at);
+    if (hasWord(name - 2, "('") || hasWord(name - 3, "(b'")) return maskPair(settings, at + 1);
   }
   if ((settings.kinds & SECRETS) == 0) return at;
   if (byte == AT) maskUrlPassword(at);
@@ -195,7 +281,7 @@ function isOrdinaryPair(keys: usize, separator: usize): bool {
   const first = nextState(keys, ROOT, byteAt(last));
   const second = nextState(keys, first, byteAt(last - 1));
   const matches = stateValue(keys, first) | stateValue(keys, second) | nextState(keys, second, byteAt(last - 2));
-  return matches == 0 && isLetter(byteAt(last)) && byteAt(separator) - COLON <= GREATER - COLON;
+  return matches == 0 && isLetter(byteAt(last)) && byteAt(separator) - COLON <= EQUALS - COLON;
 }
 
 /** The candidates are `:`, `=`, `>`, `@`, an apostrophe, the second of two dashes, and the end of a word like `Bearer`. */

@@ -34,6 +34,13 @@ export function closesString(quote: usize): bool {
   return (next <= SPACE || endsJsonValue(next)) && (countBefore(quote, byteAt(quote), depthAt(quote)) & 1) == 1;
 }
 
+/** Whether a double quote starts a string inside a value, as in `Token token="abc"`. */
+export function opensString(quote: usize): bool {
+  const next = byteAt(quote + 1);
+  if (byteAt(quote) != QUOTE || next <= SPACE || next == COLON || endsJsonValue(next)) return false;
+  return (countBefore(quote, QUOTE, depthAt(quote)) & 1) == 0;
+}
+
 /** Returns the matching quote, or else the end of the enclosing string or of the line. */
 export function quotedEnd(quote: usize): usize {
   const mark = byteAt(quote);
@@ -53,19 +60,38 @@ export function quotedEnd(quote: usize): usize {
   return at;
 }
 
-export function startsPair(start: usize): bool {
+export function startsPair(start: usize, separator: u32 = EQUALS): bool {
   let at = start;
   while (at < start + MAX_NAME_BYTES && (isNameByte(byteAt(at)) || byteAt(at) == DOT)) at++;
-  return at > start && byteAt(at) == EQUALS;
+  return at > start && byteAt(at) == separator;
+}
+
+/** Whether the line may be CSV, and `at` is outside its quotes. The comma in `10:15:30,123 ` does not count. */
+function mayBeInCsv(at: usize): bool {
+  if ((countBefore(at, QUOTE, 0) & 1) == 1) return false;
+  for (let before = at - 1; !endsLine(before); before--) {
+    if (at - before == MAX_LOOKBEHIND_BYTES) return true;
+    if (byteAt(before) == COMMA && (byteAt(before - 3) != COLON || byteAt(before + 4) != SPACE)) return true;
+  }
+  return false;
+}
+
+function precedesItem(comma: usize): bool {
+  return byteAt(comma + 1) <= SPACE || isQuote(byteAt(comma + 1)) || startsPair(comma + 1) || startsPair(comma + 1, COLON);
 }
 
 /** `depth` is that of the separator, and `before` is the character before the key. */
 export function unquotedEnd(start: usize, depth: u32, before: u32): usize {
   let at = start;
+  let hasComma = false;
   for (; !endsWord(at, depth); at++) {
     const byte = byteAt(at);
     if (isAlphanumeric(byte) || !delimits(at, depth)) continue;
-    if (byte == COMMA || (byte == LESS && byteAt(at + 1) == SLASH) || (before == QUOTE && endsJsonValue(byte))) break;
+    if ((byte == LESS && byteAt(at + 1) == SLASH) || (before == QUOTE && endsJsonValue(byte))) break;
+    if (byte == COMMA) {
+      if (before == COMMA || precedesItem(at) || (!hasComma && mayBeInCsv(start))) break;
+      hasComma = true;
+    }
     if (byte != AMPERSAND && byte != SEMICOLON && byte != BAR) continue;
     if (byte == before || (byte == AMPERSAND && before == QUESTION) || startsPair(at + 1)) break;
   }
