@@ -21,7 +21,7 @@ import {
   type QueryFlags,
   verboseOption,
 } from "../options/query-options.js";
-import { noteWarnings } from "../output/result-notes.js";
+import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface Flags extends Omit<QueryFlags, "output"> {
@@ -55,6 +55,11 @@ async function runSecrets(named: readonly string[], flags: Flags): Promise<void>
   stream.write(
     isClean ? "No secrets or personal data were recognized.\n" : listingText(findings, columns, flags.output, stream),
   );
+  const masked = result.notes.find(({ code }) => code === "masked");
+  if (masked !== undefined && !flags.quiet)
+    printNotes([
+      `The logs were masked first (${masked.parameters.kinds}), so they may have values that are not listed. Run the command without a mask.`,
+    ]);
   // Unparsed lines were searched too, and their note would quote one.
   noteWarnings({ ...result, leftOut: undefined }, flags);
 }

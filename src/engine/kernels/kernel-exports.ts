@@ -180,9 +180,9 @@ export interface KernelExports {
   selectInOrder(order: number, table: number, entries: number, count: number, limit: number): void;
   sortInOrder(order: number, table: number, entries: number, count: number, scratch: number): void;
   maskPatterns(message: number, method: number, status: number, target: number, out: number, rows: number): void;
-  findWrappers(text: number, length: number): number;
   maskText(settings: number, text: number, length: number, workspace: number, writes: number): number;
   findSensitive(column: number, settings: number, names: number, workspace: number, pieceBytes: number, out: number, rows: number): void;
+  findWrappers(text: number, length: number): number;
   writeTemplates(text: number, live: number, target: number, out: number, fallback: number, rows: number): number;
   mapDoubles(operator: number, column: number, out: number, rows: number): void;
   roundDoubles(column: number, factor: number, divisor: number, out: number, rows: number): void;

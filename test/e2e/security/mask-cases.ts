@@ -46,7 +46,7 @@ export const COMMANDS: readonly (readonly [readonly string[], RegExp])[] = [
   [["why", ...TIMES], /rror/],
   [["report", ...TIMES, "--output", "json"], /login/],
   [["detect"], /\*{16}/],
-  [["secrets"], /emails/],
+  [["secrets"], /emails.*were masked first/s],
 ];
 
 const LOGS = { inputs: ["TWIN:"], ...RANGE };

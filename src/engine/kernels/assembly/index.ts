@@ -73,6 +73,7 @@ export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export { maskPatterns } from "./mask-patterns";
 export * from "./masking/mask-text";
+export * from "./masking/wrappers";
 export { writeTemplates } from "./message-templates";
 export * from "./mathematics";
 export * from "./messages";

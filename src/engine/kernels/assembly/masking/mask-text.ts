@@ -9,8 +9,6 @@ import { maskKeyedValues } from "./keyed-values";
 import { CARDS, EMAILS, IPS, MaskSettings, NAMED_KEYS, SECRETS } from "./settings";
 import { maskTokens } from "./tokens";
 
-export { findWrappers } from "./wrappers";
-
 /** `findSensitive` reads a longer string in pieces that overlap by this much. */
 const OVERLAP_BYTES: u32 = 4096;
 
