@@ -4,7 +4,7 @@
  */
 
 import { isFull } from "../cluster/member.js";
-import { QueryError } from "../engine/errors/query-error.js";
+import { QueryError } from "../engine/front/sql.js";
 import { type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
 import type { FileKind, Manifest, ScanHeader } from "../job/manifest.js";
 import type { LazyResultTable } from "../job/result.js";

@@ -134,7 +134,7 @@ export const NODE_SETTINGS = {
   "keep-in": setting(
     "destination",
     "DIR",
-    "store the segments in DIR or s3://BUCKET/PREFIX, where other nodes read them if this one dies (default: in --data-dir)",
+    "store the segments in DIR or s3://BUCKET/PREFIX, where other nodes read them if this one dies; on a restricted node, cluster stores them through full nodes (default: in --data-dir)",
   ),
   "keep-sse": choice(["AES256", "aws:kms", "aws:kms:dsse"], "request server-side encryption from the bucket"),
   "keep-sse-key": setting("text", "ARN", "encrypt with this KMS key (default: the AWS managed key)"),
