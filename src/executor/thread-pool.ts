@@ -135,18 +135,11 @@ export class ThreadPool implements Executor {
     };
   }
 
-  /** Checks untrusted input. Rejects with the reason, or with a `ThreadDied` if the input has crashed or stalled its thread. */
+  /** Checks untrusted input. Rejects with the reason, or with a `ThreadDied` if the input has crashed or stalled two threads. */
   vet(request: VetRequest): Promise<void> {
     const bytes = request.kind === "vet-partial" ? request.partial.length : 0;
     return new Promise((resolve, reject) => {
-      this.#set.run({
-        request,
-        steps: () => 0,
-        urgency: bytes <= SMALL_PARTIAL_BYTES ? "small" : "bulk",
-        timeoutFactor: VET_TIMEOUT_FACTOR + bytes / BYTES_PER_STALL_TIMEOUT,
-        onReply: (reply) => (reply.kind === "failed" ? reject(receiveError(reply.error)) : resolve()),
-        onDied: reject,
-      });
+      this.#run(request, { bytes, urgency: "small", timeoutFactor: VET_TIMEOUT_FACTOR }, reject, () => resolve());
     });
   }
 
@@ -163,7 +156,11 @@ export class ThreadPool implements Executor {
    */
   #run(
     request: ThreadRequest,
-    { bytes, urgency = "bulk" }: { readonly bytes: number; readonly urgency?: Urgency | undefined },
+    {
+      bytes,
+      urgency = "bulk",
+      timeoutFactor = 1,
+    }: { readonly bytes: number; readonly urgency?: Urgency | undefined; readonly timeoutFactor?: number },
     onFailed: (error: Error) => void,
     onReply: (reply: ThreadReply) => void,
     steps = (): number => 0,
@@ -174,7 +171,7 @@ export class ThreadPool implements Executor {
         request,
         steps,
         urgency: bytes <= SMALL_PARTIAL_BYTES && urgency !== "bulk" ? "small" : "bulk",
-        timeoutFactor: 1 + bytes / BYTES_PER_STALL_TIMEOUT,
+        timeoutFactor: timeoutFactor + bytes / BYTES_PER_STALL_TIMEOUT,
         onReply: (reply) => {
           if (reply.kind === "failed") onFailed(receiveError(reply.error));
           else onReply(reply);
