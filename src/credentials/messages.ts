@@ -57,6 +57,8 @@ const OPTIONAL_FIELDS = {
   enrolled: { hasPredecessor: "boolean" },
 } as const;
 
+export const MESSAGE_KINDS: readonly string[] = Object.keys(FIELDS);
+
 type Kind = keyof typeof FIELDS;
 type ValueOf<Type> = Type extends "number" ? number : Type extends "boolean" ? boolean : string;
 type OptionalOf<Of> = Of extends keyof typeof OPTIONAL_FIELDS ? (typeof OPTIONAL_FIELDS)[Of] : unknown;

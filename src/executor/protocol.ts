@@ -3,8 +3,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { VertexKey } from "../base/ids.js";
 import type { FinishOutput, FinishTask, MergeAccumulator, UnparsedLine } from "../engine/front/execution.js";
-import type { GroupBucket, RowBlock, SpilledRuns } from "../engine/front/partials.js";
-import type { PartialOwner } from "../engine/partial/vet-partial.js";
+import type { GroupBucket, PartialOwner, RowBlock, SpilledRuns } from "../engine/front/partials.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { ScanCounters } from "../job/result.js";
 import type { MergeOptions, PrunedCounters, ScanRange, ScanStop, ScanStops, ZoneStats } from "../ports/executor.js";

@@ -1,5 +1,6 @@
 /** Scans one span on a node. Known suspects run alone, and all other chunks run in one thread. See {@link CrashRecovery}. */
 
+import { groupsOf } from "../base/group-by.js";
 import { cutEndOf, NOTHING_SKIPPED } from "../job/skipped.js";
 import type { Cancel } from "../ports/clock.js";
 import type { PartialHandle, ScanRange, ScanTask, TaskEvents, ZoneStats } from "../ports/executor.js";
@@ -83,8 +84,14 @@ export class SpanScan {
     return { ...merged, ...notes };
   }
 
-  async #scan(chunks: readonly ScanRange[], { draft, stops }: Pick<ScanTask, "draft" | "stops">): Promise<void> {
-    const { work, map, passedOver, urgency = "bulk" } = this.#task;
+  /** Of the scans that divide the chunks, only the first counts the input that is passed over. */
+  async #scan(
+    chunks: readonly ScanRange[],
+    { draft, stops }: Pick<ScanTask, "draft" | "stops">,
+    isFirst = true,
+  ): Promise<void> {
+    const { work, map, urgency = "bulk" } = this.#task;
+    const passedOver = isFirst ? this.#task.passedOver : undefined;
     if (chunks.length === 0 && passedOver === undefined) return;
     const ledger = newLedger(chunks.length, 1);
     const outcome = await new Promise<ThreadReply | Error>((resolve) => {
@@ -108,7 +115,7 @@ export class SpanScan {
       this.#cancels.push(() => ledger.cancel(), forget);
     });
     if (outcome instanceof Error) await this.#recovery.recover(chunks, ledger, [{ thread: 0, error: outcome }]);
-    else if (outcome.kind === "failed") await this.#scanUpToCut(chunks, outcome.error);
+    else if (outcome.kind === "failed") await this.#scanUpToCut(chunks, outcome.error, isFirst);
     else if (outcome.kind === "partial") {
       const { partial, stoppedAt } = outcome;
       this.#partials.push({ ...handleOf(partial), ...(stoppedAt && { stoppedAt }) });
@@ -117,12 +124,27 @@ export class SpanScan {
     }
   }
 
-  /** Repeats a scan that failed at a file that may be truncated. Throws any other error. */
-  async #scanUpToCut(chunks: readonly ScanRange[], error: TransferredError): Promise<void> {
+  /** Repeats a scan that failed at a file that may be truncated. */
+  async #scanUpToCut(chunks: readonly ScanRange[], error: TransferredError, isFirst: boolean): Promise<void> {
     const cut = chunks.find(({ mayBeCut, fileName }) => mayBeCut === true && fileName === error.path);
-    if (error.code !== "cut-off" || cut === undefined) throw receiveError(error);
+    if (error.code !== "cut-off" || cut === undefined) return await this.#skipUntrusted(chunks, error, isFirst);
     this.#recovery.skipped.push(cutEndOf(cut.fileIndex, cut.scanSize));
     const prefix: ScanRange = { ...cut, encoding: "gzip-prefix", mayBeCut: false };
-    await this.#scan(chunks.with(chunks.indexOf(cut), prefix), {});
+    await this.#scan(chunks.with(chunks.indexOf(cut), prefix), {}, isFirst);
+  }
+
+  /** Repeats a failed scan node by node, and skips a restricted node whose kept text is damaged. Throws any other error. */
+  async #skipUntrusted(chunks: readonly ScanRange[], error: TransferredError, isFirst: boolean): Promise<void> {
+    const isDamage = error.name === "InputError" && error.code !== "missing" && error.code !== "unreadable";
+    if (!isDamage || !chunks.some(({ mayBeSkipped }) => mayBeSkipped)) throw receiveError(error);
+    const groups = groupsOf(chunks, ({ mayBeSkipped, nodeName }) => (mayBeSkipped && nodeName) || "");
+    if (groups.length > 1) {
+      for (const [index, group] of groups.entries())
+        if (!this.#isCanceled) await this.#scan(group, {}, isFirst && index === 0);
+      return;
+    }
+    for (const { fileIndex: file, start, end, nodeName } of chunks)
+      this.#recovery.skipped.push({ file, start, end, reason: `because a segment of ${nodeName} is damaged` });
+    await this.#scan([], {}, isFirst);
   }
 }

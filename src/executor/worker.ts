@@ -3,12 +3,10 @@
 import type { MessagePort } from "node:worker_threads";
 import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
-import { formatByName } from "../engine/formats/definitions/formats.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
 import { closeCodeProcess } from "../engine/front/code.js";
 import { runFinishTask } from "../engine/front/execution.js";
-import { ALL_GROUPS, PendingPartial } from "../engine/front/partials.js";
-import { vetPartial } from "../engine/partial/vet-partial.js";
+import { ALL_GROUPS, PendingPartial, vetPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { RESULT_TOO_LARGE, type ScanStop, type ZoneStats } from "../ports/executor.js";
@@ -42,6 +40,7 @@ import { makeQuota, quotaOf } from "./row-quota.js";
 import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
 import { absorbAll, writePartial } from "./stored-partials.js";
+import { vetFormats } from "./vet-formats.js";
 
 const MIB = 1024 * 1024;
 /** Minimum interval between progress messages. Each wakes the event loop, which reports to peers only twice per second. */
@@ -194,7 +193,7 @@ class RequestHandler {
   }
 
   #vet(request: VetRequest): void {
-    if (request.kind === "vet-formats") for (const format of request.formats) formatByName(format);
+    if (request.kind === "vet-formats") vetFormats(request.formats);
     else vetPartial(this.#accumulators.begin(request.map), request.map, request.partial, request.owner);
     this.#reply({ kind: "vetted" });
   }

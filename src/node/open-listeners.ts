@@ -109,6 +109,7 @@ export async function openListeners(
     exchangeWith: (ports) => {
       const router = new LinkRouter(gateway, (member) => exchange.channelTo(member));
       const inspector = new Inspector({ ...ports, send: (...call) => router.send(...call) });
+      segments.inspector = inspector;
       exchange.dialer.restricted = new GuardedServices(inspector);
       return guardedExchange(exchange, inspector);
     },

@@ -50,7 +50,7 @@ import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/us
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
 import { foundFor, unionOf } from "./selections.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
-import { fromTextsOf, isJournalSource, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
+import { fromTextsOf, isKnownJournal, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 import { planWithoutMissing, withoutUnneeded, withUnneeded } from "./unneeded-holders.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
@@ -263,7 +263,7 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
   const { submitter, format, seek } = request;
   const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
   // The time range does not apply to a table.
-  const mayBeTable = input.isJoined === true && !isJournalSource(input.source, view);
+  const mayBeTable = input.isJoined === true && !isKnownJournal(input.source, view);
   return {
     source: input.source,
     glob: input.glob,

@@ -1,7 +1,7 @@
 /** The inputs of a cluster query: each FROM clause names a source and a glob of files in it. */
 
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import type { View } from "../cluster/member.js";
+import { fullView, type View } from "../cluster/member.js";
 import { nearestName } from "../engine/front/display.js";
 import { sourcesOfQuery, tablesOfQuery } from "../engine/front/sql.js";
 import { includesPartOf } from "../job/source-rights.js";
@@ -70,6 +70,13 @@ export function sourceGlobsOf(
 export const isJournalSource = (source: string, { members }: View): boolean =>
   members.some(
     ({ state, sources }) => state !== "left" && sources.some(({ name, isJournal }) => name === source && isJournal),
+  );
+
+/** Like {@link isJournalSource}, but the claim of a restricted node does not apply to the files of other nodes. */
+export const isKnownJournal = (source: string, view: View): boolean =>
+  isJournalSource(source, fullView(view)) ||
+  view.members.every(
+    ({ state, sources }) => state === "left" || sources.every(({ name, isJournal }) => name !== source || isJournal),
   );
 
 /** Combines the inputs that name the same journal into one, so that an entry that several of them select is read once. */

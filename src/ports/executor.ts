@@ -67,6 +67,8 @@ export interface ScanRange extends ScannedFile {
   readonly encoding?: Encoding;
   /** If this gzip file is truncated, a node scans its complete lines and reports its end as skipped. */
   readonly mayBeCut?: boolean;
+  /** A restricted node has kept the text, so damage makes the result incomplete instead of failing the scan. */
+  readonly mayBeSkipped?: boolean;
   readonly start: number;
   readonly end: number;
   /** Readable size of the file. A record that starts before `end` may extend to this offset. */

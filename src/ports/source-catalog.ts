@@ -108,7 +108,7 @@ export interface OpenedFile {
   /** If set, only these ranges of the file are scanned. A record may extend to the `scanSize` of its range. */
   readonly parts?: readonly Pick<ScanRange, "start" | "end" | "scanSize">[];
   /** The values of `_node` and `_zone`, if another node kept the file. */
-  readonly origin?: { readonly node: string; readonly zone: string | undefined };
+  readonly origin?: { readonly node: string; readonly zone: string | undefined; readonly isRestricted?: boolean };
 }
 
 /**

@@ -6,6 +6,7 @@ export { SMALL_FILE_BYTES } from "../operators/small-files.js";
 export { ALL_GROUPS, type GroupBucket, groupBucketOf } from "../partial/group-bucket.js";
 export { minResultBytes } from "../partial/min-result-size.js";
 export {
+  findingsIn,
   isPackedPartial,
   type PartialBytes,
   partialHeaderBytes,
@@ -19,4 +20,5 @@ export { MARKED_BUCKETS, marksAround, type RowMarks } from "../partial/row-marks
 export { type RowSource, sourceOf } from "../partial/row-source.js";
 export { PendingPartial } from "../partial/seal-partial.js";
 export { MAX_SORTED_INPUTS } from "../partial/sorted-merge.js";
+export { emptyPartial, type PartialOwner, vetPartial } from "../partial/vet-partial.js";
 export type { RowBlock } from "../pipeline/plan-groups.js";

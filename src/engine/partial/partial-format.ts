@@ -345,3 +345,7 @@ function getCount(view: DataView, at: number): number {
   }
   return Number(count);
 }
+
+/** Reads only the end of a partial that has been validated. */
+export const findingsIn = (partial: Uint8Array): NonNullable<ScanCounters["findings"]> =>
+  decodeFindings(partialEndsOf(partial).end.subarray(0, -TRAILER_BYTES));

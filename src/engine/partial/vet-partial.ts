@@ -24,6 +24,8 @@ export interface PartialOwner {
 const MAX_COUNT = 2 ** 40;
 const MAX_BYTES = 2 ** 46;
 const MAX_FINDINGS = 1_024;
+/** Findings are part of each status of a job. */
+const MAX_FINDING_CHARACTERS = 128 * 1024;
 
 const invalid = (problem: string): PartialError => new PartialError("malformed", problem);
 
@@ -57,7 +59,12 @@ export function vetPartial(accumulator: Accumulator, map: MapPlan, partial: Uint
   const { lines, unparsed, malformedFields, bytes, findings = [] } = counters;
   if (Math.max(lines, unparsed, malformedFields) >= MAX_COUNT || Math.max(bytes, coverageBytes) >= MAX_BYTES)
     throw invalid("a counter is too large");
-  if (findings.length > MAX_FINDINGS || findings.some(({ position }) => !Number.isFinite(position)))
+  const characters = findings.reduce((sum, { field }) => sum + field.length, 0);
+  if (
+    findings.length > MAX_FINDINGS ||
+    characters > MAX_FINDING_CHARACTERS ||
+    findings.some(({ position }) => !Number.isFinite(position))
+  )
     throw invalid("its findings are invalid");
   // This validates the structure of the rows, on which the other checks rely.
   accumulator.absorb(partial);

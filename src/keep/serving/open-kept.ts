@@ -54,7 +54,13 @@ export function openKept(
   const origin =
     node === undefined
       ? {}
-      : { origin: { node: nameOfKeeper(node), zone: archive.set.segments.at(-1)?.zone || undefined } };
+      : {
+          origin: {
+            node: nameOfKeeper(node),
+            zone: archive.set.segments.at(-1)?.zone || undefined,
+            ...(nameOfKeeper(node) !== node && { isRestricted: true }),
+          },
+        };
   const { encoding, scanSize } = file;
   if (encoding !== undefined) {
     const within = { start: ranges[0]?.start ?? 0, end: ranges.at(-1)?.end ?? 0 };

@@ -16,6 +16,7 @@ import { describeKept, mayBeInRange, overlaps } from "./describe-kept.js";
 import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
+import { checkTextSize, confined, isRestrictedKeeper } from "./untrusted-segments.js";
 
 /** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
 const NODES_MS = 60_000;
@@ -152,7 +153,12 @@ export class StandIn {
     const keys = await Promise.all(absences.map((absence) => this.#columnsIfOutside(absence, request)));
     const groups = groupBy(absences, (_, index) => keys[index] ?? index);
     const describe = (some: readonly Absence[]): Promise<Listing[]> =>
-      Promise.all(some.map((one) => this.#describeNode(one, request)));
+      Promise.all(
+        some.map((one) => {
+          const listing = this.#describeNode(one, request);
+          return isRestrictedKeeper(one.node) ? confined(one.node, listing) : listing;
+        }),
+      );
     const describeGroup = async (group: readonly Absence[]): Promise<readonly Listing[]> => {
       const [first, others] = [await describe(group.slice(0, 1)), group.slice(1)];
       // The glob or the rights may select only the logs of the others.
@@ -210,6 +216,7 @@ export class StandIn {
     const { streams, notes } = selectStreams(set, filter);
     // Another node may rewrite or delete the segments that are being read.
     if (streams.some(({ kept }) => mayBeInRange(kept, request))) void listing.refresh(LISTING_MS.gone);
+    if (isRestrictedKeeper(node)) checkTextSize(streams, request);
     const files = await describeKept(streams, request, { needsColumns: true, node });
     const evictions = set.evictions.filter(({ expiresMs }) => expiresMs > steadyMs());
     const gaps = describeKeptGaps(

@@ -69,6 +69,7 @@ export class VertexFiles {
         ...(file.clauses && { clauses: file.clauses }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
+        ...(origin?.isRestricted && manifest.request.allowIncomplete && { mayBeSkipped: true }),
         ...(isPrevious && { isPrevious }),
         ...(mask && { mask }),
         ...(encoding === "parquet" && manifest.revisions && { zoneBytes: scanSize }),

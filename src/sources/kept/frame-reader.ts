@@ -3,6 +3,7 @@
 import { crc32 } from "node:zlib";
 import { assert } from "../../base/assert.js";
 import { partitionPoint } from "../../base/binary-search.js";
+import { orElse } from "../../base/or-else.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { FrameTable, Locator } from "../../ports/executor.js";
 import { releaseBuffer } from "../../runtime/release-buffer.js";
@@ -49,8 +50,8 @@ export function keptLocator(name: string, frames: readonly (readonly [FramePlace
 export function textOfFrame(frame: FramePlace, stored: Uint8Array): Buffer | undefined {
   if (stored.length !== frame.storedBytes || crc32(stored) !== frame.crc32) return undefined;
   // A newline may have been appended to the last line.
-  const text = decompressFrame(stored, frame.bytes).subarray(0, frame.bytes);
-  return text.length === frame.bytes ? text : undefined;
+  const text = orElse(() => decompressFrame(stored, frame.bytes).subarray(0, frame.bytes), undefined);
+  return text?.length === frame.bytes ? text : undefined;
 }
 
 export const damagedSegment = (segment: string, name = segment): InputError =>

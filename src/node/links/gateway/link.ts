@@ -37,6 +37,8 @@ export class Link {
   readonly #frames = new Allowance(FRAMES);
   /** Each open call, by its number. It receives its reply, or nothing if it must end. */
   readonly #calls = new Map<number, (reply?: ReplyStream) => void>();
+  /** The timeout of each call without a reply stream. The node opens one even for a call that has been withdrawn. */
+  readonly #unanswered = new Map<number, Cancel>();
   #lastNumber = 0;
   #unsentBytes = 0;
   #stopChallenge: Cancel | undefined;
@@ -47,6 +49,7 @@ export class Link {
     stream.on("cancelled", this.lifetime.end);
     this.lifetime.own(() => {
       this.#stopChallenge?.();
+      for (const stopTimer of this.#unanswered.values()) stopTimer();
       for (const end of this.#calls.values()) end();
     });
   }
@@ -89,6 +92,8 @@ export class Link {
 
   /** Returns false if that call has ended. */
   answer(number: number, reply: ReplyStream): boolean {
+    this.#unanswered.get(number)?.();
+    this.#unanswered.delete(number);
     this.#calls.get(number)?.(reply);
     return this.#calls.has(number);
   }
@@ -98,7 +103,10 @@ export class Link {
     if (signal.aborted || this.lifetime.isOver) return;
     this.#lastNumber += 1;
     const [number, open] = [this.#lastNumber, new Lifetime()];
-    const stopTimer = this.#closeAfter(SILENCE_MS + request.length / MIN_BYTES_PER_MS);
+    this.#unanswered.set(
+      number,
+      this.#closeAfter(SILENCE_MS + (this.#unsentBytes + request.length) / MIN_BYTES_PER_MS),
+    );
     let reply: ReplyStream | undefined;
     const answered = new Promise<void>((resolve) => {
       this.#calls.set(number, (given) => {
@@ -118,7 +126,6 @@ export class Link {
     try {
       for (const frame of linkFramesOf(request)) this.send({ $case: "call", value: { number, frame } });
       await answered;
-      stopTimer();
       for await (const { frame } of reply?.frames ?? []) {
         while (!this.#frames.take()) await sleep(PACE_MS);
         if (frame !== undefined) yield frame;

@@ -30,7 +30,7 @@ const MAX_RETURN_MS = 60_000;
 const statusRule = rule.object<LinkStatus>({
   incarnation: rule.count(2 ** 52, 1),
   threads: rule.count(1_024, 1),
-  zone: rule.matching(/^[\p{L}\p{N} .:/_-]{0,64}$/u),
+  zone: rule.zone,
   semanticsVersion: rule.count(2 ** 31),
   process: rule.text(64),
   version: rule.matching(/^[\w.+-]{1,32}$/),

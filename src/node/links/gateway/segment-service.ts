@@ -1,6 +1,8 @@
 /** Serves `Link.Segments`: a restricted node's access to its own directory at this node's `--keep-in`. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { assert } from "../../../base/assert.js";
 import { decodeJson, encodeJson } from "../../../base/json-bytes.js";
 import { messageOf } from "../../../base/message-of.js";
 import { orElse } from "../../../base/or-else.js";
@@ -12,19 +14,26 @@ import { numbersOf } from "../../../keep/segments/segment-format.js";
 import type { SegmentOperation } from "../../../keep/stores/cluster-store.js";
 import { openDestination } from "../../../keep/stores/destination.js";
 import { nodeDirectory, type SegmentStore, type StoredObject } from "../../../keep/stores/segment-store.js";
+import { monotonicMs } from "../../../runtime/clock.js";
 import { isNotFound } from "../../../sources/files/walk-files.js";
+import { loadZstd } from "../../../sources/kept/zstd-codec.js";
 import { FetchError } from "../../../sources/objects/fetch-error.js";
 import { FRAME_BYTES, framesOf } from "../../../wire/frames.js";
 import { ByteBudget } from "../byte-budget.js";
+import type { Inspector } from "../guard/inspector.js";
 import * as rule from "../guard/rules.js";
+import { uploadedFooterOf } from "../guard/segment-rules.js";
 import { endOf, writeTo } from "../link-protocol.js";
 import type { Gateway } from "./gateway.js";
 import { clusterDestination } from "./restricted-records.js";
 
 const MAX_OPERATION_BYTES = 4_096;
+/** Merging ends with the segment that reaches 32 MiB. */
 const MAX_SEGMENT_BYTES = 96 * 2 ** 20;
 /** An upload holds its share of the budget for at most this long. */
 const UPLOAD_TIMEOUT_MS = 600_000;
+/** A node waits this many times as long as its footer has occupied the event loop. */
+const PAUSE_FACTOR = 10;
 
 const operationRule = rule.object<SegmentOperation>({
   kind: rule.oneOf(["check", "list", "read", "put", "delete"]),
@@ -52,6 +61,8 @@ interface OpenOperation extends SegmentOperation {
 }
 
 export class SegmentService {
+  /** Set before the gateway starts. */
+  inspector: Inspector | undefined;
   readonly #gateway: Gateway;
   readonly #budget = new ByteBudget(MAX_SEGMENT_BYTES + 32 * 2 ** 20);
   #destination: { readonly store: SegmentStore; readonly minFreeShare: number } | undefined;
@@ -125,7 +136,23 @@ export class SegmentService {
         filled += data.length;
       }
       if (filled < segment.length) throw new Error("the segment is shorter than announced");
+      await this.#vet(node, object.name, segment);
       return await store.put(object.name, [segment]);
     });
+  }
+
+  async #vet(node: RestrictedIdentity, name: string, segment: Buffer): Promise<void> {
+    const { inspector } = this;
+    assert(inspector !== undefined, "the node has started");
+    await loadZstd();
+    const startedMs = monotonicMs();
+    try {
+      const footer = await uploadedFooterOf(name, segment).finally(() =>
+        sleep(PAUSE_FACTOR * (monotonicMs() - startedMs)),
+      );
+      await inspector.vetFormats(node, footer?.streams.flatMap(({ format }) => format?.format ?? []) ?? []);
+    } catch (error) {
+      throw new Error(`${name} was refused, because this node ${inspector.faultOf(node, error) ?? messageOf(error)}`);
+    }
   }
 }

@@ -124,13 +124,14 @@ async function ask(
     if (listings === undefined) return { holders: [], scan: "unscanned" };
     await inspector.vetFormats(member, listings.flatMap(formatsIn));
     const holders = [{ holder: member.id, listings }];
-    if (scanned === undefined || map === undefined) return { holders, scan: isTooLarge ? "too-large" : "unscanned" };
+    if (scanned === undefined || header === undefined || map === undefined)
+      return { holders, scan: isTooLarge ? "too-large" : "unscanned" };
     const [{ questions, lists }] = request.tasks;
     const slots = [...questions, ...lists].flatMap((one) => one.slots ?? []);
     if (scanned.partials > slots.length) throw new InvalidReply("it has too many partials");
     const partials: Uint8Array[] = [];
     for (let room = maxPartialBytes; partials.length < scanned.partials; room -= partials.at(-1)?.length ?? 0)
-      partials.push(await inspector.vetPartial(member, map, await reader.next(room), slots));
+      partials.push(await inspector.vetPartial(member, header, await reader.next(room), slots));
     return { holders, scan: { ...scanned, partials } };
   } finally {
     reader.close();

@@ -7,12 +7,11 @@ import { Lifetime } from "../../../base/lifetime.js";
 import { messageOf } from "../../../base/message-of.js";
 import type { Member } from "../../../cluster/member.js";
 import type { VertexProgress } from "../../../cluster/reduction/reduction-events.js";
-import { wholeChecksumOf } from "../../../engine/partial/partial-format.js";
-import { emptyPartial } from "../../../engine/partial/vet-partial.js";
+import { emptyPartial, wholeChecksumOf } from "../../../engine/front/partials.js";
 import { mayDropHolders } from "../../../job/dropped-holders.js";
 import { ordinalOf } from "../../../job/listed-files.js";
 import { treeShapeOf } from "../../../job/manifest.js";
-import { fileCountOf } from "../../../job/manifest-entry.js";
+import { fileCountOf, isFile } from "../../../job/manifest-entry.js";
 import { type SkippedRange, skippedBytes } from "../../../job/skipped.js";
 import { bytesOf, filesOf, rangeOf, vertexName } from "../../../job/tree.js";
 import { vertexKeysOf } from "../../../job/vertex-key.js";
@@ -30,6 +29,8 @@ import * as rule from "./rules.js";
 /** A larger partial is announced, and pulled again when there is room for it. */
 const SMALL_BYTES = 256 * 1024;
 const MAX_HEAD_BYTES = 256 * 1024;
+/** Progress may be repeated without end, so it must be cheap to parse. */
+const MAX_PROGRESS_BYTES = 4_096;
 const HEARTBEAT_MS = 500;
 /** A search, a page or a rule then continues without the node, which could otherwise feign progress forever. */
 const INTERACTIVE_TIMEOUT_MS = 300_000;
@@ -159,22 +160,28 @@ export class GuardedPulls {
     );
     try {
       for (let activity = 0; ; ) {
+        const message = await reader.next(MAX_HEAD_BYTES);
+        const short = message.length > MAX_PROGRESS_BYTES ? undefined : inflateJson(message, MAX_PROGRESS_BYTES);
         const { progress, failure, value } = replyRule(first, end)(
-          inflateJson(await reader.next(MAX_HEAD_BYTES), MAX_HEAD_BYTES),
+          short ?? inflateJson(message, MAX_HEAD_BYTES),
           "reply",
         );
         if (failure !== undefined) return failure;
         if (value !== undefined) {
           if (skippedBytes(value.skipped) > spanBytes(pull))
             throw new InvalidReply("it skips more than its files have");
+          // Jobs that share this partial look for that path in their own manifests.
+          if (value.skipped.some(({ file, path }) => path !== undefined && isFile(manifest.files[file])))
+            throw new InvalidReply("it skips a file that it has not listed");
           return value.bytes > maxBytes
             ? value
             : {
                 ...value,
-                partial: await this.#inspector.vetPartial(member, map, await reader.next(value.bytes), slots),
+                partial: await this.#inspector.vetPartial(member, manifest, await reader.next(value.bytes), slots),
               };
         }
-        if (progress === undefined) throw new InvalidReply("a message is empty");
+        if (progress === undefined || short === undefined)
+          throw new InvalidReply("its progress is invalid or too large");
         report(pull, progress, progress.activity !== activity);
         activity = progress.activity;
       }

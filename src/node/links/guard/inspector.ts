@@ -4,7 +4,8 @@ import { Cache } from "../../../base/cache.js";
 import { digestOf } from "../../../base/digest.js";
 import type { Digest, NodeId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
-import type { MapPlan, QueryPlan } from "../../../engine/plan.js";
+import { findingsIn } from "../../../engine/front/partials.js";
+import type { QueryPlan } from "../../../engine/plan.js";
 import { ThreadDied } from "../../../executor/isolation/thread-died.js";
 import type { VetRequest } from "../../../executor/protocol.js";
 import { LinkCall, type LinkFrame } from "../../../generated/logmr/v1/link.js";
@@ -16,10 +17,13 @@ import { monotonicMs } from "../../../runtime/clock.js";
 import { FRAME_BYTES } from "../../../wire/frames.js";
 import { InvalidReply } from "../link-protocol.js";
 import { grantedTo } from "./outgoing.js";
+import { Rescans } from "./rescans.js";
 import { sentence } from "./rules.js";
 
 /** A node that has timed out or crashed a thread is not called for this long, so that it delays few queries. */
 const PENALTY_MS = 30_000;
+/** Keeps a check of honest formats well within its timeout. */
+const FORMATS_PER_CHECK = 32;
 const MAX_VETTED_BYTES = 1 << 20;
 
 export interface InspectorPorts {
@@ -31,6 +35,8 @@ export interface InspectorPorts {
   readonly pseudonymKeyOf: PseudonymKeyOf;
   readonly log: Log;
 }
+
+type Sender = Pick<Member, "id" | "name">;
 
 interface ScanTerms {
   readonly maxPartialBytes?: number;
@@ -77,6 +83,7 @@ export class Inspector {
     maxBytes: MAX_VETTED_BYTES,
     bytesOf: (_, key) => key.length,
   });
+  readonly #rescans = new Rescans();
   readonly #penalties = new Map<NodeId, { readonly untilMs: number; readonly problem: string }>();
   /** The latest check of each node, while it has one. They take turns, so that one node occupies at most one thread. */
   readonly #checks = new Map<NodeId, Promise<unknown>>();
@@ -98,19 +105,19 @@ export class Inspector {
     return new ReplyReader(this.ports.send(member, Buffer.from(call), signal));
   }
 
-  #refusePenalized({ id }: Member): void {
+  #refusePenalized({ id }: Sender): void {
     const penalty = this.#penalties.get(id);
     if (penalty !== undefined && monotonicMs() < penalty.untilMs) throw new Undelivered(penalty.problem);
     this.#penalties.delete(id);
   }
 
-  penalize({ id }: Member, problem: string): Undelivered {
+  penalize({ id }: Sender, problem: string): Undelivered {
     this.#penalties.set(id, { untilMs: monotonicMs() + PENALTY_MS, problem });
     return new Undelivered(problem);
   }
 
   /** Returns the words that follow the member's name, or undefined if the error is only that it could not be reached. */
-  faultOf({ id, name }: Member, error: unknown): string | undefined {
+  faultOf({ id, name }: Sender, error: unknown): string | undefined {
     if (error instanceof Undelivered) return error.message;
     if (!(error instanceof InvalidReply)) return undefined;
     this.ports.log.warn({ id, name, reason: error.message }, "A restricted node sent an invalid reply");
@@ -118,14 +125,23 @@ export class Inspector {
   }
 
   /** Throws an {@link InvalidReply}. */
-  async vetFormats(member: Member, all: readonly string[]): Promise<void> {
-    const formats = all.filter((format) => this.#formats.get(digestOf(format)) === undefined);
-    if (formats.length > 0) await this.#vet(member, { kind: "vet-formats", formats });
-    for (const format of formats) this.#formats.set(digestOf(format), true);
+  async vetFormats(member: Sender, all: readonly string[]): Promise<void> {
+    const formats = [...new Set(all)].filter((format) => this.#formats.get(digestOf(format)) === undefined);
+    while (formats.length > 0) {
+      const batch = formats.splice(0, FORMATS_PER_CHECK);
+      await this.#vet(member, { kind: "vet-formats", formats: batch });
+      for (const format of batch) this.#formats.set(digestOf(format), true);
+    }
   }
 
   /** Returns the partial in a buffer of its own, because a thread receives a copy of the whole buffer. Throws like {@link vetFormats}. */
-  async vetPartial(member: Member, map: MapPlan, bytes: Buffer, slots: readonly FileSlots[]): Promise<Uint8Array> {
+  async vetPartial(
+    member: Member,
+    header: ScanHeader,
+    bytes: Buffer,
+    slots: readonly FileSlots[],
+  ): Promise<Uint8Array> {
+    const { map } = this.ports.planOf(header);
     const partial = bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
     await this.#vet(member, {
       kind: "vet-partial",
@@ -133,10 +149,12 @@ export class Inspector {
       partial,
       owner: { node: member.name, sources: grantedTo(member), slots },
     });
+    if (!this.#rescans.allows(`${member.id} ${header.jobId}`, map, findingsIn(partial)))
+      throw new InvalidReply("it changes the types of columns with every scan");
     return partial;
   }
 
-  async #vet(member: Member, request: VetRequest): Promise<void> {
+  async #vet(member: Sender, request: VetRequest): Promise<void> {
     const run = async (): Promise<void> => {
       this.#refusePenalized(member);
       await this.ports.vet(request).catch((error: Error) => {

@@ -7,6 +7,7 @@ import type { FileKind, ListedSizes } from "../../../job/manifest.js";
 import { type Encoding, isEncoding } from "../../../job/manifest-entry.js";
 import type { FilePod, PodMetadata, PodScope } from "../../../job/pods.js";
 import { includesPartOf } from "../../../job/source-rights.js";
+import { LEAF_BYTES } from "../../../job/tree.js";
 import { parseGeneration } from "../../../keep/serving/kept-version.js";
 import { MAX_PATHS } from "../../../planner/file-kinds.js";
 import type {
@@ -25,18 +26,21 @@ const MAX_FILES = 100_000;
 /** The planner divides files that are not in a list into spans. */
 const MAX_EXPLICIT_BYTES = 2 ** 40;
 const MAX_FORMATS = 1_024;
+/** The planner compiles the distinct formats on the event loop, and sends them to every holder. */
+const MAX_FORMAT_CHARACTERS = 2 ** 20;
 const MAX_ITEMS = 4_096;
 
 const { dropped, flag, list, object, optional, sentence, size, text, time } = rule;
-const format = text(256 * 1024);
-const words = list(text(512), 256);
-const encoding = optional(rule.refined(rule.matching<Encoding>(/^.{1,100}$/), isEncoding));
-const offsetMinutes = optional(rule.count(1_440, -1_440));
-const metadata = object<PodMetadata>({
+export const format = text(256 * 1024);
+export const words = list(text(512), 256);
+export const encoding = optional(rule.refined(rule.matching<Encoding>(/^.{1,100}$/), isEncoding));
+export const offsetMinutes = optional(rule.count(1_440, -1_440));
+export const metadata = object<PodMetadata>({
   workload: text(),
   labels: rule.dictionary(text(1 << 16), 1_024),
   container: optional(object({ name: text(), project: text(), image: text() })),
 });
+export const podScope = object<PodScope>({ namespace: text(), workload: optional(text()), pod: optional(text()) });
 const pod = optional<FilePod>((value, path) => (value === "unknown" ? value : metadata(value, path)));
 /** Only a stand-in may describe what another node has kept. */
 const generation = rule.refined(text(1 << 20), (given) => parseGeneration(given)?.node === undefined);
@@ -52,7 +56,7 @@ const gaps = rule.refined(
       object<GapSummary["latest"][number]>({ fromMs: time, toMs: time, path: optional(text()), node: dropped }),
       MAX_ITEMS,
     ),
-    pods: optional(object<PodScope>({ namespace: text(), workload: optional(text()), pod: optional(text()) })),
+    pods: optional(podScope),
     nodes: dropped,
     keptNode: dropped,
   }),
@@ -69,7 +73,7 @@ const narrowed = object<NarrowedFile>({
 const link = optional(text(64));
 const selectedBy = optional(list(rule.count(MAX_ITEMS), MAX_ITEMS));
 
-const file = object<FileDescription>({
+const anyFile = object<FileDescription>({
   ...{ path: text(), format, encoding, offsetMinutes, pod, linkedSource: link, selectedBy },
   ...{ size, scanSize: size, sealedSize: size, holeSize: optional(size), seekOffset: optional(size) },
   ...{ mtimeMs: time, startMs: optional(time), firstMs: optional(time), lastMs: optional(time) },
@@ -83,6 +87,12 @@ const file = object<FileDescription>({
   hasFormatError: dropped,
   ...{ listedVersion: dropped, identity: dropped, keptNode: dropped },
 });
+
+/** The format of an unreadable file is never checked, so nothing may use it. */
+const file: rule.Rule<FileDescription> = (value, path) => {
+  const given = anyFile(value, path);
+  return given.problem === undefined ? given : { ...given, format: "" };
+};
 
 const kind = object<FileKind>({
   ...{ source: text(64), format, encoding, offsetMinutes, pod, doubts: optional(words), fieldSets: optional(words) },
@@ -154,7 +164,13 @@ function problemWith(listed: Listing, question: CatalogRequest, granted: readonl
     return `it has more than ${MAX_FILES} files`;
   if (question.detail !== "names" && files.reduce((sum, { scanSize }) => sum + scanSize, 0) > MAX_EXPLICIT_BYTES)
     return "its files are too large";
-  return formatsIn(listed).length > MAX_FORMATS ? `it has more than ${MAX_FORMATS} formats` : undefined;
+  // A vertex could otherwise have the key of its only child, and wait for itself.
+  const lacksDigests = ({ problem, scanSize, leafDigests }: FileDescription): boolean =>
+    problem === undefined && scanSize > Math.max(1, leafDigests.length) * LEAF_BYTES;
+  if (question.detail === "versions" && files.some(lacksDigests)) return "a file lacks digests";
+  const formats = formatsIn(listed);
+  if (formats.reduce((sum, { length }) => sum + length, 0) > MAX_FORMAT_CHARACTERS) return "its formats are too long";
+  return formats.length > MAX_FORMATS ? `it has more than ${MAX_FORMATS} formats` : undefined;
 }
 
 /** `granted` are the sources in the node's certificate. Throws an {@link InvalidReply}. */

@@ -61,13 +61,18 @@ export function questionFor<Asked extends CatalogRequest>(member: Member, questi
   return disclosed(question, QUESTION);
 }
 
-const headerFor = <Header extends ScanHeader>(header: Header, map: MapPlan): Header => ({
-  ...disclosed(header, MANIFEST),
-  clientKey: "",
-  request: disclosed(header.request, REQUEST),
-  kinds: header.kinds?.map((kind) => ({ ...kind, paths: [] })),
-  ...(header.parts && { compiledMap: JSON.stringify(map) }),
-});
+/** A format has column names and lines of a header, so those of other sources are omitted. The node then cannot compile the plan. */
+function headerFor<Header extends ScanHeader>(member: Member, header: Header, map: MapPlan): Header {
+  const kinds = header.kinds?.filter(({ source }) => grantedTo(member).includes(source));
+  const isCompilable = header.parts === undefined && kinds?.length === header.kinds?.length;
+  return {
+    ...disclosed(header, MANIFEST),
+    clientKey: "",
+    request: disclosed(header.request, REQUEST),
+    kinds: kinds?.map((kind) => ({ ...kind, paths: [] })),
+    ...(!isCompilable && { compiledMap: JSON.stringify(map) }),
+  };
+}
 
 /** Returns the request with only the member's own task and questions. Without `map`, nothing is scanned. */
 export function holderRequestFor(
@@ -87,12 +92,19 @@ export function holderRequestFor(
       task.lists.map(({ entry }) => entry),
     );
   const own = { ...task, questions: task.questions.map(({ slots }, index) => ({ index, slots })) };
-  return { action, isOfSnapshot, submitter, questions, header: header && map && headerFor(header, map), tasks: [own] };
+  return {
+    action,
+    isOfSnapshot,
+    submitter,
+    questions,
+    header: header && map && headerFor(member, header, map),
+    tasks: [own],
+  };
 }
 
 /** Returns the excerpt with only the entries of a span. */
 export function excerptFor(member: Member, manifest: Manifest, span: Vertex, map: MapPlan): Uint8Array {
   const { first, end } = filesOf(treeShapeOf(manifest), span);
   assertOwn(member, manifest.files.slice(first, end));
-  return excerptWith(headerFor(manifest, map), manifest, [span]);
+  return excerptWith(headerFor(member, manifest, map), manifest, [span]);
 }

@@ -55,6 +55,8 @@ export const text = (maxLength = 4_096): Rule<string> =>
 export const matching = <Text extends string = string>(pattern: RegExp): Rule<Text> =>
   where((value) => typeof value === "string" && pattern.test(value));
 
+export const zone = matching(/^[\p{L}\p{N} .:/_-]{0,64}$/u);
+
 const MAX_SENTENCE_LENGTH = 2_000;
 
 /** Text for a message. It is shortened, and cannot control a terminal. */

@@ -115,7 +115,7 @@ function pull({ exchange }: Answering, bytes: Uint8Array, maxBytes: number, { si
   const { excerpt, ...request } = inflateJson(bytes) as Omit<PullRequest, "excerpt"> & { readonly excerpt: string };
   const tell = (reply: PullReply): void => void send(deflateJson(reply));
   const responder: PullResponder = {
-    progress: (progress) => tell({ progress }),
+    progress: ({ doneBytes, activity, isWaiting }) => tell({ progress: { doneBytes, activity, isWaiting } }),
     fail: (kind, detail) => tell({ failure: { kind, detail } }),
     places: () => responder.fail("failed", "the partial is in pieces"),
     partial: (source, { coveredBytes = 0, skipped = [] }, onLost) => {

@@ -1,0 +1,96 @@
+/** Whoever adds a method, a message or a setting must decide what it means for restricted nodes. */
+
+import { EventEmitter } from "node:events";
+import { afterEach, expect, test, vi } from "vitest";
+import { MESSAGE_KINDS } from "../../../src/credentials/messages.js";
+import { Link } from "../../../src/node/links/gateway/link.js";
+import { uploadedFooterOf } from "../../../src/node/links/guard/segment-rules.js";
+import { permitFor, RIGHTS } from "../../../src/node/security/rights.js";
+import { SETTING_NAMES } from "../../../src/node/settings/node-settings.js";
+import { ON_RESTRICTED_NODE } from "../../../src/node/settings/restricted-settings.js";
+import { isKnownJournal } from "../../../src/planner/source-glob.js";
+import { compressFrame, decompressFrame, loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { METHODS } from "../../e2e/security/generated-requests.js";
+import { memberOf } from "../planner/planned-cluster.js";
+import { pathsIn, replaced, segmentWith, valueAt } from "./replies.js";
+
+const NODE = { kind: "restricted", id: "edge", name: "edge", sources: ["app"] };
+
+afterEach(() => vi.useRealTimers());
+
+test("Every method has a rule, and only three admit a restricted node", () => {
+  expect(METHODS.map(({ path }) => path).filter((path) => !Object.hasOwn(RIGHTS, path))).toEqual([]);
+  expect([...Object.keys(RIGHTS), "/logmr.v1.Link/New"].filter((path) => permitFor(NODE, path))).toEqual(
+    ["Attach", "Reply", "Segments"].map((name) => `/logmr.v1.Link/${name}`),
+  );
+});
+
+test("Every handshake message has been classified", () => {
+  const kinds = {
+    forRestrictedNodes: ["applicant", "join-restricted", "join-pod", "recertify"],
+    public: ["find-gateway", "find-provider"],
+    // Add these to test/e2e/restricted/credentials.test.ts too.
+    needOtherCredentials: ["member", "join", "sign-in", "id-token"],
+    answers: ["enrolled", "deferred", "gateway", "provider", "welcome", "refused", "file", "certificate"],
+  };
+  expect(MESSAGE_KINDS.toSorted()).toEqual(Object.values(kinds).flat().sort());
+});
+
+test("Every setting has a rule", () => {
+  expect(Object.keys(ON_RESTRICTED_NODE).sort()).toEqual([...SETTING_NAMES].sort());
+});
+
+test("Every value of a footer is checked, and a damaged footer is stored unread", async () => {
+  await loadZstd();
+  const { name, bytes } = segmentWith();
+  const footer = await uploadedFooterOf(name, bytes);
+  const leaves = pathsIn(footer).filter(
+    (path) => typeof valueAt(footer, path) !== "object" && path.at(-1) !== "format",
+  );
+  expect(leaves.length).toBeGreaterThan(30);
+  for (const path of leaves)
+    await expect(uploadedFooterOf(name, segmentWith(() => replaced(footer, path, {})).bytes)).rejects.toThrow(
+      "is invalid",
+    );
+  bytes[bytes.length - 30] ^= 1;
+  expect(await uploadedFooterOf(name, bytes)).toBeUndefined();
+});
+
+test.each([10, 255, 256, 65_791, 65_792, 4 << 20])(
+  "A frame of %d bytes cannot exceed its expected size",
+  async (size) => {
+    await loadZstd();
+    const frame = compressFrame(Buffer.alloc(size));
+    expect(decompressFrame(frame, size - 1).length).toBe(size);
+    expect(() => decompressFrame(frame, size - 2)).toThrow();
+  },
+);
+
+test.each([true, false])("A withdrawn call closes the link only if it stays unanswered: %s", async (isAnswered) => {
+  vi.useFakeTimers();
+  const link = new Link(
+    NODE,
+    Object.assign(
+      new EventEmitter().on("error", () => undefined),
+      { write: () => true },
+    ),
+  );
+  const abort = new AbortController();
+  const reply = link.call(Buffer.of(1), abort.signal).next();
+  abort.abort();
+  await reply;
+  if (isAnswered) expect(link.answer(1, {})).toBe(false);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(link.lifetime.isOver).toBe(!isAnswered);
+});
+
+test("A restricted node cannot turn the directories of others into journals", () => {
+  const edge = {
+    ...memberOf(NODE),
+    sources: [{ name: "app", isJournal: true }],
+    restricted: { sources: ["app"], gateways: [] },
+  };
+  const beside = (own: string[]): boolean =>
+    isKnownJournal("app", { self: "a", members: [memberOf({ name: "a", own }), edge] });
+  expect([beside(["app"]), beside([])]).toEqual([false, true]);
+});
