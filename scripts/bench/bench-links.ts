@@ -10,9 +10,9 @@ import { issueRestrictedCertificate, newUserKey } from "../../src/credentials/ce
 import { emptyPartial } from "../../src/engine/partial/vet-partial.js";
 import type { LinkCall } from "../../src/generated/logmr/v1/link.js";
 import type { ScanHeader } from "../../src/job/manifest.js";
-import type { ListingReply } from "../../src/node/links/link-protocol.js";
-import type { Replying } from "../../src/node/links/restricted/answer-call.js";
-import { Uplinks } from "../../src/node/links/restricted/uplinks.js";
+import type { ListingReply } from "../../src/node/adapters/links/link-protocol.js";
+import type { Replying } from "../../src/node/adapters/links/restricted/answer-call.js";
+import { Uplinks } from "../../src/node/adapters/links/restricted/uplinks.js";
 import { readClusterFile } from "../../src/node/security/trust.js";
 import { compileStage } from "../../src/planner/compile-stage.js";
 import { stateOf } from "../../src/planner/manifest-state.js";

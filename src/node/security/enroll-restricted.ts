@@ -1,6 +1,7 @@
 /** A full node's side of the handshakes that certify a restricted node. They never yield a pass or the cluster file. */
 
 import type { NodeId } from "../../base/ids.js";
+import { fullView, type View } from "../../cluster/member.js";
 import { issueRestrictedCertificate } from "../../credentials/certificates.js";
 import type { HandshakeChannel } from "../../credentials/handshake.js";
 import type { Message } from "../../credentials/messages.js";
@@ -11,7 +12,16 @@ import {
   type RestrictedIdentity,
 } from "../../credentials/restricted-identity.js";
 import type { Grant, Redeemer, Redemption } from "../../credentials/tokens.js";
+import { isCurrent, RELEASE, remedyFor } from "../../job/releases.js";
 import type { Trust } from "./trust.js";
+
+/** An older member would treat a restricted one as a full node. */
+export function releaseObjection(view: View): string | undefined {
+  const older = fullView(view).members.filter((member) => member.state !== "left" && !isCurrent(member));
+  return older.length === 0
+    ? undefined
+    : `restricted nodes need version ${RELEASE} on every member; ${remedyFor(older)}`;
+}
 
 /** The member list, as far as enrollment needs it. Its methods throw while the list may be out of date. */
 export interface Roster {

@@ -9,9 +9,9 @@ import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import type { Identity } from "../../transport/libp2p/identity.js";
 import { join as joinAt } from "../../transport/libp2p/redeem-token.js";
-import { type Enrollment, obtainEnrollment } from "../links/restricted/enrollment.js";
 import { ConfigError, type NodeConfig } from "../settings/config.js";
 import { provisionedClusterFile, readToken } from "../settings/credentials.js";
+import { type Enrollment, obtainEnrollment } from "./enrollment.js";
 import { redeemAtSeeds } from "./redeem-at-seeds.js";
 import {
   deleteTrust,

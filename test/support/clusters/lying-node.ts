@@ -11,7 +11,7 @@ import { FeedBatch } from "../../../src/generated/logmr/v1/tail.js";
 import { SEMANTICS_VERSION } from "../../../src/job/manifest.js";
 import { SETTLED_IN_MEMBERS } from "../../../src/job/releases.js";
 import { INDEX_REVISIONS } from "../../../src/job/revisions.js";
-import { Uplink } from "../../../src/node/links/restricted/uplink.js";
+import { Uplink } from "../../../src/node/adapters/links/restricted/uplink.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import { type Identity, temporaryIdentity } from "../../../src/transport/libp2p/identity.js";
 import { request } from "../../../src/transport/libp2p/redeem-token.js";

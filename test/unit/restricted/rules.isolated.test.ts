@@ -3,8 +3,8 @@
 import { EventEmitter } from "node:events";
 import { afterEach, expect, test, vi } from "vitest";
 import { MESSAGE_KINDS } from "../../../src/credentials/messages.js";
-import { Link } from "../../../src/node/links/gateway/link.js";
-import { uploadedFooterOf } from "../../../src/node/links/guard/segment-rules.js";
+import { Link } from "../../../src/node/adapters/links/gateway/link.js";
+import { uploadedFooterOf } from "../../../src/node/adapters/links/guard/segment-rules.js";
 import { permitFor, RIGHTS } from "../../../src/node/security/rights.js";
 import { SETTING_NAMES } from "../../../src/node/settings/node-settings.js";
 import { ON_RESTRICTED_NODE } from "../../../src/node/settings/restricted-settings.js";

@@ -18,10 +18,10 @@ import { GrpcExchange } from "../../../../src/node/adapters/grpc/peers/exchange.
 import { identityAt } from "../../../../src/node/adapters/grpc/peers/node-identity.js";
 import { type GrpcServer, openGrpcServer } from "../../../../src/node/adapters/grpc/services/server.js";
 import { openStatusServer, type StatusServer } from "../../../../src/node/adapters/http/status-server.js";
+import { Gateway } from "../../../../src/node/adapters/links/gateway/gateway.js";
+import { linkService } from "../../../../src/node/adapters/links/gateway/link-service.js";
+import { SegmentService } from "../../../../src/node/adapters/links/gateway/segment-service.js";
 import { NodeMetrics } from "../../../../src/node/adapters/metrics/node-metrics.js";
-import { Gateway } from "../../../../src/node/links/gateway/gateway.js";
-import { linkService } from "../../../../src/node/links/gateway/link-service.js";
-import { SegmentService } from "../../../../src/node/links/gateway/segment-service.js";
 import type { Trust } from "../../../../src/node/security/trust.js";
 import { channelSecurity } from "../../../../src/transport/grpc/secure-channel.js";
 import { memberAt, refuseAll } from "../../../support/exchange-pair.js";

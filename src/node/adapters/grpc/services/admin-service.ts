@@ -24,7 +24,7 @@ import type {
 import { sourceOfEntry } from "../../../../job/source-rights.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { releaseObjection } from "../../../links/gateway/restricted-records.js";
+import { releaseObjection } from "../../../security/enroll-restricted.js";
 import { grantOf, ineffectiveLimits, restrictedSourcesOf, rightsOf } from "../../../security/grants.js";
 import { reusableToken } from "../../../security/reusable-tokens.js";
 import { settingsWarnings } from "../../../security/sso/settings-warnings.js";

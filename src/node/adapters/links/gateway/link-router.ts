@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChannelInterface as Channel, credentials } from "@grpc/grpc-js";
-import type { NodeId } from "../../../base/ids.js";
-import { blockageOf, fullView, isRetired, type Member, memberIn } from "../../../cluster/member.js";
-import { isPlaced } from "../../../cluster/placement/ring.js";
-import { LinkClient, type LinkFrame } from "../../../generated/logmr/v1/link.js";
-import { monotonicMs } from "../../../runtime/clock.js";
-import { framesOf } from "../../../wire/frames.js";
-import { cancelUnlessConnected } from "../../adapters/grpc/peers/dialer.js";
+import type { NodeId } from "../../../../base/ids.js";
+import { blockageOf, fullView, isRetired, type Member, memberIn } from "../../../../cluster/member.js";
+import { isPlaced } from "../../../../cluster/placement/ring.js";
+import { LinkClient, type LinkFrame } from "../../../../generated/logmr/v1/link.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
+import { framesOf } from "../../../../wire/frames.js";
+import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
 import type { Gateway } from "./gateway.js";
 import { Link } from "./link.js";
 

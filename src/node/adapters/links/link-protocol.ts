@@ -1,14 +1,14 @@
 /** What both ends of a link agree on, beyond proto/logmr/v1/link.proto. See docs/internals/restricted-nodes.md. */
 
 import { type EventEmitter, once } from "node:events";
-import type { NodeDescription } from "../../cluster/member.js";
-import type { VertexFailure, VertexProgress } from "../../cluster/reduction/reduction-events.js";
-import type { LinkFrame } from "../../generated/logmr/v1/link.js";
-import type { Revisions } from "../../job/revisions.js";
-import type { SkippedRange } from "../../job/skipped.js";
-import type { OmittedBytes } from "../../ports/holder-requests.js";
-import type { Listing } from "../../ports/source-catalog.js";
-import { framesOf } from "../../wire/frames.js";
+import type { NodeDescription } from "../../../cluster/member.js";
+import type { VertexFailure, VertexProgress } from "../../../cluster/reduction/reduction-events.js";
+import type { LinkFrame } from "../../../generated/logmr/v1/link.js";
+import type { Revisions } from "../../../job/revisions.js";
+import type { SkippedRange } from "../../../job/skipped.js";
+import type { OmittedBytes } from "../../../ports/holder-requests.js";
+import type { Listing } from "../../../ports/source-catalog.js";
+import { framesOf } from "../../../wire/frames.js";
 
 const MIB = 2 ** 20;
 

@@ -3,39 +3,34 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { messageOf } from "../../../base/message-of.js";
-import { nameList } from "../../../base/name-list.js";
-import { orElse } from "../../../base/or-else.js";
-import { safeText } from "../../../base/safe-text.js";
-import {
-  type Credential,
-  newUserKey,
-  principalOf,
-  type RestrictedPrincipal,
-} from "../../../credentials/certificates.js";
-import { type ClusterFile, isNewer, isSignedBy } from "../../../credentials/cluster-file.js";
+import { messageOf } from "../../base/message-of.js";
+import { nameList } from "../../base/name-list.js";
+import { orElse } from "../../base/or-else.js";
+import { safeText } from "../../base/safe-text.js";
+import { type Credential, newUserKey, principalOf, type RestrictedPrincipal } from "../../credentials/certificates.js";
+import { type ClusterFile, isNewer, isSignedBy } from "../../credentials/cluster-file.js";
 import {
   AdmissionError,
   type HandshakeChannel,
   MAX_FILE_BYTES,
   MAX_UNAUTHENTICATED_BYTES,
   receiveMessage,
-} from "../../../credentials/handshake.js";
-import type { Message } from "../../../credentials/messages.js";
-import { isPassFor } from "../../../credentials/passes.js";
-import { isRestrictedName, RESTRICTED_NAME_RULE } from "../../../credentials/restricted-identity.js";
-import { enrollmentFile, hasClusterFile, readSecret } from "../../../credentials/secret-files.js";
-import { decodeRestrictedToken, fingerprintOf } from "../../../credentials/tokens.js";
-import type { PseudonymKey } from "../../../job/masks.js";
-import { RELEASE } from "../../../job/releases.js";
-import type { Log } from "../../../ports/log.js";
-import { replaceFile } from "../../../runtime/replace-file.js";
-import type { Identity } from "../../../transport/libp2p/identity.js";
-import { request } from "../../../transport/libp2p/redeem-token.js";
-import { redeemAtSeeds } from "../../security/redeem-at-seeds.js";
-import { ConfigError, type NodeConfig } from "../../settings/config.js";
-import { isSecured, provisionedClusterFile, readToken, readTokenFile } from "../../settings/credentials.js";
-import type { PodCredentials } from "../../settings/kubernetes-settings.js";
+} from "../../credentials/handshake.js";
+import type { Message } from "../../credentials/messages.js";
+import { isPassFor } from "../../credentials/passes.js";
+import { isRestrictedName, RESTRICTED_NAME_RULE } from "../../credentials/restricted-identity.js";
+import { enrollmentFile, hasClusterFile, readSecret } from "../../credentials/secret-files.js";
+import { decodeRestrictedToken, fingerprintOf } from "../../credentials/tokens.js";
+import type { PseudonymKey } from "../../job/masks.js";
+import { RELEASE } from "../../job/releases.js";
+import type { Log } from "../../ports/log.js";
+import { replaceFile } from "../../runtime/replace-file.js";
+import type { Identity } from "../../transport/libp2p/identity.js";
+import { request } from "../../transport/libp2p/redeem-token.js";
+import { ConfigError, type NodeConfig } from "../settings/config.js";
+import { isSecured, provisionedClusterFile, readToken, readTokenFile } from "../settings/credentials.js";
+import type { PodCredentials } from "../settings/kubernetes-settings.js";
+import { redeemAtSeeds } from "./redeem-at-seeds.js";
 
 /** The content of `trust/restricted.json`. Only `key` is secret. */
 interface StoredEnrollment extends Credential, Pick<ClusterFile, "number" | "recoveryKey"> {

@@ -2,18 +2,18 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { status } from "@grpc/grpc-js";
-import { assert } from "../../../base/assert.js";
-import { digestOf } from "../../../base/digest.js";
-import { getOrCreate } from "../../../base/get-or-create.js";
-import type { NodeId } from "../../../base/ids.js";
-import { ringHash } from "../../../base/ring-hash.js";
-import { fullView, type Member, memberIn, type View } from "../../../cluster/member.js";
-import { replaces } from "../../../cluster/membership/member-table.js";
-import { isPlaced } from "../../../cluster/placement/ring.js";
-import type { RestrictedIdentity } from "../../../credentials/restricted-identity.js";
-import type { Log } from "../../../ports/log.js";
-import type { NodeDriver } from "../../driver/node-driver.js";
-import type { Roster } from "../../security/enroll-restricted.js";
+import { assert } from "../../../../base/assert.js";
+import { digestOf } from "../../../../base/digest.js";
+import { getOrCreate } from "../../../../base/get-or-create.js";
+import type { NodeId } from "../../../../base/ids.js";
+import { ringHash } from "../../../../base/ring-hash.js";
+import { fullView, type Member, memberIn, type View } from "../../../../cluster/member.js";
+import { replaces } from "../../../../cluster/membership/member-table.js";
+import { isPlaced } from "../../../../cluster/placement/ring.js";
+import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
+import type { Log } from "../../../../ports/log.js";
+import type { NodeDriver } from "../../../driver/node-driver.js";
+import { type Roster, releaseObjection } from "../../../security/enroll-restricted.js";
 import type { LinkStatus } from "../link-protocol.js";
 import { Allowance } from "./allowance.js";
 import type { Link } from "./link.js";
@@ -22,7 +22,6 @@ import {
   enrolledRecord,
   identityObjection,
   linkedRecord,
-  releaseObjection,
   versionObjection,
 } from "./restricted-records.js";
 

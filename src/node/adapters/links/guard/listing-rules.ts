@@ -1,23 +1,23 @@
 /** Rebuilds the listing of a restricted node, so that it describes that node's own files and nothing else. */
 
-import { inflateJson } from "../../../base/deflated-json.js";
-import type { Digest } from "../../../base/ids.js";
-import type { GapSummary } from "../../../job/gap-summaries.js";
-import type { FileKind, ListedSizes } from "../../../job/manifest.js";
-import { type Encoding, isEncoding } from "../../../job/manifest-entry.js";
-import type { FilePod, PodMetadata, PodScope } from "../../../job/pods.js";
-import { includesPartOf } from "../../../job/source-rights.js";
-import { LEAF_BYTES } from "../../../job/tree.js";
-import { parseGeneration } from "../../../keep/serving/kept-version.js";
-import { MAX_PATHS } from "../../../planner/file-kinds.js";
+import { inflateJson } from "../../../../base/deflated-json.js";
+import type { Digest } from "../../../../base/ids.js";
+import type { GapSummary } from "../../../../job/gap-summaries.js";
+import type { FileKind, ListedSizes } from "../../../../job/manifest.js";
+import { type Encoding, isEncoding } from "../../../../job/manifest-entry.js";
+import type { FilePod, PodMetadata, PodScope } from "../../../../job/pods.js";
+import { includesPartOf } from "../../../../job/source-rights.js";
+import { LEAF_BYTES } from "../../../../job/tree.js";
+import { parseGeneration } from "../../../../keep/serving/kept-version.js";
+import { MAX_PATHS } from "../../../../planner/file-kinds.js";
 import type {
   CatalogRequest,
   FileDescription,
   ListDescription,
   Listing,
   NarrowedFile,
-} from "../../../ports/source-catalog.js";
-import { EMPTY_LISTING } from "../../../sources/model/listing.js";
+} from "../../../../ports/source-catalog.js";
+import { EMPTY_LISTING } from "../../../../sources/model/listing.js";
 import { InvalidReply, type ListingReply, MAX_REPLY_JSON_BYTES } from "../link-protocol.js";
 import * as rule from "./rules.js";
 

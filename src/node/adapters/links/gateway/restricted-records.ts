@@ -1,9 +1,9 @@
 /** Decides whether a restricted node may be a member, and writes its record from its certificate and its status. */
 
-import { definedOnly } from "../../../base/defined-only.js";
-import { nodeId } from "../../../base/ids.js";
-import { decodeJson } from "../../../base/json-bytes.js";
-import { orElse } from "../../../base/or-else.js";
+import { definedOnly } from "../../../../base/defined-only.js";
+import { nodeId } from "../../../../base/ids.js";
+import { decodeJson } from "../../../../base/json-bytes.js";
+import { orElse } from "../../../../base/or-else.js";
 import {
   fullView,
   isFull,
@@ -15,11 +15,10 @@ import {
   memberIn,
   NO_ADDRESS,
   type View,
-} from "../../../cluster/member.js";
-import type { RestrictedIdentity } from "../../../credentials/restricted-identity.js";
-import { isCurrent, RELEASE, remedyFor } from "../../../job/releases.js";
-import { computes, MAX_REVISIONS, type Semantics, USER_CODE } from "../../../job/revisions.js";
-import { offersOf } from "../../../planner/source-files.js";
+} from "../../../../cluster/member.js";
+import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
+import { computes, MAX_REVISIONS, type Semantics, USER_CODE } from "../../../../job/revisions.js";
+import { offersOf } from "../../../../planner/source-files.js";
 import * as rule from "../guard/rules.js";
 import type { LinkStatus } from "../link-protocol.js";
 
@@ -47,14 +46,6 @@ const statusRule = rule.object<LinkStatus>({
 /** Throws an `InvalidReply`. */
 export const linkStatusOf = (bytes: Uint8Array): LinkStatus =>
   statusRule(bytes.length > MAX_STATUS_BYTES ? undefined : orElse(() => decodeJson(bytes), undefined), "status");
-
-/** An older member would treat a restricted one as a full node. */
-export function releaseObjection(view: View): string | undefined {
-  const older = fullView(view).members.filter((member) => member.state !== "left" && !isCurrent(member));
-  return older.length === 0
-    ? undefined
-    : `restricted nodes need version ${RELEASE} on every member; ${remedyFor(older)}`;
-}
 
 /** Returns why a node cannot be a member under this name, if there is a reason. */
 export function identityObjection(

@@ -1,23 +1,23 @@
 /** Forwards `tail`, `doctor`, `forget` and `cache clear` to a restricted node, which answers only for itself. */
 
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
-import { assert } from "../../../base/assert.js";
-import { orElse } from "../../../base/or-else.js";
-import type { Member } from "../../../cluster/member.js";
+import { assert } from "../../../../base/assert.js";
+import { orElse } from "../../../../base/or-else.js";
+import type { Member } from "../../../../cluster/member.js";
 import {
   type ClearCacheRequest,
   type ForgetRequest,
   ForgetResponse,
   type GetHealthRequest,
   NodeHealth,
-} from "../../../generated/logmr/v1/cluster.js";
-import type { LinkCall } from "../../../generated/logmr/v1/link.js";
-import { FeedBatch, FilePosition, type FollowFeedRequest } from "../../../generated/logmr/v1/tail.js";
-import { sourceOfEntry } from "../../../job/source-rights.js";
-import { NO_RESPONSE } from "../../../tail/cluster-tail.js";
-import { FeedError } from "../../../tail/node-feeds.js";
-import { MAX_MESSAGE_BYTES } from "../../../transport/grpc/channel.js";
-import type { RestrictedCalls } from "../../adapters/grpc/peers/dialer.js";
+} from "../../../../generated/logmr/v1/cluster.js";
+import type { LinkCall } from "../../../../generated/logmr/v1/link.js";
+import { FeedBatch, FilePosition, type FollowFeedRequest } from "../../../../generated/logmr/v1/tail.js";
+import { sourceOfEntry } from "../../../../job/source-rights.js";
+import { NO_RESPONSE } from "../../../../tail/cluster-tail.js";
+import { FeedError } from "../../../../tail/node-feeds.js";
+import { MAX_MESSAGE_BYTES } from "../../../../transport/grpc/channel.js";
+import type { RestrictedCalls } from "../../grpc/peers/dialer.js";
 import { InvalidReply, OUTCOME } from "../link-protocol.js";
 import { type Inspector, type ReplyReader, Undelivered } from "./inspector.js";
 import { grantedTo } from "./outgoing.js";

@@ -1,9 +1,9 @@
 /** Limits how often one restricted node can make a query start over. It could otherwise widen one more column with each scan. */
 
-import { BoundedMap } from "../../../base/bounded-map.js";
-import { digestOf } from "../../../base/digest.js";
-import type { Digest } from "../../../base/ids.js";
-import type { Finding } from "../../../job/findings.js";
+import { BoundedMap } from "../../../../base/bounded-map.js";
+import { digestOf } from "../../../../base/digest.js";
+import type { Digest } from "../../../../base/ids.js";
+import type { Finding } from "../../../../job/findings.js";
 
 /** A scan reports all misfits at once, so each subquery needs only one or two more. */
 const MAX_RESCANS = 32;

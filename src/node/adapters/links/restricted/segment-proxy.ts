@@ -7,13 +7,13 @@ import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
-import { digestOf } from "../../../base/digest.js";
-import { encodeJson } from "../../../base/json-bytes.js";
-import { messageOf } from "../../../base/message-of.js";
-import { SEGMENT_ETAG, type SegmentOperation } from "../../../keep/stores/cluster-store.js";
-import { monotonicMs } from "../../../runtime/clock.js";
-import { readStream } from "../../../transport/grpc/read-stream.js";
-import { framesOf } from "../../../wire/frames.js";
+import { digestOf } from "../../../../base/digest.js";
+import { encodeJson } from "../../../../base/json-bytes.js";
+import { messageOf } from "../../../../base/message-of.js";
+import { SEGMENT_ETAG, type SegmentOperation } from "../../../../keep/stores/cluster-store.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
+import { readStream } from "../../../../transport/grpc/read-stream.js";
+import { framesOf } from "../../../../wire/frames.js";
 import type { Uplink } from "./uplink.js";
 
 /** The keepers start before the links do. */

@@ -1,17 +1,17 @@
 /** The exchange as a full node uses it: calls to restricted members pass through the guard, and all others go directly. */
 
-import { deflateJson } from "../../../base/deflated-json.js";
-import { Lifetime } from "../../../base/lifetime.js";
-import { orElse } from "../../../base/or-else.js";
-import { isFull, type Member } from "../../../cluster/member.js";
-import type { Cancel } from "../../../ports/clock.js";
-import type { Exchange } from "../../../ports/exchange.js";
-import type { HolderReply, HolderRequest } from "../../../ports/holder-requests.js";
-import type { CatalogRequest, Listing } from "../../../ports/source-catalog.js";
-import { processClock } from "../../../runtime/clock.js";
-import { unreadableFile } from "../../../sources/model/unreadable-file.js";
-import { holderRequestToBytes } from "../../../wire/holder-messages.js";
-import { MAX_PARTIAL_BYTES } from "../../small/limits.js";
+import { deflateJson } from "../../../../base/deflated-json.js";
+import { Lifetime } from "../../../../base/lifetime.js";
+import { orElse } from "../../../../base/or-else.js";
+import { isFull, type Member } from "../../../../cluster/member.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import type { Exchange } from "../../../../ports/exchange.js";
+import type { HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
+import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
+import { processClock } from "../../../../runtime/clock.js";
+import { unreadableFile } from "../../../../sources/model/unreadable-file.js";
+import { holderRequestToBytes } from "../../../../wire/holder-messages.js";
+import { MAX_PARTIAL_BYTES } from "../../../small/limits.js";
 import { InvalidReply, MAX_REPLY_JSON_BYTES } from "../link-protocol.js";
 import { GuardedPulls } from "./guarded-pulls.js";
 import type { Inspector } from "./inspector.js";

@@ -1,6 +1,6 @@
 /** Rules that rebuild untrusted values. Only the fields that have a rule are copied, and the compiler requires one for each field. */
 
-import { safeText } from "../../../base/safe-text.js";
+import { safeText } from "../../../../base/safe-text.js";
 import { InvalidReply } from "../link-protocol.js";
 
 /** Returns the checked value, or throws an {@link InvalidReply} that names `path`. */

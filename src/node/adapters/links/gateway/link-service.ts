@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServerDuplexStream, status } from "@grpc/grpc-js";
-import { assert } from "../../../base/assert.js";
-import type { NodeId } from "../../../base/ids.js";
-import { messageOf } from "../../../base/message-of.js";
-import type { RestrictedIdentity } from "../../../credentials/restricted-identity.js";
-import type { LinkServer } from "../../../generated/logmr/v1/link.js";
-import { FrameJoiner } from "../../../wire/frames.js";
-import type { Gate } from "../../adapters/grpc/services/gate.js";
+import { assert } from "../../../../base/assert.js";
+import type { NodeId } from "../../../../base/ids.js";
+import { messageOf } from "../../../../base/message-of.js";
+import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
+import type { LinkServer } from "../../../../generated/logmr/v1/link.js";
+import { FrameJoiner } from "../../../../wire/frames.js";
+import type { Gate } from "../../grpc/services/gate.js";
 import { CALL_HEADER, endOf, InvalidReply, MAX_CALL_BYTES, writeTo } from "../link-protocol.js";
 import type { Gateway } from "./gateway.js";
 import { type AttachStream, Link } from "./link.js";

@@ -2,11 +2,11 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServerDuplexStream, type ServerReadableStream, status } from "@grpc/grpc-js";
-import { Lifetime } from "../../../base/lifetime.js";
-import type { RestrictedIdentity } from "../../../credentials/restricted-identity.js";
-import type { AttachRequest, AttachResponse, LinkFrame, ReplyRequest } from "../../../generated/logmr/v1/link.js";
-import type { Cancel } from "../../../ports/clock.js";
-import { processClock } from "../../../runtime/clock.js";
+import { Lifetime } from "../../../../base/lifetime.js";
+import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
+import type { AttachRequest, AttachResponse, LinkFrame, ReplyRequest } from "../../../../generated/logmr/v1/link.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import { processClock } from "../../../../runtime/clock.js";
 import { type LinkStatus, linkFramesOf, MAX_CALL_BYTES } from "../link-protocol.js";
 import { Allowance } from "./allowance.js";
 

@@ -1,14 +1,14 @@
 /** Decides what a restricted node is told about a query. The compiler requires a decision for each field. */
 
-import { assert } from "../../../base/assert.js";
-import type { Member } from "../../../cluster/member.js";
-import type { MapPlan } from "../../../engine/plan.js";
-import { excerptWith } from "../../../job/excerpt.js";
-import { type Holder, type Manifest, type ScanHeader, treeShapeOf } from "../../../job/manifest.js";
-import type { JobRequest } from "../../../job/request.js";
-import { filesOf, type Vertex } from "../../../job/tree.js";
-import type { HolderRequest, HolderTask } from "../../../ports/holder-requests.js";
-import type { CatalogRequest, PruneRequest, StandInRequest } from "../../../ports/source-catalog.js";
+import { assert } from "../../../../base/assert.js";
+import type { Member } from "../../../../cluster/member.js";
+import type { MapPlan } from "../../../../engine/plan.js";
+import { excerptWith } from "../../../../job/excerpt.js";
+import { type Holder, type Manifest, type ScanHeader, treeShapeOf } from "../../../../job/manifest.js";
+import type { JobRequest } from "../../../../job/request.js";
+import { filesOf, type Vertex } from "../../../../job/tree.js";
+import type { HolderRequest, HolderTask } from "../../../../ports/holder-requests.js";
+import type { CatalogRequest, PruneRequest, StandInRequest } from "../../../../ports/source-catalog.js";
 
 type Disclosure<Shape> = Readonly<Record<keyof Required<Shape>, boolean>>;
 

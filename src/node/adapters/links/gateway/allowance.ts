@@ -1,6 +1,6 @@
 /** A token bucket. */
 
-import { monotonicMs } from "../../../runtime/clock.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
 
 export class Allowance {
   readonly #burst: number;

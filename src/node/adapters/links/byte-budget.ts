@@ -1,7 +1,7 @@
 /** Limits the bytes of large transfers that are in memory at once. Each node gets one at a time, so that it cannot hold up the others. */
 
 import { EventEmitter, once } from "node:events";
-import type { NodeId } from "../../base/ids.js";
+import type { NodeId } from "../../../base/ids.js";
 
 export class ByteBudget {
   readonly #released = new EventEmitter().setMaxListeners(0);

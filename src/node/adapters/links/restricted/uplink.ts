@@ -2,9 +2,9 @@
 
 import { once } from "node:events";
 import { type ClientDuplexStream, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { encodeJson } from "../../../base/json-bytes.js";
-import { Lifetime } from "../../../base/lifetime.js";
-import type { Credential } from "../../../credentials/certificates.js";
+import { encodeJson } from "../../../../base/json-bytes.js";
+import { Lifetime } from "../../../../base/lifetime.js";
+import type { Credential } from "../../../../credentials/certificates.js";
 import {
   type AttachRequest,
   type AttachResponse,
@@ -12,11 +12,11 @@ import {
   LinkClient,
   type LinkDirectory,
   type NumberedFrame,
-} from "../../../generated/logmr/v1/link.js";
-import { CHANNEL_OPTIONS } from "../../../transport/grpc/channel.js";
-import { readStream } from "../../../transport/grpc/read-stream.js";
-import { channelSecurity } from "../../../transport/grpc/secure-channel.js";
-import { cancelUnlessConnected } from "../../adapters/grpc/peers/dialer.js";
+} from "../../../../generated/logmr/v1/link.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { readStream } from "../../../../transport/grpc/read-stream.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
 import { CALL_HEADER, type LinkStatus, linkFramesOf } from "../link-protocol.js";
 import type { Replying } from "./answer-call.js";
 

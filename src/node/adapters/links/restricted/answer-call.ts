@@ -1,25 +1,25 @@
 /** Answers the calls that reach a restricted node over its links, with the handlers that a full node has for its peers. */
 
 import { deflateRawSync } from "node:zlib";
-import { assert } from "../../../base/assert.js";
-import { formatByteSize } from "../../../base/byte-size.js";
-import { deflateJson, inflateJson } from "../../../base/deflated-json.js";
-import { encodeJson } from "../../../base/json-bytes.js";
-import { messageOf } from "../../../base/message-of.js";
-import { ForgetResponse, NodeHealth } from "../../../generated/logmr/v1/cluster.js";
-import type { LinkCall } from "../../../generated/logmr/v1/link.js";
-import { FeedBatch } from "../../../generated/logmr/v1/tail.js";
-import { limitSummaries } from "../../../job/gap-summaries.js";
-import type { ExchangeHandlers, PullRequest, PullResponder } from "../../../ports/exchange.js";
-import type { HolderReply } from "../../../ports/holder-requests.js";
-import type { CatalogRequest } from "../../../ports/source-catalog.js";
-import { lengthOf, type StoredPartial } from "../../../ports/stored-partial.js";
-import { SealedFileReader } from "../../../runtime/sealed-file.js";
-import { unreadableFile } from "../../../sources/model/unreadable-file.js";
-import { holderRequestFromBytes } from "../../../wire/holder-messages.js";
-import { submitterFromWire } from "../../../wire/wire-submitter.js";
-import type { ServedNode } from "../../adapters/grpc/services/cluster-service.js";
-import { Permit } from "../../security/rights.js";
+import { assert } from "../../../../base/assert.js";
+import { formatByteSize } from "../../../../base/byte-size.js";
+import { deflateJson, inflateJson } from "../../../../base/deflated-json.js";
+import { encodeJson } from "../../../../base/json-bytes.js";
+import { messageOf } from "../../../../base/message-of.js";
+import { ForgetResponse, NodeHealth } from "../../../../generated/logmr/v1/cluster.js";
+import type { LinkCall } from "../../../../generated/logmr/v1/link.js";
+import { FeedBatch } from "../../../../generated/logmr/v1/tail.js";
+import { limitSummaries } from "../../../../job/gap-summaries.js";
+import type { ExchangeHandlers, PullRequest, PullResponder } from "../../../../ports/exchange.js";
+import type { HolderReply } from "../../../../ports/holder-requests.js";
+import type { CatalogRequest } from "../../../../ports/source-catalog.js";
+import { lengthOf, type StoredPartial } from "../../../../ports/stored-partial.js";
+import { SealedFileReader } from "../../../../runtime/sealed-file.js";
+import { unreadableFile } from "../../../../sources/model/unreadable-file.js";
+import { holderRequestFromBytes } from "../../../../wire/holder-messages.js";
+import { submitterFromWire } from "../../../../wire/wire-submitter.js";
+import { Permit } from "../../../security/rights.js";
+import type { ServedNode } from "../../grpc/services/cluster-service.js";
 import { type ListingReply, MAX_REPLY_JSON_BYTES, OUTCOME, type PullReply } from "../link-protocol.js";
 
 const MAX_GAP_ITEMS = 400;

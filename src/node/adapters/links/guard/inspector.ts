@@ -1,20 +1,20 @@
 /** Calls restricted nodes, and has their formats and partials checked on worker threads. */
 
-import { Cache } from "../../../base/cache.js";
-import { digestOf } from "../../../base/digest.js";
-import type { Digest, NodeId } from "../../../base/ids.js";
-import type { Member } from "../../../cluster/member.js";
-import { findingsIn } from "../../../engine/front/partials.js";
-import type { QueryPlan } from "../../../engine/plan.js";
-import { ThreadDied } from "../../../executor/isolation/thread-died.js";
-import type { VetRequest } from "../../../executor/protocol.js";
-import { LinkCall, type LinkFrame } from "../../../generated/logmr/v1/link.js";
-import type { ScanHeader } from "../../../job/manifest.js";
-import { hasPseudonyms, masksOf, type PseudonymKeyOf } from "../../../job/masks.js";
-import type { FileSlots } from "../../../ports/holder-requests.js";
-import type { Log } from "../../../ports/log.js";
-import { monotonicMs } from "../../../runtime/clock.js";
-import { FRAME_BYTES } from "../../../wire/frames.js";
+import { Cache } from "../../../../base/cache.js";
+import { digestOf } from "../../../../base/digest.js";
+import type { Digest, NodeId } from "../../../../base/ids.js";
+import type { Member } from "../../../../cluster/member.js";
+import { findingsIn } from "../../../../engine/front/partials.js";
+import type { QueryPlan } from "../../../../engine/plan.js";
+import { ThreadDied } from "../../../../executor/isolation/thread-died.js";
+import type { VetRequest } from "../../../../executor/protocol.js";
+import { LinkCall, type LinkFrame } from "../../../../generated/logmr/v1/link.js";
+import type { ScanHeader } from "../../../../job/manifest.js";
+import { hasPseudonyms, masksOf, type PseudonymKeyOf } from "../../../../job/masks.js";
+import type { FileSlots } from "../../../../ports/holder-requests.js";
+import type { Log } from "../../../../ports/log.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
+import { FRAME_BYTES } from "../../../../wire/frames.js";
 import { InvalidReply } from "../link-protocol.js";
 import { grantedTo } from "./outgoing.js";
 import { Rescans } from "./rescans.js";

@@ -4,17 +4,17 @@
  */
 
 import { crc32 } from "node:zlib";
-import { orElse } from "../../../base/or-else.js";
-import type { Gap, GapDirectory } from "../../../job/gaps.js";
-import type * as stored from "../../../keep/segments/segment-format.js";
+import { orElse } from "../../../../base/or-else.js";
+import type { Gap, GapDirectory } from "../../../../job/gaps.js";
+import type * as stored from "../../../../keep/segments/segment-format.js";
 import {
   FRAME_BYTES,
   hasSignature,
   readFooter,
   segmentName,
   TRAILER_BYTES,
-} from "../../../keep/segments/segment-format.js";
-import { decompressFrame } from "../../../sources/kept/zstd-codec.js";
+} from "../../../../keep/segments/segment-format.js";
+import { decompressFrame } from "../../../../sources/kept/zstd-codec.js";
 import { InvalidReply } from "../link-protocol.js";
 import { encoding, format, metadata, offsetMinutes, podScope, words } from "./listing-rules.js";
 import * as rule from "./rules.js";

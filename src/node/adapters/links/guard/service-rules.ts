@@ -1,6 +1,6 @@
 /** Rebuilds what a restricted node replies to `tail`, `doctor` and `forget`. */
 
-import { MAX_RESTRICTED_SOURCES, type Member } from "../../../cluster/member.js";
+import { MAX_RESTRICTED_SOURCES, type Member } from "../../../../cluster/member.js";
 import type {
   ForgetResponse,
   ForgottenLogs,
@@ -11,8 +11,8 @@ import type {
   SpaceUse,
   UnclearedNode,
   UnreadableLogs,
-} from "../../../generated/logmr/v1/cluster.js";
-import type { Note } from "../../../generated/logmr/v1/jobs.js";
+} from "../../../../generated/logmr/v1/cluster.js";
+import type { Note } from "../../../../generated/logmr/v1/jobs.js";
 import type {
   FeedBatch,
   FileGap,
@@ -20,7 +20,7 @@ import type {
   SearchNotes,
   TailRecord,
   TailValue,
-} from "../../../generated/logmr/v1/tail.js";
+} from "../../../../generated/logmr/v1/tail.js";
 import { grantedTo } from "./outgoing.js";
 import * as rule from "./rules.js";
 
