@@ -15,6 +15,7 @@ import * as clusterMessages from "../../src/generated/logmr/v1/cluster.js";
 import * as dashboardMessages from "../../src/generated/logmr/v1/dashboards.js";
 import * as exchangeMessages from "../../src/generated/logmr/v1/exchange.js";
 import * as jobMessages from "../../src/generated/logmr/v1/jobs.js";
+import * as linkMessages from "../../src/generated/logmr/v1/link.js";
 import * as tailMessages from "../../src/generated/logmr/v1/tail.js";
 import { DEFAULT_MAX_RESULT_BYTES, jobIdOf } from "../../src/job/request.js";
 import { NO_COUNTERS } from "../../src/job/result.js";
@@ -38,6 +39,7 @@ const CODECS = [
   clusterMessages,
   exchangeMessages,
   jobMessages,
+  linkMessages,
   tailMessages,
   alertMessages,
   dashboardMessages,

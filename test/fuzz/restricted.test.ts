@@ -17,9 +17,6 @@ import { SourcePlanner } from "../../src/planner/planner.js";
 import { SourceFinder } from "../../src/planner/source-files.js";
 import { fieldsOfFiles } from "../../src/sources/model/format-fields.js";
 import { isWellFormedListing } from "../../src/wire/listing-shapes.js";
-import type { RandomStream } from "../support/random-stream.js";
-import { memoryReader, wholeRange } from "../unit/engine/plans.js";
-import { file, memberOf } from "../unit/planner/planned-cluster.js";
 import {
   FORMAT,
   fileDescription,
@@ -32,7 +29,10 @@ import {
   TIME_MS,
   valueAt,
   withChecksum,
-} from "../unit/restricted/replies.js";
+} from "../support/clusters/link-replies.js";
+import type { RandomStream } from "../support/random-stream.js";
+import { memoryReader, wholeRange } from "../unit/engine/plans.js";
+import { file, memberOf } from "../unit/planner/planned-cluster.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import { type FuzzTarget, fuzz } from "./fuzz.js";
 import { mutateBytes, mutateText } from "./mutate.js";

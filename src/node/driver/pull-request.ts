@@ -8,7 +8,7 @@ import { isSpan, type Vertex, vertexName } from "../../job/tree.js";
 import { vertexKeysOf } from "../../job/vertex-key.js";
 import type { PullRequest } from "../../ports/exchange.js";
 
-export function pullRequestOf(manifest: Manifest, vertex: Vertex, want: VertexWant = WHOLE): PullRequest {
+function pullRequestOf(manifest: Manifest, vertex: Vertex, want: VertexWant = WHOLE): PullRequest {
   // A batch of slices names the root, but needs only its own pieces, which are verified by their digests.
   const isBatch = want.kind === "slices";
   const excerpt = encodeExcerpt(manifest, isBatch ? want.finished.map((piece) => piece.vertex) : [vertex]);

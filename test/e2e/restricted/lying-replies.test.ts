@@ -6,10 +6,6 @@ import { beginPartial, finishPartial } from "../../../src/engine/partial/partial
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";
 import { NO_COUNTERS } from "../../../src/job/result.js";
-import { LyingNode } from "../../support/clusters/lying-node.js";
-import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
-import { CLIENT_FILE } from "../../support/node-process.js";
-import { until } from "../../support/polling.js";
 import {
   FORMAT,
   fileDescription,
@@ -21,7 +17,11 @@ import {
   TIME_MS,
   valueAt,
   withChecksum,
-} from "../../unit/restricted/replies.js";
+} from "../../support/clusters/link-replies.js";
+import { LyingNode } from "../../support/clusters/lying-node.js";
+import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
+import { CLIENT_FILE } from "../../support/node-process.js";
+import { until } from "../../support/polling.js";
 
 const [cluster, liar] = [new MixedCluster(), new LyingNode()];
 const lineOf = (message: string): string =>

@@ -14,7 +14,7 @@ import type { Credential } from "../../../src/credentials/certificates.js";
 import { RIGHTS } from "../../../src/node/security/rights.js";
 import { channelSecurity } from "../../../src/transport/grpc/secure-channel.js";
 import { startConsole } from "../../support/console-process.js";
-import { type Aim, bodiesOf, METHODS, requestsOf } from "./generated-requests.js";
+import { type Aim, bodiesOf, METHODS, requestsOf } from "../../support/generated-requests.js";
 import { HIDDEN, LimitedCluster, ruleOf, SHOP, savedOf } from "./limited-cluster.js";
 
 /** The first user may not read `pods` at all, although `web` has symlinks into it. The second may read a part of it. */

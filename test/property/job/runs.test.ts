@@ -46,6 +46,7 @@ function planned(sizes: readonly number[], threads: number, request = {}, edited
     nowMs: NOW_MS,
   });
   const manifest = {
+    request: {},
     spanLevel: choice.spanLevel,
     files,
     planDigest: digestOf("plan"),

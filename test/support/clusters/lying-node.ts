@@ -17,8 +17,8 @@ import { type Identity, temporaryIdentity } from "../../../src/transport/libp2p/
 import { request } from "../../../src/transport/libp2p/redeem-token.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
 import { clusterOf } from "../../unit/planner/planned-cluster.js";
-import { FORMAT, fileDescription, LOG, listDescription } from "../../unit/restricted/replies.js";
 import type { NodeProcess } from "../node-process.js";
+import { FORMAT, fileDescription, LOG, listDescription } from "./link-replies.js";
 import type { MixedCluster } from "./mixed-cluster.js";
 
 /** Sends one message as an applicant, and returns the answer. */

@@ -10,9 +10,9 @@ import { SETTING_NAMES } from "../../../src/node/settings/node-settings.js";
 import { ON_RESTRICTED_NODE } from "../../../src/node/settings/restricted-settings.js";
 import { isKnownJournal } from "../../../src/planner/source-glob.js";
 import { compressFrame, decompressFrame, loadZstd } from "../../../src/sources/kept/zstd-codec.js";
-import { METHODS } from "../../e2e/security/generated-requests.js";
+import { pathsIn, replaced, segmentWith, valueAt } from "../../support/clusters/link-replies.js";
+import { METHODS } from "../../support/generated-requests.js";
 import { memberOf } from "../planner/planned-cluster.js";
-import { pathsIn, replaced, segmentWith, valueAt } from "./replies.js";
 
 const NODE = { kind: "restricted", id: "edge", name: "edge", sources: ["app"] };
 

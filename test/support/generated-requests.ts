@@ -1,7 +1,7 @@
 /** Generates requests from the proto descriptors and from the console's schemas, so that new methods and fields are covered. */
 
 import { loadFileDescriptorSetFromBuffer } from "@grpc/proto-loader";
-import { descriptorSetBase64 } from "../../../src/generated/descriptor-set.js";
+import { descriptorSetBase64 } from "../../src/generated/descriptor-set.js";
 
 /** Values for text fields, by the field's name in lowercase. A field with another name gets `input`. */
 export type Aim = Readonly<Record<string, unknown>> & { readonly input: string };
