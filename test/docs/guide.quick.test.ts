@@ -16,7 +16,7 @@ const visibleSteps = (page: string): readonly Step[] => stepsOf(page, read(page)
 
 test("The README gives a first answer within five commands, all of which are tested", () => {
   const steps = visibleSteps("README.md");
-  const typed = steps.slice(0, steps.findIndex(({ command }) => command.startsWith("npm start -- search")) + 1);
+  const typed = steps.slice(0, steps.findIndex(({ command }) => command.startsWith("npm start -- why")) + 1);
   expect(typed.at(-1)?.output).toBeDefined();
   expect(CLONING + typed.length).toBeLessThanOrEqual(5);
   expect(typed.filter(({ notRun }) => notRun !== undefined)).toEqual([]);

@@ -13,7 +13,7 @@ import type { ForgetSelection } from "../../../src/generated/logmr/v1/cluster.js
 import { PREVIOUS_REVISION, RELEASE_REVISION, SETTLED_IN_JOBS } from "../../../src/job/releases.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { computes } from "../../../src/job/revisions.js";
-import { forgetHandler } from "../../../src/node/adapters/grpc/services/forget.js";
+import { forgetHandler, forgetter } from "../../../src/node/adapters/grpc/services/forget.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
@@ -144,7 +144,9 @@ test("Rules are not exchanged with an outdated member, and beside one a node of 
 
 test("A node removes nothing for an outdated member that forwards a search instead of records", async () => {
   const forget = vi.fn(async () => []);
-  const handler = forgetHandler({ node: { view: () => viewOf(current, old) }, catalog: { forget } } as never);
+  const handler = forgetHandler(
+    forgetter({ node: { view: () => viewOf(current, old) }, catalog: { forget } } as never),
+  );
   const query = { search: "tags:a", inputs: ["web:"] };
   const send = (selection?: ForgetSelection) => {
     const request = { query, thisNodeOnly: true, standsInFor: [], members: [], selection };
