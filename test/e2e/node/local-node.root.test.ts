@@ -86,7 +86,10 @@ test.each([
 test("A token needs a node with credentials", async () => {
   const client = new AdminClient(`unix:${join(dataDir, "trust/admin.sock")}`, credentials.createInsecure());
   const refused = await new Promise((resolve) =>
-    client.createToken({ uses: undefined, redeemMs: undefined, user: undefined, reusable: false }, resolve),
+    client.createToken(
+      { uses: undefined, redeemMs: undefined, user: undefined, reusable: false, restrictedSources: [] },
+      resolve,
+    ),
   );
   client.close();
   expect(refused).toMatchObject({ details: expect.stringMatching(/this node has no credentials/) });
