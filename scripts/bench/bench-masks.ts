@@ -1,5 +1,5 @@
 /**
- * Measures the CPU time that masks add to a count by status, and compares `logmr secrets` with gitleaks if that is on the PATH.
+ * Measures the CPU time that masks add to a count by status. Compares `logmr secrets` with gitleaks if that is on the PATH.
  * Exits with code 1 if a mask changes the counts. Needs Linux.
  */
 
