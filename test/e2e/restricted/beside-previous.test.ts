@@ -5,10 +5,10 @@ import { afterAll, expect, test } from "vitest";
 import { newUserKey } from "../../../src/credentials/certificates.js";
 import { decodeRestrictedToken } from "../../../src/credentials/tokens.js";
 import { channelSecurity } from "../../../src/transport/grpc/secure-channel.js";
-import { handshake, LyingNode } from "../../support/clusters/lying-node.js";
 import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
 import { eventually } from "../../support/polling.js";
 import { freeListeners, nodeFile } from "../../support/spawn-node.js";
+import { handshake, LyingNode } from "./lying-node.js";
 
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const [cluster, liar] = [new MixedCluster(), new LyingNode()];

@@ -16,10 +16,10 @@ import { compressFrame, loadZstd } from "../../../src/sources/kept/zstd-codec.js
 import { channelSecurity } from "../../../src/transport/grpc/secure-channel.js";
 import { request } from "../../../src/transport/libp2p/redeem-token.js";
 import { replaced, segmentWith } from "../../support/clusters/link-replies.js";
-import { handshake, LyingNode } from "../../support/clusters/lying-node.js";
 import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
 import { METHODS } from "../../support/generated-requests.js";
 import { eventually } from "../../support/polling.js";
+import { handshake, LyingNode } from "./lying-node.js";
 
 const [cluster, liar] = [new MixedCluster(), new LyingNode()];
 const { publicKey } = newUserKey();

@@ -18,10 +18,10 @@ import {
   valueAt,
   withChecksum,
 } from "../../support/clusters/link-replies.js";
-import { LyingNode } from "../../support/clusters/lying-node.js";
 import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
 import { CLIENT_FILE } from "../../support/node-process.js";
 import { until } from "../../support/polling.js";
+import { LyingNode } from "./lying-node.js";
 
 const [cluster, liar] = [new MixedCluster(), new LyingNode()];
 const lineOf = (message: string): string =>

@@ -15,7 +15,7 @@ import { removeDirectory, temporaryDirectory } from "../../support/directories.j
 
 const FAULTS = join(packageRoot(), "test/faults/deadly-reads.cjs");
 /** Far longer than a step takes on a busy machine, and short enough to wait for four times. */
-const STALL_TIMEOUT_MS = 3_000;
+const STALL_TIMEOUT_MS = 5_000;
 const PROGRAM = { ...THREAD_PROGRAM, nodeFlags: ["--require", FAULTS], stallTimeoutMs: STALL_TIMEOUT_MS };
 const CHUNK_BYTES = 4 * 1024 * 1024;
 const MEMORY_BYTES = 2 ** 30;

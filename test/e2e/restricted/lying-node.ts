@@ -15,11 +15,11 @@ import { Uplink } from "../../../src/node/adapters/links/restricted/uplink.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import { type Identity, temporaryIdentity } from "../../../src/transport/libp2p/identity.js";
 import { request } from "../../../src/transport/libp2p/redeem-token.js";
+import { FORMAT, fileDescription, LOG, listDescription } from "../../support/clusters/link-replies.js";
+import type { MixedCluster } from "../../support/clusters/mixed-cluster.js";
+import type { NodeProcess } from "../../support/node-process.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
 import { clusterOf } from "../../unit/planner/planned-cluster.js";
-import type { NodeProcess } from "../node-process.js";
-import { FORMAT, fileDescription, LOG, listDescription } from "./link-replies.js";
-import type { MixedCluster } from "./mixed-cluster.js";
 
 /** Sends one message as an applicant, and returns the answer. */
 export const handshake = (address: string, message, identity?: Identity) =>
