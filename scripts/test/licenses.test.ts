@@ -20,11 +20,18 @@ test("Every package in the node's bundle is listed", () => {
   const text = readFileSync(nodeFile(), "utf8").replaceAll("\\\n", "");
   const paths = text.matchAll(/"([^"\s]*node_modules\/(?:@[^/]+\/)?[^/]+)\/[^"\s]*"\(/g);
   const directories = new Set([...paths].map(([, directory]) => directory));
+  // libp2p's packages are in a minified bundle, for which this one has a stub per import.
+  for (const [, name] of text.matchAll(/"libp2p:((?:@[^/]+\/)?[^/"]+)[^"]*"\(/g))
+    directories.add(`node_modules/${name}`);
   const names = [...directories].map(
     (path) => JSON.parse(readFileSync(builtFile(`../${path}/package.json`), "utf8")).name,
   );
-  expect(names).toContain("libp2p");
+  expect(names).toEqual(expect.arrayContaining(["commander", "libp2p"]));
   expect(names.filter((name) => !packages.has(name))).toEqual([]);
+});
+
+test("Indirect dependencies in the bundle of libp2p are listed", () => {
+  expect([...packages.keys()]).toEqual(expect.arrayContaining(["@noble/curves", "multiformats"]));
 });
 
 test("Every listed package has the text of its license", () => {
