@@ -119,7 +119,8 @@ export class SignedAccess implements NodeAccess {
       );
     }
     if (probe.cluster !== cluster) return `${address} belongs to cluster ${probe.cluster}, not to ${cluster}`;
-    if (probe.kind === "silent") return `${address} does not respond; the machine may be frozen or overloaded`;
+    if (probe.kind === "silent")
+      return `${address} does not respond; the machine may be frozen or overloaded, or the network too slow`;
     if (probe.kind === "refused") {
       return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
     }

@@ -9,6 +9,8 @@ import { SETTINGS_FRAME } from "./probe-port.js";
 
 /** The same as for a plaintext probe. */
 const TIMEOUT_MS = 15_000;
+/** Limits how long an unauthenticated peer can hold a connection to a node. Node's default is 120 s. */
+export const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 export type TlsProbeResult =
   /** Both sides accepted each other's certificates. */
@@ -55,7 +57,10 @@ export function probeTls(
       if (cluster !== undefined && bytes[3] === SETTINGS_FRAME) end({ kind: "ready", cluster });
       else end();
     });
-    socket.once("close", () => end());
-    socket.on("error", () => end());
+    // A node also closes a connection whose handshake is too slow, whatever the certificate.
+    const lateAtMs = performance.now() + HANDSHAKE_TIMEOUT_MS;
+    const onClosed = (): void =>
+      end(cluster !== undefined && performance.now() >= lateAtMs ? { kind: "silent", cluster } : undefined);
+    socket.once("close", onClosed).on("error", onClosed);
   });
 }

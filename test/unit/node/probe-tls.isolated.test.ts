@@ -10,11 +10,13 @@ import { credentialOf, removeTrusts, trustOf } from "../../support/secured-node.
 test.each([
   ["stalls", "silent"],
   ["disconnects", "refused"],
+  ["gives up", "silent"],
 ])("A node that %s after the TLS handshake counts as %s", async (behavior, kind) => {
   const { file } = await makeCluster();
   const [node, user] = [await trustOf(file, "web-1"), await credentialOf(file, { roles: ["read"] })];
   const server = createServer({ ...secureContextOf(node.credential), requestCert: true }, (socket) => {
     socket.on("error", () => undefined).resume();
+    if (behavior === "gives up") vi.advanceTimersByTime(5_000);
     if (behavior === "stalls") vi.runOnlyPendingTimers();
     else socket.destroy();
   });
@@ -24,7 +26,7 @@ test.each([
     removeTrusts();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await probeTls(address, user, new AbortController().signal)).toMatchObject({ kind, cluster: node.cluster });
 });

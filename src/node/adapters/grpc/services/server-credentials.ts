@@ -1,9 +1,7 @@
 import { ServerCredentials } from "@grpc/grpc-js";
 import { secureContextOf } from "../../../../credentials/secure-context.js";
+import { HANDSHAKE_TIMEOUT_MS } from "../../../../transport/grpc/probe-tls.js";
 import type { Trust } from "../../../security/trust.js";
-
-/** Limits how long an unauthenticated peer can hold a connection. Node's default is 120 s. */
-const HANDSHAKE_TIMEOUT_MS = 5_000;
 
 /** Requires a client certificate. A new issuer applies to subsequent connections. */
 export class NodeServerCredentials extends ServerCredentials {
