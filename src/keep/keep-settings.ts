@@ -22,6 +22,8 @@ export interface KeepSettings {
   readonly destination: string | undefined;
   /** The server of `ClusterStore`, on a running restricted node. */
   readonly clusterUrl?: string | undefined;
+  /** The sources that restricted pods may keep at the destination. */
+  readonly podSources?: readonly string[] | undefined;
   /** Requested with each upload to a bucket. */
   readonly encryption?: ServerEncryption;
   /** New lines are committed at least this often. */

@@ -157,7 +157,8 @@ export class KeptSources {
       const stores = { remote: remote.below(source), footers: footers.below(source) };
       const filterOf: StandInOptions["filterOf"] = (request, ...absent) => standInFilter(request, owner, ...absent);
       const steadyMs = (): number => keeper.steadyMs;
-      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, rules: globs, onRemoved, filterOf, steadyMs }));
+      const terms = { node, ageMs, rules: globs, hasRestrictedPods: start.podSources?.includes(source) };
+      this.#standIns.set(source, new StandIn({ ...stores, ...terms, onRemoved, filterOf, steadyMs }));
     }
     const loading = [...this.#keepers].map(async ([source, keeper]) => [source, await keeper.loadedArchive()] as const);
     void Promise.all(loading).then((archives) => this.columns.start(new Map(archives)));

@@ -13,6 +13,7 @@ import type { KeeperState, OwnerSettings } from "../segments/segment-format.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
 import { AbsentNode } from "./absent-node.js";
 import { describeKept, mayBeInRange, overlaps } from "./describe-kept.js";
+import { withFooterBudget } from "./footer-budget.js";
 import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
@@ -40,6 +41,8 @@ export interface StandInOptions {
   readonly node: string;
   readonly ageMs: number;
   readonly rules?: readonly GlobRule[];
+  /** Restricted pods store their segments under plain names, so any node may be one. */
+  readonly hasRestrictedPods?: boolean | undefined;
   /** Returns the time by which segments age, in Unix milliseconds. */
   steadyMs(): number;
   onRemoved(): void;
@@ -156,7 +159,7 @@ export class StandIn {
       Promise.all(
         some.map((one) => {
           const listing = this.#describeNode(one, request);
-          return isRestrictedKeeper(one.node) ? confined(one.node, listing) : listing;
+          return this.#isUntrusted(one.node) ? confined(one.node, listing) : listing;
         }),
       );
     const describeGroup = async (group: readonly Absence[]): Promise<readonly Listing[]> => {
@@ -216,7 +219,7 @@ export class StandIn {
     const { streams, notes } = selectStreams(set, filter);
     // Another node may rewrite or delete the segments that are being read.
     if (streams.some(({ kept }) => mayBeInRange(kept, request))) void listing.refresh(LISTING_MS.gone);
-    if (isRestrictedKeeper(node)) checkTextSize(streams, request);
+    if (this.#isUntrusted(node)) checkTextSize(streams, request);
     const files = await describeKept(streams, request, { needsColumns: true, node });
     const evictions = set.evictions.filter(({ expiresMs }) => expiresMs > steadyMs());
     const gaps = describeKeptGaps(
@@ -236,11 +239,15 @@ export class StandIn {
     };
   }
 
+  #isUntrusted(node: string): boolean {
+    return this.#options.hasRestrictedPods === true || isRestrictedKeeper(node);
+  }
+
   #absentNode(node: string): AbsentNode {
     return getOrCreate(this.#absent, node, () => {
       const { remote, footers, onRemoved } = this.#options;
       const stores = { remote: remote.below(nodeDirectory(node)), footers: footers.below(nodeDirectory(node)) };
-      return new AbsentNode(stores, onRemoved);
+      return new AbsentNode(this.#isUntrusted(node) ? withFooterBudget(stores) : stores, onRemoved);
     });
   }
 

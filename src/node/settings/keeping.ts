@@ -32,10 +32,12 @@ export function problemWithDestination(text: string): string | undefined {
 /** `given` returns the validated values of a setting. */
 export function keepSettingsOf(given: (name: SettingName) => readonly string[], isRestricted = false): KeepSettings {
   const [[destination], [delay = ""], [minFree]] = [given("keep-in"), given("keep-delay"), given("keep-min-free")];
+  const podSources = given("kubernetes-enroll-sources");
   const [keyId] = given("keep-sse-key");
   const [algorithm = keyId && "aws:kms"] = given("keep-sse");
   return {
     ...(algorithm !== undefined && { encryption: { algorithm, keyId } }),
+    ...(podSources.length > 0 && { podSources }),
     rules: given("keep").flatMap((text) => parseKeepRule(text) ?? []),
     destination:
       isRestricted && destination === CLUSTER_DESTINATION

@@ -1,6 +1,7 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Stream } from "../../../src/keep/segments/segment-format.js";
+import { type Stream, TRAILER_BYTES } from "../../../src/keep/segments/segment-format.js";
 import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
 import { selectStreams } from "../../../src/keep/serving/select-streams.js";
 import { StandIn } from "../../../src/keep/serving/stand-in.js";
@@ -218,4 +219,25 @@ test("The first query of a former node omits its expired lines", async () => {
   await upload(1);
   vi.spyOn(Date, "now").mockReturnValue(Date.now() + 2e9);
   expect(await described(["first"])).toEqual([]);
+});
+
+test("The footers of a restricted node are limited, which affects no other node", async () => {
+  const [skip, keeper] = [skippingClock(), `edge@12D3KooW${"a".repeat(44)}`];
+  await upload(1);
+  for (let number = 1; number <= 9; number += 1) await upload(number, {}, START_MS, encodeURIComponent(keeper));
+  const store = storeAt(`remote/${encodeURIComponent(keeper)}`);
+  for (const { name } of await store.list()) {
+    // The trailer has the size to which the footer may decompress.
+    const bytes = readFileSync(join(store.location, name));
+    bytes.writeUInt32LE(30 * 2 ** 20, bytes.length - TRAILER_BYTES + 4);
+    writeFileSync(join(store.location, name), bytes);
+  }
+  const describe = () => standIn.describe(REQUEST, { present: ["a"], dead: ["b", keeper], departures: [] });
+  expect(await describe()).toMatchObject({
+    files: [{ keptNode: "b" }],
+    unreadable: [{ keptNode: keeper, problem: expect.stringContaining("footers exceed the limit") }],
+  });
+  await store.delete((await store.list())[0].name);
+  skip(5_000);
+  expect(await describe()).toMatchObject({ files: { length: 9 }, unreadable: [] });
 });

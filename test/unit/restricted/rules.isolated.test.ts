@@ -4,6 +4,7 @@ import { EventEmitter } from "node:events";
 import { afterEach, expect, test, vi } from "vitest";
 import { MESSAGE_KINDS } from "../../../src/credentials/messages.js";
 import { Link } from "../../../src/node/adapters/links/gateway/link.js";
+import { MAX_SEGMENTS, SegmentQuota } from "../../../src/node/adapters/links/gateway/segment-quota.js";
 import { uploadedFooterOf } from "../../../src/node/adapters/links/guard/segment-rules.js";
 import { permitFor, RIGHTS } from "../../../src/node/security/rights.js";
 import { SETTING_NAMES } from "../../../src/node/settings/node-settings.js";
@@ -93,4 +94,24 @@ test("A restricted node cannot turn the directories of others into journals", ()
   const beside = (own: string[]): boolean =>
     isKnownJournal("app", { self: "a", members: [memberOf({ name: "a", own }), edge] });
   expect([beside(["app"]), beside([])]).toEqual([false, true]);
+});
+
+test("A footer of many empty objects is refused", async () => {
+  await loadZstd();
+  const { name, bytes } = segmentWith((footer) => ({ ...footer, padding: Array(10_000).fill({}) }));
+  await expect(uploadedFooterOf(name, bytes)).rejects.toThrow("too large");
+});
+
+test("Uploads end at the quota, with few listings, and resume after segments have expired", async () => {
+  const [quota, now] = [new SegmentQuota(), vi.spyOn(process, "uptime").mockReturnValue(0)];
+  let stored = MAX_SEGMENTS - 2_500;
+  const store = { location: "web/edge", list: vi.fn(async () => Array(stored)) };
+  for (; stored < MAX_SEGMENTS; stored += 1) await quota.take(store);
+  await expect(quota.take(store)).rejects.toThrow("lower its --keep");
+  expect(store.list).toHaveBeenCalledTimes(3);
+  stored -= 1;
+  now.mockReturnValue(60);
+  await quota.take(store);
+  await expect(quota.take(store)).rejects.toThrow("lower its --keep");
+  now.mockRestore();
 });

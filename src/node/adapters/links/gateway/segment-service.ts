@@ -26,6 +26,7 @@ import { uploadedFooterOf } from "../guard/segment-rules.js";
 import { endOf, writeTo } from "../link-protocol.js";
 import type { Gateway } from "./gateway.js";
 import { clusterDestination } from "./restricted-records.js";
+import { SegmentQuota } from "./segment-quota.js";
 
 const MAX_OPERATION_BYTES = 4_096;
 /** Merging ends with the segment that reaches 32 MiB. */
@@ -65,6 +66,7 @@ export class SegmentService {
   inspector: Inspector | undefined;
   readonly #gateway: Gateway;
   readonly #budget = new ByteBudget(MAX_SEGMENT_BYTES + 32 * 2 ** 20);
+  readonly #quota = new SegmentQuota();
   #destination: { readonly store: SegmentStore; readonly minFreeShare: number } | undefined;
 
   constructor(gateway: Gateway) {
@@ -129,6 +131,7 @@ export class SegmentService {
     if ((await store.freeShare()) < (this.#destination?.minFreeShare ?? 0))
       throw new Error("the disk of --keep-in is nearly full");
     return await this.#budget.within(node.id, object.bytes, ended, async () => {
+      await this.#quota.take(store);
       const segment = Buffer.allocUnsafeSlow(object.bytes);
       let filled = 0;
       for await (const { data } of content) {

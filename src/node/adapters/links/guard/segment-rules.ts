@@ -22,6 +22,8 @@ import * as rule from "./rules.js";
 /** Merging ends at 20,000 frames, each of which may have a stream and a file of its own. */
 const MAX_FOOTER_BYTES = 32 * 2 ** 20;
 const MAX_FOOTER_VALUES = 2 ** 21;
+/** Keeps the memory of a parsed footer proportional to its size. The smallest real object is a range. */
+const MIN_BYTES_PER_CONTAINER = 16;
 const MAX_ITEMS = 100_000;
 const MAX_GLOBS = 1_024;
 
@@ -124,15 +126,16 @@ const footer = object<stored.Footer>({
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 
 /** Two bytes of JSON can become an object, so they are counted before they are parsed. */
-function valuesIn(json: Buffer): number {
-  let [values, isInString] = [0, false];
+function hasTooManyValues(json: Buffer): boolean {
+  let [commas, containers, isInString] = [0, 0, false];
   for (let at = 0; at < json.length; at += 1) {
     const byte = json[at];
     if (byte === BACKSLASH) at += 1;
     else if (byte === QUOTE) isInString = !isInString;
-    else if (!isInString && (byte === COMMA || byte === BRACKET || byte === BRACE)) values += 1;
+    else if (!isInString && byte === COMMA) commas += 1;
+    else if (!isInString && (byte === BRACKET || byte === BRACE)) containers += 1;
   }
-  return values;
+  return commas + containers > MAX_FOOTER_VALUES || containers * MIN_BYTES_PER_CONTAINER > json.length;
 }
 
 /**
@@ -147,8 +150,7 @@ export async function uploadedFooterOf(name: string, segment: Buffer): Promise<s
   if (storedBytes > end || crc32(compressed) !== sum) return undefined;
   const json =
     jsonBytes > MAX_FOOTER_BYTES ? undefined : orElse(() => decompressFrame(compressed, jsonBytes), undefined);
-  if (json === undefined || valuesIn(json) > MAX_FOOTER_VALUES)
-    throw new InvalidReply("footer is invalid or too large");
+  if (json === undefined || hasTooManyValues(json)) throw new InvalidReply("footer is invalid or too large");
   const checked = footer(await readFooter(segment.length, async (from, to) => segment.subarray(from, to)), "footer");
   if (segmentName(checked) !== name || checked.first > checked.last)
     throw new InvalidReply("footer belongs to another segment");
