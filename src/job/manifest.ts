@@ -10,6 +10,7 @@ import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { LackingFeatures } from "./features.js";
+import type { DeclaredTypes } from "./findings.js";
 import type { SourceGaps } from "./gap-summaries.js";
 import {
   encodeEntry,
@@ -58,6 +59,8 @@ export interface FileKind
   readonly fieldSets?: readonly string[];
   /** Set if a restricted node holds any of the job's files of this source. See `planner/restricted-scans.ts`. */
   readonly hasRestrictedHolder?: boolean;
+  /** Set in all kinds if a restricted node has written any of the job's files. */
+  readonly declaredTypes?: DeclaredTypes;
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];
 }

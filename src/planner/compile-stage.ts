@@ -28,6 +28,7 @@ import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
+import { withValuesOfAllLogs } from "./untrusted-types.js";
 
 /** One scan of a query. */
 export interface Stage {
@@ -163,7 +164,7 @@ function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
     fields: [
       ...embeddedFieldColumns(state, formats),
       ...nestedColumns(state, from, formats).columns,
-      ...withContainerColumns(files.fields, formats, state),
+      ...withValuesOfAllLogs(withContainerColumns(files.fields, formats, state), formats, state),
     ],
   };
 }

@@ -39,6 +39,7 @@ import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "
 import { withRestrictions } from "./restricted-scans.js";
 import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
+import { hasUntrustedFiles, withDeclaredTypes } from "./untrusted-types.js";
 
 type Header = Omit<ManifestDraft, "files" | "spanLevel">;
 
@@ -79,9 +80,12 @@ export function draftManifest(
   });
   const described = found.map(({ format }) => format);
   const scanned = formatsToScan(described, request.format);
+  const isUntrusted = hasFeature(jobScope(header), "revisedFormats") && hasUntrustedFiles(found, job.view);
   // A restricted node receives only its own entries, so the kinds must determine the plan.
   const isListed =
-    explicit.length < found.length || found.some(({ node, holders }) => node !== null && !holders.every(isFull));
+    isUntrusted ||
+    explicit.length < found.length ||
+    found.some(({ node, holders }) => node !== null && !holders.every(isFull));
   const withText = withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
   const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });
   const tables = joinedTables(request.sql, filesByFrom, (file) => {
@@ -102,7 +106,8 @@ export function draftManifest(
     ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request), gaps: gapsOf(inputs) }),
   };
-  const typed = isListed ? withKinds(frozen, withRestrictions(kindsOf(found, files, request.format), found)) : frozen;
+  const kinds = isListed && withRestrictions(kindsOf(found, files, request.format), found);
+  const typed = kinds ? withKinds(frozen, isUntrusted ? withDeclaredTypes(kinds, "tentative") : kinds) : frozen;
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([

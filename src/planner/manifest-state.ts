@@ -61,6 +61,7 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
     lookups: decodeLookups(request),
     ...jobScope(manifest),
     ...(kinds?.some(({ hasRestrictedHolder }) => hasRestrictedHolder) && { maxListValues: 0 }),
+    declaredTypes: kinds?.[0]?.declaredTypes,
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
 }

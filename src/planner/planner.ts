@@ -52,6 +52,7 @@ import { foundFor, unionOf } from "./selections.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
 import { fromTextsOf, isKnownJournal, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 import { planWithoutMissing, withoutUnneeded, withUnneeded } from "./unneeded-holders.js";
+import { withoutTentativeTypes } from "./untrusted-types.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -107,7 +108,7 @@ export class SourcePlanner implements Planner {
     return this.#stageOf(manifest).plan;
   }
 
-  widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
+  widen(manifest: Manifest, findings: readonly Finding[], malformedFields = 0): Manifest | PlanRefusal | undefined {
     // A restricted node could report a misfit forever.
     if (hasElementMisfit(findings) && !manifest.parts?.some(({ id }) => id === MISFIT_PART)) {
       const answer = Buffer.from(encodeResult({ columns: [], rows: [], counters: NO_COUNTERS })).toString();
@@ -116,8 +117,9 @@ export class SourcePlanner implements Planner {
         parts: [...(manifest.parts ?? []), { id: MISFIT_PART, answer, counters: NO_COUNTERS }],
       });
     }
-    const formats = widenFormats(stateOf(manifest), fromClausesOf(this.queryPlanOf(manifest)), findings);
-    return formats && restart(withFormats(manifest, formats));
+    const typed = malformedFields > 0 ? withoutTentativeTypes(manifest) : manifest;
+    const formats = widenFormats(stateOf(typed), fromClausesOf(this.queryPlanOf(manifest)), findings);
+    return formats && restart(withFormats(typed, formats));
   }
 
   proceed(manifest: Manifest, answer: LazyResultTable): Manifest | PlanRefusal | undefined {

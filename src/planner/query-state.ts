@@ -11,7 +11,7 @@
 import { isDetected, isInferred, unifyTypes, widenTypes, withJournalMessages } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
 import type { LackingFeatures } from "../job/features.js";
-import { type Finding, findingsOf } from "../job/findings.js";
+import { type DeclaredTypes, type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -59,6 +59,8 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. A cluster has it only for restricted nodes, and otherwise limits the size of a subquery. */
   readonly maxListValues?: number | undefined;
+  /** Without it, a declared type overrides inferred ones. */
+  readonly declaredTypes?: DeclaredTypes | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;
   /** The features that some member of the cluster lacks. */
@@ -67,7 +69,7 @@ export interface QueryState {
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
 
-type Files = Pick<QueryState, "formats" | "filesByFrom">;
+type Files = Pick<QueryState, "formats" | "filesByFrom" | "declaredTypes">;
 
 /** Returns the indexes of the files that a FROM clause selects. */
 export const filesOf = ({ formats, filesByFrom }: Files, from: string | null): Iterable<number> =>
@@ -85,7 +87,10 @@ export const formatsToScan = (formats: readonly string[], requested: string | un
 
 /** Gives each column one type across all files that are read together. */
 export const unifyFormats = (files: Files): readonly string[] =>
-  fileGroups(files).reduce((formats, group) => replaceFormats(formats, group, unifyTypes), files.formats);
+  fileGroups(files).reduce(
+    (formats, group) => replaceFormats(formats, group, (texts) => unifyTypes(texts, files.declaredTypes)),
+    files.formats,
+  );
 
 /** Returns the indexes of the files that a plan scans, in order. */
 export function scannedFiles(files: Files, plan: QueryPlan): readonly number[] {
@@ -103,7 +108,11 @@ export function widenFormats(
   const formats = clauses.reduce((known, from) => {
     const [scanned = 0] = filesOf(state, from);
     const group = fileGroups(state).find((files) => files.includes(scanned)) ?? [];
-    return replaceFormats(known, group, (texts) => widenTypes(texts, findingsOf(findings, from)) ?? texts);
+    return replaceFormats(
+      known,
+      group,
+      (texts) => widenTypes(texts, findingsOf(findings, from), state.declaredTypes) ?? texts,
+    );
   }, state.formats);
   return formats === state.formats ? undefined : formats;
 }

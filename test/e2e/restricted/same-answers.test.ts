@@ -95,6 +95,37 @@ test("Pseudonyms are the same on full and restricted nodes", async () => {
   }
 });
 
+test("The format of a restricted node hides no value of another machine", async () => {
+  const access = '10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 503 5 "-" "curl/8"\n';
+  const events = (statusOf) =>
+    lines(3_000, (at) => JSON.stringify({ time: timeOf(at), status: statusOf(at), text: "x".repeat(200) }));
+  const logs = {
+    words: events((at) => (at === 700 ? "failed" : "ok")),
+    late: events((at) => (at === 700 ? "failed" : 200)),
+    quoted: events(() => "200"),
+  };
+  for (const [directory, text] of Object.entries(logs)) {
+    mixed.append("b", `app/${directory}/access.log`, access);
+    mixed.append("c", `app/${directory}/events.json`, text);
+  }
+  const statusesIn = async (directory: string, filter = "true") => {
+    const sql = `SELECT DISTINCT status FROM 'app:${directory}/*' WHERE ${filter}`;
+    const { stdout, stderr } = await mixed.run(["query", sql]);
+    expect(stdout, stderr).not.toBe("");
+    return stdout
+      .split("\n")
+      .slice(0, -1)
+      .map((line) => JSON.parse(line).status)
+      .sort();
+  };
+  expect(await statusesIn("words")).toEqual(["503", "failed", "ok"]);
+  expect(await statusesIn("words", "status >= 500")).toEqual(["503"]);
+  expect(await statusesIn("late")).toEqual(["200", "503", "failed"]);
+  expect(await statusesIn("quoted")).toEqual([200, 503]);
+  for (const input of ["app:words/*", "app:late/*"])
+    expect((await mixed.run(["search", "-c", "status:failed OR status:503", input])).stdout).toBe("2\n");
+});
+
 test("A subquery whose rows would reach a restricted node is refused", async () => {
   const { code, stderr } = await mixed.run([
     "query",

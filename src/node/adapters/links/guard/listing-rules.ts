@@ -99,7 +99,7 @@ const kind = object<FileKind>({
   ...{ hasUnlistedKeys: optional(flag), isEmpty: optional(flag), hasInvalidUtf8: optional(flag) },
   paths: list(text(), MAX_PATHS),
   // The planner sets these.
-  ...{ listedAs: rule.fixed("" as Digest), clauses: dropped, hasRestrictedHolder: dropped },
+  ...{ listedAs: rule.fixed("" as Digest), clauses: dropped, hasRestrictedHolder: dropped, declaredTypes: dropped },
 });
 
 const onDisk: rule.Rule<readonly [string, number]> = (value, path) => {
