@@ -107,7 +107,8 @@ restricted:
   fingerprint: ""
   # Replaces nodes.kubernetesApi. With true, queries can use labels, but every host can read the specifications of all pods.
   kubernetesApi: false
-  # The StatefulSet that has the cluster's key. Put it, the workers and the console on dedicated hosts.
+  # The StatefulSet that has the cluster's key. Put it, the workers and the console on dedicated hosts. Select those with a
+  # label that a kubelet cannot set, such as node-restriction.kubernetes.io/logmr.
   fullNodes:
     replicas: 3
     # The size of each volume claim. With "", the pods use an emptyDir, and rules and dashboards are lost if all stop at once.

@@ -130,6 +130,17 @@ describe.skipIf(!hasHelm)(`With restricted.enabled${hasHelm ? "" : " (needs helm
     expect(selected.sort()).toEqual(["console", "full", "full"]);
   });
 
+  test("a pod gets no log-tz for a source that only other pods serve", () => {
+    const workers = { enabled: true, sharedLogs: { archive: { emptyDir: {} } } };
+    const all = render({ restricted, workers, settings: { "log-tz": ["pods=Europe/Berlin", "archive=+02:00"] } });
+    const zones = all.flatMap(({ spec }) =>
+      (spec?.template?.spec.containers[0].env ?? [])
+        .filter(({ name }: { name: string }) => name === "LOGMR_LOG_TZ")
+        .map(({ value }: { value: string }) => [spec.selector.matchLabels["app.kubernetes.io/component"], value]),
+    );
+    expect(Object.fromEntries(zones)).toEqual({ node: "pods=Europe/Berlin", worker: "archive=+02:00" });
+  });
+
   test.each([
     [{ restricted: { enabled: true } }, "set restricted.fingerprint"],
     [{ encryption: { secret: "key" } }, "every host would have the key"],

@@ -91,6 +91,23 @@ imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
 {{/*
+settings.log-tz without the sources that only other pods serve, since a node refuses a zone for a source that it lacks.
+Takes the same argument as logmr.pod.
+*/}}
+{{- define "logmr.logZones" -}}
+{{- $values := .root.Values -}}
+{{- $sources := keys ($values.nodes.logs | default dict) ($values.workers.sharedLogs | default dict) ($values.workers.buckets | default dict) -}}
+{{- $zones := list -}}
+{{- range $zone := get $values.settings "log-tz" | join "," | splitList "," -}}
+{{- $source := splitList "=" $zone | first | trim -}}
+{{- if or (not (has $source $sources)) (contains (printf "-logs=%s=" $source) (join " " $.args)) -}}
+{{- $zones = append $zones $zone -}}
+{{- end -}}
+{{- end -}}
+{{- join "," $zones -}}
+{{- end -}}
+
+{{/*
 The pod template of all nodes. The argument is a dictionary:
   root       the chart's context
   component  "node", "full" or "worker"
@@ -201,8 +218,11 @@ spec:
         - name: NODE_NAME
           valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
         {{- range $name, $value := $shared.settings }}
+        {{- if eq $name "log-tz" }}{{ $value = include "logmr.logZones" $ }}{{ end }}
+        {{- if or $value (ne $name "log-tz") }}
         - name: LOGMR_{{ $name | upper | replace "-" "_" }}
           value: {{ join "," $value | quote }}
+        {{- end }}
         {{- end }}
         {{- range $shared.extraEnv }}
         - {{ toJson . }}

@@ -31,3 +31,15 @@
 {{- end -}}
 {{- toJson (dict "settings" $settings "encryption" dict) -}}
 {{- end -}}
+
+{{/* The node selectors, separated by commas, that let a pod with credentials run on a host that chose its own labels. */}}
+{{- define "logmr.unprotectedSelectors" -}}
+{{- $names := list -}}
+{{- range $name, $values := dict "restricted.fullNodes" .Values.restricted.fullNodes "workers" .Values.workers "console" .Values.console -}}
+{{- $required := dig "nodeAffinity" "requiredDuringSchedulingIgnoredDuringExecution" dict ($values.affinity | default dict) -}}
+{{- if and (dig "enabled" true $values) (not (contains "node-restriction.kubernetes.io/" (toJson (list $values.nodeSelector $required)))) -}}
+{{- $names = append $names (printf "%s.nodeSelector" $name) -}}
+{{- end -}}
+{{- end -}}
+{{- join ", " $names -}}
+{{- end -}}

@@ -1,4 +1,11 @@
 {{- $isRestricted := include "logmr.isRestricted" . }}
+{{- /* An upgrade with --set and without --reuse-values resets restricted.enabled. */}}
+{{- if and .Release.IsUpgrade (not $isRestricted) }}
+{{- $installed := lookup "apps/v1" "DaemonSet" .Release.Namespace (include "logmr.name" .) }}
+{{- if contains "--kubernetes-token-file=" (toJson $installed.spec) }}
+{{- fail "this release runs restricted nodes, and the upgrade would give every host the cluster's key; pass --reset-then-reuse-values, or set restricted.enabled=true" }}
+{{- end }}
+{{- end }}
 {{- $args := list "--name=$(NODE_NAME)" }}
 {{- if not $isRestricted }}{{ $args = append $args "--replace-dead" }}{{ end }}
 {{- range $name, $path := .Values.nodes.logs }}
