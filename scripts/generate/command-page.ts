@@ -10,6 +10,7 @@ import { writeTables } from "./manual/write-tables.js";
 const SHARED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   time: ["--since", "--until", "--tz"],
   format: ["--format", "--formats", "--log-tz", "--countries", "--age-identity"],
+  mask: ["--mask"],
   search: ["-e", "--no-seek"],
   context: ["--after-context", "--before-context", "--context"],
   query: ["--allow-incomplete", "--access-logs", "--seek", "--max-result", "--strict"],
