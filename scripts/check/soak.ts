@@ -1,5 +1,5 @@
 /**
- * Runs all features on five nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
+ * Runs all features on six nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
  * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
  *
  *     npm run tool -- soak --minutes 90 --seed 1
@@ -12,10 +12,14 @@ import { hasSeaweed } from "../../test/support/servers/seaweed.js";
 import { nodeFile } from "../../test/support/spawn-node.js";
 import { onSignals, readFlags, refuse, run, ScriptError, wholeNumber } from "../command-line.js";
 import { isInstalled } from "../release/package/tools.js";
-import { planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
+import { NODE_NAMES } from "./chaos/arena.js";
+import { enterNamespaces, insideDirectory, namespaceProblem, onOuterEnd } from "./chaos/enter-namespaces.js";
+import { openLoopback } from "./chaos/loopback-host.js";
+import { openNetwork } from "./soak/network.js";
+import { type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
 import { Recorder } from "./soak/recorder.js";
-import { reportOf, targetsOf } from "./soak/report.js";
-import { runSoak } from "./soak/run-soak.js";
+import { FULL_RUN_MS, reportOf, targetsOf } from "./soak/report.js";
+import { downloadNativeFiles, runSoak } from "./soak/run-soak.js";
 
 const HELP = `Usage: npm run tool -- soak [options]
 
@@ -27,6 +31,19 @@ const HELP = `Usage: npm run tool -- soak [options]
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
 `;
 
+/** Runs this program again in namespaces, and exits. If they are unavailable, returns a plan for loopback. */
+async function enterOrFallBack(plan: Plan, directory: string): Promise<Plan> {
+  const problem = namespaceProblem();
+  if (problem === undefined) {
+    await downloadNativeFiles();
+    process.exit(await enterNamespaces(directory));
+  }
+  if (plan.durationMs >= FULL_RUN_MS)
+    throw new ScriptError(`a full run needs network namespaces (${problem}); install iproute2, and run it as root`);
+  console.error(`Namespaces are unavailable, so all nodes run on loopback, and no port is blocked: ${problem}`);
+  return { ...plan, faults: plan.faults.filter(({ kind }) => kind !== "block") };
+}
+
 await run("soak", async () => {
   const flags = readFlags(HELP, {
     minutes: { type: "string", default: "90" },
@@ -34,7 +51,7 @@ await run("soak", async () => {
     rate: { type: "string", default: `${SEARCHES_PER_MINUTE}` },
     released: { type: "string", default: process.env.LOGMR_PREVIOUS_RELEASE ?? "" },
   });
-  const plan = planOf(
+  const wanted = planOf(
     wholeNumber("--minutes", flags.minutes, 1),
     wholeNumber("--seed", flags.seed, 0),
     wholeNumber("--rate", flags.rate, 11),
@@ -46,15 +63,26 @@ await run("soak", async () => {
   for (const tool of ["nginx", "logrotate"]) if (!isInstalled(tool)) throw new ScriptError(`${tool} is not installed`);
   if (!hasSeaweed()) throw new ScriptError("SeaweedFS's weed is not installed");
   // In a checkout, the path of a node's admin socket could be too long.
-  const directory = temporaryDirectory("soak");
+  const directory = insideDirectory() ?? temporaryDirectory("soak");
+  const isInside = insideDirectory() !== undefined;
+  const plan = isInside ? wanted : await enterOrFallBack(wanted, directory);
+  const nodes = NODE_NAMES.length + 1;
+  const host = await (isInside ? openNetwork(join(directory, "network"), nodes) : openLoopback(nodes));
   const recorder = new Recorder(directory, plan.retentionMs, console.error);
   recorder.event(`writing the evidence to ${directory}`);
   const controller = new AbortController();
-  onSignals(() => controller.abort(new ScriptError("interrupted")));
+  const interrupt = (): void => controller.abort(new ScriptError("interrupted"));
+  onSignals(interrupt);
+  if (isInside) onOuterEnd(interrupt);
   process.on("uncaughtException", (error) => controller.abort(error));
-  const totals = await runSoak({ plan, directory, recorder, controller, released: resolve(flags.released) }).finally(
-    () => process.removeAllListeners("uncaughtException"),
-  );
+  const totals = await runSoak({
+    plan,
+    directory,
+    host,
+    recorder,
+    controller,
+    released: resolve(flags.released),
+  }).finally(() => process.removeAllListeners("uncaughtException"));
   const outcome = { ...recorder, ...totals, plan };
   const report = reportOf(outcome);
   writeFileSync(join(directory, "report.txt"), report);

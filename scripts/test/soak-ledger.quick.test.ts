@@ -1,9 +1,16 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { AlertLedger, type Notification } from "../check/soak/alert-ledger.js";
+import { Canaries } from "../check/soak/canaries.js";
 import { type Checkup, DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { type Answer, Ledger, RECOVERY_MS, type Row, type Selection } from "../check/soak/ledger.js";
-import { type Finding, type Line, NOISE, urlOf } from "../check/soak/model.js";
+import { LogMetric } from "../check/soak/log-metric.js";
+import { maskVerdictOf } from "../check/soak/masked-user.js";
+import { type Finding, type Line, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
 import { planOf } from "../check/soak/plan.js";
+import { Recorder } from "../check/soak/recorder.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
 
 const START_MS = Date.UTC(2026, 2, 2);
@@ -128,6 +135,53 @@ test.each<[string, number, Partial<Checkup["problems"][number]>[], string[]]>([
   const problems = reported.map((one) => ({ code: "evicted" as const, node: "bert", source: null, text: "", ...one }));
   doctor.checkups.push({ fromMs: at(second), toMs: at(second + 1), problems });
   expect(kindsOf(doctor.judge(doctor.faults))).toEqual(kinds);
+});
+
+test.each([
+  [30, 0, []],
+  [29, 0, ["unreported loss"]],
+  [31, 0, ["doubled line"]],
+  [29, 70, []],
+  [0, 1_000, ["unreported loss"]],
+])("A metric that counts %i of 30 lines with a lag of %i s has the findings %j", (count, lag, kinds) => {
+  const [ledger, metric] = [new Ledger(600_000), new LogMetric()];
+  for (let n = 30; n < 60; n += 1) ledger.add({ ...line(n), file: "app:compress.log" });
+  const text = `soak_lines_total{step="${at(30)}"} ${count}\nlogmr_metric_lag_seconds{metric="m"} ${lag}`;
+  const scrape = (second: number) => ({ node: "bert", pid: 1, fromMs: at(second), toMs: at(second), text });
+  expect(metric.partOf(scrape(0))).toBeUndefined();
+  const part = metric.partOf(scrape(125));
+  expect(part && kindsOf(ledger.judge(...part, scrape(125)))).toEqual(kinds);
+});
+
+test.each([
+  [{ stdout: "password=****" }, {}, "masked"],
+  [{ stdout: `password=**** password=${passwordOf("bert")}` }, {}, "leaked"],
+  [{ stderr: `cannot mask ${passwordOf("bert")}`, code: 5 }, { mustBeRefused: true }, "leaked"],
+  [{ stdout: "password=****" }, { mustFindNothing: true }, "leaked"],
+  [{}, {}, "inconclusive"],
+  [{ stdout: "password=****", code: 4 }, { mustBeRefused: true }, "not refused"],
+  [{ stderr: "an older node cannot mask logs", code: 5 }, { mustBeRefused: true }, "refused"],
+  [{ stderr: "connection refused", code: 5 }, { mustBeRefused: true }, "inconclusive"],
+])("A masked user's output %j with %j counts as %s", (output, expected, verdict) => {
+  const expectation = { mustFindNothing: false, mustBeRefused: false, ...expected };
+  expect(maskVerdictOf({ code: 0, stdout: "", stderr: "", ...output }, expectation)).toBe(verdict);
+});
+
+test.each([
+  [{ full: "canary", restricted: "other" }, [], 1],
+  [{ full: "canary", restricted: "canary" }, ["leaked canary"], 1],
+  [{ full: "other", restricted: "other" }, [], 0],
+  [{ full: "canary", restricted: "" }, [], 0],
+])("Data directories with %j have the findings %j, and count as %i checks", (contents, kinds, checks) => {
+  const directory = temporaryDirectory("canaries");
+  for (const [name, content] of Object.entries(contents)) {
+    mkdirSync(join(directory, name));
+    writeFileSync(join(directory, name, "store"), content);
+  }
+  const recorder = new Recorder(directory, 1, () => undefined);
+  new Canaries({ "a secret": "canary" }).search(join(directory, "restricted"), [join(directory, "full")], recorder);
+  removeDirectory(directory);
+  expect([kindsOf(recorder.findings), recorder.checks.size]).toEqual([kinds, checks]);
 });
 
 describe("A tail", () => {

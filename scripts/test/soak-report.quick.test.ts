@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { AlertLedger } from "../check/soak/alert-ledger.js";
-import { VIOLATION_KINDS } from "../check/soak/model.js";
+import { CHECKS, VIOLATION_KINDS } from "../check/soak/model.js";
 import { planOf, STEADY_NODE } from "../check/soak/plan.js";
 import type { Attempt } from "../check/soak/recorder.js";
 import { type Outcome, targetsOf } from "../check/soak/report.js";
@@ -26,6 +26,7 @@ const OTHERS = [
   ...[-1, ROLLBACK_MS].flatMap((atMs) => attempts(1, { atMs })),
   ...attempts(100, { inBucketOutage: true }),
 ];
+const checks = new Map(CHECKS.map((check) => [check, 1]));
 const GOOD = [...attempts(3_000), ...OTHERS];
 const plus = (length: number, given: Partial<Attempt>) => ({ attempts: [...GOOD, ...attempts(length, given)] });
 
@@ -63,9 +64,14 @@ test.each<[string, Partial<Outcome>, string[]]>([
     { findings: [{ kind, atMs: -1, text: "" }] },
     [kind],
   ]),
+  ...CHECKS.map((check): [string, Partial<Outcome>, string[]] => [
+    `no ${check}`,
+    { checks: new Map(checks).set(check, 0) },
+    [check],
+  ]),
   ["growth", { usage: usageWith({ privateBytes: 109, openFiles: 111, diskBytes: 111 }) }, ["open files", "disk"]],
-  ["a large node", { usage: usageWith({ privateBytes: 251e6 }) }, ["memory", "peak"]],
-  ["a busy node", { usage: usageWith({ cpuSeconds: 1 + 0.13 * 30 * 60 }) }, ["CPU time"]],
+  ["a large node", { usage: usageWith({ privateBytes: 301e6 }) }, ["memory", "peak"]],
+  ["a busy node", { usage: usageWith({ cpuSeconds: 1 + 0.21 * 30 * 60 }) }, ["CPU time"]],
   ["no samples", { usage: [] }, ["memory", "open files", "disk", "peak", "CPU time"]],
 ])("A full run with %s misses the right targets", (_, given, missed) => {
   const totals = {
@@ -76,7 +82,7 @@ test.each<[string, Partial<Outcome>, string[]]>([
     tail: new TailLedger(),
     alerts: new AlertLedger(),
   };
-  const targets = targetsOf({ ...totals, attempts: GOOD, findings: [], usage: usageWith({}), ...given });
+  const targets = targetsOf({ ...totals, checks, attempts: GOOD, findings: [], usage: usageWith({}), ...given });
   expect(targets.filter(({ verdict }) => verdict !== "met").map(({ name }) => name)).toEqual(
     missed.map((part) => expect.stringContaining(part)),
   );
@@ -90,7 +96,7 @@ test.each([
   const searches = [...attempts(60 - count), ...attempts(count, { isGood: false, omitsHealthyNode: true })];
   const targets = targetsOf({
     ...{ plan: planOf(3, 1), startMs: 0, lines: 1, rotations: 1, tail: new TailLedger(), alerts: new AlertLedger() },
-    ...{ attempts: [...searches, ...OTHERS], findings: [], usage: [] },
+    ...{ attempts: [...searches, ...OTHERS], findings: [], usage: [], checks },
   });
   expect(targets.filter(({ verdict }) => verdict === "MISSED").map(({ name }) => name)).toEqual(missed);
 });
@@ -100,7 +106,7 @@ test.each([3, 17, 90])(
   (minutes) => {
     for (let seed = 0; seed < 20; seed += 1) {
       const { faults, durationMs } = planOf(minutes, seed);
-      expect(new Set(faults.map(({ kind }) => kind)).size).toBe(3);
+      expect(new Set(faults.map(({ kind }) => kind)).size).toBe(4);
       expect(faults.map(({ target }) => target)).not.toContain(STEADY_NODE);
       for (const [index, fault] of faults.entries())
         expect(fault.afterMs + fault.durationMs).toBeLessThan(faults[index + 1]?.afterMs ?? durationMs);

@@ -4,6 +4,7 @@ import { clockText, type Finding } from "./model.js";
 
 /** A rule matches the lines that contain its name. */
 export const RULES = Array.from({ length: 20 }, (_, index) => `incident${String(index).padStart(2, "0")}`);
+export const WEBHOOK_PATH = "canary-receiver";
 const EVERY_MS = 10_000;
 const WINDOW_MS = 30_000;
 

@@ -33,6 +33,8 @@ export class DoctorLedger {
   readonly checkups: Checkup[] = [];
   /** The periods in which a node or the bucket certainly did not respond. They are within the outages. */
   readonly faults: Outage[] = [];
+  /** The periods in which `source` could not reach a port of `target`. */
+  readonly blocks: (Outage & { readonly source: string })[] = [];
   /** By node: the incompressible bytes of its noise, and when they exceeded the quota. */
   readonly #noise = new Map<string, { bytes: number; exceededMs?: number }>();
   #firstNoiseMs = Number.POSITIVE_INFINITY;
@@ -48,8 +50,12 @@ export class DoctorLedger {
 
   judge(outages: readonly Outage[]): readonly Finding[] {
     return this.checkups.flatMap((checkup) => {
-      const recent = outages.filter(({ fromMs, toMs }) => fromMs <= checkup.toMs && checkup.fromMs <= toMs + DELAY_MS);
-      const disturbed = new Set(recent.map(({ target }) => target));
+      const isRecent = ({ fromMs, toMs }: Period): boolean =>
+        fromMs <= checkup.toMs && checkup.fromMs <= toMs + DELAY_MS;
+      const disturbed = new Set([
+        ...outages.filter(isRecent).map(({ target }) => target),
+        ...this.blocks.filter(isRecent).flatMap(({ source, target }) => [source, target]),
+      ]);
       const about = { atMs: checkup.fromMs, evidence: checkup };
       const unfounded = checkup.problems.filter((problem) => !this.#hasCause(problem, checkup, disturbed));
       return [

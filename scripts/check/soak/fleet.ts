@@ -1,4 +1,4 @@
-/** Five secured nodes on loopback that keep their logs in a bucket. */
+/** Five full nodes and a restricted one, which keep their logs in a bucket. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,21 +11,30 @@ import { NODE_NAMES } from "../chaos/arena.js";
 import { ChaosNode } from "../chaos/chaos-node.js";
 import type { ArenaCredentials } from "../chaos/credentials.js";
 import type { Host } from "../chaos/host.js";
-import { NOISE, SOURCES } from "./model.js";
+import { METRICS_FILE } from "./log-metric.js";
+import { NOISE, RESTRICTED, SOURCES } from "./model.js";
 import { type Plan, STEADY_NODE } from "./plan.js";
 import { logsOf } from "./traffic.js";
+import { scrape } from "./usage.js";
 
 const CONFIG_FILE = "node.yaml";
 
 /** Runs `logmr` and returns its output. Throws a {@link ScriptError} if it fails. */
-export async function logmr(...words: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runClient(words);
+export const logmr = (...words: readonly string[]): Promise<string> => logmrWith({}, words);
+
+async function logmrWith(variables: NodeJS.ProcessEnv, words: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runClient(words, variables);
   if (code !== 0) throw new ScriptError(`logmr ${words[0]} exited with code ${code}: ${stderr}`);
   return stdout.trim();
 }
 
 export class Fleet {
+  /** The full nodes. */
   readonly nodes: readonly ChaosNode[];
+  readonly restricted: ChaosNode;
+  readonly host: Host;
+  /** The flags of full nodes that the previous release lacks. */
+  readonly newFlags: readonly string[];
   readonly #directory: string;
   readonly #age: string;
   readonly #credentials: ArenaCredentials;
@@ -34,6 +43,9 @@ export class Fleet {
     this.#directory = directory;
     this.#credentials = credentials;
     this.#age = `${retentionMs / 1000}s`;
+    this.host = host;
+    this.newFlags = ["--metrics", join(directory, "metrics.yaml")];
+    writeFileSync(join(directory, "metrics.yaml"), METRICS_FILE);
     this.#writeConfig([]);
     mkdirSync(join(directory, "nodes"));
     this.nodes = NODE_NAMES.map((name, index) => {
@@ -45,17 +57,22 @@ export class Fleet {
         // One user sends the requests of many.
         ...["--trust", credentials.trust, "--threads", "1", "--max-jobs", "100"],
       ];
-      const dataDir = join(directory, "nodes", name);
-      return new ChaosNode({
-        index,
-        name,
-        dataDir,
-        logPath: `${dataDir}.log`,
-        addresses: host.addressesOf(index),
-        command: [],
-        flags,
-      });
+      return this.#newNode(index, name, flags);
     });
+    this.restricted = this.#newNode(NODE_NAMES.length, RESTRICTED.name, [
+      ...RESTRICTED.sources.flatMap((source) => [
+        ...["--logs", `${source}=${join(logsOf(directory, RESTRICTED.name), source)}`],
+        ...["--keep", `${source}=${this.#age}`],
+      ]),
+      ...["--keep-in", "cluster", "--keep-min-free", "0", "--cache-size", `${cacheBytes}`],
+      ...["--join", this.node(STEADY_NODE).listen, "--threads", "1"],
+    ]);
+  }
+
+  #newNode(index: number, name: string, flags: readonly string[]): ChaosNode {
+    const dataDir = join(this.#directory, "nodes", name);
+    const [addresses, command] = [this.host.addressesOf(index), this.host.commandOf(index)];
+    return new ChaosNode({ index, name, dataDir, logPath: `${dataDir}.log`, addresses, command, flags });
   }
 
   node(name: string): ChaosNode {
@@ -75,6 +92,23 @@ export class Fleet {
     if (!(await node.start())) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
   }
 
+  async addRestricted(program: readonly string[]): Promise<void> {
+    const token = await this.#token(["--restricted", "--sources", RESTRICTED.sources.join()]);
+    await this.start(this.restricted, [...program, "--token", token]);
+    await this.converge();
+  }
+
+  async retireRestricted(): Promise<void> {
+    await this.restricted.leave();
+    await logmr("members", "retire", RESTRICTED.name, "--yes", "--data-dir", this.node(STEADY_NODE).dataDir);
+    await this.converge();
+  }
+
+  /** Returns the node's `/metrics`. */
+  scrape({ index }: ChaosNode): Promise<string> {
+    return scrape(this.host.addressesOf(index).http, this.#credentials.client);
+  }
+
   /** Adds or removes the quota of the noisy namespace, and reloads all nodes. */
   setQuota(hasQuota: boolean): void {
     this.#writeConfig(hasQuota ? [`${NOISE.input}=${this.#age}:${NOISE.quotaBytes}`] : []);
@@ -88,13 +122,14 @@ export class Fleet {
 
   /** Waits until every node lists all others as alive. */
   async converge(): Promise<void> {
+    const members = this.nodes.length + Number(this.restricted.isRunning);
     for (const { grpc } of this.nodes) {
       const client = new NodeClient(grpc, this.#credentials.client);
       await eventually(async () => {
         const seen = (await client.members().catch(() => []))
           .filter(({ state }) => state === "alive")
           .map(({ name }) => name);
-        return { ...(seen.length === this.nodes.length && { found: true }), seen };
+        return { ...(seen.length === members && { found: true }), seen };
       }).finally(() => client.close());
     }
   }
@@ -102,12 +137,19 @@ export class Fleet {
   /** Signs this process and its children in, without touching the user's own configuration. */
   async signIn(): Promise<void> {
     for (const name of ["XDG_CONFIG_HOME", "XDG_DATA_HOME"]) process.env[name] = join(this.#directory, "home");
-    const { dataDir, listen } = this.node(STEADY_NODE);
-    const token = await logmr("cluster", "token", "--data-dir", dataDir, "--user", "soak", "--roles", "admin");
-    await logmr("login", listen, "--token", token);
+    await this.logIn(["--user", "soak", "--roles", "admin"]);
+  }
+
+  /** `flags` describe the user's token, and `variables` can name another configuration directory. */
+  async logIn(flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
+    await logmrWith(variables, ["login", this.node(STEADY_NODE).listen, "--token", await this.#token(flags)]);
+  }
+
+  #token(flags: readonly string[]): Promise<string> {
+    return logmr("cluster", "token", "--data-dir", this.node(STEADY_NODE).dataDir, ...flags);
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.kill()));
+    await Promise.all([...this.nodes, this.restricted].map((node) => node.kill()));
   }
 }

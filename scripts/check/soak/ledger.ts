@@ -64,6 +64,7 @@ export class Ledger {
   readonly outages: Outage[] = [];
   /** The runs of logrotate, each with the replacement of pods that follows it. */
   readonly rotations: Period[] = [];
+  isRollingBack = false;
   readonly #retentionMs: number;
   readonly #lines: Record<Source, Line[]> = { web: [], app: [], pods: [] };
 
@@ -79,6 +80,11 @@ export class Ledger {
       this.#lines[line.source] = lines.filter(
         ({ timeMs }) => timeMs > line.timeMs - 1.5 * this.#retentionMs - MAX_REQUEST_MS,
       );
+  }
+
+  /** Returns the node that an answer means. The previous release names a restricted node after its directory, `NAME@ID`. */
+  nodeOf(name: string): string {
+    return this.isRollingBack ? name.replace(/@.*/, "") : name;
   }
 
   linesOf({ source, sinceMs, untilMs, matches }: Selection): readonly Line[] {
@@ -101,11 +107,12 @@ export class Ledger {
   /** Returns at most one finding of each kind. `period` lasts from the request to its answer. */
   judge(selection: Selection, answer: Answer, period: Period): readonly Finding[] {
     const optionalUntilMs = Math.max(period.toMs - this.#retentionMs, answer.cutOffMs ?? 0);
+    const gaps = answer.gaps.map((gap) => ({ ...gap, node: this.nodeOf(gap.node) }));
     const isRequired = (line: Line): boolean =>
       line.timeMs > optionalUntilMs &&
       line.timeMs < selection.settledMs &&
       !isReportedMissing(line, answer) &&
-      !(isInGap(line, answer) && this.#wasAtRisk(line));
+      !(isInGap(line, gaps) && this.#wasAtRisk(line));
     const faulty = new Map<Finding["kind"], Group[]>();
     for (const group of this.#groupsOf(selection, answer)) {
       const kind = faultOf(group, isRequired);
@@ -122,7 +129,7 @@ export class Ledger {
         evidence,
       };
     });
-    const overlong = answer.gaps.filter((gap) => this.#unexplainedMs(gap) > this.#retentionMs + AT_RISK_MS.outage);
+    const overlong = gaps.filter((gap) => this.#unexplainedMs(gap) > this.#retentionMs + AT_RISK_MS.outage);
     if (overlong.length > 0)
       findings.push({ kind: "false gap", atMs: period.fromMs, text: JSON.stringify(overlong[0]) });
     const healthy = answer.absent.map(({ node }) => node).filter((node) => !this.wasDown(node, period, RECOVERY_MS));
@@ -161,7 +168,7 @@ export class Ledger {
     };
     for (const line of this.linesOf(selection))
       groupOf(line.node, stepMs === undefined ? line.n : line.timeMs - (line.timeMs % stepMs)).lines.push(line);
-    for (const row of rows) groupOf(row.node, row.key).rows.push(row);
+    for (const row of rows) groupOf(this.nodeOf(row.node), row.key).rows.push(row);
     return groups.values();
   }
 }
@@ -188,7 +195,7 @@ function isReportedMissing(line: Line, { absent, evicted = [], inBucket = [] }: 
   );
 }
 
-const isInGap = (line: Line, { gaps }: Answer): boolean =>
+const isInGap = (line: Line, gaps: readonly LogGap[]): boolean =>
   gaps.some(
     ({ node, file = line.file, fromMs, toMs }) =>
       node === line.node && fromMs <= latestMsOf(line) && line.timeMs <= toMs && file.startsWith(line.file),

@@ -30,6 +30,24 @@ export const NOISE = {
 
 export const isNoise = ({ file }: Line): boolean => file.startsWith(`pods:${NOISE.namespace}_`);
 
+/** The restricted node, which is a member only under the full load. */
+export const RESTRICTED = { name: "edge", sources: ["app", "pods"], linesPerSecond: 10 } as const;
+
+export const PASSWORD_PREFIX = "plantedXq7Zk";
+/** Every error in a node's application and pod logs has its password. */
+export const passwordOf = (node: string): string => `${PASSWORD_PREFIX}${node}`;
+
+/** A run fails unless each of these has happened, because a check that has seen nothing finds no violation. */
+export const CHECKS = [
+  "rows of the restricted node judged",
+  "searches for a canary",
+  "answers with masked passwords",
+  "masked requests refused during the rollback",
+  "values of the metric judged",
+  "answers judged while a port was blocked",
+] as const;
+export type Check = (typeof CHECKS)[number];
+
 export const VIOLATION_KINDS = [
   "wrong answer",
   "doubled line",
@@ -38,6 +56,7 @@ export const VIOLATION_KINDS = [
   "missed alert",
   "false alert",
   "wrong diagnosis",
+  "leaked canary",
   "crash",
 ] as const;
 

@@ -19,6 +19,8 @@ export async function startNginx(processes: Processes, logs: ReadonlyMap<string,
   const listen = `listen 127.0.0.1:${port};`;
   const config = [
     "daemon off; master_process off; pid nginx.pid; events {}",
+    // A user namespace has no other user who could own the temporary directory.
+    ...(process.getuid?.() === 0 ? ["user root;"] : []),
     "http { access_log off; keepalive_timeout 1d;",
     ...["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((module) => `${module}_temp_path nginx-temp;`),
     `server { ${listen} return 204; }`,

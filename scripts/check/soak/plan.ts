@@ -47,6 +47,13 @@ export interface PlannedFault {
   readonly durationMs: number;
 }
 
+/** Drops the packets from `source` to one port of `target`. */
+export interface PlannedBlock extends Omit<PlannedFault, "kind"> {
+  readonly kind: "block";
+  readonly source: string;
+  readonly port: "grpc" | "listen";
+}
+
 export interface Plan {
   readonly seed: number;
   /** Without the upgrade and the rollback. */
@@ -55,7 +62,19 @@ export interface Plan {
   readonly cacheBytes: number;
   readonly rotateEveryMs: number;
   readonly searchEveryMs: number;
-  readonly faults: readonly PlannedFault[];
+  readonly faults: readonly (PlannedFault | PlannedBlock)[];
+}
+
+/** Of every six slots, the first ends with a blocked gRPC port, and the second with a blocked peer-to-peer port. */
+function blocksOf(seed: number, slots: number, slotMs: number): readonly PlannedBlock[] {
+  const random = new RandomStream(seed, "blocks");
+  return Array.from({ length: slots }).flatMap((_, slot): readonly PlannedBlock[] => {
+    const port = (["grpc", "listen"] as const)[slot % 6];
+    if (port === undefined) return [];
+    const source = random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE));
+    const target = random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE && name !== source));
+    return [{ kind: "block", source, target, port, afterMs: (slot + 0.68) * slotMs, durationMs: 0.3 * slotMs }];
+  });
 }
 
 /** From three minutes on, a plan has every kind of fault. */
@@ -84,6 +103,6 @@ export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCH
     cacheBytes: 64 * 2 ** 20,
     rotateEveryMs: 36_000,
     searchEveryMs: MINUTE_MS / searchesPerMinute,
-    faults,
+    faults: [...faults, ...blocksOf(seed, faults.length, everyMs)].sort((left, right) => left.afterMs - right.afterMs),
   };
 }

@@ -7,7 +7,7 @@ import { messageOf } from "../../../src/base/message-of.js";
 import { AlertLedger } from "./alert-ledger.js";
 import { DoctorLedger } from "./doctor-ledger.js";
 import { Ledger, MAX_REQUEST_MS } from "./ledger.js";
-import { clockText, type Finding } from "./model.js";
+import { type Check, clockText, type Finding, RESTRICTED } from "./model.js";
 import type { Reply, Request } from "./requests.js";
 import { TailLedger } from "./tail-ledger.js";
 import type { Usage } from "./usage.js";
@@ -36,6 +36,7 @@ export class Recorder {
   readonly attempts: Attempt[] = [];
   readonly findings: Finding[] = [];
   readonly usage: Usage[] = [];
+  readonly checks = new Map<Check, number>();
   readonly #directory: string;
   readonly #print: (line: string) => void;
 
@@ -54,6 +55,10 @@ export class Recorder {
   event(text: string, isShown = true): void {
     this.append("events", { time: new Date(), text });
     if (isShown) this.#print(`${clockText(Date.now())} ${text.slice(0, 300)}`);
+  }
+
+  checked(check: Check, count = 1): void {
+    this.checks.set(check, (this.checks.get(check) ?? 0) + count);
   }
 
   found({ evidence, ...finding }: Finding, context: object = {}, isShown = true): void {
@@ -88,7 +93,12 @@ export class Recorder {
         !inBucketOutage || finding.kind !== "no answer",
       );
     }
-    const rows = parts.reduce((sum, [, answer]) => sum + answer.rows.length, 0);
+    const rows = parts.flatMap(([, answer]) => answer.rows);
+    // Other rows may come from a stand-in.
+    if (isComplete && !this.ledger.isRollingBack)
+      this.checked("rows of the restricted node judged", rows.filter(({ node }) => node === RESTRICTED.name).length);
+    if (rows.length > 0 && this.doctor.blocks.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs))
+      this.checked("answers judged while a port was blocked");
     const attempt = {
       kind,
       atMs,
@@ -98,7 +108,7 @@ export class Recorder {
       isGood: findings.length === 0,
       isComplete,
       omitsHealthyNode: findings.some((finding) => finding.kind === "omitted healthy node"),
-      rows,
+      rows: rows.length,
     };
     this.attempts.push(attempt);
     this.append("requests", { ...attempt, text: request.text });

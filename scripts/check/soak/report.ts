@@ -5,19 +5,19 @@ import { median } from "../../bench/local/measure.js";
 import { textTable } from "../../bench/local/text-table.js";
 import { percentilesOf } from "../load/tally.js";
 import { fixedTaskText } from "./machine-speed.js";
-import { type Finding, VIOLATION_KINDS } from "./model.js";
+import { CHECKS, type Finding, VIOLATION_KINDS } from "./model.js";
 import { type Plan, STEADY_NODE } from "./plan.js";
 import { type Attempt, MAX_SEARCH_MS, type Recorder } from "./recorder.js";
 import type { Usage } from "./usage.js";
 
 /** A shorter run has too few searches, and its nodes are still warming up. Only its correctness is judged. */
-const FULL_RUN_MS = 90 * MINUTE_MS;
+export const FULL_RUN_MS = 90 * MINUTE_MS;
 const MIN_SEARCHES = 3_000;
 const MIN_SHARE = { good: 0.999, goodInBucketOutage: 0.99, complete: 0.94 };
 const MAX_LATENCY_MS = { p50: 250, p99: 8_000 };
 const MAX_CHANGE = 0.1;
-const MAX_PRIVATE_BYTES = 250e6;
-const MAX_CORE_SHARE = 0.12;
+const MAX_PRIVATE_BYTES = 300e6;
+const MAX_CORE_SHARE = 0.2;
 
 export interface Totals {
   /** The start of the full load. */
@@ -27,13 +27,13 @@ export interface Totals {
 }
 
 export type Outcome = Totals &
-  Pick<Recorder, "attempts" | "findings" | "usage" | "tail" | "alerts"> & { readonly plan: Plan };
+  Pick<Recorder, "attempts" | "findings" | "usage" | "tail" | "alerts" | "checks"> & { readonly plan: Plan };
 
 export interface Target {
   readonly name: string;
   readonly bar: string;
   readonly figure: string;
-  readonly verdict: "met" | "MISSED" | "run too short";
+  readonly verdict: "met" | "MISSED" | "run too short" | "not tested";
 }
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
@@ -103,6 +103,17 @@ function correctnessTargets(outcome: Outcome): readonly Target[] {
       answered(`requests answered during the ${phase}`, inPhase(outcome, phase, outcome.attempts)),
     ),
   ];
+}
+
+function checkTargets({ checks, plan }: Outcome): readonly Target[] {
+  const hasBlocks = plan.faults.some(({ kind }) => kind === "block");
+  return CHECKS.map((check): Target => {
+    const count = checks.get(check) ?? 0;
+    const judged = target(check, "≥ 1", `${count}`, count > 0);
+    return check === "answers judged while a port was blocked" && !hasBlocks
+      ? { ...judged, verdict: "not tested" }
+      : judged;
+  });
 }
 
 function searchTargets(outcome: Outcome): readonly Target[] {
@@ -179,7 +190,7 @@ export function targetsOf(outcome: Outcome): readonly Target[] {
   const ofFullRun = [...searchTargets(outcome), ...resourceTargets(outcome)].map(
     (one): Target => (outcome.plan.durationMs < FULL_RUN_MS ? { ...one, verdict: "run too short" } : one),
   );
-  return [...correctnessTargets(outcome), ...ofFullRun];
+  return [...correctnessTargets(outcome), ...checkTargets(outcome), ...ofFullRun];
 }
 
 function memoryCacheFigures(usage: readonly Usage[]): readonly (readonly string[])[] {

@@ -116,7 +116,7 @@ export function drawSearch(context: RequestContext): Request {
       );
       const rows = records.map((record) => ({
         node: record.node ?? "",
-        key: nameOf(record)?.n ?? -1,
+        key: nameOf({ ...record, node: ledger.nodeOf(record.node ?? "") })?.n ?? -1,
         count: 1,
         file: record.file,
       }));

@@ -8,13 +8,15 @@ import { Processes } from "../../../test/support/node-process.js";
 import { type OutageProxy, startOutageProxy } from "../../../test/support/servers/outage-proxy.js";
 import { startSeaweed, useEndpoint } from "../../../test/support/servers/seaweed.js";
 import { nodeFile } from "../../../test/support/spawn-node.js";
+import { ScriptError } from "../../command-line.js";
 import { writePortableTree } from "../../release/package/file-trees.js";
 import { nativeFiles } from "../../release/package/native-files.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { makeCredentials } from "../chaos/credentials.js";
-import { openLoopback } from "../chaos/loopback-host.js";
+import type { Host } from "../chaos/host.js";
 import { Fleet } from "./fleet.js";
-import { type Plan, type PlannedFault, STEADY_NODE } from "./plan.js";
+import { isDropped } from "./network.js";
+import { NewFeatures } from "./new-features.js";
+import { type Plan, type PlannedBlock, type PlannedFault, STEADY_NODE } from "./plan.js";
 import type { Recorder } from "./recorder.js";
 import type { Totals } from "./report.js";
 import { Traffic } from "./traffic.js";
@@ -24,6 +26,8 @@ import { Workload } from "./workload.js";
 /** Long enough for the previous release to upload segments and evaluate the rules. */
 const PREVIOUS_RELEASE_MS = 15_000;
 const BETWEEN_RESTARTS_MS = 3_000;
+/** The retirement of the restricted node starts this long before the full load ends. */
+const RETIREMENT_MS = 10_000;
 const SAMPLE_EVERY_MS = 5_000;
 /** A run that takes this much longer than planned is aborted. On a slow machine, the upgrade and the rollback take eight minutes. */
 const OVERTIME_MS = 1_200_000;
@@ -33,6 +37,7 @@ const CLOSE_MS = 30_000;
 export interface Soak {
   readonly plan: Plan;
   readonly directory: string;
+  readonly host: Host;
   /** A built checkout of the previous release. */
   readonly released: string;
   readonly recorder: Recorder;
@@ -40,17 +45,21 @@ export interface Soak {
   readonly controller: AbortController;
 }
 
+const arch = process.arch === "arm64" ? "arm64" : "x64";
+
+/** Fills the cache of the package's native files, which cannot be downloaded from within a network namespace. */
+export const downloadNativeFiles = (): ReturnType<typeof nativeFiles> => nativeFiles(arch, undefined);
+
 /** Lays out the tarball's files, and returns the path of its `logmr-node`. */
 async function installPackage(directory: string): Promise<string> {
-  const arch = process.arch === "arm64" ? "arm64" : "x64";
-  await writePortableTree(directory, { ...(await nativeFiles(arch, undefined)), arch, version: packageVersion() });
+  await writePortableTree(directory, { ...(await downloadNativeFiles()), arch, version: packageVersion() });
   return join(directory, "bin/logmr-node");
 }
 
 /** Stops all processes before it returns or throws. */
 export async function runSoak(soak: Soak): Promise<Totals> {
-  const { plan, directory, released, recorder, controller } = soak;
-  const [host, credentials] = [await openLoopback(NODE_NAMES.length), await makeCredentials(directory)];
+  const { plan, directory, host, released, recorder, controller } = soak;
+  const credentials = await makeCredentials(directory);
   const [processes, fleet] = [new Processes(), new Fleet(directory, host, credentials, plan)];
   const aborted = new Promise<never>((_, reject) =>
     controller.signal.addEventListener("abort", () => reject(controller.signal.reason)),
@@ -73,35 +82,34 @@ export async function runSoak(soak: Soak): Promise<Totals> {
     await Promise.all(fleet.nodes.map((node) => fleet.start(node, previous)));
     await fleet.converge();
     await fleet.signIn();
-    workload = new Workload({ plan, fleet, traffic, recorder, processes, onError: (error) => controller.abort(error) });
+    const parts = { plan, fleet, traffic, recorder, processes, onError: (error: unknown) => controller.abort(error) };
+    workload = new Workload(parts);
     await workload.start();
     workload.every(1_000, async () => recordCrashes(fleet, recorder));
     await runPrevious(soak);
-    await restartAll(soak, fleet, "upgrading", [packaged]);
+    await restartAll(soak, fleet, "upgrading", [packaged, ...fleet.newFlags]);
+    const features = new NewFeatures(directory, parts);
+    const begun = features.begin(workload, [packaged]).catch(parts.onError);
     await workload.beginFullLoad();
     recorder.event("all nodes are upgraded, and have the full load");
     const startMs = Date.now();
-    const { pid, dataDir, index } = fleet.node(STEADY_NODE);
-    workload.every(
-      SAMPLE_EVERY_MS,
-      async () =>
-        Date.now() < startMs + plan.durationMs &&
-        usageOf(pid, dataDir, host.addressesOf(index).http, credentials.client).then(
-          (usage) => {
-            recorder.usage.push(usage);
-            recorder.append("usage", usage);
-          },
-          (error: unknown) => recorder.event(`cannot sample ${STEADY_NODE}: ${messageOf(error)}`),
-        ),
-    );
+    workload.every(SAMPLE_EVERY_MS, async () => Date.now() < startMs + plan.durationMs && sampleUsage(fleet, recorder));
+    await begun;
     for (const fault of plan.faults) {
       await pause(soak, startMs + fault.afterMs - Date.now());
-      await inject(soak, fault, fleet, bucket);
+      await (fault.kind === "block" ? block(soak, fault, fleet) : inject(soak, fault, fleet, bucket));
     }
+    await pause(soak, startMs + plan.durationMs - RETIREMENT_MS - Date.now());
+    await features.end();
     await pause(soak, startMs + plan.durationMs - Date.now());
     await workload.endFullLoad();
-    await restartAll(soak, fleet, "rolling back", previous);
-    await runPrevious(soak);
+    recorder.ledger.isRollingBack = true;
+    const refusals: Promise<void>[] = [];
+    // With these turns, both releases receive requests.
+    await restartAll(soak, fleet, "rolling back", previous, (index) =>
+      refusals.push(features.expectRefusal(2 * index)),
+    );
+    await Promise.all([runPrevious(soak), ...refusals]);
     await workload.finish();
     return { startMs, lines: traffic.lines, rotations: traffic.rotations };
   };
@@ -117,8 +125,19 @@ export async function runSoak(soak: Soak): Promise<Totals> {
 const pause = ({ controller: { signal } }: Soak, durationMs: number): Promise<void> =>
   sleep(Math.max(0, durationMs), undefined, { signal });
 
-function recordCrashes({ nodes }: Fleet, recorder: Recorder): void {
-  for (const { node, code, lastLines } of nodes.flatMap((one) => one.takeUnexpectedExits()))
+async function sampleUsage(fleet: Fleet, recorder: Recorder): Promise<void> {
+  const node = fleet.node(STEADY_NODE);
+  try {
+    const usage = usageOf(node.pid, node.dataDir, await fleet.scrape(node));
+    recorder.usage.push(usage);
+    recorder.append("usage", usage);
+  } catch (error) {
+    recorder.event(`cannot sample ${STEADY_NODE}: ${messageOf(error)}`);
+  }
+}
+
+function recordCrashes({ nodes, restricted }: Fleet, recorder: Recorder): void {
+  for (const { node, code, lastLines } of [...nodes, restricted].flatMap((one) => one.takeUnexpectedExits()))
     recorder.found({ kind: "crash", atMs: Date.now(), text: `${node} ended with ${code}`, evidence: lastLines });
 }
 
@@ -132,6 +151,7 @@ async function restartAll(
   fleet: Fleet,
   action: "upgrading" | "rolling back",
   program: readonly string[],
+  onRestarted?: (index: number) => void,
 ): Promise<void> {
   const { recorder, controller } = soak;
   for (const node of fleet.nodes) {
@@ -142,8 +162,24 @@ async function restartAll(
     await fleet.start(node, program);
     outage.toMs = Date.now();
     await fleet.converge();
+    onRestarted?.(node.index);
     await pause(soak, BETWEEN_RESTARTS_MS);
   }
+}
+
+/** The ledger gets no outage, because another member must relay the calls. */
+async function block(soak: Soak, { source, target, port, durationMs }: PlannedBlock, fleet: Fleet): Promise<void> {
+  const { recorder, host } = soak;
+  const [from, to] = [fleet.node(source), fleet.node(target)];
+  recorder.event(`blocking the --${port} port of ${target} for ${source} for ${Math.round(durationMs / 1000)} s`);
+  const period = { source, target, fromMs: Date.now(), toMs: Number.POSITIVE_INFINITY };
+  recorder.doctor.blocks.push(period);
+  await host.links?.cut(from.index, to.index, port);
+  const [isBlocked] = await Promise.all([isDropped(host, from.index, to[port]), pause(soak, durationMs)]);
+  if (!isBlocked) throw new ScriptError(`the rule for ${to[port]} does not drop the packets of ${source}`);
+  await host.links?.restore(from.index, to.index, port);
+  period.toMs = Date.now();
+  recorder.event(`the port of ${target} is open`);
 }
 
 async function inject(

@@ -50,23 +50,30 @@ export class TailLedger {
 
   /** Lines that are still on their way count as lost. */
   judge(): readonly Finding[] {
-    const isReported = ({ node, file, timeMs }: Line): boolean =>
-      this.#gaps.some(
-        (gap) =>
-          gap.lost &&
-          gap.node === node &&
-          covers(gap.file ?? file, file) &&
-          timeMs <= gap.atMs &&
-          gap.atMs <= timeMs + GAP_REACH_MS,
-      );
     return [
       ...this.#garbled,
       ...this.#findingsOf("doubled line", [...this.#surplus.values()].flat()),
       ...this.#findingsOf(
         "unreported loss",
-        [...this.#pending.values()].filter((line) => !isReported(line)),
+        [...this.#pending.values()].filter((line) => !this.#isReported(line)),
       ),
     ];
+  }
+
+  /** Whether a line of this node is neither printed nor in a gap. */
+  awaits(node: string): boolean {
+    return [...this.#pending.values()].some((line) => line.node === node && !this.#isReported(line));
+  }
+
+  #isReported({ node, file, timeMs }: Line): boolean {
+    return this.#gaps.some(
+      (gap) =>
+        gap.lost &&
+        gap.node === node &&
+        covers(gap.file ?? file, file) &&
+        timeMs <= gap.atMs &&
+        gap.atMs <= timeMs + GAP_REACH_MS,
+    );
   }
 
   /** Returns one finding per file and minute, at the time of its last line. */

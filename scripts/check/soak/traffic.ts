@@ -6,13 +6,14 @@ import type { Processes } from "../../../test/support/node-process.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { configureLogrotate, rotatedLogsIn } from "../keep/logrotate.js";
 import { type LogKind, type LogLayout, TimedWriter } from "../keep/timed-writer.js";
-import { isError, type Line, NOISE, SOURCES, type Source, traceOf, urlOf } from "./model.js";
+import { isError, type Line, NOISE, passwordOf, RESTRICTED, SOURCES, type Source, traceOf, urlOf } from "./model.js";
 import { type Nginx, startNginx } from "./nginx.js";
 import { NoisyPod } from "./noise.js";
 import type { Load } from "./plan.js";
 
 const ROTATED_FILES = 3;
 const ROTATIONS_PER_POD = 3;
+const RESTRICTED_WRITE_EVERY_MS = 400;
 
 /** Returns the directory that has a node's sources. */
 export const logsOf = (directory: string, node: string): string => join(directory, "logs", node);
@@ -27,7 +28,7 @@ const layoutOf = (node: string): LogLayout => ({
       ? `pods/shop_api-${pod}_${traceOf({ node, source: "pods", n: -1 - pod })}/api/0.log`
       : `app/${kind}.log`,
   lineOf(kind, n, time) {
-    const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}`;
+    const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}${isError(n) ? ` password=${passwordOf(node)}` : ""}`;
     const json = JSON.stringify({ time, level: isError(n) ? "error" : "info", n, msg });
     return kind === "pod" ? `${time} stdout F ${json}\n` : `${json}\n`;
   },
@@ -47,7 +48,7 @@ export class Traffic {
 
   /** Creates the sources and starts nginx, but writes no line yet. */
   static async open(directory: string, processes: Processes, onLine: (line: Line) => void): Promise<Traffic> {
-    for (const node of NODE_NAMES)
+    for (const node of [...NODE_NAMES, RESTRICTED.name])
       for (const source of SOURCES) mkdirSync(join(logsOf(directory, node), source), { recursive: true, mode: 0o755 });
     const nginx = await startNginx(processes, new Map(NODE_NAMES.map((node) => [node, accessLogOf(directory, node)])));
     return new Traffic(directory, nginx, onLine);
@@ -64,16 +65,19 @@ export class Traffic {
       ...rotatedLogsIn(join(logsOf(directory, node), "app")),
       { path: accessLogOf(directory, node), method: "compress" } as const,
     ]);
+    logs.push(...rotatedLogsIn(join(logsOf(directory, RESTRICTED.name), "app")));
+    for (const node of [...NODE_NAMES, RESTRICTED.name])
+      this.#writers.set(node, new TimedWriter(logsOf(directory, node), 0, layoutOf(node)));
     this.#logrotate = configureLogrotate(directory, logs, ROTATED_FILES);
   }
 
   /** Starts writing, or changes the pace. */
   write({ linesPerSecond, writeEveryMs }: Load): void {
-    for (const node of NODE_NAMES) {
-      const writer = this.#writers.get(node) ?? new TimedWriter(logsOf(this.#directory, node), 0, layoutOf(node));
-      writer.setPace(linesPerSecond, writeEveryMs);
-      this.#writers.set(node, writer);
-    }
+    for (const node of NODE_NAMES) this.#writers.get(node)?.setPace(linesPerSecond, writeEveryMs);
+  }
+
+  writeRestricted(linesPerSecond: number): void {
+    this.#writers.get(RESTRICTED.name)?.setPace(linesPerSecond, RESTRICTED_WRITE_EVERY_MS);
   }
 
   startNoise(): void {

@@ -46,7 +46,7 @@ function diskBytesOf(path: string): number {
 }
 
 /** A node's certificate has the cluster's name instead of its address, so only the issuer is checked. */
-const scrape = (address: string, { certificate, key, issuer }: Credential): Promise<string> =>
+export const scrape = (address: string, { certificate, key, issuer }: Credential): Promise<string> =>
   new Promise((resolve, reject) => {
     const options = {
       cert: certificate,
@@ -59,14 +59,9 @@ const scrape = (address: string, { certificate, key, issuer }: Credential): Prom
     get(`https://${address}/metrics`, options, (response) => resolve(text(response))).on("error", reject);
   });
 
-/** `http` is the node's `--http` address. Rejects if the node does not respond. */
-export async function usageOf(
-  pid: number | undefined,
-  dataDir: string,
-  http: string,
-  credential: Credential,
-): Promise<Usage> {
-  const metrics = (await scrape(http, credential)).split("\n");
+/** `scraped` is the node's `/metrics`. */
+export function usageOf(pid: number | undefined, dataDir: string, scraped: string): Usage {
+  const metrics = scraped.split("\n");
   const metric = (series: string): number =>
     Number(metrics.find((line) => line.startsWith(`${series} `))?.slice(series.length));
   const names = readdirSync(dataDir).filter((name) => !name.startsWith("audit."));

@@ -14,7 +14,7 @@ import { startConsole } from "../../../test/support/console-process.js";
 import type { Processes } from "../../../test/support/node-process.js";
 import { RandomStream } from "../../../test/support/random-stream.js";
 import { NODE_NAMES } from "../chaos/arena.js";
-import { type Notification, RULES, rulesFile } from "./alert-ledger.js";
+import { type Notification, RULES, rulesFile, WEBHOOK_PATH } from "./alert-ledger.js";
 import { type Fleet, logmr } from "./fleet.js";
 import { SOURCES } from "./model.js";
 import { FULL_LOAD, LIGHT_LOAD, type Load, type Plan } from "./plan.js";
@@ -35,7 +35,7 @@ const MAX_BACKLOG_MS = 60_000 + MAX_SEARCH_MS;
 /** Counts as a failed search. */
 const UNSENT: Request = { text: "", send: () => Promise.reject(new Error("not sent, because too many are open")) };
 
-interface Parts {
+export interface Parts {
   readonly plan: Plan;
   readonly fleet: Fleet;
   readonly traffic: Traffic;
@@ -212,7 +212,7 @@ export class Workload {
       recorder.append("notifications", notification);
     }).unref();
     await new Promise<void>((resolve) => webhook.listen(0, "127.0.0.1", resolve));
-    this.#webhook = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
+    this.#webhook = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/${WEBHOOK_PATH}`;
     await this.#setLoad(LIGHT_LOAD);
     const random = new RandomStream(plan.seed, "incidents");
     this.every(EVERY_MS.incident, async (turn) => {

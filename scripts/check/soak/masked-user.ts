@@ -1,0 +1,63 @@
+/** A user whose certificate masks secrets, and who runs commands that would show the planted passwords. */
+
+import { join } from "node:path";
+import { type Finished, runClient } from "../../../test/support/node-process.js";
+import type { Fleet } from "./fleet.js";
+import { PASSWORD_PREFIX } from "./model.js";
+import type { Recorder } from "./recorder.js";
+
+/** A filter that saw the original text would match these, although the printed line is masked. */
+const PROBE = ["search", PASSWORD_PREFIX.slice(1), "app:"];
+const COMMANDS = [
+  ["search", "level:error", "app:"],
+  ["query", "SELECT _node, max(_raw) WHERE _level = 'error' GROUP BY ALL", "pods:shop_*/**", "--allow-incomplete"],
+  PROBE,
+];
+
+export interface Expectation {
+  readonly mustFindNothing: boolean;
+  /** Whether a member runs the previous release. */
+  readonly mustBeRefused: boolean;
+}
+
+/** Classifies the output of a masked user's command. A failure is `inconclusive`, and so is a result without a password. */
+export function maskVerdictOf(
+  { code, stdout, stderr }: Finished,
+  { mustFindNothing, mustBeRefused }: Expectation,
+): "leaked" | "not refused" | "masked" | "refused" | "inconclusive" {
+  const hasRows = stdout.includes("password=");
+  if (`${stdout}${stderr}`.includes(PASSWORD_PREFIX) || (mustFindNothing && hasRows)) return "leaked";
+  if (!mustBeRefused) return stdout.includes("password=***") ? "masked" : "inconclusive";
+  if (code === 0 || hasRows) return "not refused";
+  return /cannot mask|certificate/.test(stderr) ? "refused" : "inconclusive";
+}
+
+export class MaskedUser {
+  readonly #fleet: Fleet;
+  readonly #recorder: Recorder;
+  readonly #home: NodeJS.ProcessEnv;
+
+  constructor(directory: string, fleet: Fleet, recorder: Recorder) {
+    this.#fleet = fleet;
+    this.#recorder = recorder;
+    this.#home = { XDG_CONFIG_HOME: join(directory, "masked-home") };
+  }
+
+  async signIn(): Promise<void> {
+    await this.#fleet.logIn(["--user", "masked", "--mask", "secrets"], this.#home);
+  }
+
+  /** Runs one command, and records its verdict. */
+  async read(turn: number, mustBeRefused: boolean): Promise<void> {
+    const command = COMMANDS[turn % COMMANDS.length] ?? [];
+    const words = [...command, "--since", "45s", "--output", "ndjson", "--node", this.#fleet.addresses(turn)];
+    const [atMs, text] = [Date.now(), `masked user: ${words.join(" ")}`];
+    const evidence = await runClient(words, this.#home);
+    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE, mustBeRefused });
+    this.#recorder.append("masked", { atMs, text, verdict, code: evidence.code, stderr: evidence.stderr });
+    if (verdict === "leaked") this.#recorder.found({ kind: "leaked canary", atMs, text, evidence });
+    if (verdict === "not refused") this.#recorder.found({ kind: "wrong answer", atMs, text, evidence });
+    if (verdict === "masked") this.#recorder.checked("answers with masked passwords");
+    if (verdict === "refused") this.#recorder.checked("masked requests refused during the rollback");
+  }
+}
