@@ -14,7 +14,7 @@ import { passwordOf, RESTRICTED } from "./model.js";
 import { STEADY_NODE } from "./plan.js";
 import type { Parts, Workload } from "./workload.js";
 
-const EVERY_MS = { masked: 25_000, scrape: 6_000, canaries: 60_000 };
+const EVERY_MS = { masked: 35_000, scrape: 6_000, canaries: 60_000 };
 /** How long the tail may take to print the restricted node's last lines. */
 const DRAIN_MS = 60_000;
 /** The restricted node's logs end this long before the full load, because a shutdown on a busy machine may not upload everything. */

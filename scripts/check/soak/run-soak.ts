@@ -25,7 +25,7 @@ import { Workload } from "./workload.js";
 
 /** Long enough for the previous release to upload segments and evaluate the rules. */
 const PREVIOUS_RELEASE_MS = 15_000;
-const BETWEEN_RESTARTS_MS = 3_000;
+const BETWEEN_RESTARTS_MS = 2_000;
 /** The retirement of the restricted node starts this long before the full load ends. */
 const RETIREMENT_MS = 10_000;
 const SAMPLE_EVERY_MS = 5_000;
@@ -105,10 +105,10 @@ export async function runSoak(soak: Soak): Promise<Totals> {
     await workload.endFullLoad();
     recorder.ledger.isRollingBack = true;
     const refusals: Promise<void>[] = [];
-    // With these turns, both releases receive requests.
-    await restartAll(soak, fleet, "rolling back", previous, (index) =>
-      refusals.push(features.expectRefusal(2 * index)),
-    );
+    await restartAll(soak, fleet, "rolling back", previous, (index) => {
+      // The first request enters at the previous release, and the second at the current one.
+      if (index < 2) refusals.push(features.expectRefusal(4 * index));
+    });
     await Promise.all([runPrevious(soak), ...refusals]);
     await workload.finish();
     return { startMs, lines: traffic.lines, rotations: traffic.rotations };
@@ -163,7 +163,7 @@ async function restartAll(
     outage.toMs = Date.now();
     await fleet.converge();
     onRestarted?.(node.index);
-    await pause(soak, BETWEEN_RESTARTS_MS);
+    if (node !== fleet.nodes.at(-1)) await pause(soak, BETWEEN_RESTARTS_MS);
   }
 }
 
