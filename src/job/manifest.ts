@@ -61,6 +61,8 @@ export interface FileKind
   readonly hasRestrictedHolder?: boolean;
   /** Set in all kinds if a restricted node has written any of the job's files. */
   readonly declaredTypes?: DeclaredTypes;
+  /** The columns that are read as text from logs whose formats do not list them. It is the same in all kinds. */
+  readonly textColumns?: readonly string[];
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];
 }

@@ -19,7 +19,7 @@ import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/droppe
 import { covers, type Extent } from "../job/extent.js";
 import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
-import { hasElementMisfit } from "../job/findings.js";
+import { hasElementMisfit, mismatchedColumns } from "../job/findings.js";
 import { forbiddenReading } from "../job/job-sources.js";
 import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing, type ManifestListing } from "../job/manifest-entry.js";
@@ -52,7 +52,7 @@ import { foundFor, unionOf } from "./selections.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
 import { fromTextsOf, isKnownJournal, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 import { planWithoutMissing, withoutUnneeded, withUnneeded } from "./unneeded-holders.js";
-import { withoutTentativeTypes } from "./untrusted-types.js";
+import { withoutQuotedNumbers, withoutTentativeTypes, withTextColumns } from "./untrusted-types.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -118,8 +118,12 @@ export class SourcePlanner implements Planner {
       });
     }
     const typed = malformedFields > 0 ? withoutTentativeTypes(manifest) : manifest;
-    const formats = widenFormats(stateOf(typed), fromClausesOf(this.queryPlanOf(manifest)), findings);
-    return formats && restart(withFormats(typed, formats));
+    const [state, plan] = [stateOf(typed), this.queryPlanOf(manifest)];
+    const misfits = withoutQuotedNumbers(findings, state, plan.from);
+    const formats = widenFormats(state, fromClausesOf(plan), misfits);
+    if (formats !== undefined) return restart(withFormats(typed, formats));
+    const asText = withTextColumns(manifest, plan.map, mismatchedColumns(misfits, malformedFields));
+    return asText && restart(withFormats(asText, state.formats));
   }
 
   proceed(manifest: Manifest, answer: LazyResultTable): Manifest | PlanRefusal | undefined {

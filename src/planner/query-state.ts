@@ -61,6 +61,8 @@ export interface QueryState {
   readonly maxListValues?: number | undefined;
   /** Without it, a declared type overrides inferred ones. */
   readonly declaredTypes?: DeclaredTypes | undefined;
+  /** See `FileKind.textColumns`. */
+  readonly textColumns?: readonly string[] | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;
   /** The features that some member of the cluster lacks. */

@@ -49,6 +49,8 @@ export interface SourceFile {
 /** Private files whose list stays on their holder. */
 export interface SourceList extends Omit<SourceFile, "description"> {
   readonly list: ListDescription;
+  /** In the list of a stand-in, the nodes that may have kept the files. */
+  readonly keepers?: readonly string[];
 }
 
 export interface FoundFiles {
@@ -140,9 +142,10 @@ const remarksOf = (source: string, listings: readonly HolderListing[]): readonly
   );
 
 const listsOf = (source: string, listings: readonly HolderListing[]): readonly SourceList[] =>
-  listings.flatMap(({ holder, listing: { lists = [] } }) =>
-    lists.map((list) => ({ source, node: holder.id, holders: [holder], list })),
-  );
+  listings.flatMap(({ holder, listing: { lists = [], watermarks = [] } }) => {
+    const keepers = watermarks.length > 0 && { keepers: watermarks.map(({ keptNode }) => keptNode) };
+    return lists.map((list) => ({ source, node: holder.id, holders: [holder], list, ...keepers }));
+  });
 
 /** A file that is named like the glob excludes all other matches, unless it is a restricted node's. Its holder makes no list. */
 export function exactMatches(

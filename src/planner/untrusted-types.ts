@@ -6,24 +6,31 @@
 import { groupBy } from "../base/group-by.js";
 import { nameOfKeeper } from "../base/ids.js";
 import { isFull, type View } from "../cluster/member.js";
+import { isInferred, resolveField, synonymsOf, TOKEN_CLASS, valueTypeOf } from "../engine/front/formats.js";
 import { call, type FieldName } from "../engine/front/sql.js";
-import type { Expression, TextContent, ValueType } from "../engine/plan.js";
-import type { DeclaredTypes } from "../job/findings.js";
+import { literalOf } from "../engine/front/time.js";
+import type { Expression, MapPlan, TextContent, ValueType } from "../engine/plan.js";
+import type { DeclaredTypes, Finding } from "../job/findings.js";
 import type { FileKind, Manifest } from "../job/manifest.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { withPodColumns } from "../sources/model/pod-columns.js";
 import { withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
-import type { QueryState } from "./query-state.js";
-import type { SourceFile } from "./source-files.js";
+import { distinctFormats, hasDeclaredColumns, type QueryState } from "./query-state.js";
+import type { SourceFile, SourceList } from "./source-files.js";
 
-type HeldFile = Pick<SourceFile, "holders"> & { readonly description?: SourceFile["description"] | undefined };
+type HeldFile = Pick<SourceList, "holders" | "keepers"> & {
+  readonly description?: SourceFile["description"] | undefined;
+};
 
 /** Whether a restricted node holds any of the files, or has kept one that a stand-in serves. */
 export function hasUntrustedFiles(files: readonly HeldFile[], { members }: View): boolean {
   const names = new Set(members.flatMap((member) => (isFull(member) ? [] : member.name)));
   const isRestricted = (keeper: string): boolean => names.has(keeper) || nameOfKeeper(keeper) !== keeper;
-  return files.some(({ holders, description }) => !holders.every(isFull) || isRestricted(description?.keptNode ?? ""));
+  return files.some(
+    ({ holders, description, keepers = [description?.keptNode ?? ""] }) =>
+      !holders.every(isFull) || keepers.some(isRestricted),
+  );
 }
 
 export const withDeclaredTypes = (kinds: readonly FileKind[], declaredTypes: DeclaredTypes): readonly FileKind[] =>
@@ -34,6 +41,50 @@ export const withoutTentativeTypes = (manifest: Manifest): Manifest =>
     ? { ...manifest, kinds: withDeclaredTypes(manifest.kinds, "widened") }
     : manifest;
 
+/** The numbers that web servers commonly write as strings in JSON, with `-` for none. */
+const QUOTED_NUMBERS: ReadonlyMap<string, ValueType> = new Map([
+  ["status", "i64"],
+  ["bytes", "i64"],
+  ["request_time", "f64"],
+]);
+
+/**
+ * Omits the findings of such strings, if a format declares their usual type. A scan does not report the column of a malformed value,
+ * so any malformed request would otherwise turn `status` into text.
+ */
+export function withoutQuotedNumbers(
+  findings: readonly Finding[],
+  state: QueryState,
+  from: string | null,
+): readonly Finding[] {
+  if (state.declaredTypes === undefined) return findings;
+  const formats = distinctFormats(state, from);
+  const hasUsualType = (name: string): boolean => {
+    const fieldsIn = (some: readonly string[]): readonly FieldName[] =>
+      some.flatMap((format) => resolveField(fieldsOfFormats([format]), name) ?? []);
+    const isDeclared = fieldsIn(formats.filter((format) => !isInferred(format))).some(({ isHidden }) => !isHidden);
+    return isDeclared && fieldsIn(formats).every(({ type }) => type === QUOTED_NUMBERS.get(name));
+  };
+  const usual = [...QUOTED_NUMBERS.keys()].filter(hasUsualType);
+  const classes: readonly number[] = [TOKEN_CLASS.quantity, TOKEN_CLASS.placeholder];
+  return findings.filter(({ field, tokenClass }) => !usual.includes(field) || !classes.includes(tokenClass));
+}
+
+/**
+ * A key that a log's sample lacks, or a field inside its text, takes its type from the other logs, so it has no format to widen.
+ * Returns a manifest that reads such `mismatched` columns as text, or undefined if there are none.
+ */
+export function withTextColumns(manifest: Manifest, map: MapPlan, mismatched: readonly string[]): Manifest | undefined {
+  const { kinds = [], request } = manifest;
+  const { declaredTypes, textColumns: known = [] } = kinds[0] ?? {};
+  if (declaredTypes === undefined || hasDeclaredColumns(request)) return undefined;
+  const keys = [map, ...(map.also ?? [])].flatMap(({ recordKeys = [] }) => recordKeys);
+  const typed = new Set(keys.flatMap(({ name, type }) => (valueTypeOf(type) === "string" ? [] : name)));
+  const textColumns = [...new Set([...known, ...mismatched.filter((name) => typed.has(name))])];
+  if (textColumns.length === known.length) return undefined;
+  return { ...manifest, kinds: kinds.map((kind) => ({ ...kind, textColumns })) };
+}
+
 /** Redefines each column to which the formats give several types, or whose name also belongs to a column like `_pod`. */
 export function withValuesOfAllLogs(
   columns: readonly FieldName[],
@@ -41,19 +92,27 @@ export function withValuesOfAllLogs(
   state: QueryState,
 ): readonly FieldName[] {
   if (state.declaredTypes === undefined || formats.length < 2) return columns;
-  const fields = groupBy(
-    formats.flatMap((format) => fieldsOfFormats([format])),
-    ({ name }) => name,
-  );
-  const ofPods = withContainerColumns(withPodColumns([], formats, podColumnsOf(state)), [], state);
+  const byFormat = formats.map((format) => fieldsOfFormats([format]));
+  const byName = groupBy(byFormat.flat(), ({ name }) => name);
+  const fieldsNamed = (name: string): readonly FieldName[] =>
+    synonymsOf(name).length === 0 ? (byName.get(name) ?? []) : byFormat.flatMap((own) => resolveField(own, name) ?? []);
+  const ofPods = withPodColumns([], formats, podColumnsOf(state));
+  const ofContainers = withContainerColumns(ofPods, [], state);
+  const hiddenBy = ({ name, type, isHidden }: FieldName): FieldName | undefined => {
+    if (isHidden === true) return undefined;
+    // `withPodColumns` has combined the keys that are strings.
+    if (!name.startsWith("_")) return type === "string" ? undefined : ofPods.find((one) => one.name === name);
+    const found = ofContainers.find((one) => one.name === name.toLowerCase());
+    return found && (found.name === name || columns.every((one) => one.name !== found.name)) ? found : undefined;
+  };
   return columns.map((column) => {
-    const { name } = column;
-    if (column.isHidden === true) return column;
-    const types = new Set(fields.get(name)?.map(({ type }) => type));
+    const { name, isHidden } = column;
+    const types = new Set(fieldsNamed(name).map(({ type }) => type));
+    if (state.textColumns?.includes(name)) types.add("string");
+    const derived = hiddenBy(column)?.definition;
+    if (types.size < 2 && derived === undefined) return column;
     const values = Array.from(types, (type): Expression => ({ kind: "field", type, name }));
-    const derived = name.startsWith("_") ? ofPods.find((one) => one.name === name)?.definition : undefined;
-    const all = values.concat(derived ?? column.definition ?? []);
-    return types.size > 1 || derived !== undefined ? firstOf(name, all) : column;
+    return { ...firstOf(name, values.concat(derived ?? column.definition ?? [])), ...(isHidden && { isHidden }) };
   });
 }
 
@@ -65,12 +124,23 @@ const CONTENTS: Readonly<Partial<Record<ValueType, TextContent>>> = {
   bool: "truths",
 };
 
+/** A timestamp is written as in a result, because a cast would omit its zone. */
+function convertedTo(type: ValueType, value: Expression): Expression {
+  if (value.type === type) return value;
+  const cast = call("cast", type, value);
+  if (value.type !== "timestamp") return cast;
+  const text = (constant: string): Expression => literalOf("string", constant);
+  return call("join", type, call("replace", type, cast, text(" "), text("T")), text("Z"));
+}
+
 /** A field is NULL in the files that give it another type. */
 function firstOf(name: string, values: readonly Expression[]): FieldName {
   const contents = values.map(({ type }) => CONTENTS[type]);
   const type = contents.every((content) => content === "numbers") ? "f64" : "string";
-  const holds = type === "string" ? Object.values(CONTENTS).find((content) => contents.includes(content)) : undefined;
-  const converted = values.map((value) => (value.type === type ? value : call("cast", type, value)));
+  // The content determines the order, and so `min` and `max`.
+  const preferred = [...(/^_?time$/.test(name) ? (["times"] as const) : []), ...Object.values(CONTENTS)];
+  const holds = type === "string" ? preferred.find((content) => contents.includes(content)) : undefined;
+  const converted = values.map((value) => convertedTo(type, value));
   const content = holds && { holds };
   return { name, type, ...content, definition: { ...call("coalesce", type, ...converted), ...content } };
 }

@@ -48,6 +48,8 @@ class NamedRow implements AnswerRow {
 
   integer(name: string): bigint | null {
     const found = this.#value(name);
+    // The sum of numeric strings is a double.
+    if (typeof found === "number" && Number.isFinite(found)) return BigInt(Math.round(found));
     return typeof found === "bigint" ? found : null;
   }
 

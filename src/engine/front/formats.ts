@@ -84,7 +84,7 @@ export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../f
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
-export { valueTypeOf } from "../formats/model/guessed-types.js";
+export { TOKEN_CLASS, valueTypeOf } from "../formats/model/guessed-types.js";
 export { withoutColors } from "../formats/model/levels.js";
 export {
   CONTAINER_TEXT,
@@ -96,4 +96,5 @@ export {
 } from "../formats/model/pick.js";
 export { previousFormatString } from "../formats/model/previous-spec.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
+export { resolveField, synonymsOf } from "../formats/model/synonyms.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";

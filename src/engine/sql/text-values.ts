@@ -28,9 +28,14 @@ export function contentOf(expression: Expression): TextContent | undefined {
   return holds === "lists" || holds === "text-lists" || holds === "clocks" ? undefined : holds;
 }
 
-/** Returns what a later stage knows about a string. The column of a lookup table is plain text there. */
+/**
+ * Returns what a later stage knows about a string. The column of a lookup table is plain text there, unlike the `coalesce` of a
+ * column that has several types.
+ */
 export const passedContentOf = (expression: Expression): TextContent | undefined =>
-  expression.kind === "call" && TEXT_CONTENTS.some((content) => content === expression.holds)
+  expression.kind === "call" &&
+  expression.function !== "coalesce" &&
+  TEXT_CONTENTS.some((content) => content === expression.holds)
     ? undefined
     : holdsOf(expression);
 

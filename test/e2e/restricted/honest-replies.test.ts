@@ -24,6 +24,8 @@ beforeAll(async () => {
     "app/old.log.gz": gzipSync(`${time} INFO paid before\n`),
     "app/wide é:1.log": Buffer.from(`\ufeff${time} INFO paid in UTF-16\n`, "utf16le"),
     "app/iis.log": "#Fields: date time c-ip sc-status\n2026-03-02 00:00:00 10.0.0.1 200\n",
+    "app/typed/access.log": '10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 503 5 "-" "curl/8"\n',
+    "app/typed/events.json": '{"status":"failed"}\n',
     "app/untimed.txt": "paid at some time\n",
     "pods/shop_api-5d9c7b6f4-x2k8q_0a1b2c3d-0000-4000-8000-000000000000/api/1.log": `${time} stdout F paid in a pod\n`,
   };
@@ -94,4 +96,10 @@ test("Its segments, listings and reports are accepted", async () => {
   }
   expect((await cluster.run(["doctor"])).stdout).toContain("2 of 2 nodes");
   expect(cluster.nodes.a.log()).not.toContain("invalid reply");
+});
+
+test("Its formats hide no value while a full node stands in for it", async () => {
+  expect(await cluster.run(["members", "retire", "edge", "--yes"])).toMatchObject({ code: 0 });
+  const { stdout, stderr } = await cluster.run(["search", "-c", "status:failed", "app:typed/*"]);
+  expect(stdout, stderr).toBe("2\n");
 });

@@ -126,6 +126,72 @@ test("The format of a restricted node hides no value of another machine", async 
     expect((await mixed.run(["search", "-c", "status:failed OR status:503", input])).stdout).toBe("2\n");
 });
 
+const requestLine = (request = "GET / HTTP/1.1"): string =>
+  `10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "${request}" 503 5 "-" "curl/8"\n`;
+const jsonLine = (record: object): string => `${JSON.stringify(record)}\n`;
+const jsonRequest = (keys: object): string =>
+  jsonLine({ time: timeOf(0), remote_addr: "10.0.0.2", request: "GET / HTTP/1.1", status: "200", ...keys });
+
+test.each([
+  {
+    name: "a key outside the sample",
+    other: lines(1_500, (at) => JSON.stringify({ text: "x".repeat(400), ...(at === 400 && { status: "failed" }) })),
+    sql: "SELECT count(status) AS value",
+    value: 2,
+  },
+  {
+    name: "a field inside text",
+    other: `${timeOf(0)} web-1 app[1]: done status=failed\n`,
+    sql: "SELECT count(status) AS value",
+    value: 2,
+  },
+  {
+    name: "a widened number in a subquery",
+    other: jsonLine({ status: "ok" }),
+    sql: "SELECT count(*) AS value FROM (SELECT status FROM logs GROUP BY 1) WHERE status >= 500",
+    value: 1,
+  },
+  {
+    name: "the zone of a widened time",
+    other: jsonLine({ time: 1772445600000 }),
+    sql: "SELECT time AS value WHERE status = 503",
+    value: "2026-03-02T10:00:00Z",
+  },
+  {
+    name: "the order of _time",
+    own: jsonLine({ _time: 5 }),
+    other: requestLine(),
+    sql: "SELECT min(_time) AS value",
+    value: "2026-03-02T10:00:00Z",
+  },
+  {
+    name: "the namespace of a pod",
+    own: jsonLine({ namespace: true }),
+    other: `${timeOf(0)} stdout F paid\n`,
+    sql: "SELECT namespace AS value WHERE _node = 'a'",
+    value: "shop",
+  },
+  {
+    name: "the type of a quoted status, despite a malformed request",
+    own: requestLine().repeat(20) + requestLine("\\x16\\x03"),
+    other: jsonRequest({}) + jsonRequest({ status: "-" }),
+    sql: "SELECT status AS value WHERE url = '/' AND status < 500",
+    value: 200,
+  },
+])("Next to a restricted node's log, a query keeps $name", async ({ name, own = requestLine(), other, sql, value }) => {
+  const directory = name.replace(/\W/g, "-");
+  mixed.append("b", `app/${directory}/access.log`, own);
+  mixed.append("a", `app/${directory}/shop_api_0a1b2c3d-0000-4000-8000-000000000000/api/0.log`, other);
+  const { stdout, stderr } = await mixed.run(["query", sql, `app:${directory}/**`]);
+  expect(stdout, stderr).toBe(jsonLine({ value }));
+});
+
+test("A report sums sizes whose type was widened", async () => {
+  mixed.append("a", "app/sizes/access.log", requestLine());
+  mixed.append("b", "app/sizes/other.log", jsonRequest({ bytes: "large" }));
+  expect((await mixed.run(["report", "app:sizes/*", "--output", "csv"])).stdout).toContain("status,503,1,0.5,5,");
+});
+
 test("A subquery whose rows would reach a restricted node is refused", async () => {
   const { code, stderr } = await mixed.run([
     "query",

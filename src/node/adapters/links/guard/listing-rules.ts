@@ -100,6 +100,7 @@ const kind = object<FileKind>({
   paths: list(text(), MAX_PATHS),
   // The planner sets these.
   ...{ listedAs: rule.fixed("" as Digest), clauses: dropped, hasRestrictedHolder: dropped, declaredTypes: dropped },
+  textColumns: dropped,
 });
 
 const onDisk: rule.Rule<readonly [string, number]> = (value, path) => {
