@@ -54,6 +54,11 @@ export class JobContext {
     return isSpan(this.shape, vertex);
   }
 
+  /** Tests whether the job is scanned or placed in runs, so that one node usually has all pieces of a file's range. */
+  hasRuns(view: View): boolean {
+    return this.shape.spanLevel.hasRuns === true || this.placement(view).hasRuns;
+  }
+
   /** Tests whether a span represents files whose list is on their holder. */
   isListed(vertex: Vertex): vertex is RangeVertex {
     return vertex.kind === "range" && isListing(this.manifest.files[vertex.file]);

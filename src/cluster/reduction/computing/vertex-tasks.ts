@@ -226,7 +226,7 @@ export class VertexTasks {
     const { options, view } = this.#state;
     const { context, vertex, children, waiters } = task;
     if (view.members.length === 1 || vertex.kind !== "range" || context.isListed(vertex)) return false;
-    if (!waiters.every((waiter) => acceptsLocations(waiter, task)) || !context.placement(view).hasRuns) return false;
+    if (!context.hasRuns(view) || !waiters.every((waiter) => acceptsLocations(waiter, task))) return false;
     const isLarge = children.some(({ key }) => (options.sizeOf(key)?.bytes ?? 0) > options.protocol.inlineBytes);
     return isLarge && this.#finishedBelow(task) !== undefined;
   }
@@ -256,7 +256,7 @@ export class VertexTasks {
       this.requestChildren(task);
     }
     const { context, bytes } = task;
-    const share = context.placement(this.#state.view).hasRuns ? bytes / context.bytesOf(context.root) : 1;
+    const share = context.hasRuns(this.#state.view) ? bytes / context.bytesOf(context.root) : 1;
     for (const waiter of notified) {
       if (finished === undefined || waiter.kind === "own") continue;
       if (waiter.kind === "fetch") this.#fetches.computed(waiter.fetch, waiter.attempt, finished);
