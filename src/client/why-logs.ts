@@ -52,7 +52,9 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
   );
   const comparesLines = healthy !== undefined && (sinceMs ?? untilMs) === undefined;
   const handled = comparesLines ? [...HANDLED_NOTES, ...PLAIN_TEXT_NOTES] : HANDLED_NOTES;
-  const notes = analyzed.notes.filter(({ code }) => !handled.includes(code));
+  // Without a search, every value in its queries was copied from the masked logs.
+  const isOwnValue = ({ code }: Note): boolean => code === "masked-literal" && request.search === undefined;
+  const notes = analyzed.notes.filter((note) => !handled.includes(note.code) && !isOwnValue(note));
   // Its later queries have time ranges of their own, which repeat a note as if the user had passed --since.
   const unranged = new Set(notes.flatMap((note) => (excludesByTime(note) ? [] : note.code)));
   const isRepeated = (note: Note): boolean =>

@@ -14,7 +14,8 @@ const IDENTITY_FILES = ["identity.key", "starts", RETIRED_FILE, "store.lmdb", "s
 export class RetiredError extends Error {
   constructor({ by, atMs }: Retirement) {
     const day = new Date(atMs).toISOString().slice(0, 10);
-    super(`this node was retired on ${day} by ${by}. To add it and its logs back, start it once with --new-identity`);
+    const remedy = "start it once with --new-identity, and with a new token if it is restricted";
+    super(`this node was retired on ${day} by ${by}. To add it and its logs back, ${remedy}`);
     this.name = "RetiredError";
   }
 }
