@@ -33,6 +33,8 @@ export interface Connections {
   readonly sso?: SingleSignOn | undefined;
   /** The addresses with their real ports. They are empty for listeners that the node lacks. */
   readonly bound: Listeners;
+  /** Whether a restricted node has no gateway. Absent on a full node. */
+  readonly isUnlinked?: () => boolean;
   /** Returns the exchange. The ports check the replies of restricted members. */
   exchangeWith(ports: Omit<InspectorPorts, "send">): Exchange;
   /** Takes the sources and their retention, at the start and on each reload. Returns the settings for the keepers, or throws a ConfigError. */

@@ -42,14 +42,9 @@ export async function openUplinks(
   );
   const isInCluster = config.keep.destination === CLUSTER_DESTINATION;
   const clusterUrl = isInCluster ? await proxy.listen() : undefined;
+  const isLinked = (): boolean => Boolean(links?.open.length);
   const wanted = { listen: "", grpc: "", http: config.http ?? "" };
-  const http =
-    wanted.http &&
-    (await explainListenError(
-      "http",
-      wanted,
-      openProbes(wanted.http, () => Boolean(links?.open.length), closers),
-    ));
+  const http = wanted.http && (await explainListenError("http", wanted, openProbes(wanted.http, isLinked, closers)));
   const alone = new MemoryExchanges().at(NO_ADDRESS);
   const start = (given: ExchangeHandlers): void => {
     handlers = given;
@@ -66,6 +61,7 @@ export async function openUplinks(
       publish: () => links?.report(),
     },
     bound: { ...wanted, http },
+    isUnlinked: () => !isLinked(),
     exchangeWith: () => Object.assign(alone, { start }),
     configure: ({ sources, keep }) => {
       checkGranted(sources, enrollment.node.sources);

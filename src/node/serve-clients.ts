@@ -45,12 +45,12 @@ export async function serveClients(parts: ServingParts, closers: (() => unknown)
     clocks,
     log,
   } = parts;
-  const { dialer, sso } = connections;
+  const { dialer, sso, isUnlinked } = connections;
   const diskUse = (): DiskSpace => parts.store.diskUse();
   const stopping = new AbortController();
   const clearCache = cacheClearer(node, parts, dialer, log);
   const served: ServedNode = {
-    ...{ node, small, finder, revocations, alerts, clocks, diskUse, clearCache },
+    ...{ node, small, finder, revocations, alerts, clocks, diskUse, clearCache, isUnlinked },
     tails: { feeds, trust, dialer, stopping: stopping.signal },
     forget: forgetter({ ...parts, node, dialer, catalog: kept, clearCaches: clearCache }),
     health: healthCollector({ ...parts, node, diskUse }, dialer),

@@ -39,7 +39,7 @@ export function memberLines(
     return cells.map((cell) => cell.padEnd(width));
   });
   return members.map((member, index) => {
-    const state = `${stateText(member, cluster)}${member.ephemeral === true ? "; ephemeral" : ""}${member.restricted ? "; restricted" : ""}${skewText(member)}`;
+    const state = `${member.restricted ? "restricted; " : ""}${stateText(member, cluster)}${member.ephemeral === true ? "; ephemeral" : ""}${skewText(member)}`;
     return [...padded.map((cells) => cells[index]), state].join("  ");
   });
 }

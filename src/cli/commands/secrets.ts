@@ -58,7 +58,7 @@ async function runSecrets(named: readonly string[], flags: Flags): Promise<void>
   const masked = result.notes.find(({ code }) => code === "masked");
   if (masked !== undefined && !flags.quiet)
     printNotes([
-      `The logs were masked first (${masked.parameters.kinds}), so they may have values that are not listed. Run the command without a mask.`,
+      `The logs were masked first (${masked.parameters.kinds}), so they may have values that are not listed. Run the command without a mask, or ask someone who may.`,
     ]);
   // Unparsed lines were searched too, and their note would quote one.
   noteWarnings({ ...result, leftOut: undefined }, flags);

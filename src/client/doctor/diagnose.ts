@@ -82,10 +82,13 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
 const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
   problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);
 
-const notJoinedProblem = ({ name: node }: ListedMember): Problem =>
+const notJoinedProblem = ({ name: node, grpc }: ListedMember): Problem =>
   problemOf("node-not-joined", { node }, [
     `${node} has not joined its cluster.`,
-    "It refuses queries until it reaches a member.",
+    // Only a restricted node has no address.
+    grpc === ""
+      ? "It has no link to a full node, so the cluster's queries lack its logs."
+      : "It refuses queries until it reaches a member.",
     "If this lasts, check its log, which names the addresses that it cannot reach.",
   ]);
 

@@ -109,7 +109,10 @@ test("It finds new full nodes, and a tail and searches through another one survi
 });
 
 test("While it is cut off, it restarts and keeps its logs, and then it links without its seed", async () => {
+  expect((await cluster.run(["doctor"], "edge")).stdout).not.toContain("no link");
   await cluster.stop("d", "SIGKILL");
+  const { problems } = JSON.parse((await cluster.run(["doctor", "--output", "json"], "edge")).stdout);
+  expect(problems[0]).toMatchObject({ code: "node-not-joined", detail: expect.stringContaining("no link") });
   expect(await cluster.stop("edge", "SIGTERM")).toBe(0);
   const before = segmentsIn("edge", "kept");
   log("short-lived.log");

@@ -31,6 +31,8 @@ export interface ServedNode {
   readonly node: NodeService;
   readonly small: SmallService;
   readonly finder: SourceFinder;
+  /** See `Connections.isUnlinked`. */
+  readonly isUnlinked?: (() => boolean) | undefined;
   /** Absent on a node without credentials. */
   readonly revocations?: Revocations | undefined;
   readonly clocks?: Pick<ClockSkew, "skewMs">;
@@ -43,7 +45,7 @@ export interface ServedNode {
 }
 
 export function clusterService(
-  { node, finder, revocations, clocks, diskUse, clearCache, forget, health, tails }: ServedNode,
+  { node, finder, revocations, clocks, isUnlinked, diskUse, clearCache, forget, health, tails }: ServedNode,
   gate: Gate,
 ): ClusterServer {
   return {
@@ -77,7 +79,8 @@ export function clusterService(
       const freeDisk = disk && disk.totalBytes > 0 ? freeShareOf(disk) : undefined;
       const usage = { uptimeMs: performance.now(), scannedBytes: node.scannedBytes(), freeDisk };
       const described = listed.map((member) => memberToWire(member, notesOf(member)));
-      callback(null, { self, members: described, usage, isJoining: node.isJoining(), nowMs: Date.now() });
+      const isJoining = node.isJoining() || isUnlinked?.() === true;
+      callback(null, { self, members: described, usage, isJoining, nowMs: Date.now() });
     },
     retireMember: (call, callback) => {
       const { self, members } = node.view();
