@@ -5,6 +5,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { type FailedHolder, mayDropHolders } from "../../job/dropped-holders.js";
+import { computes } from "../../job/revisions.js";
 import { blockageOf, type Member, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
@@ -41,12 +42,16 @@ export class FailedHolders {
   of(nowMs: number, entry: JobEntry): readonly FailedHolder[] {
     const { manifest } = entry.record;
     const isStalled = nowMs - entry.progressedAtMs >= this.#protocol.stalledHolderMs;
-    if ((this.#failsAtMs.size + entry.stalled.length === 0 && !isStalled) || !mayDropHolders(manifest)) return [];
+    const isWaiting = isStalled || nowMs - entry.progressedAtMs >= this.#protocol.failedHolderMs;
+    if ((this.#failsAtMs.size + entry.stalled.length === 0 && !isWaiting) || !mayDropHolders(manifest)) return [];
+    // A holder that has restarted with another release never delivers.
+    const hasFailed = (member: Member): boolean =>
+      this.#hasFailed(nowMs, member, entry) || (isWaiting && !computes(manifest)(member));
     return neededHolders(manifest)
       .filter((holder) => {
         const members = membersOfHolder(holder, this.#view);
         // A snapshot can come from a node that failed before this one had its record.
-        return (members.length > 0 || isStalled) && members.every((member) => this.#hasFailed(nowMs, member, entry));
+        return (members.length > 0 || isStalled) && members.every(hasFailed);
       })
       .map((holder) => ({ ...holder, name: holderNames(holder, this.#view) }));
   }
