@@ -160,6 +160,7 @@ describe("a node's configuration", () => {
         encryption: { algorithm: "aws:kms:dsse", keyId: "text" },
         delayMs: 90_000,
         minFreeShare: 0.1,
+        podSources: ["name"],
       },
       metricsFile: "text",
       allowCode: true,
