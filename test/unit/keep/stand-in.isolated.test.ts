@@ -22,16 +22,19 @@ beforeEach(async () => {
   directory = temporaryDirectory("stand-in");
   await loadZstd();
   vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearTimeout"] });
-  const stores = { remote: storeAt("remote"), footers: storeAt("footers") };
-  standIn = new StandIn({
-    ...stores,
+  standIn = newStandIn();
+});
+const newStandIn = (hasRestrictedPods = false): StandIn =>
+  new StandIn({
+    remote: storeAt("remote"),
+    footers: storeAt("footers"),
+    hasRestrictedPods,
     node: "a",
     ageMs: 1e9,
     steadyMs: () => Date.now(),
     filterOf: (request) => ({ request, excludes: () => false }),
     onRemoved: () => undefined,
   });
-});
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
@@ -221,8 +224,12 @@ test("The first query of a former node omits its expired lines", async () => {
   expect(await described(["first"])).toEqual([]);
 });
 
-test("The footers of a restricted node are limited, which affects no other node", async () => {
-  const [skip, keeper] = [skippingClock(), `edge@12D3KooW${"a".repeat(44)}`];
+test.each([
+  ["node", `edge@12D3KooW${"a".repeat(44)}`],
+  ["pod", "edge"],
+])("The footers of a restricted %s are limited, which affects no other node", async (kind, keeper) => {
+  const skip = skippingClock();
+  standIn = newStandIn(kind === "pod");
   await upload(1);
   for (let number = 1; number <= 9; number += 1) await upload(number, {}, START_MS, encodeURIComponent(keeper));
   const store = storeAt(`remote/${encodeURIComponent(keeper)}`);
