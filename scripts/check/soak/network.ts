@@ -5,6 +5,9 @@ import type { Host } from "../chaos/host.js";
 import { openNamespaces } from "../chaos/namespace-host.js";
 import { runCommand } from "../chaos/run-command.js";
 
+/** The address of the bucket and the webhook. A node needs 127.0.0.1 itself, for the tunnel to a relay. */
+export const SERVICE_HOST = "127.0.0.2";
+
 const ROUTE_LOOPBACK = "echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet";
 
 function runOn(host: Host, node: number, script: string): Promise<string> {
@@ -13,14 +16,14 @@ function runOn(host: Host, node: number, script: string): Promise<string> {
 }
 
 /**
- * Must be called in private namespaces. On a full node, 127.0.0.1 leads to this process, which has the bucket and the webhook.
- * The restricted node comes last, and can reach neither.
+ * Must be called in private namespaces. On a full node, {@link SERVICE_HOST} leads to this process.
+ * The restricted node comes last, and cannot reach it.
  */
 export async function openNetwork(directory: string, nodes: number): Promise<Host> {
   const host = await openNamespaces(directory, nodes);
   await runCommand("sh", ["-c", ROUTE_LOOPBACK]);
   for (let node = 0; node < nodes - 1; node += 1)
-    await runOn(host, node, `${ROUTE_LOOPBACK} && ip addr del 127.0.0.1/8 dev lo`);
+    await runOn(host, node, `${ROUTE_LOOPBACK} && ip addr del 127.0.0.1/8 dev lo && ip addr add 127.0.0.1/32 dev lo`);
   return host;
 }
 

@@ -14,7 +14,7 @@ import { nativeFiles } from "../../release/package/native-files.js";
 import { makeCredentials } from "../chaos/credentials.js";
 import type { Host } from "../chaos/host.js";
 import { Fleet } from "./fleet.js";
-import { isDropped } from "./network.js";
+import { isDropped, SERVICE_HOST } from "./network.js";
 import { NewFeatures } from "./new-features.js";
 import { type Plan, type PlannedBlock, type PlannedFault, STEADY_NODE } from "./plan.js";
 import type { Recorder } from "./recorder.js";
@@ -71,8 +71,8 @@ export async function runSoak(soak: Soak): Promise<Totals> {
       installPackage(join(processes.directory, "package")),
       startSeaweed(processes),
     ]);
-    const bucket = await startOutageProxy(seaweed.port);
-    useEndpoint(bucket.port);
+    const bucket = await startOutageProxy(seaweed.port, SERVICE_HOST);
+    useEndpoint(bucket.port, SERVICE_HOST);
     const traffic = await Traffic.open(directory, processes, (line) => {
       recorder.ledger.add(line);
       recorder.tail.written(line);

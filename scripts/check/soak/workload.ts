@@ -17,6 +17,7 @@ import { NODE_NAMES } from "../chaos/arena.js";
 import { type Notification, RULES, rulesFile, WEBHOOK_PATH } from "./alert-ledger.js";
 import { type Fleet, logmr } from "./fleet.js";
 import { SOURCES } from "./model.js";
+import { SERVICE_HOST } from "./network.js";
 import { FULL_LOAD, LIGHT_LOAD, type Load, type Plan } from "./plan.js";
 import { MAX_SEARCH_MS, type Recorder } from "./recorder.js";
 import { drawJob, drawSearch, type Request, type RequestContext, refreshDashboard } from "./requests.js";
@@ -211,8 +212,8 @@ export class Workload {
       recorder.alerts.notifications.push(notification);
       recorder.append("notifications", notification);
     }).unref();
-    await new Promise<void>((resolve) => webhook.listen(0, "127.0.0.1", resolve));
-    this.#webhook = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/${WEBHOOK_PATH}`;
+    await new Promise<void>((resolve) => webhook.listen(0, SERVICE_HOST, resolve));
+    this.#webhook = `http://${SERVICE_HOST}:${(webhook.address() as AddressInfo).port}/${WEBHOOK_PATH}`;
     await this.#setLoad(LIGHT_LOAD);
     const random = new RandomStream(plan.seed, "incidents");
     this.every(EVERY_MS.incident, async (turn) => {

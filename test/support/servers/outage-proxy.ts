@@ -9,7 +9,7 @@ export interface OutageProxy {
   close(): void;
 }
 
-export async function startOutageProxy(target: number): Promise<OutageProxy> {
+export async function startOutageProxy(target: number, host = "127.0.0.1"): Promise<OutageProxy> {
   const sockets = new Set<Socket>();
   let isDown = false;
   const server = createServer((client) => {
@@ -24,7 +24,7 @@ export async function startOutageProxy(target: number): Promise<OutageProxy> {
       from.on("error", () => to.destroy()).on("close", () => sockets.delete(from));
     }
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  await new Promise<void>((resolve) => server.listen(0, host, resolve));
   const setDown = (down: boolean): void => {
     isDown = down;
     if (down) for (const socket of sockets) socket.destroy();

@@ -23,15 +23,15 @@ export interface Seaweed {
 }
 
 /** Returns the variables with which logmr reads from the server, or from a proxy on `port`. */
-export const seaweedEnvironment = (port: number): NodeJS.ProcessEnv => ({
-  ...awsEnvironment(`http://127.0.0.1:${port}`),
+export const seaweedEnvironment = (port: number, host = "127.0.0.1"): NodeJS.ProcessEnv => ({
+  ...awsEnvironment(`http://${host}:${port}`),
   AWS_ACCESS_KEY_ID: KEYS.accessKeyId,
   AWS_SECRET_ACCESS_KEY: KEYS.secretAccessKey,
 });
 
 /** Sets those variables for this process and its children. */
-export function useEndpoint(port: number): void {
-  for (const [name, value] of Object.entries(seaweedEnvironment(port))) {
+export function useEndpoint(port: number, host?: string): void {
+  for (const [name, value] of Object.entries(seaweedEnvironment(port, host))) {
     if (value === undefined) delete process.env[name];
     else process.env[name] = value;
   }
