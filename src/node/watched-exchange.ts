@@ -2,11 +2,13 @@ import { Lifetime } from "../base/lifetime.js";
 import { blockageOf, type Member, type View } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
+import type { Listing } from "../ports/source-catalog.js";
+import { RelayWait } from "./relay-wait.js";
 
 const DEATH_CHECK_MS = 250;
 
 interface Watch {
-  readonly clock: Pick<Clock, "setTimer">;
+  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly view: () => View;
   /** A call to the member failed to connect. */
   readonly onMissed: (member: Member) => void;
@@ -27,6 +29,7 @@ export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onC
     };
   const failIfBlocked = ({ id }: Member, fail: (outcome: "unreachable") => void): Cancel | undefined =>
     blockageOf(view(), id) && clock.setTimer(0, () => fail("unreachable"));
+  const relays = new RelayWait(clock, view);
   return {
     start: (handlers) => exchange.start(watchedHandlers(handlers, onCalled)),
     pull: (from, request, events) =>
@@ -43,10 +46,18 @@ export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onC
       failIfBlocked(from, done) ?? exchange.fetchRecord(from, jobId, observe(from, done)),
     describe: (from, describeRequest, done) =>
       failIfBlocked(from, done) ??
-      exchange.describe(from, describeRequest, observe(from, untilDead(from, { clock, view }, done))),
+      relays.call<Listing>(
+        from,
+        (reply) => void exchange.describe(from, describeRequest, observe(from, reply)),
+        untilDead(from, { clock, view }, done),
+      ),
     ask: (holder, request, events) =>
       failIfBlocked(holder, events.reply) ??
-      exchange.ask(holder, request, { ...events, reply: observe(holder, events.reply) }),
+      relays.call(
+        holder,
+        (reply) => exchange.ask(holder, request, { ...events, reply: observe(holder, reply) }),
+        events.reply,
+      ),
   };
 }
 
