@@ -38,6 +38,7 @@ export interface FleetOptions {
   readonly protocol?: Partial<Protocol>;
   /** The last member does not support listings. */
   readonly hasOldMember?: boolean;
+  readonly checksPorts?: boolean;
 }
 
 export interface FleetOutcome {
@@ -92,7 +93,17 @@ export class SimulatedFleet {
   readonly scanMs = new Map<NodeId, number>();
 
   /** Starts the members, and waits until they have joined. */
-  constructor({ members, filesEach, seed = 1, zones = 1, leavesEach = 1, protocol, hasOldMember }: FleetOptions) {
+  constructor(options: FleetOptions) {
+    const {
+      members,
+      filesEach,
+      seed = 1,
+      zones = 1,
+      leavesEach = 1,
+      protocol,
+      hasOldMember,
+      checksPorts = false,
+    } = options;
     const { time } = this;
     const ids = Array.from({ length: members }, (_, index) => idOf(index));
     this.files = ids.flatMap((node) =>
@@ -129,6 +140,7 @@ export class SimulatedFleet {
           },
           decorate: (ports) => this.#decorate(ports, { id }),
           plansSources: true,
+          checksPorts,
         }),
     );
     for (const node of this.nodes) node.start();

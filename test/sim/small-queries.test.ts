@@ -128,6 +128,51 @@ test("A slow scan continues as a job", () => {
   expect(outcome.way).toBe("job");
 });
 
+test("Scans that are slow only because they share a holder stay small", () => {
+  const fleet = warmFleet(3, 1);
+  fleet.scanMs.set(fleet.nodes[1].id, 4000);
+  const outcomes = [];
+  for (let n = 0; n < 6; n += 1) new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));
+  pass(fleet, 30_000);
+  expect(outcomes.map(({ kind }) => kind)).toEqual(Array(6).fill("result"));
+  for (const job of outcomes) fleet.checkResult({ job }, []);
+});
+
+test("A holder that is silent for seconds, but not suspect, causes no job", () => {
+  const fleet = warmFleet(3);
+  const search = new FleetSearch(fleet, "search");
+  search.next(1000);
+  const serve = smallOf(fleet, 1).serve.bind(smallOf(fleet, 1));
+  smallOf(fleet, 1).serve = (...given) => fleet.nodes[1].process.clock().setTimer(3000, () => serve(...given));
+  const outcome = search.next(20_000);
+  fleet.checkResult(outcome, []);
+  expect(outcome.way).toBe("small");
+});
+
+test.each([
+  ["is complete if another member can relay", [0], []],
+  ["names the holder if no member reaches it", [0, 2], [1]],
+])("The search that discovers a blocked port %s", (_, callers, missing) => {
+  const fleet = new SimulatedFleet({ members: 3, filesEach: 3, checksPorts: true });
+  const ids = fleet.nodes.map(({ id }) => id);
+  new FleetSearch(fleet, "warm-up").next(1000);
+  for (const caller of callers) fleet.network.block(ids[caller], ids[1], "gRPC");
+  fleet.checkResult(
+    new FleetSearch(fleet, "search").next(16_000),
+    missing.map((index) => ids[index]),
+  );
+});
+
+test("Rules that catch up do not starve a search", () => {
+  const fleet = warmFleet(3);
+  const request = { ...searchRequest(COUNT), submitter: { name: RULES_SUBMITTER, sources: "all" } };
+  let evaluations = 0;
+  const evaluate = () => smallOf(fleet).run({ clientKey: `tick ${evaluations++}`, request, maxJobs: 250 }, evaluate);
+  for (let n = 0; n < 8; n += 1) evaluate();
+  fleet.checkResult(new FleetSearch(fleet, "search").next(3000), []);
+  expect(evaluations).toBeGreaterThan(16);
+});
+
 test("A list with too much to read is not scanned before its job", () => {
   const fleet = new SimulatedFleet({ members: 3, filesEach: 1, leavesEach: 600 });
   const outcomes = [];

@@ -11,11 +11,14 @@ export interface AdmissionLimits {
 }
 
 interface Applicant {
-  /** An urgent one waits only for other urgent ones, and is never refused. */
+  /** An urgent one goes first, and is never refused. */
   readonly isUrgent: boolean;
   onAdmitted(): void;
   onRefused(): void;
 }
+
+/** After this many turns, a backlog of urgent work alternates with other work. Rules that catch up after an outage would starve it. */
+const MAX_URGENT_TURNS = 8;
 
 export class Admission {
   readonly #clock: Pick<Clock, "setTimer">;
@@ -23,6 +26,8 @@ export class Admission {
   /** The functions that start the waiting work, in order of arrival. */
   readonly #waiting = { urgent: new Set<() => void>(), other: new Set<() => void>() };
   #running = 0;
+  /** The number of turns since no urgent work was waiting. */
+  #backlogTurns = 0;
   #isAdmitting = false;
 
   constructor(clock: Pick<Clock, "setTimer">, limits: AdmissionLimits) {
@@ -66,13 +71,20 @@ export class Admission {
       stopTimer = this.#clock.setTimer(maxWaitMs, () => queue.delete(start) && onRefused());
   }
 
+  #nextQueue(): Set<() => void> {
+    const { urgent, other } = this.#waiting;
+    this.#backlogTurns = urgent.size === 0 ? 0 : this.#backlogTurns + 1;
+    const yields = this.#backlogTurns > MAX_URGENT_TURNS && this.#backlogTurns % 2 === 1 && other.size > 0;
+    return urgent.size === 0 || yields ? other : urgent;
+  }
+
   /** Work that ends at once frees its slot from within this loop. */
   #admit(): void {
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     try {
       while (this.#running < this.#limits.slots) {
-        const queue = this.#waiting.urgent.size > 0 ? this.#waiting.urgent : this.#waiting.other;
+        const queue = this.#nextQueue();
         const [start] = queue;
         if (start === undefined) return;
         queue.delete(start);

@@ -33,6 +33,7 @@ export class HolderTree {
   readonly #admission: Admission;
   /** The number of requests of other nodes that are in progress. */
   serving = 0;
+  #ownTasks = 0;
 
   constructor(ports: SmallPorts) {
     this.#ports = ports;
@@ -137,8 +138,13 @@ export class HolderTree {
 
   #runOwn(request: HolderRequest, task: HolderTask, done: Done, lifetime: Lifetime): void {
     const ofTask = new Lifetime(lifetime);
-    const onAdmitted = (): void => new OwnTask(this.#ports, request, task, ofTask).run(ofTask.endWith(done));
-    const onRefused = (): void => done({ holders: [], scan: "busy" });
+    this.#ownTasks += 1;
+    ofTask.own(() => {
+      this.#ownTasks -= 1;
+    });
+    const end = ofTask.endWith(done);
+    const onAdmitted = (): void => new OwnTask(this.#ports, request, task, ofTask, () => this.#ownTasks).run(end);
+    const onRefused = (): void => end({ holders: [], scan: "busy" });
     this.#admission.enter({ isUrgent: isEvaluation(request), onAdmitted, onRefused }, ofTask.own);
   }
 
@@ -162,7 +168,7 @@ export class HolderTree {
 
   /**
    * A listing waits for a silent holder until it is declared dead, since the result would lack its logs. Other requests give up
-   * sooner, because the query then continues as a job.
+   * sooner, because the query then continues as a job. They wait longer for a holder that is not suspect, which may only be busy.
    */
   #call(
     member: Member,
@@ -171,7 +177,7 @@ export class HolderTree {
     lifetime: Lifetime,
   ): void {
     const { clock, driver, exchange } = this.#ports;
-    const { pullSilenceMs, idleTickMs } = driver.protocol;
+    const { pullSilenceMs, pullStallMs, idleTickMs } = driver.protocol;
     let silentChecks = 0;
     const end = lifetime.endWith(done);
     // Counting the checks, rather than the time, does not blame the holder for a stall of this node.
@@ -179,7 +185,8 @@ export class HolderTree {
       silentChecks += 1;
       const current = memberIn(driver.view(), member.id);
       const isDead = current?.state === "dead" && current.away === undefined;
-      if (isDead || (request.action !== "list" && silentChecks * idleTickMs > pullSilenceMs)) end("unreachable");
+      const maxSilenceMs = current?.state === "alive" ? pullStallMs : pullSilenceMs;
+      if (isDead || (request.action !== "list" && silentChecks * idleTickMs > maxSilenceMs)) end("unreachable");
       else stopChecking = clock.setTimer(idleTickMs, check);
     };
     let stopChecking = clock.setTimer(idleTickMs, check);

@@ -37,6 +37,8 @@ export function isSmallScan(ranges: readonly ScanRange[], map: MapPlan, files: n
 
 /** A job shows its progress, and replaces a holder that stalls. */
 export const MAX_SCAN_MS = 5_000;
+/** That time is multiplied by the number of tasks that share the holder, up to this factor, because a job would add to their load. */
+export const MAX_SCAN_STRETCH = 4;
 /** A holder that has not listed its files by then counts as missing, as when a call for a job times out. */
 export const MAX_TASK_MS = 60_000;
 /** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */

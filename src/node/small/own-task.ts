@@ -17,7 +17,7 @@ import { scannedFormats } from "../../planner/manifest-state.js";
 import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_TASK_MS } from "./limits.js";
+import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_SCAN_STRETCH, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
@@ -28,8 +28,17 @@ export class OwnTask {
   readonly #request: HolderRequest;
   readonly #task: HolderTask;
   readonly #lifetime: Lifetime;
+  readonly #taskCount: () => number;
 
-  constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask, lifetime: Lifetime) {
+  /** `taskCount` returns the number of this node's running and waiting tasks, including this one. */
+  constructor(
+    ports: SmallPorts,
+    request: HolderRequest,
+    task: HolderTask,
+    lifetime: Lifetime,
+    taskCount: () => number,
+  ) {
+    this.#taskCount = taskCount;
     this.#lifetime = lifetime;
     this.#ports = ports;
     this.#request = request;
@@ -86,7 +95,7 @@ export class OwnTask {
 
   #scan(lists: readonly List[] | undefined, done: ScanDone): void {
     const { header } = this.#request;
-    const { driver, planner, clock } = this.#ports;
+    const { driver, planner } = this.#ports;
     // A guessed header may not even compile.
     const plan =
       header && lists && computes(header)(driver.self)
@@ -96,7 +105,7 @@ export class OwnTask {
       done("unscanned");
       return;
     }
-    this.#lifetime.own(clock.setTimer(MAX_SCAN_MS, () => done("too-large")));
+    this.#limitScan(() => done("too-large"));
     gather(
       lists,
       this.#lifetime.guard((list: List, scanned: ScanDone) =>
@@ -104,6 +113,17 @@ export class OwnTask {
       ),
       (scans) => done(combineScans(scans)),
     );
+  }
+
+  #limitScan(onLate: () => void): void {
+    let [periods, mostTasks] = [0, 1];
+    const check = (): void => {
+      mostTasks = Math.max(mostTasks, this.#taskCount());
+      periods += 1;
+      if (periods > Math.min(mostTasks, MAX_SCAN_STRETCH)) onLate();
+      else this.#lifetime.own(this.#ports.clock.setTimer(MAX_SCAN_MS, check));
+    };
+    check();
   }
 
   #scanList(header: ScanHeader, plan: QueryPlan, list: List, done: ScanDone): void {
