@@ -73,6 +73,11 @@ export class ThreadAccumulator {
     return this.#current;
   }
 
+  /** Whether `begin` would reuse what it has compiled. */
+  isPreparedFor(map: MapPlan): boolean {
+    return this.#plan === getOrCreate(planTexts, map, textOf);
+  }
+
   /** Returns an empty accumulator for the plan, and invalidates any accumulator returned earlier. */
   begin(map: MapPlan): Accumulator {
     const plan = getOrCreate(planTexts, map, textOf);

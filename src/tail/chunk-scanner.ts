@@ -42,15 +42,26 @@ export interface Chunk {
   readonly scope?: Pick<SearchScope, "hasNodes" | "machine">;
 }
 
-/** All scanners of a thread take turns with its kernels. */
-let accumulators: ThreadAccumulator | undefined;
+/** All scanners of a thread share these, of which the last was used most recently. Each has kernels of its own. */
+let accumulators: readonly ThreadAccumulator[] = [];
+/** Logs of different formats take turns, and preparing a plan costs more than scanning a few lines. */
+const MAX_ACCUMULATORS = 4;
 /** Each plan touches other pages of the kernels' memory, which never shrinks, so the kernels are replaced after this many scans. */
 const SCANS_PER_KERNELS = 5_000;
 let scanCount = 0;
 
 /** Lets the memory of the kernels be collected. The next scan gets new ones. */
 export function releaseKernels(): void {
-  accumulators = undefined;
+  accumulators = [];
+}
+
+function accumulatorFor({ map }: QueryPlan): ThreadAccumulator {
+  const chosen =
+    accumulators.find((one) => one.isPreparedFor(map)) ??
+    accumulators.at(-MAX_ACCUMULATORS) ??
+    new ThreadAccumulator(Kernels.instantiate());
+  accumulators = [...accumulators.filter((one) => one !== chosen), chosen];
+  return chosen;
 }
 
 export class ChunkScanner {
@@ -189,8 +200,7 @@ export class ChunkScanner {
 export function scan(plan: QueryPlan, format: string, { bytes, file, node, zone, pod }: Chunk): ResultTable {
   scanCount += 1;
   if (scanCount % SCANS_PER_KERNELS === 0) releaseKernels();
-  accumulators ??= new ThreadAccumulator(Kernels.instantiate());
-  const accumulator = accumulators.begin(plan.map);
+  const accumulator = accumulatorFor(plan).begin(plan.map);
   const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
   accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone, pod });
   const table = inMemory(answerOf(plan, accumulator).table);
