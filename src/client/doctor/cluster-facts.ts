@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { nameList } from "../../base/name-list.js";
-import type { GetHealthResponse } from "../../generated/logmr/v1/cluster.js";
+import { type GetHealthResponse, ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
 import { isOutdated } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
@@ -17,6 +17,8 @@ import type { ClusterFacts } from "./diagnose.js";
 const JOIN_WAIT_MS = 10_000;
 /** A node that has run for longer than this is not just starting. */
 const STARTING_MS = 30_000;
+/** A member that responds although it is listed as dead may be about to rejoin. */
+const REJOIN_WAIT_MS = 3_000;
 const POLL_MS = 200;
 
 async function clusterAfterJoin(client: RoamingClient): Promise<ListedCluster> {
@@ -34,6 +36,20 @@ export async function clusterFacts(
   client: RoamingClient,
   within?: readonly string[],
 ): Promise<Omit<ClusterFacts, "rules">> {
+  const facts = await currentFacts(client, within);
+  const probes = facts.nodes.flatMap((node) => node.probes);
+  const responding = new Set(probes.flatMap(({ id, outcome }) => (outcome === ProbeOutcome.RUNNING ? id : [])));
+  const countCutOff = (members: readonly ListedMember[]): number =>
+    members.filter(({ id, state }) => state === "dead" && responding.has(id)).length;
+  const [cutOff, untilMs] = [countCutOff(facts.members), performance.now() + REJOIN_WAIT_MS];
+  while (cutOff > 0 && performance.now() < untilMs) {
+    if (countCutOff((await client.cluster()).members) < cutOff) return await currentFacts(client, within);
+    await sleep(POLL_MS);
+  }
+  return facts;
+}
+
+async function currentFacts(client: RoamingClient, within?: readonly string[]): Promise<Omit<ClusterFacts, "rules">> {
   const { self, members, isJoining } = await clusterAfterJoin(client);
   const running = members.filter(({ state }) => state === "alive");
   const capable = running.filter((member) => !isOutdated(member) && !member.restricted);
