@@ -197,3 +197,6 @@ export function permitFor(caller: Caller, call: string): Permit | undefined {
   const scopes = new Set(roles.flatMap((role) => row[role === "code" ? "submit" : role] ?? []));
   return scopes.size === 0 ? undefined : new Permit(caller, scopes);
 }
+
+/** Whether a call is accepted only on the admin socket. */
+export const isLocalOnly = (call: string): boolean => RIGHTS[call] === LOCAL;

@@ -26,7 +26,7 @@ import {
 } from "../../../security/callers.js";
 import { enforceMasks } from "../../../security/enforce-masks.js";
 import { type Access, accessesOf } from "../../../security/request-rules.js";
-import { type Caller, type Permit, permitFor } from "../../../security/rights.js";
+import { type Caller, isLocalOnly, type Permit, permitFor } from "../../../security/rights.js";
 import type { Trust } from "../../../security/trust.js";
 import { type Audit, auditing } from "./audit-calls.js";
 import { isJobId, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
@@ -194,7 +194,8 @@ const denied = (problem: string): Refusal => refusal(status.PERMISSION_DENIED, p
 
 function forbidden(caller: Caller, path: string): Refusal {
   const who = caller.kind === "user" ? `${caller.name} (${caller.roles.join(", ")})` : `a ${caller.kind} caller`;
-  return denied(`${who} does not have permission to call ${callName(path)}`);
+  const remedy = isLocalOnly(path) ? "; run the command on the machine of a full node, without --node" : "";
+  return denied(`${who} does not have permission to call ${callName(path)}${remedy}`);
 }
 
 /**
