@@ -18,7 +18,6 @@ export const FEATURES = {
     release: "0.7",
     without: "logs are read as in the previous version, which misses or misreads some values",
   },
-  textDivision: { release: "0.7", without: "// keeps the fraction if it divides numeric strings" },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

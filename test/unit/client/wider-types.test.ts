@@ -106,14 +106,3 @@ test("a type error remains if the column is empty everywhere", async () => {
   const path = write("empty.csv", "n,v\n1,\n2,\n3,\n");
   await expect(rowsOf("SELECT to_base(n + 0.5, 2), v", path)).rejects.toThrow(/an integer is needed/);
 });
-
-test("// divides whole numbers alike after their column has turned into text", async () => {
-  const path = write("divided.jsonl", jsonOf(["503", "-50", "0"], ['"n/a"', "2.5"]));
-  expect(await rowsOf("SELECT v // 100, 1000 // v, v // 100.0 WHERE n >= 0 ORDER BY n", path)).toEqual([
-    [5, 1, 5.03],
-    [0, -20, -0.5],
-    [0, null, 0],
-    [null, null, null],
-    [0.025, 400, 0.025],
-  ]);
-});

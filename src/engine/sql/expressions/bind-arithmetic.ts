@@ -1,6 +1,5 @@
 /** Binds `+ - * / // % ||` and unary minus, for numbers, timestamps and intervals. */
 
-import { hasFeature } from "../../../job/features.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { converted, type Operand, unify } from "../coerce.js";
@@ -59,11 +58,7 @@ export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Sc
     const isZero = binder.invoke("eq", "bool", [divisor, ZERO], node);
     const nonZero =
       node.operator === "/" ? divisor : binder.invoke("case", "f64", [isZero, literalOf("f64", null), divisor], node);
-    const quotient = binder.invoke("div", "f64", [dividend, nonZero], node);
-    const dividesText = node.operator === "//" && written.every(({ expression }) => expression.type !== "f64");
-    return dividesText && hasFeature(binder.context, "textDivision")
-      ? truncatedIfWhole(binder, node, quotient, [dividend, divisor])
-      : quotient;
+    return binder.invoke("div", "f64", [dividend, nonZero], node);
   }
   const name = ARITHMETIC.get(node.operator) ?? node.operator;
   const dated = dateArithmetic(binder, node, left.expression, right.expression);
@@ -76,20 +71,6 @@ export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Sc
   const [first, second] = unify(sql, [numeric(binder, left, right), numeric(binder, right, left)]);
   if (first === undefined || second === undefined) throw binder.failure("syntax", node.start, "an operand is missing");
   return binder.invoke(name, first.type, [first, second], node);
-}
-
-/** Numeric strings convert to doubles, but whole ones divide like integers. */
-function truncatedIfWhole(
-  binder: Binder,
-  node: SyntaxNode<"binary">,
-  quotient: Expression,
-  operands: readonly Expression[],
-): Expression {
-  const truncated = (value: Expression): Expression => binder.invoke("trunc", "f64", [value], node);
-  const areWhole = operands.map((value) => binder.invoke("eq", "bool", [value, truncated(value)], node));
-  // Adding zero turns -0 into 0.
-  const whole = binder.invoke("add", "f64", [truncated(quotient), ZERO], node);
-  return binder.invoke("case", "f64", [binder.invoke("and", "bool", areWhole, node), whole, quotient], node);
 }
 
 /** An interval divided by a number is an interval, or NULL for zero. Divided by an interval, it is their ratio. */
