@@ -42,11 +42,12 @@ export async function clusterFacts(
   const countCutOff = (members: readonly ListedMember[]): number =>
     members.filter(({ id, state }) => state === "dead" && responding.has(id)).length;
   const [cutOff, untilMs] = [countCutOff(facts.members), performance.now() + REJOIN_WAIT_MS];
-  while (cutOff > 0 && performance.now() < untilMs) {
-    if (countCutOff((await client.cluster()).members) < cutOff) return await currentFacts(client, within);
+  let remaining = cutOff;
+  while (remaining > 0 && performance.now() < untilMs) {
     await sleep(POLL_MS);
+    remaining = countCutOff((await client.cluster()).members);
   }
-  return facts;
+  return remaining < cutOff ? await currentFacts(client, within) : facts;
 }
 
 async function currentFacts(client: RoamingClient, within?: readonly string[]): Promise<Omit<ClusterFacts, "rules">> {
