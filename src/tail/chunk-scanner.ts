@@ -24,6 +24,7 @@ import { inMemory, type ResultTable } from "../job/result.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
 import { mayHaveEmbeddedFields } from "../planner/embedded-search.js";
 import { type QueryState, widenFormats } from "../planner/query-state.js";
+import { addressSpaceLimitBytes } from "../runtime/address-space.js";
 import { findDirectives } from "../sources/sampling/find-directives.js";
 
 /** Complete records of a log. */
@@ -46,6 +47,8 @@ export interface Chunk {
 let accumulators: readonly ThreadAccumulator[] = [];
 /** Logs of different formats take turns, and preparing a plan costs more than scanning a few lines. */
 const MAX_ACCUMULATORS = 4;
+/** One if the address space is limited, because each reserves gigabytes of it. */
+let maxAccumulators: number | undefined;
 /** Each plan touches other pages of the kernels' memory, which never shrinks, so the kernels are replaced after this many scans. */
 const SCANS_PER_KERNELS = 5_000;
 let scanCount = 0;
@@ -56,9 +59,10 @@ export function releaseKernels(): void {
 }
 
 function accumulatorFor({ map }: QueryPlan): ThreadAccumulator {
+  maxAccumulators ??= Number.isFinite(addressSpaceLimitBytes()) ? 1 : MAX_ACCUMULATORS;
   const chosen =
     accumulators.find((one) => one.isPreparedFor(map)) ??
-    accumulators.at(-MAX_ACCUMULATORS) ??
+    accumulators.at(-maxAccumulators) ??
     new ThreadAccumulator(Kernels.instantiate());
   accumulators = [...accumulators.filter((one) => one !== chosen), chosen];
   return chosen;
