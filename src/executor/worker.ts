@@ -52,6 +52,8 @@ const SHRINK_BYTES = 48 * MIB;
 const SHRINK_MS = { idle: 500, busy: 10_000 };
 /** A thread that waits this long for another large job also replaces a smaller memory. */
 const RELEASE_MS = 40_000;
+/** Each plan touches other pages, so even a small memory is replaced after this many small tasks. */
+const SMALL_TASKS_PER_MEMORY = 256;
 
 type RequestOf<Kind extends ThreadRequest["kind"]> = Extract<ThreadRequest, { readonly kind: Kind }>;
 
@@ -291,6 +293,7 @@ export function serveThread(port: MessagePort): void {
     let shrinkTimer: NodeJS.Timeout | undefined;
     /** When a task last began with a small memory. */
     let smallAtMs = monotonicMs();
+    let smallTasks = 0;
     if (message.isLongLived === true) returnGarbage();
     port.on("message", async (request: ThreadRequest & TaskPriority) => {
       clearTimeout(shrinkTimer);
@@ -305,6 +308,7 @@ export function serveThread(port: MessagePort): void {
       if (request.kind === "finish-task") port.close();
       if (message.isLongLived !== true) return;
       if (!handler.isLarge) {
+        if (request.isSmall && ++smallTasks % SMALL_TASKS_PER_MEMORY === 0) handler.shrink();
         if (handler.hasLowPriority) shrinkTimer = setTimeout(() => handler.shrink(), RELEASE_MS).unref();
         return;
       }
