@@ -31,9 +31,9 @@ test.runIf(process.platform === "linux")("A scan thread returns the memory of a 
   }
   const { size } = statSync(path);
   const range = { locator: { kind: "file", path }, format: "plain", start: 0, end: size, scanSize: size };
-  const scan = (sql: string): Promise<PartialHandle> => {
+  const scan = (sql: string, end = size): Promise<PartialHandle> => {
     const { map } = compileQuery(sql, { nowMs: 0, fields: fieldsOfFormats(["plain"]) }) as { readonly map: MapPlan };
-    const ranges = [{ ...range, fileName: path, nodeName: null, fileIndex: 0 }];
+    const ranges = [{ ...range, end, fileName: path, nodeName: null, fileIndex: 0 }];
     return new Promise((onDone, onFailed) =>
       pool.scan({ work: sql, urgency: "small", map, ranges }, { onDone, onFailed }),
     );
@@ -48,4 +48,8 @@ test.runIf(process.platform === "linux")("A scan thread returns the memory of a 
   );
   expect(large.encoded().length).toBeGreaterThan(60 * MIB);
   expect([(await scan("SELECT count(*)")).encoded(), threads]).toEqual([before, 1]);
+  // Enough small tasks to replace the memory once more.
+  const first = (await scan("SELECT max(_raw)", 1000)).encoded();
+  for (let task = 0; task < 300; task += 1) expect((await scan("SELECT max(_raw)", 1000)).encoded()).toEqual(first);
+  expect(threads).toBe(1);
 });
