@@ -128,14 +128,17 @@ test("A slow scan continues as a job", () => {
   expect(outcome.way).toBe("job");
 });
 
-test("Scans that are slow only because they share a holder stay small", () => {
+test.each([
+  [8000, "result"],
+  [21_000, "job"],
+])("Scans that share a holder and take %i ms end with a %s", (scanMs, expected) => {
   const fleet = warmFleet(3, 1);
-  fleet.scanMs.set(fleet.nodes[1].id, 4000);
+  fleet.scanMs.set(fleet.nodes[1].id, scanMs);
   const outcomes = [];
   for (let n = 0; n < 6; n += 1) new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));
-  pass(fleet, 30_000);
-  expect(outcomes.map(({ kind }) => kind)).toEqual(Array(6).fill("result"));
-  for (const job of outcomes) fleet.checkResult({ job }, []);
+  pass(fleet, 40_000);
+  expect(outcomes.map(({ kind }) => kind)).toEqual(Array(6).fill(expected));
+  for (const job of outcomes) if (job.kind === "result") fleet.checkResult({ job }, []);
 });
 
 test("A holder that is silent for seconds, but not suspect, causes no job", () => {
