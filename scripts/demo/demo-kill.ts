@@ -21,7 +21,7 @@ const HELP = `Usage: npm run tool -- demo-kill [options]
   --log FILE     uncompressed log of any format, whose copy is repeated or cut to --size
                  (default: a generated access log, cached in .cache/demo between runs)
   --size SIZE    size of the log (default 256MiB)
-  --copies N     number of hard links to the log, to make the job longer (default 12)
+  --copies N     number of temporary copies of the log, to make the job longer (default 6)
   --runs N       number of runs, each with a fresh cluster (default 1)
   --seed N       seed that picks the nodes and the time of the kill (default 1); run r uses seed + r - 1
 `;
@@ -47,7 +47,7 @@ function parseOptions(): Options {
   const values = readFlags(HELP, {
     log: { type: "string" },
     size: { type: "string", default: "256MiB" },
-    copies: { type: "string", default: "12" },
+    copies: { type: "string", default: "6" },
     runs: { type: "string", default: "1" },
     seed: { type: "string", default: "1" },
   });
@@ -65,7 +65,7 @@ const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 /** Returns the path of a log below `directory`. The copy of a user's log is removed when this process exits. */
 async function prepareLog(directory: string, { userLog, sizeBytes, copies }: Options): Promise<string> {
-  const size = `${formatByteSize(sizeBytes)}, linked ${copies} times`;
+  const size = `${formatByteSize(sizeBytes)}, copied ${copies} times`;
   if (userLog === undefined) {
     print(`A generated access log of ${size}.\n`);
     return await ensureLog(directory, { ...DEFAULT_LOG_OPTIONS, length: { bytes: sizeBytes } }, () => undefined);

@@ -1,6 +1,6 @@
 /** One run of the demo: starts three nodes, kills one during a job, and compares the result with a local query. */
 
-import { linkSync, mkdirSync, readdirSync } from "node:fs";
+import { constants, copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
@@ -11,7 +11,7 @@ import type { Workspace } from "./workspace.js";
 
 export interface DemoRun {
   readonly seed: number;
-  /** The log is hard-linked under `copies` names to make the job last long enough. */
+  /** The log is copied `copies` times to make the job last long enough. Hard links would be read only once. */
   readonly log: string;
   readonly copies: number;
   /** Returns the SQL for the operand of a FROM clause. */
@@ -31,7 +31,7 @@ const LATEST_KILL = 0.5;
 /** Returns whether the two results are identical. Throws a {@link DemoError} if a step fails. */
 export async function runDemo(workspace: Workspace, { seed, log, copies, query, print }: DemoRun): Promise<boolean> {
   const random = new SeededRandom(seed);
-  const logs = linkLogs(workspace, log, copies);
+  const logs = copyLogs(workspace, log, copies);
   print(`1. Three nodes start on this machine; all hold the same ${copies} log files as "web".`);
   const nodes = await startNodes(workspace, logs, print);
   const views = nodes.map((node) => new ClusterView(node));
@@ -57,10 +57,11 @@ export async function runDemo(workspace: Workspace, { seed, log, copies, query, 
   }
 }
 
-function linkLogs(workspace: Workspace, log: string, copies: number): string {
+function copyLogs(workspace: Workspace, log: string, copies: number): string {
   const logs = join(workspace.directory, "logs");
   mkdirSync(logs);
-  for (let copy = 1; copy <= copies; copy += 1) linkSync(log, join(logs, `copy-${String(copy).padStart(3, "0")}.log`));
+  for (let copy = 1; copy <= copies; copy += 1)
+    copyFileSync(log, join(logs, `copy-${String(copy).padStart(3, "0")}.log`), constants.COPYFILE_FICLONE);
   return logs;
 }
 
