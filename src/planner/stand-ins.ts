@@ -78,6 +78,9 @@ export function askStandIns(
 export const watermarksOf = (answers: readonly HolderListing[]): ReadonlyMap<string, number> =>
   new Map(answers.flatMap(({ listing }) => listing.watermarks ?? []).map(({ keptNode, timeMs }) => [keptNode, timeMs]));
 
-/** Whether the query needs nothing from after the watermark. */
-export const endsBefore = (extent: Extent | undefined, watermarkMs: number | undefined): boolean =>
-  watermarkMs !== undefined && extent?.untilMs !== undefined && extent.untilMs <= watermarkMs;
+/**
+ * Whether the query needs nothing from after the watermark. Many logs round their timestamps down to a second, so a later line
+ * may be dated to the start of the watermark's second.
+ */
+export const endsBefore = (extent: Extent | undefined, watermarkMs: number): boolean =>
+  extent?.untilMs !== undefined && extent.untilMs <= watermarkMs - (watermarkMs % 1000);

@@ -32,6 +32,9 @@ export interface FakeNode {
   readonly shared?: readonly string[];
   readonly own?: readonly string[];
   readonly files?: Readonly<Record<string, readonly FileDescription[]>>;
+  /** The destination of its own sources, and what the first node reports as their stand-in. */
+  readonly keptIn?: string;
+  readonly kept?: Listing;
 }
 
 export const file = (path: string, leaves = 1, change: Partial<FileDescription> = {}): FileDescription => ({
@@ -57,7 +60,7 @@ export function memberOf(node: FakeNode): Member {
     zone: "",
     sources: [
       ...(node.shared ?? []).map((name) => ({ name, shared: true })),
-      ...(node.own ?? []).map((name) => ({ name, shared: false })),
+      ...(node.own ?? []).map((name) => ({ name, shared: false, ...(node.keptIn && { keptIn: node.keptIn }) })),
     ],
     protocolVersion: 1,
     semanticsVersion: node.semantics ?? SEMANTICS_VERSION,
@@ -96,7 +99,8 @@ export function clusterOf(nodes: readonly FakeNode[]) {
   const [self] = nodes;
   if (self === undefined) throw new Error("expected at least one node");
   const clock = { nowMs: () => 0, setTimer: () => () => undefined };
-  const catalog = { describe: describeAt(self), open: unexpectedCall };
+  const standIn = (_: unknown, done: (listing: Listing) => void) => done(self.kept ?? { files: [] });
+  const catalog = { describe: describeAt(self), standIn, open: unexpectedCall };
   const finder = new SourceFinder(catalog, exchanges.at(`${self.name}:7401`), clock);
   const planner = new SourcePlanner(self.name as NodeId, finder, { wallMs: () => NOW_MS });
   const view: View = { self: self.name as NodeId, members: nodes.map(memberOf) };

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { COUNT, clusterOf, expectManifest, file, NOW_MS } from "./planned-cluster.js";
+
+const SECOND_MS = NOW_MS - 60_000;
+
+/** Plans a query while b is down. Both times are relative to a whole second. */
+function planWith(watermarkMs, untilMs) {
+  const kept = { files: [], watermarks: [{ keptNode: "b", timeMs: SECOND_MS + watermarkMs }] };
+  const holder = { own: ["web"], keptIn: "s3://logs" };
+  return clusterOf([
+    { ...holder, name: "a", files: { web: [file("access.log")] }, kept },
+    { ...holder, name: "b", state: "dead", silent: true },
+  ]).plan(COUNT, { extent: { untilMs: SECOND_MS + untilMs } });
+}
+
+test.each([1, 545, 600, 1_000])(
+  "a range that ends %d ms into the second of a dead node's watermark is incomplete",
+  async (untilMs) => {
+    // A line that nginx writes at 900 ms is not kept, but its timestamp is in the range.
+    expect((await planWith(600, untilMs)).message).toContain("kept up to 2023-11-14T22:12:20Z");
+  },
+);
+
+test.each([
+  [600, 0],
+  [600, -1],
+  [0, 0],
+  [1_000, 545],
+])("with a watermark at %d ms, a range that ends at %d ms is complete", async (watermarkMs, untilMs) => {
+  expect(expectManifest(await planWith(watermarkMs, untilMs)).notes ?? []).toEqual([]);
+});
