@@ -35,7 +35,10 @@ export class SegmentProxy {
 
   /** Resolves with the URL. Its password keeps out the other users of the machine. */
   async listen(): Promise<string> {
-    await once(this.#server.listen(0, "127.0.0.1"), "listening");
+    await once(this.#server.listen(0, "127.0.0.1"), "listening").catch((cause: unknown) => {
+      const problem = "--keep-in cluster needs a port on 127.0.0.1; check that the loopback interface is up";
+      throw new Error(`${problem} (${messageOf(cause)})`, { cause });
+    });
     return `http://node:${this.#password}@127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
