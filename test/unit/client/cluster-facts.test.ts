@@ -12,12 +12,19 @@ test.each([
   expect((await clusterFacts({ cluster })).joining).toBe(joining);
 });
 
-test("doctor does not call a member cut off that rejoins while it is probed", async () => {
-  const listed = (...states) => ({
+test.each([
+  ["one member", ["alive dead alive"]],
+  ["two members, one after the other", ["alive dead dead", "alive alive dead", "alive alive dead"]],
+])("doctor waits for the return of %s", async (_, earlier) => {
+  const listed = (states) => ({
     self: "0",
-    members: states.map((state, id) => ({ id: `${id}`, state, sources: [], revisions: OWN_REVISIONS })),
+    members: states.split(" ").map((state, id) => ({ id: `${id}`, state, sources: [], revisions: OWN_REVISIONS })),
   });
-  const cluster = vi.fn(async () => listed("alive", "alive")).mockResolvedValueOnce(listed("alive", "dead"));
-  const service = async () => ({ nodes: [{ probes: [{ id: "1", outcome: ProbeOutcome.RUNNING }] }] });
-  expect((await clusterFacts({ cluster, service })).members.map(({ state }) => state)).toEqual(["alive", "alive"]);
+  const cluster = vi.fn(async () => listed("alive alive alive"));
+  for (const states of earlier) cluster.mockResolvedValueOnce(listed(states));
+  const service = async () => ({
+    nodes: [{ probes: ["1", "2"].map((id) => ({ id, outcome: ProbeOutcome.RUNNING })) }],
+  });
+  const { members } = await clusterFacts({ cluster, service });
+  expect(members.map(({ state }) => state)).toEqual(["alive", "alive", "alive"]);
 });
