@@ -5,6 +5,7 @@ logs=$tools/logs
 mkdir "$logs"
 touch "$logs/times" "$logs/failed"
 excerpt_bytes=9000
+failure_pattern='^ *FAIL |MISSED$'
 
 # Usage: step NAME COMMAND...   Exits if the command fails, or if a concurrent step has failed.
 # Do not call it in a condition, where bash ignores `set -e`.
@@ -30,7 +31,7 @@ excerpt() {
   local text=$logs/$1.txt
   sed -E 's/\x1b\[[0-9;]*[A-Za-z]//g; s/(⎯|─)+/-/g; s/ {3,}/  /g' "$logs/$1.log" |
     grep -avE '^ *(✓|↓|$)|^ *[0-9.]+ s  .*\.test\.ts$|^The slowest files|^cache .*: last, peak' | cut -b 1-400 >"$text"
-  grep -aE --after-context=1 --no-group-separator '^ *FAIL |MISSED$' "$text" | head --bytes=$(($2 / 3))
+  grep -aE --after-context=1 --no-group-separator "$failure_pattern" "$text" | head --bytes=$(($2 / 3))
   printf '\n[...]\n'
   tail --lines=100 "$text" | tail --bytes=$(($2 * 2 / 3))
 }
@@ -47,6 +48,7 @@ finish() {
     done
     echo
     cat "$logs/times"
+    for name in "${failed[@]}"; do grep -aE --max-count=3 "$failure_pattern" "$logs/$name.txt" | cut -b 1-200; done
     if [ $status = 0 ]; then echo "Passed in $SECONDS s."; else echo "FAILED after $SECONDS s: ${failed[*]:-.ci/run}"; fi
   } >&2
   rm -rf "$tools"
