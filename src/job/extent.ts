@@ -27,3 +27,6 @@ export function extentOf({ sinceMs, untilMs }: Bounds, beforeMs = 0, afterMs = 0
 export const covers = (outer: Bounds = {}, inner: Bounds = {}): boolean =>
   (outer.sinceMs ?? -Infinity) <= (inner.sinceMs ?? -Infinity) &&
   (outer.untilMs ?? Infinity) >= (inner.untilMs ?? Infinity);
+
+/** Returns the earliest timestamp of a line that is written from this Unix time on. Many logs round theirs down to a second. */
+export const earliestTimestampMs = (writtenMs: number): number => Math.floor(writtenMs / 1000) * 1000;

@@ -5,7 +5,7 @@
 
 import { ringHash } from "../base/ring-hash.js";
 import { isFull, isRetired, keeperName, type Member, type View } from "../cluster/member.js";
-import type { Extent } from "../job/extent.js";
+import { type Extent, earliestTimestampMs } from "../job/extent.js";
 import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { keptFailure } from "../sources/model/listing.js";
@@ -78,9 +78,6 @@ export function askStandIns(
 export const watermarksOf = (answers: readonly HolderListing[]): ReadonlyMap<string, number> =>
   new Map(answers.flatMap(({ listing }) => listing.watermarks ?? []).map(({ keptNode, timeMs }) => [keptNode, timeMs]));
 
-/**
- * Whether the query needs nothing from after the watermark. Many logs round their timestamps down to a second, so a later line
- * may be dated to the start of the watermark's second.
- */
+/** Whether the query needs nothing from after the watermark. */
 export const endsBefore = (extent: Extent | undefined, watermarkMs: number): boolean =>
-  extent?.untilMs !== undefined && extent.untilMs <= watermarkMs - (watermarkMs % 1000);
+  extent?.untilMs !== undefined && extent.untilMs <= earliestTimestampMs(watermarkMs);

@@ -2,6 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import { countBefore } from "../../base/binary-search.js";
+import { earliestTimestampMs } from "../../job/extent.js";
 import type { Gap } from "../../job/gaps.js";
 import type { Clock } from "../../ports/clock.js";
 import { damagedSegment, textOfFrame } from "../../sources/kept/frame-reader.js";
@@ -189,7 +190,8 @@ export class SegmentSet {
    */
   isLeftByRetention({ fromMs, toMs }: Gap): boolean {
     const before = this.#segments.find(
-      ({ watermarkMs }, index) => watermarkMs === fromMs && this.#segments[index + 1]?.startMs === toMs,
+      ({ watermarkMs }, index) =>
+        earliestTimestampMs(watermarkMs) === fromMs && this.#segments[index + 1]?.startMs === toMs,
     );
     if (before === undefined) return false;
     const { retained, retainedByGlob = [] } = this.lost;
@@ -211,15 +213,16 @@ export class SegmentSet {
       if (lost !== undefined)
         return [{ kind: "segment-missing", fromMs: lost.fromMs, toMs: segment.startMs }, ...segment.gaps];
       if (before === undefined || before.last + 1 >= segment.first) return segment.gaps;
-      return [{ kind: "segment-missing", fromMs: before.watermarkMs, toMs: segment.startMs }, ...segment.gaps];
+      const fromMs = earliestTimestampMs(before.watermarkMs);
+      return [{ kind: "segment-missing", fromMs, toMs: segment.startMs }, ...segment.gaps];
     });
   }
 
-  /** Returns the times at which the lines of a segment without a footer were written. */
+  /** Returns the times that the lines of a segment without a footer may have. */
   timesAround({ first, last }: SegmentNumbers): TimeBounds {
     const before = this.#segments.findLast((segment) => segment.last < first);
     const after = this.#segments.find((segment) => segment.first > last);
-    return [before?.watermarkMs ?? ALL_TIMES[0], after?.startMs ?? ALL_TIMES[1]];
+    return [earliestTimestampMs(before?.watermarkMs ?? ALL_TIMES[0]), after?.startMs ?? ALL_TIMES[1]];
   }
 }
 

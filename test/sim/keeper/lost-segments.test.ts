@@ -6,6 +6,8 @@ import { DAY_MS } from "../../../src/base/time-units.js";
 import { keeperProblems, unmatchedGlobs } from "../../../src/client/doctor/keeper-problems.js";
 import type { GlobRule } from "../../../src/keep/glob-rules.js";
 import { keeperHealth } from "../../../src/keep/keeper-health.js";
+import { unreadableSegments } from "../../../src/keep/serving/select-streams.js";
+import { describeGaps } from "../../../src/sources/gaps/describe-gaps.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { AGE_MS, DELAY_MS, SimulatedKeeper } from "./simulated-keeper.js";
 import { toyParser } from "./simulated-ports.js";
@@ -17,14 +19,16 @@ async function keeping(paths: readonly string[], hasBucket = false, globs = [AUD
   await loadZstd();
   const node = Object.assign(new SimulatedKeeper(await toyParser(), hasBucket), { globs });
   await node.start();
-  for (const path of paths) {
-    node.disk.write(path, 0, Buffer.from(`${new Date(node.disk.wallMs()).toISOString()} INFO ${path}\n`));
-    await node.run(3 * DELAY_MS);
-    node.disk.remove(path);
-    await node.run(15 * DELAY_MS);
-    await pass(node, 0.1 * DAY_MS);
-  }
+  for (const path of paths) await keep(node, path);
   return node;
+}
+
+async function keep(node: SimulatedKeeper, path: string): Promise<void> {
+  node.disk.write(path, 0, Buffer.from(`${new Date(node.disk.wallMs()).toISOString()} INFO ${path}\n`));
+  await node.run(3 * DELAY_MS);
+  node.disk.remove(path);
+  await node.run(15 * DELAY_MS);
+  await pass(node, 0.1 * DAY_MS);
 }
 
 async function pass(node: SimulatedKeeper, durationMs: number): Promise<void> {
@@ -60,6 +64,26 @@ test.each([false, true])("Doctor reports a deleted segment at once (in a bucket:
   for (const objects of [node.objects.local, node.objects.remote]) objects.delete(segmentOf(node, "a/2.log"));
   expect(await problemsOf(node)).toEqual(["segment-missing"]);
 });
+
+test.each(["deleted", "truncated"])(
+  "A %s segment may have had lines from the start of its first second",
+  async (fate) => {
+    const node = await keeping([]);
+    node.nowMs += 345;
+    for (const path of ["a/1.log", "a/2.log", "a/3.log"]) await keep(node, path);
+    const name = segmentOf(node, "a/2.log");
+    const { watermarkMs } = node.keeper.options.archive.set.segments.findLast((segment) => segment.name < name);
+    expect(watermarkMs % 1000).toBeGreaterThan(1);
+    if (fate === "deleted") node.objects.local.delete(name);
+    else node.objects.local.set(name, node.objects.local.get(name).subarray(0, 100));
+    await node.start();
+    const { set } = node.keeper.options.archive;
+    const reportsUntil = (untilMs) =>
+      fate === "deleted" ? describeGaps(set.gaps, { untilMs }, () => [{}]) : unreadableSegments(set, { untilMs });
+    const secondMs = new Date(watermarkMs).setMilliseconds(0);
+    expect([reportsUntil(secondMs).length, reportsUntil(secondMs + 1).length]).toEqual([0, 1]);
+  },
+);
 
 test("Doctor reports a truncated segment before any query has read it", async () => {
   const node = await keeping(["a/1.log", "a/2.log"]);
