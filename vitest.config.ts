@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 import { BUNDLES, bundleTests } from "./test/support/bundle-tests.js";
 import { hideExtraCertificates } from "./test/support/certificates.js";
 import { LongestFirst } from "./test/support/longest-first.js";
@@ -21,9 +21,15 @@ const files = ["test", "scripts/test"]
 // On a busy machine, tests that restart nodes repeatedly take minutes. In CI, simulations get only the CPU time that is left over.
 const timeoutMs = suite === "sim" ? 1_800_000 : 300_000;
 
+// `--changed` follows the imports of the sources.
+const isBundled = suite !== "full" && !process.argv.some((word) => word.startsWith("--changed"));
+
+function project(name: string, include: string[], isolate: boolean): TestProjectConfiguration {
+  const plugins = isBundled ? [bundleTests(import.meta.dirname, `${suite}-${name}`, include)] : [];
+  return { extends: true, plugins, test: { name, include, isolate } };
+}
+
 export default defineConfig({
-  // The quick suite loads the modules only once per process, and has snapshots that need their source positions.
-  plugins: ["sim", "slow", "long"].includes(suite) ? [bundleTests(import.meta.dirname)] : [],
   test: {
     server: { deps: { external: [BUNDLES] } },
     // Saves most of the time of a test file that is run again. A whole suite transforms each module only once anyway.
@@ -38,8 +44,12 @@ export default defineConfig({
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     projects: [
-      { extends: true, test: { name: "shared", include: files.filter(sharesProcess), isolate: false } },
-      { extends: true, test: { name: "isolated", include: files.filter((file) => !sharesProcess(file)) } },
+      project("shared", files.filter(sharesProcess), false),
+      project(
+        "isolated",
+        files.filter((file) => !sharesProcess(file)),
+        true,
+      ),
     ],
   },
 });

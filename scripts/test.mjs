@@ -33,8 +33,7 @@ const vitest = [
 ];
 const outcome = spawnSync(process.execPath, [...vitest, ...args], {
   cwd: root,
-  // With fewer garbage collections, esbuild bundles the test files faster.
-  env: { GOGC: "400", ...process.env, LOGMR_SUITE: suite },
+  env: { ...process.env, LOGMR_SUITE: suite },
   stdio: "inherit",
 });
 const report = existsSync(summary) ? JSON.parse(readFileSync(summary, "utf8")) : undefined;
