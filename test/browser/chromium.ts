@@ -107,7 +107,9 @@ const AXE_RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best
 export async function accessibilityFindings(page: Page): Promise<readonly string[]> {
   const { default: axe } = await import("axe-core");
   if (await page.evaluate("window.axe === undefined")) await page.evaluate(`${axe.source}; true`);
-  return await page.evaluate(`axe.run(document, { runOnly: ${JSON.stringify(AXE_RULES)}, iframes: false, preload: false })
+  // Without `resultTypes`, axe also computes a selector for every element that passes.
+  const options = { runOnly: AXE_RULES, resultTypes: ["violations"], iframes: false, preload: false };
+  return await page.evaluate(`axe.run(document, ${JSON.stringify(options)})
     .then(({ violations }) => violations.map(({ id, nodes }) =>
       id + ": " + nodes.slice(0, 5).map(({ target }) => target.join(" ")).join(", ")))`);
 }
