@@ -5,6 +5,8 @@ logs=$tools/logs
 mkdir "$logs"
 touch "$logs/times" "$logs/failed"
 excerpt_bytes=9000
+# A glob of files that `finish` deletes.
+leftovers=
 failure_pattern='^ *FAIL |MISSED$'
 
 # Usage: step NAME COMMAND...   Exits if the command fails, or if a concurrent step has failed.
@@ -51,6 +53,6 @@ finish() {
     for name in "${failed[@]}"; do grep -aE --max-count=3 "$failure_pattern" "$logs/$name.txt" | cut -b 1-200; done
     if [ $status = 0 ]; then echo "Passed in $SECONDS s."; else echo "FAILED after $SECONDS s: ${failed[*]:-.ci/run}"; fi
   } >&2
-  rm -rf "$tools"
+  rm -rf "$tools" $leftovers
   exit $status
 }
