@@ -34,7 +34,7 @@ function agentFor(protocol: string, tunnel: URL | undefined): Promise<http.Agent
   return getOrCreate(agents, key, () =>
     tunnel === undefined
       ? clientFor(protocol).then(({ Agent }) => new Agent(AGENT_OPTIONS))
-      : import("https-proxy-agent").then(({ HttpsProxyAgent }) => new HttpsProxyAgent(tunnel, AGENT_OPTIONS)),
+      : import("./tunnel-agent.js").then(({ TunnelAgent }) => new TunnelAgent(tunnel, AGENT_OPTIONS)),
   );
 }
 
@@ -55,13 +55,7 @@ export async function routeOf(
   const { protocol, hostname, port } = isForwarded ? proxy : origin;
   const agent = await agentFor(protocol, isForwarded ? undefined : proxy);
   const route = { agent, protocol, hostname: bareHost(hostname), port, timeout: IDLE_TIMEOUT_MS };
-  if (proxy === undefined) return { ...route, path, headers };
-  if (!isForwarded) {
-    // In a tunnel to an IP address, the agent would compare the certificate with "localhost".
-    const { checkServerIdentity: check } = await import("node:tls");
-    const checkServerIdentity: typeof check = (_host, certificate) => check(route.hostname, certificate);
-    return { ...route, path, headers, ...{ checkServerIdentity } };
-  }
+  if (!isForwarded) return { ...route, path, headers };
   const authorization = basicAuthorization(proxy);
   const added = { host: origin.host, ...(authorization && { "proxy-authorization": authorization }) };
   return { ...route, path: origin.origin + path, headers: { ...headers, ...added } };
