@@ -72,7 +72,9 @@ export const pairs: AsyncIterable<{ key: string; value: number }> = run<number, 
     "--types",
     "node",
   ];
-  const { stdout, status } = spawnSync(process.execPath, [compiler, ...flags, file], { encoding: "utf8" });
+  // The compiler would leave its cache in the temporary directory.
+  const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" };
+  const { stdout, status } = spawnSync(process.execPath, [compiler, ...flags, file], { env, encoding: "utf8" });
   expect({ stdout, status }).toEqual({ stdout: "", status: 0 });
 });
 
