@@ -21,8 +21,10 @@ const files = ["test", "scripts/test"]
 // On a busy machine, tests that restart nodes repeatedly take minutes. In CI, simulations get only the CPU time that is left over.
 const timeoutMs = suite === "sim" ? 1_800_000 : 300_000;
 
-// `--changed` follows the imports of the sources.
-const isBundled = suite !== "full" && !process.argv.some((word) => word.startsWith("--changed"));
+/** With these flags, vitest follows the imports of the sources. */
+const followsImports = process.argv.some((word) => /^(?:--changed|--watch|-w$)/.test(word));
+/** The `root` suite would leave bundles that the owner of the checkout cannot delete. */
+const isBundled = ["quick", "sim", "slow", "long"].includes(suite) && !followsImports;
 
 function project(name: string, include: string[], isolate: boolean): TestProjectConfiguration {
   const plugins = isBundled ? [bundleTests(import.meta.dirname, `${suite}-${name}`, include)] : [];

@@ -1,4 +1,4 @@
-/** Prints the path of the Node.js that the packages include. */
+/** Prints the path of the Node.js that the packages ship. */
 
 import { join } from "node:path";
 import { readFlags, run, ScriptError } from "../command-line.js";
@@ -6,7 +6,7 @@ import { shippedNode } from "./package/native-files.js";
 
 const HELP = `Usage: npm run tool -- shipped-node
 
-Prints the path of the Node.js that the packages include. The first run downloads it and verifies its checksum.
+Prints the path of the Node.js that the packages ship. The first run downloads it and verifies its checksum.
 `;
 
 await run("shipped-node", async () => {

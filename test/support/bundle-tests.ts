@@ -14,8 +14,8 @@ import type { Plugin as VitePlugin } from "vitest/config";
 export const BUNDLES = /[/\\]dist[/\\]scripts[/\\]tests[/\\]/;
 const DEFINE_REQUIRE = 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);';
 const META = /\bimport\.meta\b/g;
-/** Only the module runner can replace a module, or import TypeScript from a computed path. */
-const NEEDS_RUNNER = /\bvi\.(?:mock|doMock)\(|\bimport\(.*\.ts["`]/;
+/** Only the module runner can replace a module, update an inline snapshot, or import TypeScript from a computed path. */
+const NEEDS_RUNNER = /\bvi\.(?:mock|doMock)\(|InlineSnapshot\(|\bimport\(.*\.ts["`]/;
 
 /** Gives each module its original `import.meta`, and adds the paths of those that need the module runner to `unbundled`. */
 const sourcesPlugin = (unbundled: Set<string>): Plugin => ({
