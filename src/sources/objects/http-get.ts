@@ -77,18 +77,28 @@ export async function httpGet(
     let response: Response | undefined;
     const request = client.request({ ...route, signal, method: write?.method ?? "GET" }, (received) => {
       response = received;
-      resolve(received);
+      if (proxy === undefined || origin.protocol === "http:" || "encrypted" in received.socket)
+        return resolve(received);
+      reject(tunnelError(proxy, origin, received.destroy()));
     });
     const timeOut = (): void => {
       const error = new FetchError("transient", `${server} sent nothing for ${IDLE_TIMEOUT_MS / 1000} s`);
       reject(error);
       (response ?? request).destroy(error);
     };
-    // A request has no socket, and so no timeout, until its tunnel is open.
-    const tunnelTimer = proxy && setTimeout(timeOut, IDLE_TIMEOUT_MS).unref();
-    request.once("socket", () => clearTimeout(tunnelTimer));
-    request.on("timeout", timeOut);
-    request.on("error", (error) => reject(networkError(error, `the request to ${server} failed`)));
+    const fail = (error: Error): void => reject(networkError(error, `the request to ${server} failed`));
+    if (proxy !== undefined) {
+      // Until the TLS handshake in its tunnel completes, a request has no socket, so it notices neither a timeout nor an abort.
+      const timer = setTimeout(timeOut, IDLE_TIMEOUT_MS).unref();
+      const abort = (): void => fail(new Error("it was canceled"));
+      const stopWatching = (): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
+      };
+      signal?.addEventListener("abort", abort);
+      request.once("socket", stopWatching).once("close", stopWatching);
+    }
+    request.on("timeout", timeOut).on("error", fail);
     request.end(write?.body);
   });
 }
@@ -139,6 +149,8 @@ export async function readFailure(response: Response): Promise<{ code: string; r
 export const changedError = (status?: number): FetchError =>
   new FetchError("changed", "it was replaced while it was being read. Run the query again", status);
 
+const TRANSIENT_STATUSES: readonly number[] = [202, 408, 429, 500, 502, 503, 504];
+
 const STATUS_ADVICE: Readonly<Record<number, string>> = {
   202: "The server is still preparing the content",
   407: "Put the proxy's user and password in its URL, as in https_proxy=http://USER:PASSWORD@proxy:3128",
@@ -148,12 +160,23 @@ const STATUS_ADVICE: Readonly<Record<number, string>> = {
 export function statusError({ host }: URL, response: Response, code: string, advice?: string): FetchError {
   const { statusCode: status = 0, headers } = response;
   if (status === 412) return changedError(status);
-  const isTransient = [202, 408, 429, 500, 502, 503, 504].includes(status) || code === "RequestTimeout";
+  const isTransient = TRANSIENT_STATUSES.includes(status) || code === "RequestTimeout";
   const fault = isTransient ? "transient" : status === 404 || status === 410 ? "missing" : "refused";
   const problem = `${host} responded with ${status} ${code || (http.STATUS_CODES[status] ?? "")}`.trim();
   const help = STATUS_ADVICE[status] ?? advice;
   const retryAfterMs = retryAfterMsOf(headers) ?? (status === 429 || code === "SlowDown" ? 0 : undefined);
   return new FetchError(fault, help ? `${problem}. ${help}` : problem, status, isTransient ? retryAfterMs : undefined);
+}
+
+/** Returns the error for a tunnel that the proxy has refused. It has no status, because a proxy's 404 says nothing about the object. */
+function tunnelError(proxy: URL, origin: URL, { statusCode: status = 0, headers }: Response): FetchError {
+  const problem = `the proxy ${proxy.host} refused to connect to ${origin.host} (status ${status})`;
+  if (TRANSIENT_STATUSES.includes(status))
+    return new FetchError("transient", problem, undefined, retryAfterMsOf(headers));
+  return new FetchError(
+    "refused",
+    `${problem}. ${STATUS_ADVICE[status] ?? "Allow the host there, or add it to no_proxy"}`,
+  );
 }
 
 /** `Retry-After` is a number of seconds, or a date on the server's clock. */

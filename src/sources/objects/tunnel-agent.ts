@@ -12,7 +12,8 @@ export class TunnelAgent extends HttpsProxyAgent<string> {
     // Any other socket replays the proxy's refusal.
     if (!(socket instanceof TLSSocket)) return socket;
     // Node.js 24 fails a request whose socket has unread data, even if that is the server's part of the handshake.
-    const timeOut = (): void => void socket.destroy(new Error("the TLS handshake timed out"));
+    const timeOut = (): void =>
+      void socket.destroy(Object.assign(new Error("the TLS handshake timed out"), { code: "ETIMEDOUT" }));
     await once(socket.once("timeout", timeOut), "secureConnect");
     return socket.off("timeout", timeOut);
   }

@@ -8,8 +8,8 @@ import { createServer as createSecureServer, get } from "node:https";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { afterAll, expect, test } from "vitest";
-import { routeOf } from "../../../src/sources/objects/http-get.js";
+import { afterAll, expect, test, vi } from "vitest";
+import { httpGet, routeOf } from "../../../src/sources/objects/http-get.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("tunnel");
@@ -22,7 +22,7 @@ const tunnels: Socket[] = [];
 const server = createSecureServer({ key, cert, keepAliveTimeout: 60_000 }, (_, response) => response.end("ok"));
 const proxy = createServer().on("connect", ({ url }, client) => {
   tunnels.push(client.on("error", () => undefined));
-  if (url.startsWith("refused")) return client.end("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n");
+  if (url.startsWith("refused")) return client.end(`HTTP/1.1 ${url.split(":")[1]} No\r\ncontent-length: 0\r\n\r\n`);
   if (url.startsWith("forged")) return client.end("HTTP/1.1 203 OK\r\ncontent-length: 2\r\n\r\nok");
   client.write("HTTP/1.1 200 OK\r\n\r\n");
   if (url.startsWith("silent")) return client.resume();
@@ -30,6 +30,7 @@ const proxy = createServer().on("connect", ({ url }, client) => {
   client.pipe(connect(server.address().port, "127.0.0.1").on("error", () => undefined)).pipe(client);
 });
 for (const listener of [server, proxy]) await once(listener.listen(0, "127.0.0.1"), "listening");
+vi.stubEnv("https_proxy", `http://127.0.0.1:${proxy.address().port}`).stubEnv("no_proxy", "localhost");
 
 afterAll(() => {
   for (const tunnel of tunnels) tunnel.destroy();
@@ -65,8 +66,21 @@ test.each(["127.0.0.3", "other.invalid"])(
   },
 );
 
-test("The proxy's refusal is the response", async () => {
-  expect(await send("refused.invalid")).toMatchObject({ status: 403 });
+test.each([
+  [404, "refused", "no_proxy"],
+  [412, "refused", "no_proxy"],
+  [407, "refused", "user and password"],
+  [503, "transient", "503"],
+])("The proxy's status %i is not attributed to the server", async (status, fault, hint) => {
+  const message = expect.stringMatching(new RegExp(`^the proxy .*${hint}`));
+  const response = httpGet(new URL(`https://refused.invalid:${status}`), "/", {});
+  await expect(response).rejects.toMatchObject({ fault, status: undefined, message });
+});
+
+test("A request can be canceled during the handshake", async () => {
+  const controller = new AbortController();
+  proxy.once("connect", (_, client) => client.once("data", () => controller.abort()));
+  await expect(httpGet(new URL("https://silent.invalid"), "/", {}, controller.signal)).rejects.toThrow("canceled");
 });
 
 test("The proxy cannot answer in place of the server", async () => {
