@@ -156,14 +156,12 @@ test.each([
 test.each([
   [{ stdout: "password=****" }, {}, "masked"],
   [{ stdout: `password=**** password=${passwordOf("bert")}` }, {}, "leaked"],
-  [{ stderr: `cannot mask ${passwordOf("bert")}`, code: 5 }, { mustBeRefused: true }, "leaked"],
+  [{ stderr: `cannot mask ${passwordOf("bert")}`, code: 5 }, {}, "leaked"],
   [{ stdout: "password=****" }, { mustFindNothing: true }, "leaked"],
   [{}, {}, "inconclusive"],
-  [{ stdout: "password=****", code: 4 }, { mustBeRefused: true }, "not refused"],
-  [{ stderr: "an older node cannot mask logs", code: 5 }, { mustBeRefused: true }, "refused"],
-  [{ stderr: "connection refused", code: 5 }, { mustBeRefused: true }, "inconclusive"],
+  [{ stderr: "connection refused", code: 5 }, {}, "inconclusive"],
 ])("A masked user's output %j with %j counts as %s", (output, expected, verdict) => {
-  const expectation = { mustFindNothing: false, mustBeRefused: false, ...expected };
+  const expectation = { mustFindNothing: false, ...expected };
   expect(maskVerdictOf({ code: 0, stdout: "", stderr: "", ...output }, expectation)).toBe(verdict);
 });
 

@@ -159,8 +159,7 @@ export class RangeScanner {
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
     const shared = { batch: this.#batch, filePosition, tally, keepBounded, onProgress };
-    const isColumnar =
-      program instanceof BatchProgram && reader.openColumnar !== undefined && range.isPrevious !== true;
+    const isColumnar = program instanceof BatchProgram && reader.openColumnar !== undefined;
     const file = isColumnar && hasIndependentRows(program) ? reader.openColumnar?.(this.#batch.kernels) : undefined;
     if (isColumnar && file !== undefined) {
       const scanLines = this.#lineScanner(program, range, { onBatch, isEnough });
@@ -206,15 +205,13 @@ export class RangeScanner {
 
   /** A scan that builds a zone map, or that one could replace, must count the same bytes as it. */
   #zoneBytesOf({ zoneMap }: BatchProgram | SegmentedProgram, range: VertexRange): number | undefined {
-    if (range.zoneBytes === undefined || range.isPrevious === true) return undefined;
+    if (range.zoneBytes === undefined) return undefined;
     const usesZones = zoneMap !== undefined || this.#groupings.some(({ plan }) => timeLimitsOf(plan) !== undefined);
     return usesZones ? range.zoneBytes : undefined;
   }
 
   /** See `ScanAccumulator.keysReadIn`. */
   keysReadIn(range: VertexRange): readonly string[] | undefined {
-    // The zone maps of the previous release count the text of all columns.
-    if (range.isPrevious === true && this.#programFor(range).zoneMap !== undefined) return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
     const keys = keysReadBy(plans, formatFor(range.format, plans));
     return keys?.map(unescapedName);

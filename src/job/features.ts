@@ -15,7 +15,7 @@ interface FeatureDefinition {
 
 export const FEATURES = {
   revisedFormats: {
-    release: "0.7",
+    release: "0.8",
     without: "logs are read as in the previous version, which misses or misreads some values",
   },
 } as const satisfies Record<string, FeatureDefinition>;

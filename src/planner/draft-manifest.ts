@@ -80,7 +80,7 @@ export function draftManifest(
   });
   const described = found.map(({ format }) => format);
   const scanned = formatsToScan(described, request.format);
-  const isUntrusted = hasFeature(jobScope(header), "revisedFormats") && hasUntrustedFiles(found, job.view);
+  const isUntrusted = hasUntrustedFiles(found, job.view);
   // A restricted node receives only its own entries, so the kinds must determine the plan.
   const isListed =
     isUntrusted ||

@@ -7,7 +7,7 @@ import { decodeResult } from "../cluster/job/result-codec.js";
 import { fieldsOfMap, indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
 import { containerIdOf, containerOf } from "../job/containers.js";
-import { hasFeature, jobScope } from "../job/features.js";
+import { jobScope } from "../job/features.js";
 import {
   allFilesOf,
   type IndexedFiles,
@@ -163,7 +163,7 @@ export function jobPlanDigest(map: MapPlan, files: readonly ManifestEntry[], dra
       pod === undefined ? [] : canonicalJson([parsePodPath(path)?.key ?? null, pod]),
     ),
   );
-  if (hasFeature(jobScope(draft), "revisedFormats") && [...fieldsOfMap(map)].some(isPodField))
+  if ([...fieldsOfMap(map)].some(isPodField))
     for (const { path, pod } of files.filter(isFile))
       if (containerOf(pod)) pods.add(canonicalJson([containerIdOf(path) ?? null, pod]));
   const digest = pods.size === 0 ? mapPlanDigest(map) : digestOf(mapPlanDigest(map), [...pods].join());

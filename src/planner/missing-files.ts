@@ -111,16 +111,10 @@ function unreachablePart(source: string, glob: string, holder: UnreachableHolder
 export function missingFilesRefusal(given: FoundInput, job: PlanJob): PlanRefusal | undefined {
   const input = withoutUntried(given);
   const { found } = input;
-  const { request, waitsForMissing, relayFor } = job;
+  const { request, waitsForMissing } = job;
   const missing = missingInputOf([input], request);
   const allowIncomplete = request.allowIncomplete && waitsForMissing !== true;
   if (missing === undefined || (allowIncomplete && hasReadableFiles(found))) return undefined;
-  const relay = missing.parts.length === found.unreachable.length ? commonRelay(found, relayFor) : undefined;
-  if (relay !== undefined) {
-    const holders = found.unreachable.flatMap(({ members }) => members.map(({ name, grpc }) => `${name} (${grpc})`));
-    const message = `this node cannot reach ${nameList(holders)}, but ${relay.name} can: use --node ${relay.grpc}`;
-    return { code: "reached-elsewhere", message, elsewhere: relay.grpc };
-  }
   const unknown = unknownHolders(input, request);
   const message = missingMessage(input, unknown, allowIncomplete);
   const canWait = found.files.every(isReadable) && found.unreachable.every(({ why }) => why === "silent");
@@ -130,13 +124,6 @@ export function missingFilesRefusal(given: FoundInput, job: PlanJob): PlanRefusa
     ...Array.from({ length: missing.parts.length - found.unreachable.length }, () => []),
   ];
   return { code: "holders-missing", message, ...(canWait && { absent }) };
-}
-
-/** Returns a member that can reach every holder that this node cannot, if there is one. */
-function commonRelay({ unreachable }: FoundFiles, relayOf: PlanJob["relayFor"]): Member | undefined {
-  const relays = unreachable.map(({ node, why }) => (node === null || why === "version" ? undefined : relayOf?.(node)));
-  const [first] = relays;
-  return relays.every((relay) => relay?.id === first?.id) ? first : undefined;
 }
 
 /** Says what is missing and what to do about it. `unknown` is the number of expected holders that the cluster lacks. */

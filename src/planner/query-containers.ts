@@ -4,7 +4,6 @@ import { nameList } from "../base/name-list.js";
 import { call, columnNamesOf, type FieldName } from "../engine/front/sql.js";
 import type { Expression } from "../engine/plan.js";
 import { containerIdOf, containerOf, NAME_COLUMNS } from "../job/containers.js";
-import { hasFeature } from "../job/features.js";
 import { type Note, noteOf } from "../job/note.js";
 import { LABEL_PREFIX, podValue } from "../job/pods.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
@@ -13,7 +12,7 @@ import { queriesOf } from "./computed-fields.js";
 import type { QueryState } from "./query-state.js";
 import { nextSearch } from "./unknown-columns.js";
 
-type State = Pick<QueryState, "request" | "formats" | "traitsOf" | "lacking">;
+type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
 
 const BARE_NAMES = ["namespace", "workload", "container"];
 /** The pod column that each name stands for. */
@@ -34,9 +33,7 @@ export const isFileColumn = (format: string, name: string): boolean =>
   isPodColumn(format, name) || (isContainerColumn(name) && hasWrapper([format], "docker"));
 
 function namedColumns(state: State): readonly string[] {
-  const texts = hasFeature(state, "revisedFormats")
-    ? queriesOf(state.request).filter((text) => MAY_NAME.test(text))
-    : [];
+  const texts = queriesOf(state.request).filter((text) => MAY_NAME.test(text));
   const names = texts.flatMap(columnNamesOf).filter(isContainerColumn);
   return [...new Set(names.map((name) => (isLabel(name) ? name : name.toLowerCase())))];
 }

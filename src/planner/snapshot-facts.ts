@@ -2,7 +2,6 @@
 
 import type { JobId } from "../base/ids.js";
 import { CONTAINER_NAME, containerOf } from "../job/containers.js";
-import { hasFeature, jobScope } from "../job/features.js";
 import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
@@ -40,8 +39,7 @@ export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): Snap
   const { fields, traits } =
     ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest), allComputedNames(stateOf(manifest))));
   const { files, lacking } = manifest;
-  const hasContainers =
-    hasFeature(jobScope(manifest), "revisedFormats") && plannedFilesOf(manifest).some(({ pod }) => containerOf(pod));
+  const hasContainers = plannedFilesOf(manifest).some(({ pod }) => containerOf(pod));
   return {
     fields: [...fields].filter((name) => name !== CONTAINER_NAME).concat(hasContainers ? CONTAINER_NAME : []),
     traits,

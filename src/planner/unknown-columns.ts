@@ -6,7 +6,6 @@
 import { COMMON_FIELDS } from "../engine/front/formats.js";
 import { compileQuery, FieldNames, readsUnparsed, splitsOf } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
-import { hasFeature } from "../job/features.js";
 import type { Note } from "../job/note.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { embeddedUnitNotes, formatsWithEmbeddedField, mayBeEmbedded, valueSearch } from "./embedded-search.js";
@@ -38,8 +37,6 @@ const WORDS: Probe = {
     mayBeKey(lookup) && !mayBeInSampledArray(lookup) ? formatsWithKey(lookup, records) : lookup.state.formats,
 };
 
-const findsEmptyFields = ({ state }: Lookup): boolean => hasFeature(state, "revisedFormats");
-
 /** The probes for each meaning of a name, in the order of precedence. */
 const PROBES = {
   sampledArray: [{ name: "array", applies: mayBeInSampledArray, plan: arraySearch }],
@@ -57,7 +54,7 @@ const PROBES = {
   embedded: [
     {
       name: "anyEmbedded",
-      applies: (lookup) => mayBeEmbedded(lookup) && findsEmptyFields(lookup),
+      applies: (lookup) => mayBeEmbedded(lookup),
       plan: (lookup) => valueSearch(lookup, true),
       learn: (lookup, values) =>
         values.includes("") ? lookup.state.formats : formatsWithEmbeddedField(lookup, values),

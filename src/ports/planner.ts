@@ -1,6 +1,6 @@
 /** Turns a request into a manifest: compiles the SQL, finds the files, and fetches their versions and digests. */
 
-import type { JobId, NodeId } from "../base/ids.js";
+import type { JobId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member, View } from "../cluster/member.js";
 import type { QueryPlan } from "../engine/plan.js";
@@ -29,8 +29,6 @@ export interface PlanJob {
    * Refuse the plan if input is missing, even if an incomplete result is allowed, so that the caller can wait for it.
    */
   readonly waitsForMissing?: boolean;
-  /** Returns a member that can reach a holder that this node cannot, if one is known. */
-  readonly relayFor?: (holder: NodeId) => Member | undefined;
   /** The value of `now()`, if it was chosen before the files are listed. */
   readonly nowMs?: number;
   /** Set for a small query, whose holders keep all lists in memory and search their indexes when they scan. */

@@ -66,8 +66,8 @@ describe("A restart", () => {
     expect(repaired).toBeGreaterThan(0);
   });
 
-  it("of a node of the previous release resends all records to it", () => {
+  it("of a node of the previous release resends no record that it still has", () => {
     const { nodes, restart } = clusterWithJobs(5, { revisions: SETTLED_IN_JOBS });
-    expect(restart([nodes[2]]).sent.size).toBe(5);
+    expect(restart([nodes[2]]).sent.size).toBe(0);
   });
 });

@@ -32,7 +32,7 @@ export const searchRequest = (sql: string): JobRequest => ({
 });
 
 /** The refusals after which the client tries another node. */
-const FAILOVER_CODES: readonly string[] = ["leaving", "not-joined", "reached-elsewhere"];
+const FAILOVER_CODES: readonly string[] = ["leaving", "not-joined"];
 
 type Done = (outcome: QueryOutcome) => void;
 

@@ -33,7 +33,7 @@ export class Fleet {
   readonly nodes: readonly ChaosNode[];
   readonly restricted: ChaosNode;
   readonly host: Host;
-  /** The flags of full nodes that the previous release lacks. */
+  /** The flags that full nodes get with the upgrade. */
   readonly newFlags: readonly string[];
   readonly #directory: string;
   readonly #age: string;

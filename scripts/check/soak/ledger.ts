@@ -82,11 +82,6 @@ export class Ledger {
       );
   }
 
-  /** Returns the node that an answer means. The previous release names a restricted node after its directory, `NAME@ID`. */
-  nodeOf(name: string): string {
-    return this.isRollingBack ? name.replace(/@.*/, "") : name;
-  }
-
   linesOf({ source, sinceMs, untilMs, matches }: Selection): readonly Line[] {
     return this.#lines[source].filter((line) => line.timeMs >= sinceMs && line.timeMs < untilMs && matches(line));
   }
@@ -107,7 +102,7 @@ export class Ledger {
   /** Returns at most one finding of each kind. `period` lasts from the request to its answer. */
   judge(selection: Selection, answer: Answer, period: Period): readonly Finding[] {
     const optionalUntilMs = Math.max(period.toMs - this.#retentionMs, answer.cutOffMs ?? 0);
-    const gaps = answer.gaps.map((gap) => ({ ...gap, node: this.nodeOf(gap.node) }));
+    const { gaps } = answer;
     const isRequired = (line: Line): boolean =>
       line.timeMs > optionalUntilMs &&
       line.timeMs < selection.settledMs &&
@@ -168,7 +163,7 @@ export class Ledger {
     };
     for (const line of this.linesOf(selection))
       groupOf(line.node, stepMs === undefined ? line.n : line.timeMs - (line.timeMs % stepMs)).lines.push(line);
-    for (const row of rows) groupOf(this.nodeOf(row.node), row.key).rows.push(row);
+    for (const row of rows) groupOf(row.node, row.key).rows.push(row);
     return groups.values();
   }
 }

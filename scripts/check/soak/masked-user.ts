@@ -16,20 +16,16 @@ const COMMANDS = [
 
 export interface Expectation {
   readonly mustFindNothing: boolean;
-  /** Whether a member runs the previous release. */
-  readonly mustBeRefused: boolean;
 }
 
 /** Classifies the output of a masked user's command. A failure is `inconclusive`, and so is a result without a password. */
 export function maskVerdictOf(
-  { code, stdout, stderr }: Finished,
-  { mustFindNothing, mustBeRefused }: Expectation,
-): "leaked" | "not refused" | "masked" | "refused" | "inconclusive" {
+  { stdout, stderr }: Finished,
+  { mustFindNothing }: Expectation,
+): "leaked" | "masked" | "inconclusive" {
   const hasRows = stdout.includes("password=");
   if (`${stdout}${stderr}`.includes(PASSWORD_PREFIX) || (mustFindNothing && hasRows)) return "leaked";
-  if (!mustBeRefused) return stdout.includes("password=***") ? "masked" : "inconclusive";
-  if (code === 0 || hasRows) return "not refused";
-  return /cannot mask|certificate/.test(stderr) ? "refused" : "inconclusive";
+  return stdout.includes("password=***") ? "masked" : "inconclusive";
 }
 
 export class MaskedUser {
@@ -48,16 +44,15 @@ export class MaskedUser {
   }
 
   /** Runs one command, and records its verdict. */
-  async read(turn: number, mustBeRefused: boolean): Promise<void> {
+  async read(turn: number, isRollingBack = false): Promise<void> {
     const command = COMMANDS[turn % COMMANDS.length] ?? [];
     const words = [...command, "--since", "45s", "--output", "ndjson", "--node", this.#fleet.addresses(turn)];
     const [atMs, text] = [Date.now(), `masked user: ${words.join(" ")}`];
     const evidence = await runClient(words, this.#home);
-    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE, mustBeRefused });
+    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE });
     this.#recorder.append("masked", { atMs, text, verdict, code: evidence.code, stderr: evidence.stderr });
     if (verdict === "leaked") this.#recorder.found({ kind: "leaked canary", atMs, text, evidence });
-    if (verdict === "not refused") this.#recorder.found({ kind: "wrong answer", atMs, text, evidence });
-    if (verdict === "masked") this.#recorder.checked("answers with masked passwords");
-    if (verdict === "refused") this.#recorder.checked("masked requests refused during the rollback");
+    if (verdict === "masked")
+      this.#recorder.checked(isRollingBack ? "masked answers during the rollback" : "answers with masked passwords");
   }
 }

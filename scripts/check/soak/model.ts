@@ -42,7 +42,7 @@ export const CHECKS = [
   "rows of the restricted node judged",
   "searches for a canary",
   "answers with masked passwords",
-  "masked requests refused during the rollback",
+  "masked answers during the rollback",
   "values of the metric judged",
   "answers judged while a port was blocked",
 ] as const;

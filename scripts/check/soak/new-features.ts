@@ -1,4 +1,4 @@
-/** Uses what the previous release lacks: a restricted node, a masked user and a metric from logs. */
+/** Adds to the full load a restricted node, a masked user and a metric from logs. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -50,12 +50,12 @@ export class NewFeatures {
     outage.toMs = Date.now();
     recorder.event(`${RESTRICTED.name} has joined as a restricted node`);
     traffic.writeRestricted(RESTRICTED.linesPerSecond);
-    workload.every(EVERY_MS.masked, async (turn) => this.#isActive && this.#user.read(turn, false));
+    workload.every(EVERY_MS.masked, async (turn) => this.#isActive && this.#user.read(turn));
     workload.every(EVERY_MS.scrape, async (turn) => this.#isActive && this.#judgeMetric(turn));
     workload.every(EVERY_MS.canaries, async () => this.#isActive && this.#searchCanaries());
   }
 
-  /** Retires the restricted node, as a rollback requires. Its kept lines must remain in the answers. */
+  /** Retires the restricted node. Its kept lines must remain in the answers. */
   async end(): Promise<void> {
     const { fleet, traffic, recorder } = this.#parts;
     this.#isActive = false;
@@ -71,7 +71,7 @@ export class NewFeatures {
   }
 
   /** Call it while a member runs the previous release. */
-  async expectRefusal(turn: number): Promise<void> {
+  async readMasked(turn: number): Promise<void> {
     await this.#user.read(turn, true);
   }
 

@@ -39,22 +39,18 @@ export interface RequestContext {
   /** When the first line was written. */
   readonly firstMs: number;
   readonly settledMs: number;
-  /** Whether a node may run the previous release. */
-  readonly isMixed: boolean;
 }
 
 const isErrorLine = ({ n }: Line): boolean => isError(n);
 
 /** Half of the ranges are open-ended. The others are anywhere in the past, including segments that are expiring. */
-function drawSelection({ plan, random, firstMs, settledMs, isMixed }: RequestContext, maxWidthMs: number): Selection {
+function drawSelection({ plan, random, firstMs, settledMs }: RequestContext, maxWidthMs: number): Selection {
   const reachMs = Math.min(1.1 * plan.retentionMs, settledMs - firstMs);
   const widthMs = random.integer(2_000, Math.min(maxWidthMs, reachMs));
   const isOpen = random.chance(0.5);
   const sinceMs = settledMs - (isOpen ? widthMs : random.integer(widthMs, reachMs));
-  const endMs = isOpen ? Number.POSITIVE_INFINITY : sinceMs + widthMs;
+  const untilMs = isOpen ? Number.POSITIVE_INFINITY : sinceMs + widthMs;
   const source = random.pick(SOURCES);
-  // Release 0.6 can omit nginx's lines from a range that ends within the second of a stopped node's last upload.
-  const untilMs = isMixed && source === "web" ? Math.ceil(endMs / 1000) * 1000 : endMs;
   return { source, sinceMs, untilMs, settledMs, matches: () => true };
 }
 
@@ -121,7 +117,7 @@ export function drawSearch(context: RequestContext): Request {
       );
       const rows = records.map((record) => ({
         node: record.node ?? "",
-        key: nameOf({ ...record, node: ledger.nodeOf(record.node ?? "") })?.n ?? -1,
+        key: nameOf(record)?.n ?? -1,
         count: 1,
         file: record.file,
       }));

@@ -104,12 +104,12 @@ export async function runSoak(soak: Soak): Promise<Totals> {
     await pause(soak, startMs + plan.durationMs - Date.now());
     await workload.endFullLoad();
     recorder.ledger.isRollingBack = true;
-    const refusals: Promise<void>[] = [];
+    const maskedReads: Promise<void>[] = [];
     await restartAll(soak, fleet, "rolling back", previous, (index) => {
-      // The first request enters at the previous release, and the second at the current one.
-      if (index < 2) refusals.push(features.expectRefusal(4 * index));
+      // The requests enter at each node in turn, and so at both releases.
+      maskedReads.push(features.readMasked(3 * index));
     });
-    await Promise.all([runPrevious(soak), ...refusals]);
+    await Promise.all([runPrevious(soak), ...maskedReads]);
     await workload.finish();
     return { startMs, lines: traffic.lines, rotations: traffic.rotations };
   };

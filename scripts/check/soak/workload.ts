@@ -194,7 +194,6 @@ export class Workload {
         ledger: recorder.ledger,
         node: fleet.addresses(turn),
         settledMs: await traffic.settle(),
-        isMixed: this.#load === LIGHT_LOAD,
       });
       await recorder.attempt(kind, request, () => traffic.settle());
       open -= 1;

@@ -5,7 +5,6 @@ import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { containerIdOf, NAMES_SQL, namesOfRow } from "../../job/containers.js";
-import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import { compareWindows, LOOK_BACK_MS } from "../causes/compare-window.js";
 import {
@@ -113,15 +112,9 @@ const explainBefore = (run: RunQuery, request: Request, untilMs: number): Promis
 export async function filesOf({ rows }: ResultTable, run: RunQuery): Promise<readonly LogFile[]> {
   const files = rows.map(([path, node]) => ({ path: String(path), node: textOf(node) || null }));
   if (!files.some(({ path }) => containerIdOf(path))) return files;
-  try {
-    const { table } = await run({ sql: `SELECT DISTINCT _file, ${NAMES_SQL} FROM logs` });
-    const names = new Map(table.rows.map(([path, ...rest]) => [path, namesOfRow(rest)]));
-    return files.map((file) => ({ ...file, container: names.get(file.path) }));
-  } catch (error) {
-    // A cluster with a node of the previous release lacks the columns.
-    if (queryErrorOf(error)?.column === undefined) throw error;
-    return files;
-  }
+  const { table } = await run({ sql: `SELECT DISTINCT _file, ${NAMES_SQL} FROM logs` });
+  const names = new Map(table.rows.map(([path, ...rest]) => [path, namesOfRow(rest)]));
+  return files.map((file) => ({ ...file, container: names.get(file.path) }));
 }
 
 /** Keeps every query within a time range. */

@@ -131,7 +131,7 @@ export interface SmallCallEvents {
   readonly onSnapshot?: (part: { readonly opened: OpenedSnapshot } | { readonly state: Uint8Array }) => void;
 }
 
-/** `opened` answers a call without a request. A node before 0.6 has `declined`. */
+/** `opened` answers a call without a request. `declined` means that the node cannot run a small query now. */
 export type SmallAnswer = ResultOfJob | "opened" | "job" | "declined";
 
 export interface ListedCluster {

@@ -27,7 +27,7 @@ export async function refuseOlderFields(client: RoamingClient, format: string | 
   const isMasked = masksOf(format) !== undefined;
   if (!isMasked && (await import("../../engine/front/format-spec.js")).fieldSetsOf(format).length === 0) return;
   const { self, members } = await client.cluster();
-  if (!members.some((member) => member.id === self && isCurrent(member)))
+  if (!members.some((member) => member.id === self && !isOutdated(member)))
     throw await olderNodeError(client, isMasked ? "mask logs" : "compute fields");
   checkedClients.add(client);
 }

@@ -1,4 +1,4 @@
-import { isCurrent } from "../../job/releases.js";
+import { isOutdated } from "../../job/releases.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { withNode } from "./connect.js";
 
@@ -6,7 +6,7 @@ import { withNode } from "./connect.js";
 export async function checkRuleFormats(node: Parameters<typeof withNode>[0]): Promise<void> {
   const { self, members } = await withNode(node, (client) => client.cluster());
   const entry = members.find(({ id }) => id === self);
-  if (entry === undefined || !isCurrent(entry))
+  if (entry === undefined || isOutdated(entry))
     throw new CommandError(
       EXIT.failed,
       `the node ${entry?.name ?? self} is too old to store formats with rules; upgrade it`,

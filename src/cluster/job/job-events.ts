@@ -111,26 +111,16 @@ export type JobInput =
  * - `invalid-query`, `invalid-argument`: the client must fix the request.
  * - `source-unknown`, `no-files`: the input does not exist.
  * - `holders-missing`: holders are unavailable, and a retry may succeed.
- * - `reached-elsewhere`: this node cannot reach a holder, but others can.
  * - `forbidden`: the submitter may not read the source.
  */
 export interface PlanRefusal {
-  readonly code:
-    | "invalid-query"
-    | "invalid-argument"
-    | "source-unknown"
-    | "no-files"
-    | "holders-missing"
-    | "reached-elsewhere"
-    | "forbidden";
+  readonly code: "invalid-query" | "invalid-argument" | "source-unknown" | "no-files" | "holders-missing" | "forbidden";
   readonly message: string;
   /**
    * Planning can succeed once one member of each group returns. An empty group stands for an unknown member. Absent if
    * waiting cannot help.
    */
   readonly absent?: readonly (readonly NodeId[])[];
-  /** gRPC `HOST:PORT` of a node where the same submission would succeed. */
-  readonly elsewhere?: string;
   /** Set if the SQL has a mistake. */
   readonly queryError?: QueryErrorDetails;
 }

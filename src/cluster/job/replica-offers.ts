@@ -4,7 +4,6 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { isCurrent } from "../../job/releases.js";
 import { generationOf, type Member } from "../member.js";
 import { isRunning, type JobEntry } from "./job-entry.js";
 import type { JobEffect } from "./job-events.js";
@@ -17,8 +16,8 @@ export class ReplicaOffers {
   readonly #queued = new Map<NodeId, { readonly incarnation: number; readonly records: OfferedRecord[] }>();
 
   /** Queues an offer of this version of a record. Returns false if the record must be sent instead. */
-  add(entry: JobEntry, version: string, { id, incarnation, revisions }: Member): boolean {
-    if (!isCurrent({ revisions }) || !isWorthAsking(entry, id)) return false;
+  add(entry: JobEntry, version: string, { id, incarnation }: Member): boolean {
+    if (!isWorthAsking(entry, id)) return false;
     const generation = generationOf(incarnation);
     const known = entry.offers?.get(id);
     const offer = known?.generation === generation ? known : { generation, attempts: 0, isMissing: false };

@@ -10,7 +10,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
-import { isCurrent } from "../../job/releases.js";
+import { isOutdated } from "../../job/releases.js";
 import { generationOf, type Member, type Obstacle, type View } from "../member.js";
 import { Pace } from "../pace.js";
 import type { Protocol } from "../protocol.js";
@@ -128,8 +128,7 @@ export class Reachability {
   #reportObstacles(): void {
     const obstacles = new Map<NodeId, Obstacle>();
     for (const [id, { problem, calls }] of this.#failures) {
-      const helper = problem.port === "gRPC" ? this.relayFor(id) : undefined;
-      const relay = helper && isCurrent(helper) ? helper : undefined;
+      const relay = problem.port === "gRPC" ? this.relayFor(id) : undefined;
       if (calls === "blocked" || relay !== undefined) obstacles.set(id, { problem, relay, calls });
     }
     const key = Array.from(obstacles, ([id, { problem, relay, calls }]) => [
@@ -238,32 +237,30 @@ export class Reachability {
     if (problem.port === "gRPC") this.#findRelay(id, next, random);
   }
 
-  /** Has the relay confirm that it still reaches the member, and asks others unless it can carry calls. */
+  /** Has the relay confirm that it still reaches the member, or asks others if there is none. */
   #findRelay(target: NodeId, failure: Failure, random: number): void {
     if (this.relayFor(target) === undefined || failure.relay?.unanswered === MAX_UNANSWERED) failure.relay = undefined;
     if (failure.relay !== undefined) failure.relay.unanswered += 1;
-    const helpers = failure.relay ? [failure.relay.id] : [];
-    if (!helpers.some((id) => this.#canCarry(id)))
-      helpers.push(
-        ...this.#shuffled(random).filter((id) => this.#mayRelay(id, target) && this.#isBetterRelay(id, target)),
-      );
+    const helpers = failure.relay
+      ? [failure.relay.id]
+      : this.#shuffled(random).filter((id) => this.#mayRelay(id, target));
     for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target });
   }
 
-  /** A member of the previous release cannot. It is only a node to send clients to. */
+  /** An outdated member may be unable to carry calls. */
   #canCarry(id: NodeId): boolean {
-    return isCurrent(this.#known.get(id) ?? {});
-  }
-
-  #isBetterRelay(helper: NodeId, target: NodeId): boolean {
-    const relay = this.relayFor(target);
-    return relay === undefined || (!isCurrent(relay) && this.#canCarry(helper));
+    return !isOutdated(this.#known.get(id) ?? {});
   }
 
   #mayRelay(helper: NodeId, target: NodeId): boolean {
     const { blocked = [] } = this.#known.get(target) ?? {};
     const isBlockedToo = blocked.some(({ port, from }) => port === "gRPC" && from.includes(helper));
-    return helper !== target && !isBlockedToo && this.#failures.get(helper)?.problem.port !== "gRPC";
+    return (
+      helper !== target &&
+      this.#canCarry(helper) &&
+      !isBlockedToo &&
+      this.#failures.get(helper)?.problem.port !== "gRPC"
+    );
   }
 
   #send(to: NodeId, message: ReachMessage): void {
@@ -285,7 +282,11 @@ export class Reachability {
         return;
       case "reaches": {
         const failure = this.#failures.get(message.target);
-        if (failure !== undefined && (failure.relay?.id === from || this.#isBetterRelay(from, message.target)))
+        if (
+          failure !== undefined &&
+          this.#canCarry(from) &&
+          (failure.relay?.id === from || this.relayFor(message.target) === undefined)
+        )
           failure.relay = { id: from, unanswered: 0 };
         return;
       }

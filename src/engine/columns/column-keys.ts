@@ -22,6 +22,7 @@ const ALIASES: readonly Derivation["kind"][] = ["copy", "same", ...IN_PLACE];
 /** Increment these when the same text yields other fields, so that stored columns are not reused. */
 const EMBEDDED_SYNTAX = 2;
 const LOGFMT_SYNTAX = 2;
+const CLIENT_SYNTAX = 2;
 const ORIGINS = ["_file", "_node", RECORD_ZONE];
 
 const keyOf = (description: unknown): string => digestOf(JSON.stringify(description)).slice(0, KEY_DIGITS);
@@ -83,12 +84,13 @@ class RunningSteps {
     const changes = this.#derivations.filter(
       (step, index) => IN_PLACE.includes(step.kind) && inputs.has(this.#sourceOf(index)),
     );
-    const { required, optional, fields, isPrevious } = this.format;
+    const { required, optional, fields } = this.format;
     const operations = [...required, ...optional].map((operation) => narrowed(operation, inputs));
     const types = [...inputs].map((input) => fields.find((one) => one.name === input)?.type);
     const syntax = [
       ...(used.some(({ kind }) => kind === "embedded") ? [EMBEDDED_SYNTAX] : []),
-      ...(!isPrevious && required.some(({ kind }) => kind === "logfmt") ? [{ logfmt: LOGFMT_SYNTAX }] : []),
+      ...(required.some(({ kind }) => kind === "logfmt") ? [{ logfmt: LOGFMT_SYNTAX }] : []),
+      ...(used.some(({ kind }) => kind === "client") ? [{ client: CLIENT_SYNTAX }] : []),
     ];
     return { steps: [field, used, changes, operations, types, this.#conflicts, ...syntax], inputs };
   }

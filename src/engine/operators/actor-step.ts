@@ -24,12 +24,12 @@ function storeActorWords(batch: Batch): number {
 
 export function actorStep(
   context: FieldContext,
-  { kind, from, field, readsPairs }: Extract<TextDerivation, { kind: "client" | "user" }>,
+  { kind, from, field }: Extract<TextDerivation, { kind: "client" | "user" }>,
 ): Step {
   const { batch } = context;
   const words = batch.shared("actor words", () => storeActorWords(batch));
   const [text, out] = [context.columnOf(from).vector, context.newColumn(field, "string").vector];
   const { call } = batch.kernels;
   if (kind === "user") return (rows) => call.findUsers(text, batch.live, words, out, rows);
-  return (rows) => call.findClients(text, batch.live, words, Number(readsPairs === true), out, rows);
+  return (rows) => call.findClients(text, batch.live, words, out, rows);
 }

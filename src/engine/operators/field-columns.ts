@@ -72,7 +72,6 @@ export class FieldColumns {
       spelled: new Set(picks.flatMap((one) => ("key" in one && one.inAnySpelling ? normalizedName(one.key) : []))),
       isMixed: format.others?.columns.test("_time") === true || format.timedLines !== undefined,
       readsSingleQuotes: readsSingleQuotes(format),
-      isPrevious: format.isPrevious === true,
     };
     this.#context = new FieldContext(batch, needed, ignored, picked);
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;

@@ -30,8 +30,6 @@ export interface PickedKeys {
   readonly isMixed: boolean;
   /** See `readsSingleQuotes` in formats/canonical/sampled-keys.ts. */
   readonly readsSingleQuotes: boolean;
-  /** See `Format.isPrevious`. */
-  readonly isPrevious: boolean;
 }
 
 export class FieldContext {

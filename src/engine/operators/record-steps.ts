@@ -210,6 +210,5 @@ function storeProgram(
     graph,
     trie,
     Number(context.picked.readsSingleQuotes),
-    Number(!context.picked.isPrevious),
   ]);
 }

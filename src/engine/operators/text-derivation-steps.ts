@@ -95,7 +95,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs", isPrevious }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs" }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -114,7 +114,6 @@ function embeddedStep(
       kinds,
       rows,
       FIELD_SYNTAXES.indexOf(syntax),
-      Number(isPrevious === true),
     );
     if (encodedBytes > 0) call.decodeFieldValues(out.vector, kinds, buffer.take(encodedBytes), rows);
     decode(rows, 0);

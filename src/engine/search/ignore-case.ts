@@ -1,6 +1,6 @@
 /** Implements `-i` by removing the capitals from a search, so that every node and command understands the result. */
 
-import { BRACKETS, withBothCases } from "./case-folding.js";
+import { BRACKETS } from "./case-folding.js";
 import { type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
 
@@ -61,8 +61,7 @@ const lowercase = (text: string): string => (text.toLowerCase().length === text.
 function lowercaseRegex(written: string): string {
   const text = written.slice(1, -1).replace(CASED_TOKEN, (found, capital) => (capital ? lowercase(found) : found));
   const flag = ignoresCase({ kind: "regex", text }) ? "" : "(?i)";
-  // Nodes of the previous release add the other cases only outside brackets, and only to a regex without capitals.
-  return `/${flag}${withBothCases(text, flag !== "")}/`;
+  return `/${flag}${text}/`;
 }
 
 const CASED_TOKEN = new RegExp(String.raw`\\.|\(\?P|${BRACKETS}|(\p{Lu})`, "gu");

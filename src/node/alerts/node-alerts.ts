@@ -31,7 +31,7 @@ import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import { type Mask, masksOf, withMasks, withoutMasks } from "../../job/masks.js";
-import { isCurrent, remedyFor } from "../../job/releases.js";
+import { outdatedMembers, remedyFor } from "../../job/releases.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
@@ -141,7 +141,7 @@ export class NodeAlerts {
     }
     const view = this.#options.node().view();
     const format = withoutMasks(request.format);
-    const older = view.members.filter((member) => member.state !== "left" && !isCurrent(member));
+    const older = outdatedMembers(view.members);
     if (format !== undefined && older.length > 0) {
       const message = `an older node would evaluate these rules without their formats; ${remedyFor(older)}`;
       return { code: "invalid-argument", message };

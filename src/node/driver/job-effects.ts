@@ -14,7 +14,7 @@ import {
 } from "../../cluster/job/record-codec.js";
 import { encodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import type { TooManyJobs } from "../../cluster/job/user-job-limit.js";
-import { callableMember, type Member, type View } from "../../cluster/member.js";
+import { callableMember, type View } from "../../cluster/member.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { forbiddenReading } from "../../job/job-sources.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -53,8 +53,6 @@ interface DriverAccess {
   readonly view: () => View;
   /** Returns all other members if each is directly connected. */
   readonly audience: () => readonly NodeId[] | undefined;
-  /** Returns a member that can reach one that this node cannot. */
-  readonly relayFor: (member: NodeId) => Member | undefined;
   /** Looks up a job, locally and at peers. */
   readonly findManifest: (job: JobId, done: (found: Manifest | undefined) => void) => void;
   /** Stops computing a job's result. */
@@ -69,7 +67,6 @@ export class JobEffects {
   readonly #inbox: Inbox;
   readonly #view: () => View;
   readonly #audience: () => readonly NodeId[] | undefined;
-  readonly #relayFor: (member: NodeId) => Member | undefined;
   readonly #findManifest: DriverAccess["findManifest"];
   readonly #abortFinish: DriverAccess["abortFinish"];
   readonly callers: Callers = { submits: new Map(), statuses: new Map(), ends: new Map(), confirmations: new Map() };
@@ -79,13 +76,12 @@ export class JobEffects {
   #lastPlan = 0;
 
   constructor(ports: DriverPorts, config: DriverConfig, inbox: Inbox, driver: DriverAccess) {
-    const { view, audience, relayFor, findManifest, abortFinish } = driver;
+    const { view, audience, findManifest, abortFinish } = driver;
     this.#ports = ports;
     this.#config = config;
     this.#inbox = inbox;
     this.#view = view;
     this.#audience = audience;
-    this.#relayFor = relayFor;
     this.#findManifest = findManifest;
     this.#abortFinish = abortFinish;
   }
@@ -231,7 +227,7 @@ export class JobEffects {
   }
 
   #planNow({ jobId, clientKey, request, waitsForMissing }: PlanEffect): void {
-    const job = { jobId, clientKey, request, waitsForMissing, view: this.#view(), relayFor: this.#relayFor };
+    const job = { jobId, clientKey, request, waitsForMissing, view: this.#view() };
     const planned = (plan: Manifest | PlanRefusal): void => {
       const notes = this.#config.clusterNotes?.(job.view) ?? [];
       const outcome =

@@ -111,7 +111,6 @@ export class NodeDriver implements NodeService {
       view,
       audience: () => this.#membership.state.audience,
       abortFinish: (id) => worker.abortFinish(id),
-      relayFor: (member) => this.reach.relayFor(member),
       findManifest: (id, done) => {
         const snapshot = this.#small?.manifestOf(id);
         if (snapshot !== undefined) done(snapshot);
@@ -160,7 +159,6 @@ export class NodeDriver implements NodeService {
       isRunning: () => this.#state === "running",
       hasJoined: () => membership.state.joined && !membership.state.isAwaitingPeers,
       whenCaughtUp: (done) => this.#jobEffects.whenCaughtUp(done),
-      relayFor: (member) => this.reach.relayFor(member),
       runningJobs: () => this.#jobs.runningJobs(),
       scan: (manifest, scan) => {
         this.#inbox.job({ kind: "small-query" });

@@ -3,11 +3,10 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import { parseHostPort } from "../../base/host-port.js";
 import type { NodeId } from "../../base/ids.js";
-import type { Member, Obstacle, View } from "../../cluster/member.js";
+import type { Obstacle, View } from "../../cluster/member.js";
 import type { BlockedPort } from "../../cluster/reachability/blocked-port.js";
 import type { ReachMessage } from "../../cluster/reachability/reach-messages.js";
 import { Reachability, type ReachInput } from "../../cluster/reachability/reachability.js";
-import { isCurrent } from "../../job/releases.js";
 import type { MemberCheck } from "../../ports/member-check.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { ownPortAdvice } from "./own-port-advice.js";
@@ -76,12 +75,6 @@ export class ReachCalls {
     return this.#obstacles.size === 0
       ? view
       : getOrCreate(this.#views, view, () => ({ ...view, obstacles: this.#obstacles }));
-  }
-
-  /** Returns a member of the previous release that reaches one that this node cannot. It relays no calls, so clients must move there. */
-  relayFor(member: NodeId): Member | undefined {
-    const relay = this.#core.relayFor(member);
-    return relay && !isCurrent(relay) ? relay : undefined;
   }
 
   /** Adds the peer's source address, which helps to diagnose a wrong advertised address. */

@@ -2,7 +2,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { KnownJob } from "../../cluster/job/user-job-limit.js";
-import type { Member, NodeDescription, View } from "../../cluster/member.js";
+import type { NodeDescription, View } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { Note } from "../../job/note.js";
@@ -21,7 +21,6 @@ export interface DriverServices {
   isRunning(): boolean;
   /** Waits until the member list is up to date, as after a freeze. */
   whenCaughtUp(done: () => void): void;
-  relayFor(holder: NodeId): Member | undefined;
   clusterNotes(view: View): readonly Note[];
   /** The running jobs in the whole cluster. */
   runningJobs(): readonly KnownJob[];

@@ -38,7 +38,7 @@ const MAX_RETRY_MS = 30_000;
 const MAX_JOBS_PER_MESSAGE = 3;
 
 const TEMPORARY: ReadonlySet<string> = new Set<SubmitRefusal["code"] | "job-lost">([
-  ...(["holders-missing", "reached-elsewhere", "not-joined", "leaving"] as const),
+  ...(["holders-missing", "not-joined", "leaving"] as const),
   ...(["full", "too-many-jobs", "too-few-copies", "job-lost"] as const),
 ]);
 

@@ -5,7 +5,7 @@ import { parseSpec } from "../../engine/front/format-spec.js";
 import type { QueryRequest, SubmitRequest } from "../../generated/logmr/v1/jobs.js";
 import type { FollowRequest } from "../../generated/logmr/v1/tail.js";
 import { joinMasks, type Mask, masksOf, maskWithout, withMasks, withoutMasks } from "../../job/masks.js";
-import { isCurrent, remedyFor, type VersionedMember } from "../../job/releases.js";
+import { outdatedMembers, remedyFor, type VersionedMember } from "../../job/releases.js";
 import { withClusterKey } from "./pseudonym-key.js";
 import type { Trust } from "./trust.js";
 
@@ -46,7 +46,7 @@ function isOnlyDetection(format: string | undefined): boolean {
 
 /** Returns why a cluster with these members cannot mask logs, if it cannot. */
 export function upgradeProblem(members: readonly VersionedMember[]): string | undefined {
-  const older = members.filter((member) => member.state !== "left" && !isCurrent(member));
+  const older = outdatedMembers(members);
   return older.length === 0 ? undefined : `an older node cannot mask logs; ${remedyFor(older)}`;
 }
 

@@ -12,15 +12,15 @@ import {
   type RestrictedIdentity,
 } from "../../credentials/restricted-identity.js";
 import type { Grant, Redeemer, Redemption } from "../../credentials/tokens.js";
-import { isCurrent, RELEASE, remedyFor } from "../../job/releases.js";
+import { outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
 import type { Trust } from "./trust.js";
 
-/** An older member would treat a restricted one as a full node. */
+/** An outdated member may treat a restricted one as a full node. */
 export function releaseObjection(view: View): string | undefined {
-  const older = fullView(view).members.filter((member) => member.state !== "left" && !isCurrent(member));
+  const older = outdatedMembers(fullView(view).members);
   return older.length === 0
     ? undefined
-    : `restricted nodes need version ${RELEASE} on every member; ${remedyFor(older)}`;
+    : `restricted nodes need version ${PREVIOUS_RELEASE} or later on every member; ${remedyFor(older)}`;
 }
 
 /** The member list, as far as enrollment needs it. Its methods throw while the list may be out of date. */

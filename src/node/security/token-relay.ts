@@ -30,14 +30,12 @@ interface RelayMessage {
   readonly number: number;
   readonly redemption?: Pick<Redemption, "kind" | "secret">;
   readonly by?: Redeemer;
-  /** Without it, the previous release refuses to redeem a token for part of a source. */
-  readonly canLimit?: boolean;
-  /** The previous release lacks it, and would issue a certificate without the mask. */
+  /** A node of 0.6 lacks it, and would issue a certificate without the mask. */
   readonly canMask?: boolean;
   readonly outcome?: Outcome;
 }
 
-/** The previous release replies with the token's entry, which has `uses` but no `admits`. Its only kinds are nodes and users. */
+/** A node of 0.6 replies with the token's entry, which has `uses` but no `admits`. Its only kinds are nodes and users. */
 function grantOf(outcome: Grant | { readonly uses: number; readonly user?: UserGrant }): Grant {
   if (!("uses" in outcome) || "admits" in outcome) return outcome as Grant;
   return outcome.user === undefined ? { admits: "node" } : { admits: "user", user: outcome.user };
@@ -93,7 +91,7 @@ export class TokenRelay {
         cancelTimer();
         resolve(outcome);
       });
-      this.#channel?.send(to, { number, redemption, by, canLimit: true, canMask: true });
+      this.#channel?.send(to, { number, redemption, by, canMask: true });
     }).finally(() => this.#pending.delete(number));
   }
 

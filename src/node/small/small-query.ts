@@ -180,7 +180,7 @@ export class SmallQuery {
     const { id: jobId, clientKey } = this.#terms;
     const round = new ListingRound((asked, replied) => this.#ask(asked, replied), guess);
     const [view, earlier] = [driver.view(), this.#earlier];
-    const job = { jobId, clientKey, request, view, nowMs: this.#nowMs, relayFor: driver.relayFor };
+    const job = { jobId, clientKey, request, view, nowMs: this.#nowMs };
     const onPlanned = this.#then((planned: Manifest | PlanRefusal) => {
       if ("code" in planned) {
         // A job waits for holders that are about to return.

@@ -1,9 +1,9 @@
-/** The previous release cannot mask, so it must refuse. `LOGMR_PREVIOUS_RELEASE` names a built checkout of it. */
+/** Masks hold during an upgrade and a rollback. `LOGMR_PREVIOUS_RELEASE` names a built checkout of the previous release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { withMasks } from "../../../src/job/masks.js";
+import { buildOutdatedRelease } from "../../support/next-release.js";
 import { Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { freeListeners, nodeFile } from "../../support/spawn-node.js";
@@ -25,21 +25,22 @@ const flagsOf = (name: string): string[] => [
   "--logs",
   `app=${at("logs")}`,
 ];
-const startOld = (flags: readonly string[]) => processes.command(process.execPath, [nodeFile(RELEASED), ...flags]);
+const startOld = (flags: readonly string[], checkout = RELEASED) =>
+  processes.command(process.execPath, [nodeFile(checkout), ...flags]);
 const token = async (...flags: readonly string[]): Promise<string> =>
   (await runClient(["cluster", "token", "--data-dir", at("a"), ...flags])).stdout.trim();
 
 /** Repeats a command until its output matches. No attempt may show an original value. */
-const shows = (pattern: RegExp, words: readonly string[], program?: string): Promise<boolean> =>
+const shows = (pattern: RegExp, words: readonly string[]): Promise<boolean> =>
   eventually(async () => {
-    const { stdout, stderr, code } = await runClient(words, { XDG_CONFIG_HOME: at("ada") }, program);
+    const { stdout, stderr, code } = await runClient(words, { XDG_CONFIG_HOME: at("ada") });
     const seen = `${stdout}${stderr}exit ${code}`;
     expect(seen).not.toMatch(ORIGINAL);
     return { seen, ...(pattern.test(seen) && { found: true }) };
   });
 
 test.skipIf(RELEASED === undefined)(
-  "A masked user is refused beside an older node, and after a rollback (skipped without LOGMR_PREVIOUS_RELEASE)",
+  "A user stays masked beside the previous release and after a rollback, and is refused beside an outdated node (skipped without LOGMR_PREVIOUS_RELEASE)",
   async () => {
     mkdirSync(at("logs"));
     writeFileSync(at("logs/app.log"), twinLog(0, 9));
@@ -50,23 +51,24 @@ test.skipIf(RELEASED === undefined)(
     await shows(/\*{16}/, [...search, "--node", current.grpc]);
     await shows(/created/, ["alerts", "apply", at("rules.yaml"), "--data-dir", at("a")]);
 
-    const old = await startOld([...flagsOf("b"), "--join", current.listen, "--token", await token()]);
-    await shows(/an older node cannot mask/, [...search, "--node", current.grpc]);
-    await shows(/too old to mask/, ["login", old.listen, "--token", await token("--user", "bob", "--mask", "all")]);
-    await shows(/cannot mask logs/, [...search, "--mask", "all", "--data-dir", at("b")]);
-    await shows(/roles.*exit [^0]/s, ["cluster", "token", "--user", "bob", "--mask", "all", "--data-dir", at("b")]);
-    const format = withMasks("$remote_addr", { requested: "key:a" }) ?? "";
-    await shows(
-      /names no field/,
-      ["search", "login", at("logs"), "--format", format],
-      join(RELEASED ?? "", "dist/bin/logmr.js"),
+    const joining = ["--join", current.listen];
+    const outdated = await startOld(
+      [...flagsOf("b"), ...joining, "--token", await token()],
+      buildOutdatedRelease(RELEASED ?? "", at("outdated")),
     );
+    await shows(/an older node cannot mask/, [...search, "--node", current.grpc]);
+    outdated.process.kill();
+    await outdated.ended;
+
+    const old = await startOld([...flagsOf("b"), ...joining]);
+    await shows(/mask secrets/, ["login", old.listen, "--token", await token("--user", "bob", "--mask", "all")]);
+    for (const { grpc } of [current, old]) await shows(/\*{16}.*exit 0/s, [...search, "--node", grpc]);
 
     current.process.kill();
     await current.ended;
-    const rolledBack = await startOld(flagsOf("a"));
-    await shows(/certificate.*exit [^0]/s, [...search, "--node", rolledBack.grpc]);
-    await shows(/a masked rule was revoked/, ["alerts", "list", "--data-dir", at("a")]);
+    const rolledBack = await startOld([...flagsOf("a"), "--join", old.listen]);
+    await shows(/\*{16}.*exit 0/s, [...search, "--node", rolledBack.grpc]);
+    await shows(/^(?!.*revoked).*leaks.*exit 0/s, ["alerts", "list", "--data-dir", at("a")]);
   },
   300_000,
 );

@@ -101,30 +101,30 @@ describe.skipIf(RELEASED === undefined)(
 
     test("the new node reads the fields inside text as the old one does", async () => {
       const { stdout } = await query("SELECT SRC, count(*) AS n FROM 't:quoted' GROUP BY 1", current);
-      expect(stdout).toBe('{"SRC":"quoted","n":2}\n');
+      expect(stdout).toBe('{"SRC":"own","n":2}\n');
     });
 
     test("the new node advertises every revision of the old one", async () => {
       const members = await withNode(current.grpc, (client) => client.members());
       const [own, previous] = ["new", "old"].map((node) => members.find(({ name }) => name === node)?.revisions);
-      expect(previous).toHaveProperty(["release:0.6"], 1);
-      expect(own).toMatchObject({ ...previous, "release:0.7": 1 });
+      expect(previous).toHaveProperty(["release:0.7"], 1);
+      expect(own).toMatchObject({ ...previous, "release:0.8": 1 });
     });
 
-    test("a query, a search and a rule with computed fields are refused, with the remedy", async () => {
+    test("a query, a search and a rule can have computed fields", async () => {
       const [formats, rules] = ["own.yaml", "rules.yaml"].map((name) => join(processes.directory, name));
       writeFileSync(formats, "own: { format: auto, fields: { _user: { sql: day } } }");
       writeFileSync(rules, "rules: [{ name: a, search: '_user:1', sources: [s], above: 0 }]");
       const commands = [
-        ["query", "SELECT count(_user)", "s:"],
-        ["search", "-c", "_user:2", "s:"],
-        ["alerts", "apply", rules],
-      ];
+        [/^\{"n":6\}\n$/, "query", "SELECT count(_user) AS n", "s:"],
+        [/^1\n$/, "search", "-c", "_user:2", "s:"],
+        [/created|unchanged/, "alerts", "apply", rules],
+      ] as const;
       for (const { grpc } of [current, old]) {
-        for (const words of commands) {
-          const { code, stderr } = await runClient([...words, "--formats", formats, "--node", grpc]);
-          expect(code, stderr).not.toBe(0);
-          expect(stderr).toMatch(/upgrade|Run the same version/);
+        for (const [answer, ...words] of commands) {
+          const { code, stdout, stderr } = await runClient([...words, "--formats", formats, "--node", grpc]);
+          expect(code, stderr).toBe(0);
+          expect(stdout).toMatch(answer);
         }
       }
     });

@@ -1,7 +1,6 @@
 /** Logs of common programs whose values once were missing or wrong. */
 
 import { describe, expect, test } from "vitest";
-import { previousFormatString } from "../../../src/engine/front/formats.js";
 import { query } from "./query-lines.js";
 
 const TIMES = "SELECT strftime(_time, '%H:%M:%S.%f')";
@@ -47,10 +46,6 @@ describe("ModSecurity 2", () => {
     const { rows, notes } = await query(lines, TIMES);
     expect(rows.slice(3000)).toEqual(SPELLINGS.map(([, utc]) => utc));
     expect(notes).toMatch(NO_NOTE_ON_TIMES);
-  });
-
-  test("the previous release gets a layout that it can read", () => {
-    expect(previousFormatString('plain:{"time":"%d/%b/%Y:%H:%M:%S%o","reach":9}')).toContain("%S%z");
   });
 });
 

@@ -4,7 +4,7 @@ import { blockedPortsOf, type Member, type Obstacle, type View } from "../../../
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { BlockedPort, PortProblem } from "../../../src/cluster/reachability/blocked-port.js";
 import { Reachability, type ReachInput } from "../../../src/cluster/reachability/reachability.js";
-import { RELEASE_REVISION } from "../../../src/job/releases.js";
+import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { RandomStream } from "../../support/random-stream.js";
 
 const TICK_MS = 250;
@@ -22,6 +22,7 @@ const memberOf = (id: NodeId): Member => ({
   protocolVersion: 3,
   semanticsVersion: 1,
   state: "alive",
+  revisions: { [PREVIOUS_REVISION]: 1 },
 });
 
 /** Nodes whose checks and messages are instantaneous. */
@@ -141,8 +142,8 @@ test("A member that fails a call is checked at once, and a relay to it is found 
 });
 
 describe("A relay", () => {
-  const [target, older] = [memberOf(nodeId("target")), memberOf(nodeId("older"))];
-  const current = { ...memberOf(nodeId("current")), revisions: { [RELEASE_REVISION]: 1 } };
+  const [target, current] = [memberOf(nodeId("target")), memberOf(nodeId("current"))];
+  const older = { ...memberOf(nodeId("older")), revisions: {} };
   const problem = { port: "gRPC", address: target.grpc, why: "timeout" } as const;
   const relayed = (calls: Obstacle["calls"]) => [
     { kind: "obstacles", obstacles: new Map([[target.id, { problem, relay: current, calls }]]) },
@@ -178,7 +179,7 @@ describe("A relay", () => {
     expect(listed("blocked", { ...target, state: "suspect" })).toEqual([]);
   });
 
-  test("is found although a member of the previous release replies first", () => {
+  test("is found although an outdated member replies first", () => {
     const { fail, hear } = blockedNode();
     fail(false);
     expect(hear(older)).toEqual([]);

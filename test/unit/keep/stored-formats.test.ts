@@ -11,6 +11,7 @@ test.each([
     'or(["cmtrace"]):pid-level',
   ],
   ["0.6", { format: "plain", format06: 'plain:{"epochColumn":"| |"}' }, 'plain:{"epochColumn":"| |"}'],
+  ["0.7", { format: 'plain:{"time":"%T%z"}', format07: 'plain:{"time":"%T%o"}' }, 'plain:{"time":"%T%o"}'],
 ])("a footer of version %s with %j has its newest format string", (_, stored, format) => {
   const stream = loadFormat({ id: "a", format: { ...stored, timedFrom: 0 } });
   expect(stream).toEqual({ id: "a", format: { format, timedFrom: 0 } });

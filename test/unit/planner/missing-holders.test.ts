@@ -191,21 +191,6 @@ describe("a plan with a missing holder", () => {
     expect([missing, notes]).toEqual([undefined, ['"web" on two was skipped: absent for longer than --gone-after']]);
   });
 
-  test("names a member that can reach the holders that this node cannot", async () => {
-    const { plan, view } = clusterOf([
-      { name: "one", own: ["web"], files: { web: [file("a.log")] } },
-      { name: "two", own: ["web"], silent: true },
-      { name: "three" },
-    ]);
-    const three = view.members[2];
-    expect(await plan(COUNT, {}, { relayFor: (holder) => (holder === "two" ? three : undefined) })).toEqual({
-      code: "reached-elsewhere",
-      message: "this node cannot reach two (two:7401), but three can: use --node three:7401",
-      elsewhere: "three:7401",
-    });
-    expect(await plan(COUNT, {}, { relayFor: () => undefined })).toMatchObject({ code: "holders-missing" });
-  });
-
   test("is refused if nothing is readable, even if an incomplete result is allowed", async () => {
     const outcome = await clusterOf(dead().slice(1)).plan(COUNT, { allowIncomplete: true });
     expect(outcome).toEqual({

@@ -15,6 +15,7 @@ export const OLDER_RELEASES = {
     "job/gaps.ts",
     "job/legacy-messages.ts",
     "job/manifest-entry.ts",
+    "job/masks.ts",
     "job/query-error-details.ts",
     "job/status.ts",
     "job/stored-notes.ts",
@@ -33,4 +34,6 @@ export const OLDER_RELEASES = {
   ],
   /** The clients, flags and settings of every release keep working. */
   "old client": ["cli/options/piped-input.ts", "client/sso/code-flow.ts", "credentials/messages.ts"],
+  /** An outdated member still takes part in membership and sign-in, where it must get no secret and cause no wrong diagnosis. */
+  "outdated member": ["client/doctor/network-problems.ts", "credentials/tokens.ts", "node/security/token-relay.ts"],
 };

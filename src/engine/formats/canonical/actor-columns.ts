@@ -2,7 +2,6 @@
 
 import { lazy } from "../../../base/lazy.js";
 import { CLIENT_KEYS, QUOTED_USER, USER_KEYS, USER_PATTERNS, VAGUE_CLIENT_KEYS } from "../model/actor-words.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { normalizedName, RECORD_TEXT, type Source } from "../model/pick.js";
 import { isXml } from "./embedded-columns.js";
@@ -75,11 +74,7 @@ function derivationsOf(
   };
   const pick = (sources: readonly Source[], as: "text" | "message" = "text"): string =>
     add((field) => ({ kind: "pick", as, sources, field }));
-  const search = (from: string): string =>
-    add((field) => {
-      const step = { kind, from, field } as const;
-      return kind === "user" ? step : corrected<Derivation>({ ...step, readsPairs: true as const }, [step]);
-    });
+  const search = (from: string): string => add((field) => ({ kind, from, field }));
   const firstAddress = (from: string): string => add((field) => ({ kind: "address", from, field }));
   const checked = (from: string): string => (kind === "client" ? search(firstAddress(from)) : from);
   const texts = format.fields.filter(({ type }) => type === "string").map(({ name }) => name);
@@ -112,7 +107,7 @@ function derivationsOf(
         .map(checked),
     );
   }
-  const keyCount = found.length;
+  if (keys !== undefined) found.push(checked(pick(listOf(OCSF_KEYS[kind]).map((key) => ({ key })))));
   const hasText = message.length > 0 || isText || keys?.isAudit === true;
   const text = !hasText ? undefined : message.length === 0 ? whole : pick(message, isText ? "text" : "message");
   if (text !== undefined) {
@@ -124,23 +119,9 @@ function derivationsOf(
   const hasHeader =
     isText && message.length > 0 && syntax !== "xml" && !texts.includes("host") && !texts.includes("thread");
   if (hasHeader) found.push(search(whole));
-  const released = steps.length;
-  const added = keys === undefined ? [] : [checked(pick(listOf(OCSF_KEYS[kind]).map((key) => ({ key }))))];
   if (kind === "user" && text !== undefined)
-    added.push(add((field) => ({ kind: "match", from: text, pattern: QUOTED_USER, field })));
+    found.push(add((field) => ({ kind: "match", from: text, pattern: QUOTED_USER, field })));
   if (kind === "client" && isText && format.startShapes?.some((shape) => shape.startsWith("--")) === true)
-    added.push(checked(add((field) => ({ kind: "match", from: whole, pattern: TRANSACTION_CLIENT, field }))));
-  const addedSources = added.map((field) => corrected<Source>({ field }));
-  // A key takes precedence over the message.
-  const sources: readonly Source[] = found.map((field) => ({ field }));
-  const ofKeys = addedSources.splice(0, Number(keys !== undefined));
-  return [
-    ...steps.map((step, index) => (index < released ? step : corrected(step))),
-    {
-      kind: "pick",
-      as: "text",
-      sources: [...sources.toSpliced(keyCount, 0, ...ofKeys), ...addedSources],
-      field: `_${kind}`,
-    },
-  ];
+    found.push(checked(add((field) => ({ kind: "match", from: whole, pattern: TRANSACTION_CLIENT, field }))));
+  return [...steps, { kind: "pick", as: "text", sources: found.map((field) => ({ field })), field: `_${kind}` }];
 }

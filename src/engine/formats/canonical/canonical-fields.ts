@@ -6,7 +6,6 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
-import { corrected } from "../model/corrected-steps.js";
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
 import type { MessageDerivation } from "../model/message-derivations.js";
 import {
@@ -135,10 +134,8 @@ export function extendLike(format: Format, sampled: Format): Format {
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));
     if (request?.hasNamedUnit === true && !taken.has("request_time")) {
-      fields.push(corrected<FieldSpec>({ ...fieldNamed("request_time"), isHidden: true }));
-      derivations.push(
-        corrected<Derivation>({ kind: "copy", from: requestValue("request_time"), field: "request_time" }),
-      );
+      fields.push({ ...fieldNamed("request_time"), isHidden: true });
+      derivations.push({ kind: "copy", from: requestValue("request_time"), field: "request_time" });
     }
     const level = resolveField(sampled.fields, "level") === undefined ? levelAlias(sources, keys) : undefined;
     if (level !== undefined) add(fieldNamed("level"), level);

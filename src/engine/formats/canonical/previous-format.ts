@@ -15,7 +15,7 @@ const known = new WeakMap<Format, Format>();
 export function previousFormat(format: Format): Format {
   return getOrCreate(known, format, () => {
     const current = withCanonicalFields(format);
-    const { required, optional, derivations, fields, elements, joins, others } = current;
+    const { required, optional, derivations, fields, others } = current;
     return {
       ...current,
       isPrevious: true,
@@ -23,14 +23,11 @@ export function previousFormat(format: Format): Format {
       optional: previousSteps<FieldOperation>(optional),
       derivations: previousSteps<Derivation>(derivations).map(previousDerivation),
       fields: previousSteps<FieldSpec>(fields),
-      ...(joins?.takesBareLines && { joins: { ...joins, takesBareLines: false } }),
-      ...(elements && { elements: { ...elements, isPrevious: true } }),
       ...(others && { others: { ...others, formats: others.formats.map(previousFormat) } }),
     };
   });
 }
 
 function previousDerivation(step: Derivation): Derivation {
-  if (step.kind === "embedded") return { ...step, isPrevious: true };
   return step.kind === "pick" ? { ...step, sources: previousSteps<Source>(step.sources) } : step;
 }

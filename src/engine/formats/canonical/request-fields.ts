@@ -13,7 +13,7 @@ export interface RequestFields {
   readonly derivations: readonly Derivation[];
   /** The standard fields for which the sample has keys. */
   readonly names: readonly string[];
-  /** Set if `request_time` comes from a key that names its unit. The previous release lacks the field then. */
+  /** Set if `request_time` comes from a key that names its unit. */
   readonly hasNamedUnit: boolean;
 }
 

@@ -12,7 +12,7 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
-import { corrected, previousSteps } from "../model/corrected-steps.js";
+import { previousSteps } from "../model/corrected-steps.js";
 import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import {
@@ -132,7 +132,7 @@ const eventSources = (role: Role, sampled: SampledKeys): readonly KeySource[] =>
     .flatMap((profile) => sourcesOfProfile(profile, role))
     .map((source) => ({ ...source, lacksAlias: true }));
 
-const OCSF_LEVEL = corrected<Source>({ key: "severity_id", when: ["class_uid"], scale: "ocsf" });
+const OCSF_LEVEL: Source = { key: "severity_id", when: ["class_uid"], scale: "ocsf" };
 
 const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 

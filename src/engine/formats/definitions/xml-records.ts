@@ -10,7 +10,6 @@ import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -141,8 +140,7 @@ export function xmlFormat(list: string): Format {
     field: "indentation",
   });
   // An element with another name is a record only if it has one of the canonical fields.
-  const anyTag = (isPrevious: boolean): string =>
-    String.raw`(?:${element}[\s>/]|[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details], isPrevious)}))`;
+  const anyTag = String.raw`(?:${element}[\s>/]|[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details])}))`;
   const startShapes = INDENTS.flatMap((indent) => [" ", ">"].map((end) => literal(`${indent}<${element}${end}`)));
   return {
     name: `xml:${list}`,
@@ -154,7 +152,7 @@ export function xmlFormat(list: string): Format {
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      isPerLine ? opening("[A-Za-z_]") : corrected(opening(anyTag(false)), [opening(anyTag(true))]),
+      opening(isPerLine ? "[A-Za-z_]" : anyTag),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
     derivations: derivationsOf(time, level, message),
@@ -187,7 +185,7 @@ function derivationsOf(time: string, level: string, message: string): readonly D
     ...othersOf(role, own).map((name) => ({ field: `${name} of the element` })),
   ];
   const isLog4j = LOG4J_TIMES.includes(time);
-  const instant = isLog4j ? [corrected<FieldSource>({ field: INSTANT })] : [];
+  const instant = isLog4j ? [{ field: INSTANT }] : [];
   return [
     ...firstOf("time", time),
     ...(isLog4j

@@ -106,9 +106,9 @@ function roleOfPosition(line: string, start: number, end: number): number {
 
 /**
  * Returns the first address after a word such as `client`, or else after one such as `from`, or else the only address that may be
- * a client's. An IPv4-mapped address becomes IPv4. Without `readsPairs`, the result is that of the previous release.
+ * a client's. An IPv4-mapped address becomes IPv4.
  */
-export function findClient(message: string, readsPairs = true): string | null {
+export function findClient(message: string): string | null {
   const [line = ""] = message.split("\n", 1);
   const unintroduced = new Set<string>();
   let hasSuffix = false;
@@ -118,9 +118,9 @@ export function findClient(message: string, readsPairs = true): string | null {
     const address = addressAt(line, start);
     if (address === undefined) continue;
     const end = start + address.length;
-    const role = introductionOf(line, start) || (readsPairs && isLookedUp(line, start, end) ? WORD.target : 0);
+    const role = introductionOf(line, start) || (isLookedUp(line, start, end) ? WORD.target : 0);
     const implied = role === 0 ? roleOfPosition(line, start, end) : 0;
-    if (role === 0 && readsPairs && isFirstOfPair(line, start, end, count === 0)) source ??= address;
+    if (role === 0 && isFirstOfPair(line, start, end, count === 0)) source ??= address;
     [start, count] = [end, count + 1];
     if (role === WORD.client || implied === WORD.client) return address;
     if (implied === WORD.origin) source ??= address;

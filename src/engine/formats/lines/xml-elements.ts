@@ -30,7 +30,6 @@ const INDENTATION = /[ \t]*/y;
 const REST_OF_LINE = /[^<\n]*(?:\n|$)/y;
 const LINE_END = /[ \t\r]*\n/y;
 const AFTER_ELEMENT = /(?:<\/[\w:.-]+\s*|\/)>$/;
-const PREVIOUS_AFTER_ELEMENT = /(?:<\/[\w:.-]+|\/)>$/;
 /** A longer indentation or closing tag does not precede an anchor. */
 const MAX_LEAD_BYTES = 256;
 const MAX_TAG_BYTES = 32 * 1024;
@@ -38,10 +37,9 @@ const MAX_TAG_BYTES = 32 * 1024;
 const escaped = (name: string): string => name.replaceAll(".", String.raw`\.`);
 
 /** Returns a pattern for an attribute or an element with one of these names, also as in `<Data Name="time">`. */
-export function xmlFieldPattern(names: readonly string[], isPrevious = false): string {
-  const space = isPrevious ? "" : String.raw`\s*`;
+export function xmlFieldPattern(names: readonly string[]): string {
   const name = `(?:${names.map(escaped).join("|")})`;
-  return String.raw`(?:[<\s:]|name${space}=${space}["'])${name}(?:${space}=|["']?${space}>|\s+[\w:]+${space}=)`;
+  return String.raw`(?:[<\s:]|name\s*=\s*["'])${name}(?:\s*=|["']?\s*>|\s+[\w:]+\s*=)`;
 }
 
 /** Returns the offset after a sticky pattern that matches at `at`. */
@@ -60,7 +58,6 @@ export class XmlElements {
   readonly #time: RegExp;
   readonly #details: RegExp;
   readonly #listedTag: RegExp;
-  readonly #isPrevious: boolean;
   readonly #anyTag = /<[A-Za-z_]/g;
   readonly #sections = [
     new XmlSections("<![CDATA[", "]]>", ANCHOR_CONTEXT_BYTES),
@@ -72,11 +69,10 @@ export class XmlElements {
     bytesOf: (_, name) => 400 + name.length,
   });
 
-  constructor({ element, times, details, isPrevious }: ElementRule) {
+  constructor({ element, times, details }: ElementRule) {
     this.#element = element;
-    this.#time = new RegExp(xmlFieldPattern(times, isPrevious), "gi");
-    this.#details = new RegExp(xmlFieldPattern(details, isPrevious), "i");
-    this.#isPrevious = isPrevious === true;
+    this.#time = new RegExp(xmlFieldPattern(times), "gi");
+    this.#details = new RegExp(xmlFieldPattern(details), "i");
     this.#listedTag = element === undefined ? /^<[A-Za-z_]/gm : new RegExp(String.raw`<${escaped(element)}[\s>/]`, "g");
   }
 
@@ -92,14 +88,13 @@ export class XmlElements {
 
   #anchor(tags: RegExp, text: string, from: number, to: number): Anchor | undefined {
     const isListed = tags === this.#listedTag;
-    const afterElement = this.#isPrevious ? PREVIOUS_AFTER_ELEMENT : AFTER_ELEMENT;
     const searched = text.slice(0, to + MAX_LEAD_BYTES);
     tags.lastIndex = Math.max(0, from);
     for (let tag = tags.exec(searched)?.index; tag !== undefined && tag < to; tag = tags.exec(searched)?.index) {
       const lead = text.slice(Math.max(0, tag - MAX_LEAD_BYTES), tag);
       const lineStart = lead.lastIndexOf("\n") + 1;
       const indentation = lineStart > 0 && lead.slice(lineStart).trim() === "" ? lead.length - lineStart : undefined;
-      const isPlaced = (isListed ? indentation !== undefined : indentation === 0) || afterElement.test(lead.trimEnd());
+      const isPlaced = (isListed ? indentation !== undefined : indentation === 0) || AFTER_ELEMENT.test(lead.trimEnd());
       if (!isPlaced || this.#isInSection(text, tag)) continue;
       const name = nameAt(text, tag) ?? "";
       const near = text.slice(tag, tag + ANCHOR_CONTEXT_BYTES);
@@ -208,7 +203,7 @@ export class XmlElements {
     const own = first.slice(0, this.#ownLength(first, name));
     if (own.search(this.#time) <= 0) return false;
     // The child may have namesakes inside.
-    const opened = this.#isPrevious ? undefined : endOfMatch(ATTRIBUTES, first, name.length + 1);
+    const opened = endOfMatch(ATTRIBUTES, first, name.length + 1);
     const end = opened === undefined || first[opened - 2] === "/" ? undefined : this.#endOfElement(first, opened, name);
     const [child, rest] = [first.slice(0, end ?? own.length), first.slice(end ?? own.length)];
     return this.#details.test(child) && (rest.search(this.#time) >= 0 || !/<[A-Za-z_]/.test(rest));

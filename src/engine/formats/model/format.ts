@@ -178,8 +178,6 @@ export interface ElementRule {
   /** The names of the fields that may have the time, and of those that may have the level or the message. */
   readonly times: readonly string[];
   readonly details: readonly string[];
-  /** Set by canonical/previous-format.ts. White space in a tag can then hide a field. */
-  readonly isPrevious?: boolean;
 }
 
 /** Fields computed from other fields, for every row. */

@@ -10,20 +10,7 @@ interface Rewrite {
 }
 
 /** One entry for each syntax that this release has added. The next release empties the list. */
-const REWRITES: readonly Rewrite[] = [{ marker: /%S%o/, rewrite: withoutDoubledSign }];
-
-function withoutDoubledSign(base: BaseSpec): BaseSpec {
-  const previous = (layout: string): string => layout.replace("%o", "%z");
-  if (base.kind === "plain" && base.options.time !== undefined)
-    return { ...base, options: { ...base.options, time: previous(base.options.time) } };
-  if (base.kind !== "records" || base.records.roles === undefined) return base;
-  const { layout, otherLayout } = base.records.roles;
-  const layouts = {
-    ...(layout && { layout: previous(layout) }),
-    ...(otherLayout && { otherLayout: previous(otherLayout) }),
-  };
-  return { ...base, records: { ...base.records, roles: { ...base.records.roles, ...layouts } } };
-}
+const REWRITES: readonly Rewrite[] = [];
 
 /** Returns the nearest format string that the previous release understands, which is usually `format` itself. Never throws. */
 export const previousFormatString = (format: string): string =>

@@ -6,14 +6,13 @@
 import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB } from "./field-text";
 import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
 import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
-import { findName, isPrevious, lastKey, setFound, usePrevious } from "./field-text";
+import { findName, setFound } from "./field-text";
 import { keepLabeledValue, startsClause } from "./labeled-values";
-import { scanPreviousXml } from "./previous-xml-fields";
 import { endOfString } from "./record-values";
 import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
 import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
 import { scanXml } from "./xml-fields";
-import { decodeXml, IN_PREVIOUS_XML } from "./xml-text";
+import { decodeXml, IN_ATTRIBUTE } from "./xml-text";
 
 const MAX_DEPTH: u32 = 8;
 const MAX_LABELS: u32 = 64;
@@ -50,37 +49,25 @@ let bestDepth: u32 = 0;
  * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
  * Returns the size of the values that need `decodeFieldValues`.
  */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32, previous: u32): u32 {
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
   let encodedBytes: u32 = 0;
   readsClauses = syntax >= CLAUSES;
-  usePrevious(previous != 0);
   useName(load<u64>(name));
   hasSpaces = false;
-  for (let at = nameStart; at < nameEnd && readsClauses && !isPrevious; at++) hasSpaces = hasSpaces || load<u8>(at) == SPACE;
+  for (let at = nameStart; at < nameEnd && readsClauses; at++) hasSpaces = hasSpaces || load<u8>(at) == SPACE;
   for (let row: u32 = 0; row < rows; row++) {
     useText(load<u8>(live + row) != 0 && isNull(text, row) == 0 ? u64(i64At(text, row)) : 0);
     const first = findName(textStart);
-    if (first != 0 && (!isPrevious || hasPreviousName(first))) {
-      if (syntax >= XML) scanMarkup(first, syntax);
+    if (first != 0) {
+      if (syntax >= XML) scanXml(first, syntax == OWN_XML);
       if (foundKind == ABSENT) scanText();
-      if (foundKind == ABSENT && syntax == CLAUSES) scanMarkup(first, syntax);
+      if (foundKind == ABSENT && syntax == CLAUSES) scanXml(first, false);
     }
     store<u8>(kinds + row, u8(foundKind));
     setI64(tokens, row, i64(foundSpan));
-    if (foundKind >= IN_PREVIOUS_XML) encodedBytes += u32(spanLength(foundSpan));
+    if (foundKind >= IN_ATTRIBUTE) encodedBytes += u32(spanLength(foundSpan));
   }
   return encodedBytes;
-}
-
-function scanMarkup(first: usize, syntax: u32): void {
-  if (isPrevious) scanPreviousXml();
-  else scanXml(first, syntax == OWN_XML);
-}
-
-/** The previous release skips a text in which white space follows each occurrence of the name. */
-function hasPreviousName(first: usize): bool {
-  for (let at = first; at != 0; at = findName(at + 1)) if (byteAt(at + (nameEnd - lastKey)) > SPACE) return true;
-  return false;
 }
 
 /** Decodes the values of XML and CEF to `target`. In CEF, a backslash escapes an equals sign or another backslash. */
@@ -88,7 +75,7 @@ export function decodeFieldValues(tokens: Vector, kinds: usize, target: usize, r
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const kind = u32(load<u8>(kinds + row));
-    if (kind < IN_PREVIOUS_XML) continue;
+    if (kind < IN_ATTRIBUTE) continue;
     const start = top;
     useText(u64(i64At(tokens, row)));
     if (kind != IN_CEF) top = decodeXml(kind, top);
@@ -170,7 +157,7 @@ function keepBest(field: usize): void {
 
 /** Returns the number of brackets outside quotes that are open at an address. The addresses must ascend. */
 function depthAt(address: usize): u32 {
-  for (; depthCursor < address && !isPrevious; depthCursor++) {
+  for (; depthCursor < address; depthCursor++) {
     const byte = u32(load<u8>(depthCursor));
     if (byte == QUOTE && !isWordByte(byteAt(depthCursor - 1))) depthCursor = closingQuote(depthCursor);
     else if (isOpener(byte)) openBrackets++;

@@ -21,17 +21,10 @@ export let textEnd: usize = 0;
 export let nameStart: usize = 0;
 export let nameEnd: usize = 0;
 /** The part of the name after its last dot. */
-export let lastKey: usize = 0;
+let lastKey: usize = 0;
 /** The last value found in the text. */
 export let foundKind: u32 = ABSENT;
 export let foundSpan: u64 = 0;
-
-/** Whether the text is read as the previous release reads it. */
-export let isPrevious: bool = false;
-
-export function usePrevious(previous: bool): void {
-  isPrevious = previous;
-}
 
 /** Starts the search in another text. */
 @inline
@@ -75,7 +68,7 @@ export function findName(from: usize): usize {
 function mayBeKey(start: usize, end: usize): bool {
   const before = byteAt(start - 1);
   // The end of a longer name, such as `time` in `SystemTime`.
-  if ((before | 0x20) - 0x61 < 26 && !isPrevious) return false;
+  if ((before | 0x20) - 0x61 < 26) return false;
   const next = byteAt(end);
   if (next > SPACE) return next == EQUALS || next == COLON || next == QUOTE || next == APOSTROPHE || next == 0x3e;
   // XML allows white space after the name of an element or an attribute.

@@ -12,10 +12,10 @@ const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
 
 /** Writes the client of each live row, or NULL. `words` is the table of actor-words.ts. */
-export function findClients(text: Vector, live: usize, words: usize, readsPairs: u32, out: Vector, rows: u32): void {
+export function findClients(text: Vector, live: usize, words: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     useFirstLine(text, live, row, words);
-    const span = findClient(readsPairs != 0);
+    const span = findClient();
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
@@ -239,7 +239,7 @@ function hasOtherTopic(): bool {
 }
 
 /** Returns a span, or 0. */
-function findClient(readsPairs: bool): u64 {
+function findClient(): u64 {
   let isFirst = true;
   let source: u64 = 0;
   let origin: u64 = 0;
@@ -257,10 +257,10 @@ function findClient(readsPairs: bool): u64 {
     mark = end;
     const length = u32(end - start);
     let role = introductionOf(start);
-    if (role == 0 && readsPairs && isLookedUp(start, end)) role = TARGET;
+    if (role == 0 && isLookedUp(start, end)) role = TARGET;
     const mayImply = role == 0;
     if (role == CLIENT || (mayImply && followsHandle(start))) return spanOf(start, length);
-    if (mayImply && source == 0 && (isSource(end) || (readsPairs && isFirstOfPair(start, end, isFirst)))) source = spanOf(start, length);
+    if (mayImply && source == 0 && (isSource(end) || isFirstOfPair(start, end, isFirst))) source = spanOf(start, length);
     isFirst = false;
     if (role == ORIGIN && origin == 0) {
       origin = spanOf(start, length);

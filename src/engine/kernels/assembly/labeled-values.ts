@@ -2,7 +2,7 @@
 
 import { isDigit } from "./ascii";
 import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isPrevious, isSeparator, keep, startsPair, textStart, trimEnd } from "./field-text";
+import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
 import { isWordByte } from "./vector";
 
@@ -27,7 +27,7 @@ function isBetweenClauses(at: usize): bool {
 
 /** Whether a capital letter follows a duration or a size, and a space. */
 function followsQuantity(at: usize): bool {
-  if (isPrevious || !isUpperAt(at) || byteAt(at - 1) != SPACE) return false;
+  if (!isUpperAt(at) || byteAt(at - 1) != SPACE) return false;
   let unit = at - 2;
   const prefix = byteAt(unit - 1);
   if (byteAt(unit) == 0x73) unit -= usize(prefix == 0x6d || prefix == 0x75 || prefix == 0x6e); // s, ms, us and ns
@@ -73,7 +73,7 @@ function endsClause(at: usize): bool {
     return following <= SPACE && byteAt(at - 1) != DOT && !(isUpperAt(initial) && !isWordByte(byteAt(initial - 1)));
   }
   if (byte != SPACE) return byte == TAB;
-  const isAfterGap = !isPrevious && (byteAt(at - 1) == SPACE || followsLoneNumber(at));
+  const isAfterGap = byteAt(at - 1) == SPACE || followsLoneNumber(at);
   if ((isAfterGap || followsQuantity(at + 1)) && startsTitle(at + 1)) return true;
   const next = following == DASH && byteAt(at + 2) == SPACE ? at + 3 : at + 1 + usize(isOpener(following));
   return (isKeyStart(byteAt(next)) && startsPair(next)) || (isBetweenClauses(next) && startsLabel(next));

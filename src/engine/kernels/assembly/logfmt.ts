@@ -41,7 +41,7 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     let slot = findEntry(program, 0, key, keyLength).slot;
     if (slot == NONE) slot = slotOfSpelling(program, followKey(changetype<Spelling | null>(program.spellings), key, at));
     if (depth == 0) partStart = key;
-    const isInPart = depth != 0 || (program.readsParts != 0 && isOpener(load<u8>(key)));
+    const isInPart = depth != 0 || isOpener(load<u8>(key));
     if (isInPart) {
       stopRecording();
       if (isSetBefore(program, slot, row, partStart)) slot = NONE;

@@ -67,8 +67,6 @@ export class RecordProgram {
   spellings: usize;
   /** 1 if a logfmt value can be in single quotes. */
   readsSingleQuotes: u32;
-  /** 0 if a logfmt key in brackets replaces an earlier one, as in the previous release. */
-  readsParts: u32;
 }
 
 @inline

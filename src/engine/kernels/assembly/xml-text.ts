@@ -6,12 +6,11 @@ import { APOSTROPHE, byteAt, has, NEWLINE, QUOTE, SPACE, TAB, textEnd, textStart
 /** The kinds of a value until `decodeXml` has run. */
 export const IN_CONTENT: u32 = 0xfe;
 export const IN_ATTRIBUTE: u32 = 0xfd;
-export const IN_PREVIOUS_XML: u32 = 0xfc;
 
 export const LESS: u32 = 0x3c;
 export const GREATER: u32 = 0x3e;
 export const CDATA_BYTES: usize = 9;
-export const CDATA_END: u64 = 0x3e5d5d; // ]]>
+const CDATA_END: u64 = 0x3e5d5d; // ]]>
 const AMPERSAND: u32 = 0x26;
 const RETURN: u32 = 0x0d;
 
@@ -53,7 +52,7 @@ export function skipTag(tag: usize): usize {
 }
 
 /** Returns the code point of the entity whose name starts at `name`, or 0. */
-function pointOfEntity(name: usize, skipsZeros: bool): u32 {
+function pointOfEntity(name: usize): u32 {
   if (has(name, 0x3b746c, 3)) return LESS;
   if (has(name, 0x3b7467, 3)) return GREATER;
   if (has(name, 0x3b706d61, 4)) return AMPERSAND;
@@ -62,7 +61,7 @@ function pointOfEntity(name: usize, skipsZeros: bool): u32 {
   if (byteAt(name) != 0x23) return 0;
   const isHex = byteAt(name + 1) == 0x78;
   let digits = name + 1 + usize(isHex);
-  while (skipsZeros && byteAt(digits) == 0x30) digits++;
+  while (byteAt(digits) == 0x30) digits++;
   let point: u32 = 0;
   for (let at = digits; byteAt(at) != 0x3b; at++) {
     const byte = byteAt(at);
@@ -98,7 +97,7 @@ export function decodeXml(kind: u32, target: usize): usize {
   let end = target;
   for (let at = textStart; at < textEnd; ) {
     let byte = u32(load<u8>(at));
-    const point: u32 = byte == AMPERSAND ? pointOfEntity(at + 1, kind != IN_PREVIOUS_XML) : 0;
+    const point: u32 = byte == AMPERSAND ? pointOfEntity(at + 1) : 0;
     if (point != 0) {
       end = top = writePoint(point, top);
       at = findWord(at, 0x3b, 1) + 1;
@@ -106,7 +105,7 @@ export function decodeXml(kind: u32, target: usize): usize {
       const next = skipSection(at);
       if (startsCdata(at) && next > at + CDATA_BYTES + 3) end = top = copyCdata(at + CDATA_BYTES, next - 3, top);
       at = next > at ? next : skipTag(at);
-    } else if (byte > SPACE || kind == IN_PREVIOUS_XML) {
+    } else if (byte > SPACE) {
       store<u8>(top++, byte);
       end = top;
       at++;

@@ -13,7 +13,7 @@ import { encodeFrame, FrameDecoder } from "../../../transport/libp2p/framing.js"
 export const TWIN_PROTOCOL = "/logmr/1/twin";
 
 const CALL_TIMEOUT_MS = 10_000;
-/** A node accepts connections before it can describe itself, and a node of 0.6 never can. */
+/** A node accepts connections before it can describe itself. */
 const ATTEMPTS = 5;
 const RETRY_MS = 2_000;
 

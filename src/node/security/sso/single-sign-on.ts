@@ -31,8 +31,6 @@ interface SsoState {
 
 interface SsoMessage {
   readonly state?: SsoState;
-  /** Accompanies the state. Without it, the previous release sends no start stamps. */
-  readonly readsStamps?: true;
   /** The nonce of an ID token that was just used. */
   readonly used?: string;
 }
@@ -76,8 +74,7 @@ export class SingleSignOn {
   /** Starts replicating over `network`, and returns the network for all other users. */
   attach(network: PeerNetwork): PeerNetwork {
     this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.sso, {
-      onConnected: (peer) =>
-        this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state, readsStamps: true }),
+      onConnected: (peer) => this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state }),
       onMessage: (_from, { state, used }) => {
         if (typeof used === "string") this.#markUsed(used);
         if (typeof state !== "object" || state === null) return;
@@ -164,7 +161,7 @@ export class SingleSignOn {
     if (!this.#isCurrent(state) || (lead <= 0 && this.#isCurrent(known))) return;
     this.#state = state;
     this.#idTokens = undefined;
-    this.#broadcast({ state, readsStamps: true });
+    this.#broadcast({ state });
     replaceFile(this.#trust.ssoPath, `${JSON.stringify(state)}\n`, 0o600);
   }
 

@@ -23,7 +23,6 @@ const CODES = {
   "no-files": status.NOT_FOUND,
   "holders-missing": status.FAILED_PRECONDITION,
   "key-conflict": status.ALREADY_EXISTS,
-  "reached-elsewhere": status.UNAVAILABLE,
   "not-joined": status.UNAVAILABLE,
   leaving: status.UNAVAILABLE,
   full: status.RESOURCE_EXHAUSTED,
@@ -50,7 +49,6 @@ export function submitRefusal(refused: SubmitRefusal): Refusal {
   const reason = refused.code.toUpperCase().replaceAll("-", "_");
   if (refused.code !== "too-few-copies") {
     const metadata = {
-      ...("elsewhere" in refused && refused.elsewhere !== undefined && { elsewhere: refused.elsewhere }),
       ...("queryError" in refused && queryErrorToMetadata(refused.queryError)),
     };
     return refusal(CODES[refused.code], refused.message, { reason, metadata });
