@@ -44,7 +44,7 @@ async function metricsTable(): Promise<readonly string[]> {
       scannedBytes: () => 0,
     },
     undefined,
-    { states: () => [{ name: "", state: "ok", value: 0, isSilenced: false, undelivered: 0, failing: 0 }] },
+    { states: () => [{ name: "", state: "ok", value: 0, delayMs: 0, isSilenced: false, undelivered: 0, failing: 0 }] },
   );
   const text = await metrics.text();
   const rows = [...text.matchAll(/^# HELP (logmr_\w+) (.*)\n# TYPE \w+ (\w+)$/gm)].map(([, name = "", help, type]) => {

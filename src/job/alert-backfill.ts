@@ -3,6 +3,7 @@
  * replayed as in a backtest. The result is then reconciled with what receivers were sent in the meantime.
  */
 
+import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
 import { isoTime } from "../base/iso-time.js";
 import {
@@ -23,6 +24,8 @@ import {
 interface Episode {
   /** The alert as it fired. */
   readonly fired: Alert;
+  /** See {@link Observation.omitted}. */
+  readonly omitted?: string | undefined;
   readonly resolution?: AlertEvent;
 }
 
@@ -52,7 +55,7 @@ export function backfillRule(rule: Timing, live: RuleStatus | undefined, backfil
   }
   const alerts = new Map(status.alerts.map((alert) => [alert.id, alert]));
   for (const episode of episodes) {
-    const { fired, resolution } = episode;
+    const { fired, omitted, resolution } = episode;
     const sent = sentAs.get(episode);
     // An outage and the burst that was notified during it share an ID, which an earlier burst derives too.
     const id = notified.some((alert) => alert.id === fired.id) ? digestOf(fired.id).slice(0, 20) : fired.id;
@@ -62,7 +65,8 @@ export function backfillRule(rule: Timing, live: RuleStatus | undefined, backfil
     const isDue = sent?.firingMs === undefined || (resolution === undefined && (isReportedUnknown(sent) || isFollowed));
     const alert = !isDue ? known : sent?.firingMs === undefined ? firedAt(known, tickMs) : repeated(known, tickMs);
     const current = resolution === undefined ? alerts.get(fired.id) : undefined;
-    if (sent?.firingMs === undefined) events.push({ state: "firing", tickMs: fired.firingMs ?? tickMs, alert });
+    if (sent?.firingMs === undefined)
+      events.push({ state: "firing", tickMs: fired.firingMs ?? tickMs, alert, ...definedOnly({ omitted }) });
     else if (isDue) events.push({ state: "firing", tickMs, alert: { ...alert, ...current, ...identityOf(alert) } });
     if (resolution !== undefined) {
       const ended = { ...resolution.alert, ...identityOf(alert) };
@@ -104,8 +108,8 @@ function replay(
   const advance = (previous: RuleStatus | undefined, observation: Observation): RuleStatus => {
     const { status, events } = advanceRule(rule, previous, observation);
     for (const event of events) {
-      const fired = episodes.get(event.alert.id)?.fired ?? event.alert;
-      episodes.set(fired.id, { fired, ...(event.state === "resolved" && { resolution: event }) });
+      const episode = episodes.get(event.alert.id) ?? { fired: event.alert, omitted: event.omitted };
+      episodes.set(event.alert.id, { ...episode, ...(event.state === "resolved" && { resolution: event }) });
     }
     return status;
   };

@@ -18,7 +18,9 @@ export interface Observation {
   readonly breaches: readonly Breach[];
   /** Why the observation is incomplete, such as `no logs from web-3`. */
   readonly unknown?: string;
-  /** The same for logs that `allow-missing` covers. It does not affect the state. */
+  /** Set if it is incomplete because a machine was slow. */
+  readonly isLate?: true;
+  /** The same as `unknown` for logs that `allow-missing` covers. It does not affect the state. */
   readonly omitted?: string;
   /** A warning that does not affect the state. */
   readonly note?: string;
@@ -88,6 +90,8 @@ export const MAX_ALERTS_PER_RULE = 100;
 export interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs" | "keepFiringMs"> {
   /** Distinguishes a rule from a deleted one of the same name, which may have used the same tick for an ID. */
   readonly epoch?: number;
+  /** False if the observation is incomplete only because earlier ticks await their backfill. */
+  readonly notifiesUnknown?: boolean;
 }
 
 /** Identifies an alert within its rule, across episodes. */
@@ -127,7 +131,7 @@ const unknownAt = ({ resumedMs: _, ...alert }: Alert, tickMs: number): Alert => 
  * do not extend it, or it would never end where pods come and go.
  */
 export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observation: Observation): Transition {
-  const { tickMs, breaches, gapFromMs = Number.POSITIVE_INFINITY, ...rest } = observation;
+  const { tickMs, breaches, gapFromMs = Number.POSITIVE_INFINITY, isLate: _, ...rest } = observation;
   const isUnknown = observation.unknown !== undefined;
   const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
   const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));
@@ -179,7 +183,7 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
   if (state === "unknown") {
     const own = { labels: {}, ...episode(OWN_KEY), value: observation.value };
     const isDue = !isReportedUnknown(own) && tickMs - sinceMs >= Math.max(rule.forMs, rule.everyMs);
-    alerts.set(OWN_KEY, isDue ? notify("unknown", unknownAt(own, tickMs)) : own);
+    alerts.set(OWN_KEY, isDue && rule.notifiesUnknown !== false ? notify("unknown", unknownAt(own, tickMs)) : own);
   }
   return { status: { ...rest, tickMs, state, sinceMs, alerts: [...alerts.values()] }, events };
 }

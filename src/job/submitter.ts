@@ -14,6 +14,13 @@ export const RULES_SUBMITTER = "alert rules";
 export const isEvaluation = (request: { readonly submitter?: Submitter | undefined }): boolean =>
   request.submitter?.name === RULES_SUBMITTER;
 
+/** The submitter of the queries for the details of notifications. They are admitted like the searches of one user. */
+export const EVIDENCE_SUBMITTER = "alert evidence";
+
+/** Whether a submitter's jobs are hidden from lists and logs, and retained apart from those of users. */
+export const isAlerting = (name: string | null | undefined): boolean =>
+  name === RULES_SUBMITTER || name === EVIDENCE_SUBMITTER;
+
 /** Names of sources, and parts of sources as `NAME:glob`; see `source-rights.ts`. */
 export type Sources = "all" | readonly string[];
 

@@ -7,7 +7,7 @@ import { type DiskSpace, freeShareOf, LOW_DISK_SHARE } from "../base/disk-space.
 import type { NodeId } from "../base/ids.js";
 import type { Member, MemberState, View } from "../cluster/member.js";
 import { isTerminal, type JobStatus } from "../job/status.js";
-import { RULES_SUBMITTER } from "../job/submitter.js";
+import { isAlerting } from "../job/submitter.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Log } from "../ports/log.js";
 import type { NodeService } from "./node-service.js";
@@ -56,7 +56,7 @@ export class Journal {
 
   /** Logs the completion of a job whose result this node computed, unless it belongs to an alert rule. */
   ended({ id, state, sql, submitted, ended, bytesTotal, missing, error, submitter }: JobStatus): void {
-    if (!isTerminal(state) || submitter === RULES_SUBMITTER) return;
+    if (!isTerminal(state) || isAlerting(submitter)) return;
     const elapsedMs = submitted === null || ended === null ? null : Date.parse(ended) - Date.parse(submitted);
     const level = state === "FAILED" || state === "INCOMPLETE" ? "warn" : "info";
     const redacted = redactQuery(sql, error ?? "");

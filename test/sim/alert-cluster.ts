@@ -4,13 +4,20 @@
  */
 
 import { nodeId } from "../../src/base/ids.js";
+import { Lifetime } from "../../src/base/lifetime.js";
+import type { Observed } from "../../src/cluster/alerts/rule-progress.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
 import type { AlertRule } from "../../src/job/alert-rule.js";
 import type { AlertEvent, Observation } from "../../src/job/alert-status.js";
-import { AlertDriver, type RuleWorker } from "../../src/node/alerts/alert-driver.js";
+import {
+  AlertDriver,
+  type EffectOf,
+  type EvaluationEvents,
+  type RuleWorker,
+} from "../../src/node/alerts/alert-driver.js";
 import { ClockSkew } from "../../src/node/clock-skew.js";
-import type { Clock } from "../../src/ports/clock.js";
+import type { Cancel, Clock } from "../../src/ports/clock.js";
 import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
@@ -30,6 +37,16 @@ export interface Incident {
   readonly untilMs: number;
   /** Undefined for a shared source. */
   readonly holder: SimulatedNode | undefined;
+}
+
+export const QUICK_QUERY_MS = [1, 300] as const;
+
+/** An evaluation that a node has started. Times are Unix milliseconds. */
+export interface Evaluated {
+  readonly node: SimulatedNode;
+  readonly task: EffectOf<"evaluate">;
+  readonly startedMs: number;
+  endedMs?: number;
 }
 
 export interface AlertSetup {
@@ -52,6 +69,13 @@ export class AlertCluster {
   /** The notifications that the receiver has rejected permanently. */
   readonly rejected: AlertEvent[] = [];
   receiver: "up" | "down" | "rejecting" = "up";
+  /** The shortest and the longest time that a query takes. */
+  queryMs: readonly [number, number] = QUICK_QUERY_MS;
+  /** Whether queries are late and backfills run out of time at random. */
+  isErratic = false;
+  /** The number of ticks for which a backfill has time otherwise. */
+  backfillTicks = Number.POSITIVE_INFINITY;
+  readonly evaluations: Evaluated[] = [];
   readonly #setup: AlertSetup;
   readonly #random: RandomStream;
   readonly #drivers = new Map<SimulatedNode, AlertDriver>();
@@ -142,24 +166,44 @@ export class AlertCluster {
     return observation;
   }
 
+  /** A late query sees only some of the logs. */
+  #evaluate(node: SimulatedNode, clock: Clock, task: EffectOf<"evaluate">, events: EvaluationEvents): Cancel {
+    const { rules, tickMs, missedMs } = task;
+    const evaluation: Evaluated = { node, task, startedMs: this.wallMs };
+    this.evaluations.push(evaluation);
+    const lifetime = new Lifetime();
+    lifetime.own(() => (evaluation.endedMs = this.wallMs));
+    const query = (done: () => void): void => lifetime.own(clock.setTimer(this.#random.between(...this.queryMs), done));
+    const end = lifetime.endWith((observed: readonly Observed[]) => events.onDone(observed, ["web"]));
+    query(() => {
+      const isLate = this.isErratic && this.#random.chance(0.25);
+      const late = { unknown: "a holder is late", isLate: true } as const;
+      const observations = rules.map((rule): Observation => {
+        if (!isLate) return this.#observe(node, rule, tickMs);
+        const seen = this.#random.chance(0.5) ? this.#observe(node, rule, tickMs) : { tickMs, value: 0, breaches: [] };
+        return { ...seen, ...late };
+      });
+      const wanted = observations.map(({ unknown }, index) => (unknown === undefined ? (missedMs[index] ?? []) : []));
+      const finish = (): void => {
+        const count = this.isErratic ? this.#random.integer(1, 6) : this.backfillTicks;
+        const earlierOf = (rule: AlertRule, index: number): readonly Observation[] =>
+          (wanted[index] ?? []).slice(0, count).map((ms) => this.#observe(node, rule, ms));
+        const earlier = rules.map(earlierOf);
+        end(observations.map((latest, index) => ({ latest, earlier: earlier[index] ?? [] })));
+      };
+      if (wanted.flat().length === 0) finish();
+      else {
+        events.onBackfilling({ observations, sources: ["web"] });
+        query(finish);
+      }
+    });
+    return lifetime.end;
+  }
+
   #workerOf(node: SimulatedNode, clock: Clock): RuleWorker {
     const after = (maxMs: number, run: () => void) => clock.setTimer(this.#random.between(1, maxMs), run);
     return {
-      evaluate: ({ rules, tickMs, backfillFromMs }, done) =>
-        after(300, () => {
-          const latest = rules.map((rule) => [rule, this.#observe(node, rule, tickMs)] as const);
-          after(300, () => {
-            const observed = latest.map(([rule, observation], index) => {
-              const fromMs = observation.unknown === undefined ? (backfillFromMs[index] ?? tickMs) : tickMs;
-              const ticks = Array.from(
-                { length: (tickMs - fromMs) / rule.everyMs },
-                (_, at) => fromMs + at * rule.everyMs,
-              );
-              return { latest: observation, earlier: ticks.map((ms) => this.#observe(node, rule, ms)) };
-            });
-            done(observed, ["web"]);
-          });
-        }),
+      evaluate: (task, events) => this.#evaluate(node, clock, task, events),
       notify: ({ applied, event }, onAttempt) => {
         const attempt = (): void => {
           if (this.receiver === "down") {

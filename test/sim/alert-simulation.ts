@@ -1,4 +1,4 @@
-/** Runs alert rules through restarts, freezes, partitions, wrong clocks and failing receivers, and checks the notifications. */
+/** Runs alert rules through restarts, freezes, partitions, wrong clocks, overload and failing receivers, and checks the notifications. */
 
 import { canonicalJson } from "../../src/base/canonical-json.js";
 import { keyOf } from "../../src/cluster/alerts/entries.js";
@@ -6,9 +6,9 @@ import { isPending } from "../../src/cluster/alerts/notifications.js";
 import { applyRules, deleteRule, type Editor } from "../../src/cluster/alerts/rule-changes.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import type { AlertRule } from "../../src/job/alert-rule.js";
-import { type AlertEvent, advanceRule, type RuleStatus } from "../../src/job/alert-status.js";
+import type { AlertEvent } from "../../src/job/alert-status.js";
 import { RandomStream } from "../support/random-stream.js";
-import { AlertCluster, START_MS } from "./alert-cluster.js";
+import { AlertCluster, type Evaluated, QUICK_QUERY_MS, START_MS } from "./alert-cluster.js";
 import { type Direction, NO_NUISANCE } from "./simulated-network.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
@@ -24,6 +24,7 @@ export const ALERT_FAULTS = [
   "restart",
   "late",
   "rejection",
+  "overload",
 ] as const;
 export type AlertFault = (typeof ALERT_FAULTS)[number];
 
@@ -32,8 +33,11 @@ export const EVERY_MS = 5_000;
 const FAULTS_FROM_MS = 15_000;
 const FAULTS_UNTIL_MS = 100_000;
 const MAX_FAULT_MS = 20_000;
-/** A late node misses more ticks than are replayed one by one. */
+/** A late node and an overload last this much longer. */
 const LATE_MS = 60_000;
+const SLOW_QUERY_MS = [1_000, 15_000] as const;
+/** Every tick waits for 2 s, by a clock that may be off. */
+const MAX_TICK_DELAY_MS = 3_000;
 /** A run ends between these times, as soon as everything has converged. */
 const MIN_END_MS = 140_000;
 const END_MS = 250_000;
@@ -44,8 +48,10 @@ export const ruleOf = (name: string, changes: Partial<AlertRule> = {}): AlertRul
   ...{ everyMs: EVERY_MS, windowMs: EVERY_MS, forMs: 0, notify: ["hook"], labels: {}, ...changes },
 });
 
-/** The first two share a scan. */
-const RULES = [ruleOf("a"), ruleOf("b", { forMs: EVERY_MS }), ruleOf("c", { sources: ["app:**"] })];
+/** Its condition often holds at every other tick, which is never long enough. */
+const FLAPPING = ruleOf("flapping", { forMs: 2 * EVERY_MS });
+/** All but `c` share a scan. */
+const RULES = [ruleOf("a"), ruleOf("b", { forMs: EVERY_MS }), ruleOf("c", { sources: ["app:**"] }), FLAPPING];
 const DOOMED = "doomed";
 
 /** Applies rules with the receiver `hook`, at a time by the node's own clock. */
@@ -69,6 +75,8 @@ export interface AlertOutcome {
 interface Episode {
   readonly rule: string;
   readonly fromMs: number;
+  /** The tick at which `for` has passed. */
+  readonly firesMs: number;
   readonly untilMs: number;
 }
 
@@ -81,6 +89,7 @@ class AlertSimulation {
   readonly #skewsMs: readonly number[];
   readonly #cluster: AlertCluster;
   readonly #violations = new Set<string>();
+  readonly #isPrivate: boolean;
   #isDeleted = false;
   /** The number of faults in progress. */
   #active = 0;
@@ -95,6 +104,7 @@ class AlertSimulation {
       Math.round(random.between(-1, 1) * (index === wrong ? random.pick([8_000, 120_000, DAY_MS]) : 500));
     this.#skewsMs = Array.from({ length: count }, (_, index) => skewOf(index));
     const isPrivate = random.chance(0.5);
+    this.#isPrivate = isPrivate;
     this.#cluster = new AlertCluster(seed, {
       skewsMs: this.#skewsMs,
       hasOlderNode: this.#has("older"),
@@ -113,6 +123,8 @@ class AlertSimulation {
         this.#cluster.incidents.push({ rule: name, fromMs: START_MS + fromMs, untilMs: START_MS + untilMs, holder });
       }
     }
+    for (let fromMs = START_MS + 16_000; fromMs < START_MS + FAULTS_UNTIL_MS; fromMs += 2 * EVERY_MS)
+      this.#cluster.incidents.push({ rule: FLAPPING.name, fromMs, untilMs: fromMs + 1, holder: undefined });
   }
 
   run(): AlertOutcome {
@@ -130,6 +142,8 @@ class AlertSimulation {
     }
     const episodes = RULES.flatMap((rule) => this.#backtest(rule));
     const fired = episodes.filter((episode) => this.#checkEpisode(episode)).length;
+    this.#checkTransitions(episodes);
+    this.#checkEvaluations();
     return {
       violations: [...this.#violations, ...this.#unsettled()],
       faults: this.#faults,
@@ -144,9 +158,10 @@ class AlertSimulation {
 
   #schedule(fault: AlertFault): void {
     const { time } = this.#cluster;
-    const isSingle = fault === "blackout" || fault === "late";
+    const isLong = fault === "late" || fault === "overload";
+    const isSingle = fault === "blackout" || isLong;
     for (let count = isSingle ? 1 : this.#random.integer(1, 4); count > 0; count -= 1) {
-      const durationMs = this.#random.between(500, MAX_FAULT_MS) + (fault === "late" ? LATE_MS : 0);
+      const durationMs = this.#random.between(500, MAX_FAULT_MS) + (isLong ? LATE_MS : 0);
       time.schedule(this.#random.between(FAULTS_FROM_MS, FAULTS_UNTIL_MS), () => {
         const end = this.#begin(fault);
         this.#active += 1;
@@ -201,6 +216,13 @@ class AlertSimulation {
       case "rejection":
         cluster.receiver = fault === "receiver" ? "down" : "rejecting";
         return () => (cluster.receiver = "up");
+      case "overload":
+        cluster.queryMs = SLOW_QUERY_MS;
+        cluster.isErratic = true;
+        return () => {
+          cluster.queryMs = QUICK_QUERY_MS;
+          cluster.isErratic = false;
+        };
       default:
         return () => undefined;
     }
@@ -272,18 +294,46 @@ class AlertSimulation {
     }
   }
 
+  /** Uses none of the code under test. */
   #backtest(rule: AlertRule): readonly Episode[] {
     const episodes: Episode[] = [];
-    let status: RuleStatus | undefined;
+    let fromMs: number | undefined;
     for (let tickMs = START_MS; tickMs <= START_MS + END_MS; tickMs += EVERY_MS) {
-      const value = this.#cluster.incidentsAt(rule, tickMs).length;
-      const step = advanceRule(rule, status, { tickMs, value, breaches: value > 0 ? [{ labels: {}, value }] : [] });
-      status = step.status;
-      for (const { state, alert } of step.events) {
-        if (state === "resolved") episodes.push({ rule: rule.name, fromMs: alert.startMs, untilMs: tickMs });
+      if (this.#cluster.incidentsAt(rule, tickMs).length > 0) fromMs ??= tickMs;
+      else if (fromMs !== undefined) {
+        const firesMs = fromMs + rule.forMs;
+        if (firesMs < tickMs) episodes.push({ rule: rule.name, fromMs, firesMs, untilMs: tickMs });
+        fromMs = undefined;
       }
     }
     return episodes;
+  }
+
+  /** While no logs are missing, an alert fires only within an episode, and resolves only after it. */
+  #checkTransitions(episodes: readonly Episode[]): void {
+    const { received } = this.#cluster;
+    if (!this.#agree || this.#isPrivate) return;
+    for (const { rule, state, tickMs, alert } of received.filter((event) => event.rule !== DOOMED)) {
+      if (state !== "firing") continue;
+      const episode = episodes.find((each) => each.rule === rule && each.firesMs <= tickMs && tickMs < each.untilMs);
+      const end = received.find((event) => event.alert.id === alert.id && event.state === "resolved");
+      if (episode === undefined) this.#violations.add(`${rule} fired falsely at ${tickMs - START_MS}`);
+      else if (end !== undefined && end.tickMs < episode.untilMs)
+        this.#violations.add(`${rule} resolved early at ${end.tickMs - START_MS}`);
+    }
+  }
+
+  /** An evaluation has the newest tick, and its group's previous one on that node has ended, unless the node crashed. */
+  #checkEvaluations(): void {
+    const previous = new Map<string, Evaluated>();
+    for (const evaluation of this.#cluster.evaluations) {
+      const { node, task, startedMs } = evaluation;
+      const key = `${node.id} ${task.group}`;
+      if ((previous.get(key)?.endedMs ?? 0) > startedMs) this.#violations.add("the evaluations of a rule overlap");
+      previous.set(key, evaluation);
+      if (!this.#has("skew") && startedMs - task.tickMs > EVERY_MS + MAX_TICK_DELAY_MS)
+        this.#violations.add(`the tick at ${task.tickMs - START_MS} was not the newest`);
+    }
   }
 
   /** Every episode is notified as firing, or listed as rejected by the receiver. Returns whether it was notified. */

@@ -1,17 +1,20 @@
 /** Alert rules in the simulator. `npm run tool -- sim-alerts` runs more seeds. */
 
 import { expect, test } from "vitest";
+import { ruleProblems } from "../../src/client/doctor/rule-problems.js";
+import type { LiveRule } from "../../src/cluster/alerts/alert-table.js";
 import { deleteRule, type Planned, silenceRule } from "../../src/cluster/alerts/rule-changes.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
 import { listedRule, shownState } from "../../src/node/alerts/rule-listing.js";
-import { AlertCluster, type AlertSetup, START_MS } from "./alert-cluster.js";
+import { AlertCluster, type AlertSetup, QUICK_QUERY_MS, START_MS } from "./alert-cluster.js";
 import { ADMIN, apply, ruleOf, simulateAlerts } from "./alert-simulation.js";
 import { FaultFreeCluster } from "./fault-free-cluster.js";
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 test("No alert is missed, no rule is ok without its logs, and no deleted rule comes back", () => {
-  expect(seeds(10).flatMap((seed) => simulateAlerts(seed).violations)).toEqual([]);
+  // In seed 54, a backfill finds that an alert ended and began again while its rule was unknown.
+  expect([...seeds(10), 54].flatMap((seed) => simulateAlerts(seed).violations)).toEqual([]);
 });
 
 test("Without the backfill of ticks, the simulation finds a missed alert", () => {
@@ -72,6 +75,143 @@ test("A tick that lacked logs is evaluated again before the next tick", () => {
   expect(statesAt(160)).toEqual([]);
   cluster.start(second);
   expect(statesAt(180)).toEqual(["firing"]);
+});
+
+/** Returns the notifications with the seconds of their ticks. */
+const notifiedIn = ({ received }: AlertCluster): readonly string[] =>
+  received.map(({ state, tickMs }) => `${state} ${(tickMs - START_MS) / 1000}`);
+
+/** Makes the evaluation of the tick at 15 s end at 57 s, so that the ticks from 20 to 50 s are missed. */
+function stall({ cluster, statesAt }: ReturnType<typeof clusterWith>): void {
+  statesAt(16);
+  cluster.queryMs = [40_000, 40_000];
+  statesAt(18);
+  cluster.queryMs = QUICK_QUERY_MS;
+}
+
+test.each([
+  ["a burst is notified once", 0, [[26, 34]], ["firing 30", "resolved 40"]],
+  ["an alert that still fires keeps its first tick", 0, [[26, 64]], ["firing 30", "resolved 70"]],
+  ["an alert resolves at its own tick", 0, [[11, 24]], ["firing 15", "resolved 30"]],
+  ["`for` is reached", 10_000, [[11, 29]], ["firing 25", "resolved 35"]],
+  [
+    "`for` is not reached across a pause",
+    10_000,
+    [
+      [11, 12],
+      [51, 52],
+    ],
+    [],
+  ],
+] as const)("Within missed ticks, %s", (_, forMs, incidents, expected) => {
+  const setUp = clusterWith(incidents);
+  const { cluster, first, statesAt } = setUp;
+  apply(cluster, first, [ruleOf("a", { forMs })]);
+  stall(setUp);
+  statesAt(90);
+  expect(notifiedIn(cluster)).toEqual(expected);
+  const late = cluster.evaluations.filter(({ startedMs }) => startedMs > START_MS + 18_000);
+  expect(late.slice(0, 2).map(({ task }) => [task.tickMs - START_MS, task.missedMs.flat().length])).toEqual([
+    [55_000, 7],
+    [60_000, 0],
+  ]);
+});
+
+test("The newest tick fires while the backfill is still running", () => {
+  const setUp = clusterWith([
+    [21, 22],
+    [51, 120],
+  ]);
+  const { cluster, statesAt } = setUp;
+  stall(setUp);
+  statesAt(56);
+  cluster.queryMs = [10_000, 10_000];
+  statesAt(72);
+  expect(cluster.evaluations.at(-1)?.endedMs).toBeUndefined();
+  expect(notifiedIn(cluster)).toEqual(["firing 55"]);
+  expect(cluster.received[0]?.unknown).toBeUndefined();
+  cluster.queryMs = QUICK_QUERY_MS;
+  statesAt(140);
+  // Receivers that know an alert by its labels must end up with its current state.
+  expect(notifiedIn(cluster)).toEqual(["firing 55", "firing 25", "resolved 30", "firing 55", "resolved 125"]);
+  expect(new Set(cluster.received.map(({ alert }) => alert.id)).size).toBe(2);
+});
+
+test("A backfill that runs out of time continues after later ticks, and evaluates each tick once", () => {
+  const setUp = clusterWith([[26, 34]]);
+  const { cluster, statesAt } = setUp;
+  cluster.backfillTicks = 1;
+  stall(setUp);
+  statesAt(120);
+  expect(notifiedIn(cluster)).toEqual(["firing 30", "resolved 40"]);
+  const missed = cluster.observed.map(({ tickMs }) => (tickMs - START_MS) / 1000).filter((at) => at > 15 && at < 55);
+  expect(missed).toEqual([20, 25, 30, 35, 40, 45, 50]);
+});
+
+test("A SQL rule that can never catch up reports that once, and then skips ticks until it is fast again", () => {
+  const { cluster, first, table, statesAt } = clusterWith([[200, 260]]);
+  apply(cluster, first, [ruleOf("a", { condition: { kind: "sql", sql: "SELECT 1" } })]);
+  cluster.queryMs = [12_000, 12_000];
+  cluster.backfillTicks = 1;
+  expect(statesAt(300)).toEqual(["unknown", "resolved", "firing", "resolved"]);
+  expect(table.get("evaluation", "a")?.value.status.note).toMatch(/^ticks were skipped/);
+  cluster.queryMs = QUICK_QUERY_MS;
+  statesAt(330);
+  expect(table.get("evaluation", "a")?.value).not.toHaveProperty("isOverloaded");
+});
+
+test("Rules that must wait take turns, and each evaluates the tick that is then the newest", () => {
+  const { cluster, first, statesAt } = clusterWith([], { protocol: { alertEvaluations: 1 } });
+  const names = seeds(8).map((index) => `rule-${index}`);
+  apply(
+    cluster,
+    first,
+    names.map((name) => ruleOf(name, { sources: [`${name}:**`] })),
+  );
+  cluster.queryMs = [4_000, 4_000];
+  statesAt(200);
+  const late = cluster.evaluations.filter(({ startedMs }) => startedMs > START_MS + 150_000);
+  expect(new Set(late.map(({ task }) => task.rules[0]?.name))).toEqual(new Set(["a", ...names]));
+  expect(late.filter(({ task, startedMs }) => startedMs - task.tickMs >= 7_000)).toEqual([]);
+  expect(late.length).toBeLessThanOrEqual(2 * Math.ceil(50 / 4));
+});
+
+test("The evaluation of a rule that was changed is canceled, and its successor does not share its job", () => {
+  const setUp = clusterWith([]);
+  const { cluster, first, statesAt } = setUp;
+  stall(setUp);
+  const stalled = cluster.evaluations.length - 1;
+  apply(cluster, first, [ruleOf("a", { description: "changed" })]);
+  statesAt(20);
+  expect(cluster.evaluations.slice(stalled)).toMatchObject([
+    { endedMs: expect.any(Number) },
+    { task: { tickMs: START_MS + 15_000, retry: expect.any(Number) } },
+  ]);
+});
+
+test("An incomplete tick is not retried if that would delay the next one", () => {
+  const { cluster, first, second, statesAt } = clusterWith([], { isPrivate: true });
+  apply(cluster, first, [ruleOf("a", { everyMs: 20_000 })]);
+  second.crash();
+  cluster.queryMs = [9_000, 9_000];
+  statesAt(200);
+  const late = cluster.evaluations.filter(({ startedMs }) => startedMs > START_MS + 100_000);
+  expect(late.map(({ task }) => (task.tickMs - START_MS) / 1000)).toEqual([100, 120, 140, 160, 180]);
+});
+
+test("The delay of a rule grows while its tick is late, and doctor reports it", () => {
+  const setUp = clusterWith([]);
+  const { cluster, table, statesAt } = setUp;
+  const seenAt = (second: number): readonly [number, readonly string[]] => {
+    statesAt(second);
+    const rule = table.rule("a") as LiveRule;
+    const problems = ruleProblems([listedRule(table, rule, cluster.wallMs)], cluster.wallMs);
+    return [Math.floor(shownState(table, rule, cluster.wallMs).delayMs / 1000), problems.map(({ code }) => code)];
+  };
+  expect(seenAt(14)).toEqual([2, []]);
+  stall(setUp);
+  expect(seenAt(45)).toEqual([30, ["rule-behind"]]);
+  expect(seenAt(74)).toEqual([2, []]);
 });
 
 test("Every node lists a failing delivery until the receiver accepts a notification", () => {

@@ -34,7 +34,8 @@ export function allowingMissing(
   if (allowance === undefined) return run;
   const allowing: RunRuleQuery = async (request) => {
     const result = await run({ ...request, dropsHolders: true });
-    if (!isAllowed(result.status, allowance)) return result;
+    // The logs of a slow machine exist, so the tick is evaluated again.
+    if (result.isLate || !isAllowed(result.status, allowance)) return result;
     const { absentNodes, keptUntil } = shortfallOf(result.status, result.status.typedNotes ?? []);
     for (const name of absentNodes) absent.set(name, keptUntil?.find(({ node }) => node === name)?.timeMs);
     return { ...result, status: { ...result.status, state: "COMPLETED" } };

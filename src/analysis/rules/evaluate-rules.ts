@@ -8,7 +8,7 @@ import type { LogGap } from "../../job/gaps.js";
 import { type Absences, allowingMissing, namingAbsent } from "./allow-missing.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
-import { MAX_QUERIES, mayShareScan, observeSql } from "./observe-sql.js";
+import { mayShareScan, observeSql } from "./observe-sql.js";
 import { inFormat, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 import { sharingScans } from "./shared-scans.js";
 import { collectingGaps, withGaps } from "./window-gaps.js";
@@ -30,39 +30,7 @@ export async function evaluateRules(
   return (await Promise.all(rules.map((rule) => observe([rule], mayShareScan(rule) ? shared : run)))).flat();
 }
 
-/**
- * Returns each rule's observations from its tick in `firstTicksMs` up to, but not including, `untilMs`. A query that
- * fails makes its ticks unknown, and ends the rule's backfill.
- */
-export async function backfillRules(
-  rules: readonly AlertRule[],
-  firstTicksMs: readonly number[],
-  untilMs: number,
-  run: RunRuleQuery,
-): Promise<readonly (readonly Observation[])[]> {
-  const results = new Map(rules.map((rule): [AlertRule, Observation[]] => [rule, []]));
-  const nextMs = new Map(rules.map((rule, index) => [rule, firstTicksMs[index] ?? untilMs]));
-  // A longer span would skip ticks of the SQL that needs one query per tick.
-  const spanOf = (rule: AlertRule): TickSpan => {
-    const firstMs = nextMs.get(rule) ?? untilMs;
-    return { firstMs, lastMs: Math.min(untilMs, firstMs + MAX_QUERIES * rule.everyMs) - rule.everyMs };
-  };
-  for (;;) {
-    const remaining = rules.filter((rule) => spanOf(rule).firstMs < untilMs);
-    if (remaining.length === 0) return [...results.values()];
-    const observers = await observeRules(remaining, spanOf, run);
-    for (const [index, rule] of remaining.entries()) {
-      const observer = observers[index] ?? new Error("the rule was not evaluated");
-      const { firstMs, lastMs } = spanOf(rule);
-      for (let tickMs = firstMs; tickMs <= lastMs; tickMs += rule.everyMs) {
-        results.get(rule)?.push(observationAt(observer, tickMs));
-      }
-      nextMs.set(rule, observer instanceof Error ? untilMs : lastMs + rule.everyMs);
-    }
-  }
-}
-
-const observationAt = (observer: Observer | Error, tickMs: number): Observation =>
+export const observationAt = (observer: Observer | Error, tickMs: number): Observation =>
   observer instanceof Error ? { tickMs, value: null, breaches: [], unknown: reasonOf(observer) } : observer(tickMs);
 
 /** Returns an observer or an error for each rule, in order. Rules that count matches in the same sources share a scan. */
@@ -97,7 +65,8 @@ export async function observeRules(
     const spans = group.map(spanOf);
     const firstMs = Math.min(...spans.map((span) => span.firstMs));
     const lastMs = Math.max(...spans.map((span) => span.lastMs));
-    const found = await observeCounts(group, { firstMs, lastMs }, runFor(group)).catch((error) =>
+    const isRecent = spans.some((span) => span.isRecent);
+    const found = await observeCounts(group, { firstMs, lastMs, isRecent }, runFor(group)).catch((error) =>
       group.map(() => failure(error)),
     );
     for (const [index, rule] of group.entries()) observers.set(rule, found[index]);

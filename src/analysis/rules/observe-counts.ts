@@ -90,10 +90,11 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
   const sinceMs = floorTo(floorTo(span.firstMs - reachMs, stableMs), stepMs);
   const searches = [...new Set(rules.map(({ condition }) => condition.search))].sort();
   const levels = searches.some(testsLevel) ? `, ${UNLEVELED}, count(*)` : "";
+  const isBounded = span.lastMs > span.firstMs && span.isRecent !== true;
   const result = await runSearches(run, searches, (predicates) => {
     const counts = predicates.map((predicate) => `${FILTER}${predicate})`).join("");
     const sql = `SELECT ${sqlBucket(stepMs / 1000)}${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
-    return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
+    return { sql, inputs: first.sources, sinceMs, ...(isBounded && { untilMs: span.lastMs }) };
   });
   const startsMs = result.table.rows.map(([start]) => msOf(start));
   const counterOf = (index: number): RangeCounter =>

@@ -95,11 +95,15 @@ class SqlRule {
   }
 
   /** Runs one query per tick. */
-  async eachWindow({ firstMs, lastMs }: TickSpan): Promise<Observer> {
+  async eachWindow({ firstMs, lastMs, skips }: TickSpan): Promise<Observer> {
     const { everyMs, windowMs } = this.#rule;
     const strideMs = everyMs * Math.ceil(((lastMs - firstMs) / everyMs + 1) / MAX_QUERIES);
-    const observations: Observation[] = [];
+    const observations: (Observation | undefined)[] = [];
     for (let tickMs = firstMs; tickMs <= lastMs; tickMs += strideMs) {
+      if (skips?.(tickMs)) {
+        observations.push(undefined);
+        continue;
+      }
       const sql = withLimit(withClockAt(this.#sql, tickMs), MAX_ROWS + 1);
       const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
       const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });

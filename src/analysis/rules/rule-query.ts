@@ -28,11 +28,16 @@ export interface RuleRequest extends AnalysisRequest {
 export interface RuleResult extends AnalysisResult {
   readonly status: Pick<JobStatus, "state" | "missing"> &
     Partial<Pick<JobStatus, "absentHolders" | "holdersTotal" | "hasUnreadableInput" | "typedNotes">>;
+  /** Set if one of the absent holders is running, but did not answer in time. */
+  readonly isLate?: true;
 }
 
+/** A query was refused because the cluster has too many. */
+export class OverloadError extends Error {}
+
 export interface RunRuleQuery {
-  /** Runs a query, allowing an incomplete result. */
-  (request: RuleRequest): Promise<RuleResult>;
+  /** Runs a query, allowing an incomplete result. `signal` may cancel it. */
+  (request: RuleRequest, signal?: AbortSignal): Promise<RuleResult>;
   /** Describes the logs that the queries read. The default is a cluster. */
   readonly scope?: SearchScope | undefined;
 }
@@ -49,6 +54,10 @@ export const scopeOf = (run: RunRuleQuery): SearchScope => run.scope ?? { hasNod
 export interface TickSpan {
   readonly firstMs: number;
   readonly lastMs: number;
+  /** Whether the span ends near the present, so that a query need not exclude later records. */
+  readonly isRecent?: boolean;
+  /** Called before each query that observes only one tick. The observer must not be called for a tick that was skipped. */
+  readonly skips?: (tickMs: number) => boolean;
 }
 
 /** Returns a rule's observation at a tick of the span that was queried. */
@@ -70,14 +79,14 @@ export const labelValue = (text: string): string =>
     ? text
     : `${[...text.slice(0, MAX_LABEL_CHARACTERS)].slice(0, -10).join("")}…${digestOf(text).slice(0, 8)}`;
 
-export type Caveats = Pick<Observation, "unknown" | "note">;
+export type Caveats = Pick<Observation, "unknown" | "isLate" | "note">;
 
 /** Whether some timestamps seem to be in another time zone than they are read in. */
 export const hasDoubtfulZone = ({ status }: RuleResult): boolean =>
   status.typedNotes?.some(({ code }) => code === "zone-suggested") === true;
 
 /** Explains what an incomplete result lacks, and repeats the planner's warnings that concern a rule's search or SQL. */
-export function caveatsOf({ status }: RuleResult, text: string): Caveats {
+export function caveatsOf({ status, isLate }: RuleResult, text: string): Caveats {
   const { state, absentHolders = [], missing, typedNotes = [] } = status;
   const find = (...codes: NoteCode[]): Note | undefined => typedNotes.find(({ code }) => codes.includes(code));
   const zoned = find("zone-suggested");
@@ -103,7 +112,11 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   ].flat();
   const unknown =
     absentHolders.length > 0 ? absenceReason(shortfallOf(status, typedNotes)) : `cannot read ${nameList(missing)}`;
-  return { ...(state !== "COMPLETED" && { unknown }), ...(note.length > 0 && { note: note.join("; ") }) };
+  return {
+    ...(state !== "COMPLETED" && { unknown }),
+    ...(isLate && { isLate }),
+    ...(note.length > 0 && { note: note.join("; ") }),
+  };
 }
 
 export const testsLevel = (search: string): boolean =>

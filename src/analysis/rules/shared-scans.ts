@@ -1,6 +1,6 @@
 /** Runs the queries of several SQL rules as one job, if they read the same window of the same logs. */
 
-import type { RuleRequest, RuleResult, RunRuleQuery } from "./rule-query.js";
+import { OverloadError, type RuleRequest, type RuleResult, type RunRuleQuery } from "./rule-query.js";
 
 const MAX_QUERIES_PER_SCAN = 32;
 /** These notes depend on the SQL, and a job does not say which of its queries caused them. */
@@ -41,10 +41,16 @@ export function sharingScans(run: RunRuleQuery): RunRuleQuery {
   return Object.assign(share, { scope: run.scope });
 }
 
-/** One rule's error must not affect the others, and a rule with a filter may not need the logs that are missing. */
+/**
+ * One rule's error must not affect the others, and a rule with a filter may not need the logs that are missing. But a cluster that
+ * is too slow for one query must not get one per rule.
+ */
 async function runTogether(run: RunRuleQuery, request: RuleRequest): Promise<RuleResult | undefined> {
-  const result = await run(request).catch(() => undefined);
+  const result = await run(request).catch((error: unknown) => {
+    if (error instanceof OverloadError) throw error;
+    return undefined;
+  });
   const isShared =
     result?.status.state === "COMPLETED" && !result.status.typedNotes?.some(({ code }) => QUERY_NOTES.has(code));
-  return isShared ? result : undefined;
+  return isShared || result?.isLate ? result : undefined;
 }

@@ -9,7 +9,7 @@ import { sentenceOf } from "./findings-text.js";
 const MARGIN_MS = 15_000;
 
 function evaluationProblem(listed: ListedRule, nowMs: number): Problem | undefined {
-  const { name, state, reason, since, evaluatedAt, appliedAt, elapsedMs, rule } = listed;
+  const { name, state, reason, since, evaluatedAt, appliedAt, elapsedMs, delayMs = 0, rule } = listed;
   const idleMs = nowMs - Math.max(Date.parse(appliedAt), Date.parse(evaluatedAt ?? appliedAt));
   const isOverdue = idleMs > 2 * rule.everyMs + MARGIN_MS;
   if (state === "unknown" && nowMs - Date.parse(since) > rule.everyMs + MARGIN_MS && !isOverdue)
@@ -18,10 +18,10 @@ function evaluationProblem(listed: ListedRule, nowMs: number): Problem | undefin
       sentenceOf(reason ?? "its logs are incomplete"),
       'If a node is down, start it or set "allow-missing". Otherwise, restore the logs that the rule reads, or correct it. Apply a changed rule with logmr alerts apply.',
     ]);
-  if (!isOverdue && (elapsedMs ?? 0) <= rule.everyMs) return undefined;
-  const delay = isOverdue
-    ? `has not been evaluated for ${shortDuration(idleMs)}`
-    : `takes ${shortDuration(elapsedMs ?? 0)}`;
+  const isSlow = (elapsedMs ?? 0) > rule.everyMs;
+  if (!isOverdue && !isSlow && delayMs <= rule.everyMs + MARGIN_MS) return undefined;
+  const lateness = isSlow ? `takes ${shortDuration(elapsedMs ?? 0)}` : `is ${shortDuration(delayMs)} late`;
+  const delay = isOverdue ? `has not been evaluated for ${shortDuration(idleMs)}` : lateness;
   return problemOf("rule-behind", {}, [
     `The rule "${name}" is falling behind.`,
     `It is due every ${shortDuration(rule.everyMs)}, but ${delay}.${reason === null ? "" : ` ${sentenceOf(reason)}`}`,

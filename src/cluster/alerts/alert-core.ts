@@ -1,11 +1,12 @@
 /**
  * Evaluates alert rules without a leader. Each rule belongs to the first live node after it on the ring, which evaluates
- * its ticks in order and delivers its notifications. Nodes that disagree about the owner duplicate work, but derive the
+ * its ticks and delivers its notifications. Nodes that disagree about the owner duplicate work, but derive the
  * same jobs and the same episode IDs from the same ticks.
  */
 
 import { shortDuration } from "../../base/duration.js";
 import type { NodeId } from "../../base/ids.js";
+import type { Observation, RuleStatus } from "../../job/alert-status.js";
 import { isCurrent, isOutdated, outdatedMembers } from "../../job/releases.js";
 import type { View } from "../member.js";
 import { rootRanks } from "../placement/successors.js";
@@ -17,13 +18,13 @@ import { AlertTable, type LiveRule } from "./alert-table.js";
 import { type Entry, type Evaluation, mergeEntries, notificationsEntry, versionAfter } from "./entries.js";
 import { notificationsOf, reconcile } from "./notifications.js";
 import { groupOf } from "./rule-groups.js";
-import { type Observed, RuleProgress } from "./rule-progress.js";
+import { type Advance, type Observed, RuleProgress } from "./rule-progress.js";
+import { type Evaluating, RuleScheduler } from "./rule-scheduler.js";
 
-/** When a group's incomplete tick is evaluated again, in monotonic milliseconds. */
-interface Retry {
-  readonly atMs: number;
-  readonly delayMs: number;
-}
+type Results = Pick<AlertInput & { kind: "evaluated" }, "observed" | "sources">;
+
+/** Applies a rule's observations to its status. Returns undefined to record nothing. */
+type Step = (progress: RuleProgress, previous: RuleStatus | undefined, observed: Observed) => Advance | undefined;
 
 /** Beside an outdated member, nodes of the previous release place rules as that member does, so they may not own the same ones. */
 const unreliableOwners = ({ members }: View): ReadonlySet<NodeId> =>
@@ -35,10 +36,10 @@ export class AlertCore {
   readonly table = new AlertTable();
   readonly #protocol: Protocol;
   readonly #replication: AlertReplication;
-  readonly #evaluating = new Map<string, { readonly rules: readonly LiveRule[]; readonly startedMs: number }>();
+  readonly #scheduler: RuleScheduler;
   readonly #outbox: AlertOutbox;
-  /** By group. */
-  readonly #retries = new Map<string, Retry>();
+  /** What an unfinished backfill has observed, by the evaluation that this node recorded with it. Another owner starts over. */
+  readonly #backfilled = new WeakMap<Evaluation, readonly Observation[]>();
   /** Names of the rules whose new notifications are still being replicated, once per commit. */
   readonly #committing = new Set<readonly string[]>();
   #effects: AlertEffect[] = [];
@@ -51,6 +52,7 @@ export class AlertCore {
     this.table.merge(stored);
     const emit = (effect: AlertEffect): void => void this.#effects.push(effect);
     this.#replication = new AlertReplication(this.table, protocol, emit);
+    this.#scheduler = new RuleScheduler(protocol, emit);
     this.#outbox = new AlertOutbox(this.table, (nowMs, entries) => this.#replication.write(nowMs, entries), emit);
   }
 
@@ -59,13 +61,14 @@ export class AlertCore {
     if (!isReady || nowMs - this.#steppedMs > this.#protocol.staleAfterMs) this.#awakeSinceMs = nowMs;
     this.#steppedMs = nowMs;
     // A node that returns may have the logs that were missing.
-    if (this.#replication.observe(context)) this.#retries.clear();
+    if (this.#replication.observe(context)) this.#scheduler.resetRetries();
     this.#handle(context, input);
     this.#replication.settle(context);
     if (input.kind !== "message" && this.#isCaughtUp(context)) {
       const unreliable = unreliableOwners(context.view);
       const own = this.table.rules().filter((rule) => this.#owns(context, rule, unreliable));
-      this.#evaluate(context, own);
+      this.#scheduler.cancelSuperseded((rule) => this.table.rule(rule.name) === rule);
+      this.#scheduler.start(context, own, (rule) => this.#progressOf(context.wallMs, rule));
       this.#outbox.deliver(context, own, new Set([...this.#committing].flat()));
     }
     const effects = this.#effects;
@@ -78,6 +81,7 @@ export class AlertCore {
     switch (input.kind) {
       case "tick":
         this.#replication.tick(nowMs);
+        this.#fireEarly(context);
         return;
       case "flush":
         this.#replication.flush();
@@ -97,6 +101,9 @@ export class AlertCore {
           this.#effects.push({ kind: "replicated", caller: input.caller, ...outcome });
         });
         return;
+      case "backfilling":
+        this.#scheduler.backfilling(nowMs, input.group, input.newest);
+        return;
       case "evaluated":
         this.#evaluated(context, input);
         return;
@@ -108,7 +115,7 @@ export class AlertCore {
 
   /**
    * A node that was stopped or frozen has stale rules until it has synced. After a restart of the whole cluster, it also
-   * gives the other nodes time to start, since the ticks that it replays need their logs.
+   * gives the other nodes time to start, since the ticks that it backfills need their logs.
    */
   #isCaughtUp({ nowMs, view, isReady }: AlertContext): boolean {
     const { alertCatchUpMs, alertAwaitMs } = this.#protocol;
@@ -127,61 +134,30 @@ export class AlertCore {
   #progressOf(wallMs: number, rule: LiveRule): RuleProgress {
     const last = this.table.get("evaluation", rule.name)?.value;
     const isValid = last !== undefined && last.status.tickMs <= wallMs + this.#protocol.alertFutureMs;
-    return new RuleProgress(rule, isValid ? last : undefined, this.#protocol);
-  }
-
-  /** Returns the groups whose incomplete ticks are due for another attempt. The delay doubles after each attempt. */
-  #dueRetries({ nowMs, wallMs }: AlertContext, own: readonly LiveRule[]): ReadonlySet<string> {
-    const isIncomplete = (rule: LiveRule): boolean => this.#progressOf(wallMs, rule).incompleteTickMs !== undefined;
-    const incomplete = new Set<string>(own.filter(isIncomplete).map((rule) => groupOf(rule)));
-    for (const group of this.#retries.keys()) if (!incomplete.has(group)) this.#retries.delete(group);
-    const due = new Set<string>();
-    for (const group of incomplete) {
-      const retry = this.#retries.get(group);
-      if (this.#evaluating.has(group) || (retry !== undefined && nowMs < retry.atMs)) continue;
-      const delayMs = retry === undefined ? this.#protocol.alertRetryMs : 2 * retry.delayMs;
-      this.#retries.set(group, { atMs: nowMs + delayMs, delayMs });
-      if (retry !== undefined) due.add(group);
-    }
-    return due;
-  }
-
-  /** Starts the earliest due tick of each group that is not being evaluated. */
-  #evaluate(context: AlertContext, own: readonly LiveRule[]): void {
-    const { nowMs, wallMs } = context;
-    const retries = this.#dueRetries(context, own);
-    const due = new Map<string, { readonly tickMs: number; readonly rules: LiveRule[] }>();
-    for (const rule of own) {
-      const group = groupOf(rule);
-      if (this.#evaluating.has(group)) continue;
-      const progress = this.#progressOf(wallMs, rule);
-      const tickMs = progress.dueTick(wallMs) ?? (retries.has(group) ? progress.incompleteTickMs : undefined);
-      if (tickMs === undefined) continue;
-      const batch = due.get(group);
-      if (batch === undefined || tickMs < batch.tickMs) due.set(group, { tickMs, rules: [rule] });
-      else if (tickMs === batch.tickMs) batch.rules.push(rule);
-    }
-    for (const [group, { tickMs, rules }] of due) {
-      // Every node must derive the same query from a group.
-      rules.sort((left, right) => (left.name < right.name ? -1 : 1));
-      this.#evaluating.set(group, { rules, startedMs: nowMs });
-      const progress = rules.map((rule) => this.#progressOf(wallMs, rule));
-      this.#effects.push({
-        kind: "evaluate",
-        group,
-        tickMs,
-        applier: rules[0]?.value.applier,
-        rules: rules.map(({ value }) => value.rule),
-        backfillFromMs: progress.map((each) => each.backfillFrom(tickMs)),
-        ...(progress.some(({ incompleteTickMs }) => incompleteTickMs === tickMs) && { retry: Math.round(wallMs) }),
-      });
-    }
+    return new RuleProgress(rule, isValid ? last : undefined, last && this.#backfilled.get(last), this.#protocol);
   }
 
   #evaluated(context: AlertContext, { group, observed, sources }: AlertInput & { kind: "evaluated" }): void {
+    const evaluating = this.#scheduler.end(context.nowMs, group);
+    if (evaluating === undefined) return;
+    const latestMs = (evaluating.backfillingSinceMs ?? context.nowMs) - evaluating.startedMs;
+    this.#apply(context, evaluating, { observed, sources }, (progress, previous, result) =>
+      progress.advance(previous, result, latestMs),
+    );
+  }
+
+  /** A slow backfill does not hold back the alerts of the newest tick. */
+  #fireEarly(context: AlertContext): void {
+    for (const [evaluating, { observations, sources }] of this.#scheduler.takeOverdue(context.nowMs)) {
+      const observed = observations.map((latest) => ({ latest, earlier: [] }));
+      this.#apply(context, evaluating, { observed, sources }, (progress, previous, { latest }) =>
+        progress.fireEarly(previous, latest),
+      );
+    }
+  }
+
+  #apply(context: AlertContext, { rules, startedMs }: Evaluating, { observed, sources }: Results, step: Step): void {
     const { nowMs, wallMs, spreadMs } = context;
-    const { rules = [], startedMs = nowMs } = this.#evaluating.get(group) ?? {};
-    this.#evaluating.delete(group);
     const run = { sources, node: nodeNameOf(context), elapsedMs: Math.round(nowMs - startedMs) };
     // Without a majority of clocks that agree, the window may not be the present.
     const unknown = `the nodes' clocks differ by ${shortDuration(spreadMs)}; synchronize them`;
@@ -189,7 +165,7 @@ export class AlertCore {
     const entries = rules.flatMap((rule, index) => {
       const result = observed[index];
       if (result === undefined || this.table.rule(rule.name) !== rule) return [];
-      return this.#record(wallMs, rule, { ...result, latest: { ...result.latest, ...doubt } }, run);
+      return this.#record(wallMs, rule, { ...result, latest: { ...result.latest, ...doubt } }, run, step);
     });
     const notifying = entries.filter(({ kind }) => kind === "notifications").map(({ name }) => name);
     if (notifying.length === 0) {
@@ -207,18 +183,24 @@ export class AlertCore {
     rule: LiveRule,
     observed: Observed,
     run: Pick<Evaluation, "sources" | "node" | "elapsedMs">,
+    step: Step,
   ): readonly Entry[] {
     const progress = this.#progressOf(wallMs, rule);
     if (!progress.isAdvancedBy(observed.latest)) return [];
     const { name, epoch, version: ruleVersion } = rule;
     const last = this.table.get("evaluation", name);
     const known = this.table.get("notifications", name) ?? notificationsEntry(name, epoch, []);
-    const { events, ...outcome } = progress.advance(last && reconcile(last.value.status, known.value), observed);
+    const advance = step(progress, last && reconcile(last.value.status, known.value), observed);
+    if (advance === undefined) return [];
+    const { events, backfilled, ...outcome } = advance;
     const { status } = outcome;
     const added = notificationsOf(rule.value.rule, { status, events }, known.value);
     // Earlier values remain visible, so the sources that they came from remain relevant.
     const sources = [...new Set([...(last?.value.sources ?? []), ...run.sources])].sort();
-    const value = { ...run, ...outcome, sources, ruleVersion };
+    const firstDelayMs = progress.incompleteTickMs === status.tickMs ? last?.value.delayMs : undefined;
+    const delayMs = firstDelayMs ?? Math.max(0, Math.round(wallMs - Math.max(status.tickMs, rule.value.appliedMs)));
+    const value = { ...run, ...outcome, sources, ruleVersion, delayMs };
+    if (backfilled !== undefined) this.#backfilled.set(value, backfilled);
     const evaluation: Entry = { kind: "evaluation", name, epoch, version: versionAfter(last, status.tickMs), value };
     const notifications = added.length === 0 ? known : mergeEntries(known, notificationsEntry(name, epoch, added));
     this.#outbox.refresh(rule, status, wallMs);

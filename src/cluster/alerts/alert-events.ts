@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
-import type { AlertEvent } from "../../job/alert-status.js";
+import type { AlertEvent, Observation } from "../../job/alert-status.js";
 import type { View } from "../member.js";
 import type { AppliedRule, Applier, Entry } from "./entries.js";
 import type { Observed } from "./rule-progress.js";
@@ -54,6 +54,13 @@ export interface Replicated {
   readonly absent: readonly string[];
 }
 
+/** What an evaluation has observed before its backfill. */
+export interface NewestTick {
+  /** In the order of the effect's rules. */
+  readonly observations: readonly Observation[];
+  readonly sources: readonly string[];
+}
+
 export type AlertInput =
   | { readonly kind: "tick" }
   /** The node is shutting down. */
@@ -63,6 +70,8 @@ export type AlertInput =
   | { readonly kind: "stored"; readonly isDurable: boolean }
   /** Writes entries for a client, and answers with a `replicated` effect. */
   | { readonly kind: "change"; readonly caller: number; readonly entries: readonly Entry[] }
+  /** An evaluation has observed its own tick, and continues with those that were missed. */
+  | { readonly kind: "backfilling"; readonly group: string; readonly newest: NewestTick }
   | {
       readonly kind: "evaluated";
       readonly group: string;
@@ -82,11 +91,13 @@ export type AlertEffect =
       readonly rules: readonly AlertRule[];
       readonly applier: Applier | undefined;
       readonly tickMs: number;
-      /** For each rule, the first tick to evaluate as well if `tickMs` has all logs. */
-      readonly backfillFromMs: readonly number[];
+      /** For each rule, the earlier ticks to evaluate as well if `tickMs` has all logs, oldest first. */
+      readonly missedMs: readonly (readonly number[])[];
       /** Set if the tick is evaluated again, to a value that differs from that of earlier attempts. */
       readonly retry?: number;
     }
+  /** Cancels the evaluation of a group. It must not report anything afterward. */
+  | { readonly kind: "abandon"; readonly group: string }
   | {
       readonly kind: "notify";
       readonly delivery: string;

@@ -63,6 +63,10 @@ export interface Evaluation {
   /** The name of the evaluating node. */
   readonly node: string;
   readonly elapsedMs: number;
+  /** From the tick to its first result. Version 0.7 does not record it. */
+  readonly delayMs?: number;
+  /** Set while a SQL rule takes longer than its interval, after its backfill was abandoned. It then skips the ticks that it misses. */
+  readonly isOverloaded?: true;
   /** Set while ticks await a backfill. Version 0.2 drops it when it evaluates the rule. */
   readonly gap?: Gap;
 }
@@ -71,8 +75,10 @@ export interface Evaluation {
 export interface Gap {
   /** The first of them. */
   readonly fromMs: number;
-  /** The number of consecutive backfills that failed although the latest tick had all logs. */
+  /** The number of consecutive backfills that failed or could not catch up, although the latest tick had all logs. */
   readonly failures: number;
+  /** The tick after the last one that was skipped or late. `for` counts from here until the backfill. */
+  readonly resumedMs?: number;
 }
 
 /** A dashboard or a saved view. */

@@ -1,8 +1,20 @@
-/** Decides which ticks of a rule to evaluate, and applies their observations. Every tick is evaluated or reported. */
+/**
+ * Decides which ticks of a rule to evaluate, and applies their observations. The newest tick comes first, and the ticks that
+ * were missed are backfilled after it. Every tick is evaluated or reported.
+ */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { shortDuration } from "../../base/duration.js";
 import { backfillRule } from "../../job/alert-backfill.js";
-import { advanceRule, type Observation, type RuleStatus, type Transition } from "../../job/alert-status.js";
+import {
+  advanceRule,
+  alertKeyOf,
+  isReportedUnknown,
+  type Observation,
+  type RuleStatus,
+  type Timing,
+  type Transition,
+} from "../../job/alert-status.js";
 import type { Protocol } from "../protocol.js";
 import type { LiveRule } from "./alert-table.js";
 import type { Evaluation, Gap } from "./entries.js";
@@ -12,10 +24,17 @@ const MAX_RECENT = 120;
 /** A backfill is abandoned after this many failures, so that it cannot keep a rule unknown. */
 const MAX_BACKFILL_FAILURES = 3;
 
-/** A tick's observation, with those of the ticks that were backfilled before it. */
+const CATCHING_UP = "earlier ticks are not evaluated yet";
+
+/** A tick's observation, with those of the missed ticks that the backfill has reached. */
 export interface Observed {
   readonly latest: Observation;
   readonly earlier: readonly Observation[];
+}
+
+export interface Advance extends Transition, Pick<Evaluation, "recent" | "gap" | "isOverloaded"> {
+  /** The complete observations within `gap`, which the next backfill need not repeat. */
+  readonly backfilled?: readonly Observation[];
 }
 
 /** A rule, and how far it has been evaluated. */
@@ -23,33 +42,51 @@ export class RuleProgress {
   readonly #entry: LiveRule;
   readonly #protocol: Protocol;
   readonly #last: Evaluation | undefined;
+  readonly #backfilled: readonly Observation[];
   readonly #everyMs: number;
 
-  /** `last` is ignored if it belongs to another version of the rule. */
-  constructor(entry: LiveRule, last: Evaluation | undefined, protocol: Protocol) {
+  /** `last` and its {@link Advance.backfilled} are ignored if they belong to another version of the rule. */
+  constructor(
+    entry: LiveRule,
+    last: Evaluation | undefined,
+    backfilled: readonly Observation[] | undefined,
+    protocol: Protocol,
+  ) {
     this.#entry = entry;
     this.#protocol = protocol;
     this.#last = last?.ruleVersion === entry.version ? last : undefined;
+    this.#backfilled = (this.#last && backfilled) ?? [];
     this.#everyMs = entry.value.rule.everyMs;
   }
 
-  /** The latest tick if it lacked logs, and so may be evaluated again. */
+  /** The latest tick if it lacked logs or earlier ticks, and so may be evaluated again. */
   get incompleteTickMs(): number | undefined {
     const status = this.#last?.status;
     return status?.unknown === undefined ? undefined : status.tickMs;
   }
 
-  /** Returns the next tick to evaluate, or undefined if it is not due. */
-  dueTick(wallMs: number): number | undefined {
-    const latestMs = this.#tickAt(wallMs);
-    const nextMs = this.#last === undefined ? Math.min(this.#nextMs, latestMs) : this.#nextMs;
-    return nextMs > latestMs ? undefined : Math.max(nextMs, latestMs - this.#protocol.alertReplayTicks * this.#everyMs);
+  /** The tick after the latest one that was evaluated. */
+  get nextMs(): number {
+    return this.#last === undefined ? this.#firstMs : this.#last.status.tickMs + this.#everyMs;
   }
 
-  /** Returns the first tick to backfill if `tickMs` has all logs. It is `tickMs` if there is nothing to backfill. */
-  backfillFrom(tickMs: number): number {
-    const fromMs = this.#gapAt(tickMs)?.fromMs ?? tickMs;
-    return Math.max(fromMs, tickMs - this.#protocol.alertBackfillTicks * this.#everyMs);
+  /** Returns the newest tick, or undefined if it has been evaluated. */
+  dueTick(wallMs: number): number | undefined {
+    const newestMs = this.#tickAt(wallMs);
+    return this.#last === undefined || this.nextMs <= newestMs ? newestMs : undefined;
+  }
+
+  /** Returns the incomplete tick, unless an attempt as slow as the last one would delay the next tick. */
+  retryTick(wallMs: number): number | undefined {
+    return this.dueTick(wallMs + (this.#last?.elapsedMs ?? 0)) === undefined ? this.incompleteTickMs : undefined;
+  }
+
+  /** Returns the ticks to backfill if `tickMs` has all logs, oldest first. */
+  missedTicks(tickMs: number): readonly number[] {
+    const fromMs = this.#backfillFrom(tickMs);
+    const known = new Set(this.#backfilled.map((each) => each.tickMs));
+    const ticks = Array.from({ length: (tickMs - fromMs) / this.#everyMs }, (_, at) => fromMs + at * this.#everyMs);
+    return ticks.filter((each) => !known.has(each));
   }
 
   /** False if the tick has been evaluated in the meantime, or if a retry still lacks logs. */
@@ -58,31 +95,89 @@ export class RuleProgress {
     return tickMs === this.incompleteTickMs && unknown === undefined;
   }
 
-  /** Applies observations to `previous`, which may stem from an earlier version of the rule. */
-  advance(
-    previous: RuleStatus | undefined,
-    { latest, earlier }: Observed,
-  ): Transition & Pick<Evaluation, "recent" | "gap"> {
-    const rule = { ...this.#entry.value.rule, epoch: this.#entry.epoch };
+  /**
+   * Applies observations to `previous`, which may stem from an earlier version of the rule. `latestMs` is how long the latest
+   * tick took without the backfill.
+   */
+  advance(previous: RuleStatus | undefined, { latest, earlier }: Observed, latestMs: number): Advance {
     const { tickMs } = latest;
     const gap = this.#gapAt(tickMs);
-    const plain = (observation: Observation) => ({
-      ...advanceRule(rule, previous, observation),
-      recent: this.#recentValues([], observation),
-    });
-    if (latest.unknown !== undefined) return { ...plain(latest), gap: { fromMs: gap?.fromMs ?? tickMs, failures: 0 } };
-    if (gap === undefined) return plain({ ...this.#overloadNote(tickMs), ...latest });
-    const fromMs = this.backfillFrom(tickMs);
-    const complete = earlier.filter((each) => each.tickMs >= fromMs && each.unknown === undefined);
-    if (complete.length < (tickMs - fromMs) / this.#everyMs && gap.failures < MAX_BACKFILL_FAILURES) {
-      const unknown =
-        earlier.find((each) => each.unknown !== undefined)?.unknown ?? "earlier ticks are not evaluated yet";
-      return { ...plain({ ...latest, unknown }), gap: { ...gap, failures: gap.failures + 1 } };
+    if (latest.unknown !== undefined) return this.#withGap(previous, latest, { fromMs: tickMs, ...gap, failures: 0 });
+    const isSlow = this.#entry.value.rule.condition.kind === "sql" && latestMs > this.#everyMs;
+    if (gap === undefined) {
+      return {
+        ...advanceRule(this.#timing, previous, { ...this.#overloadNote(tickMs), ...latest }),
+        recent: this.#recentValues([], latest),
+        ...(isSlow && this.#last?.isOverloaded && { isOverloaded: true }),
+      };
+    }
+    const fromMs = this.#backfillFrom(tickMs);
+    const byTick = new Map([...this.#backfilled, ...earlier].map((each) => [each.tickMs, each]));
+    const complete = [...byTick.values()]
+      .filter((each) => each.tickMs >= fromMs && each.tickMs < tickMs && each.unknown === undefined)
+      .sort((left, right) => left.tickMs - right.tickMs);
+    const isUnfinished = complete.length < (tickMs - fromMs) / this.#everyMs;
+    const unknown = earlier.find((each) => each.unknown !== undefined)?.unknown;
+    // Ticks become due faster than a slow rule evaluates them.
+    const failures = isSlow || unknown !== undefined ? gap.failures + 1 : 0;
+    if (isUnfinished && failures <= MAX_BACKFILL_FAILURES) {
+      const advance =
+        unknown === undefined
+          ? this.#catchingUp(previous, latest, { ...gap, failures })
+          : this.#withGap(previous, { ...latest, unknown }, { ...gap, failures });
+      return { ...advance, backfilled: [...complete, latest] };
     }
     return {
-      ...backfillRule(rule, previous, { fromMs: gap.fromMs, earlier: complete, latest }),
+      ...backfillRule(this.#timing, previous, { fromMs: gap.fromMs, earlier: complete, latest }),
       recent: this.#recentValues(complete, latest),
+      ...(isUnfinished && isSlow && { isOverloaded: true }),
     };
+  }
+
+  /** Applies a complete tick whose backfill is still running. Returns undefined unless an alert fires. */
+  fireEarly(previous: RuleStatus | undefined, latest: Observation): Advance | undefined {
+    const gap = latest.unknown === undefined ? this.#gapAt(latest.tickMs) : undefined;
+    const advance = gap && this.#catchingUp(previous, latest, gap);
+    return advance?.events.length === 0 ? undefined : advance;
+  }
+
+  /** Fires only the alerts that do not depend on earlier ticks, and resolves none. No logs are missing, so no event says so. */
+  #catchingUp(previous: RuleStatus | undefined, latest: Observation, gap: Gap): Advance {
+    const timing = { ...this.#timing, notifiesUnknown: false };
+    // An alert that fired before it became unknown may have ended since, and the breach be a new episode.
+    const interrupted = previous?.alerts.filter((alert) => alert.firingMs !== undefined && isReportedUnknown(alert));
+    const held = new Set(interrupted?.map(alertKeyOf));
+    const breaches = latest.breaches.filter((breach) => !held.has(alertKeyOf(breach)));
+    const observation = { ...latest, breaches, unknown: CATCHING_UP };
+    const advance = this.#withGap(previous, observation, { ...gap, resumedMs: latest.tickMs }, timing);
+    return { ...advance, events: advance.events.map(({ unknown: _, ...event }) => event) };
+  }
+
+  /**
+   * Applies an incomplete observation. A pending alert cannot count on the ticks that lateness has hidden, so it waits for the
+   * backfill, or until `for` has passed again.
+   */
+  #withGap(previous: RuleStatus | undefined, latest: Observation, open: Gap, timing: Timing = this.#timing): Advance {
+    const { tickMs } = latest;
+    const pending = (previous?.alerts ?? [])
+      .filter(({ activeMs, firingMs }) => activeMs !== undefined && firingMs === undefined)
+      .map(alertKeyOf);
+    const breached = new Set(latest.breaches.map(alertKeyOf));
+    const isHidden = (latest.isLate || latest.value === null) && pending.some((key) => !breached.has(key));
+    const resumedMs = isHidden ? tickMs + this.#everyMs : tickMs > this.nextMs ? tickMs : open.resumedMs;
+    const gap = { ...open, ...definedOnly({ resumedMs }) };
+    const held = new Set(resumedMs !== undefined && tickMs - resumedMs < timing.forMs ? pending : []);
+    const breaches = latest.breaches.filter((breach) => !held.has(alertKeyOf(breach)));
+    return {
+      ...advanceRule(timing, previous, { ...latest, breaches }),
+      recent: this.#recentValues([], latest),
+      gap,
+      backfilled: this.#backfilled,
+    };
+  }
+
+  get #timing(): Timing {
+    return { ...this.#entry.value.rule, epoch: this.#entry.epoch };
   }
 
   #tickAt(wallMs: number): number {
@@ -93,31 +188,27 @@ export class RuleProgress {
     return this.#tickAt(this.#entry.value.appliedMs);
   }
 
-  get #nextMs(): number {
-    return this.#last === undefined ? this.#firstMs : this.#last.status.tickMs + this.#everyMs;
+  #backfillFrom(tickMs: number): number {
+    const fromMs = this.#gapAt(tickMs)?.fromMs ?? tickMs;
+    return Math.max(fromMs, tickMs - this.#protocol.alertBackfillTicks * this.#everyMs);
   }
 
   /** Returns the ticks up to `tickMs` that lacked logs or were skipped. */
   #gapAt(tickMs: number): Gap | undefined {
-    const { gap, status } = this.#last ?? {};
+    const { gap, status, isOverloaded } = this.#last ?? {};
     if (status?.unknown !== undefined) {
       // Version 0.2 records no gap.
       const fromMs = Math.max(this.#firstMs, status.state === "unknown" ? status.sinceMs : status.tickMs);
       return gap ?? { fromMs: Math.min(fromMs, status.tickMs), failures: 0 };
     }
     // A wrong clock can place an evaluation before the rule was applied.
-    const fromMs = Math.max(this.#nextMs, this.#firstMs);
-    return fromMs < tickMs && !this.#isOverloaded ? { fromMs, failures: 0 } : undefined;
-  }
-
-  /** SQL can need one query per tick, so the backfill of a rule that is slower than its interval would never catch up. */
-  get #isOverloaded(): boolean {
-    return this.#entry.value.rule.condition.kind === "sql" && (this.#last?.elapsedMs ?? 0) > this.#everyMs;
+    const fromMs = Math.max(this.nextMs, this.#firstMs);
+    return fromMs < tickMs && isOverloaded !== true ? { fromMs, failures: 0 } : undefined;
   }
 
   #overloadNote(tickMs: number): Pick<Observation, "note"> {
-    if (!this.#isOverloaded || this.#nextMs >= tickMs) return {};
-    const elapsed = shortDuration(this.#last?.elapsedMs ?? 0);
+    if (this.#last?.isOverloaded !== true || this.nextMs >= tickMs) return {};
+    const elapsed = shortDuration(this.#last.elapsedMs);
     return { note: `ticks were skipped because an evaluation took ${elapsed}; increase "every"` };
   }
 

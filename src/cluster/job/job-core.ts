@@ -11,7 +11,7 @@ import { usesExcerpts } from "../../job/excerpt.js";
 import { type Manifest, submittedMsOf } from "../../job/manifest.js";
 import { outdatedJobMessage } from "../../job/releases.js";
 import type { JobState, JobStatus } from "../../job/status.js";
-import { RULES_SUBMITTER } from "../../job/submitter.js";
+import { isAlerting } from "../../job/submitter.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { ClientHandler } from "./client-handler.js";
@@ -118,7 +118,7 @@ export class JobCore {
 
   /** Returns the running jobs of users that {@link statuses} lacks, because their records are not here. */
   runningElsewhere(): readonly JobId[] {
-    return this.#table.announced.all().flatMap(({ id, user }) => (user === RULES_SUBMITTER ? [] : id));
+    return this.#table.announced.all().flatMap(({ id, user }) => (isAlerting(user) ? [] : id));
   }
 
   runningJobs(): readonly KnownJob[] {

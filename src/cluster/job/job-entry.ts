@@ -3,7 +3,7 @@
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import { isTerminal, type JobActivity } from "../../job/status.js";
-import { isEvaluation } from "../../job/submitter.js";
+import { isAlerting } from "../../job/submitter.js";
 import { fullView, generationOf, isRetired, type Member, type View } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
@@ -104,7 +104,7 @@ export interface JobEntry {
 export const durabilityOf = (record: JobRecord): number => record.manifest.request.durability ?? 0;
 
 export function createEntry(record: JobRecord, nowMs: number): JobEntry {
-  const [isOfRule, durability] = [isEvaluation(record.manifest.request), durabilityOf(record)];
+  const [isOfRule, durability] = [isAlerting(record.manifest.request.submitter?.name), durabilityOf(record)];
   return {
     id: jobIdOfRecord(record),
     isFollowUp: record.manifest.isFollowUp === true,

@@ -2,7 +2,13 @@
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { AlertCore } from "../../cluster/alerts/alert-core.js";
-import type { AlertEffect, AlertInput, AttemptResult, Replicated } from "../../cluster/alerts/alert-events.js";
+import type {
+  AlertEffect,
+  AlertInput,
+  AttemptResult,
+  NewestTick,
+  Replicated,
+} from "../../cluster/alerts/alert-events.js";
 import type { AlertTable } from "../../cluster/alerts/alert-table.js";
 import { type Entry, isEntry } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
@@ -20,10 +26,17 @@ const ALERTS_STATE_KEY = "alerts";
 
 export type EffectOf<Kind extends AlertEffect["kind"]> = Extract<AlertEffect, { kind: Kind }>;
 
+export interface EvaluationEvents {
+  /** Called before a backfill begins. */
+  onBackfilling(newest: NewestTick): void;
+  /** Called once, and never during the call of `evaluate`. */
+  onDone(observed: readonly Observed[], sources: readonly string[]): void;
+}
+
 /** Runs the queries of rules and contacts their receivers. */
 export interface RuleWorker {
-  /** Calls `done` once. */
-  evaluate(task: EffectOf<"evaluate">, done: (observed: readonly Observed[], sources: readonly string[]) => void): void;
+  /** Reports nothing after it is canceled. */
+  evaluate(task: EffectOf<"evaluate">, events: EvaluationEvents): Cancel;
   /** Reports each attempt, until one has an outcome other than `pending`. */
   notify(task: EffectOf<"notify">, onAttempt: (result: AttemptResult) => void): Cancel;
   refresh(task: EffectOf<"refresh">): void;
@@ -48,6 +61,8 @@ export class AlertDriver {
   readonly #inbox: AlertInput[] = [];
   readonly #callers = new Map<number, (outcome: Replicated) => void>();
   readonly #deliveries = new Map<string, Cancel>();
+  /** By group. */
+  readonly #evaluations = new Map<string, Cancel>();
   #lastCaller = 0;
   /** Undefined unless the driver is running. */
   #node: Node | undefined;
@@ -134,11 +149,11 @@ export class AlertDriver {
         this.#callers.delete(effect.caller);
         return;
       case "evaluate":
-        worker.evaluate(effect, (observed, sources) => {
-          // A query can return NaN or infinity, which JSON turns into null on the other replicas.
-          const plain = JSON.parse(JSON.stringify(observed)) as readonly Observed[];
-          this.#take({ kind: "evaluated", group: effect.group, observed: plain, sources });
-        });
+        this.#evaluate(effect);
+        return;
+      case "abandon":
+        this.#evaluations.get(effect.group)?.();
+        this.#evaluations.delete(effect.group);
         return;
       case "notify":
         this.#notify(effect);
@@ -150,6 +165,18 @@ export class AlertDriver {
         worker.refresh(effect);
         return;
     }
+  }
+
+  #evaluate(effect: EffectOf<"evaluate">): void {
+    const { group } = effect;
+    const cancel = this.#ports.worker.evaluate(effect, {
+      onBackfilling: (newest) => this.#take({ kind: "backfilling", group, newest: asReplicated(newest) }),
+      onDone: (observed, sources) => {
+        this.#evaluations.delete(group);
+        this.#take({ kind: "evaluated", group, observed: asReplicated(observed), sources });
+      },
+    });
+    this.#evaluations.set(group, cancel);
   }
 
   #notify(effect: EffectOf<"notify">): void {
@@ -171,6 +198,9 @@ export class AlertDriver {
     });
   }
 }
+
+/** A query can return NaN or infinity, which JSON turns into null on the other replicas. */
+const asReplicated = <Value>(value: Value): Value => JSON.parse(JSON.stringify(value)) as Value;
 
 function storedEntries(bytes: Uint8Array | undefined): readonly Entry[] {
   const entries = bytes && decodeJson(bytes);

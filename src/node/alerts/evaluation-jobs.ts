@@ -1,6 +1,6 @@
 /** Runs the queries of alert rules as small queries or ordinary jobs, with the permissions of the user who applied the rule. */
 
-import type { RuleRequest, RuleResult } from "../../analysis/rules/rule-query.js";
+import { OverloadError, type RuleRequest, type RuleResult } from "../../analysis/rules/rule-query.js";
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
@@ -9,12 +9,15 @@ import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import { inMemory } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import { RULES_SUBMITTER } from "../../job/submitter.js";
+import { EVIDENCE_SUBMITTER, RULES_SUBMITTER } from "../../job/submitter.js";
+import type { Clock } from "../../ports/clock.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { SmallOutcome, SmallService } from "../small/small-service.js";
+import { abortable } from "./abortable.js";
+import { hasLateHolder } from "./late-holders.js";
 import { Slots } from "./notify/slots.js";
 
-/** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. */
+/** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. A rule has one query at a time. */
 const MAX_CONCURRENT_JOBS = 8;
 /** The limit on unfinished jobs of all rules in the cluster: a quarter of a node's limit on active jobs. */
 const MAX_UNFINISHED_JOBS = 250;
@@ -31,61 +34,85 @@ export interface Occasion {
   readonly everyMs: number;
   /** Distinguishes a repeated evaluation, which must not find the incomplete job of an earlier one. */
   readonly retry?: number | undefined;
+  /** Set for the details of a notification, which have the priority of a search. */
+  readonly isEvidence?: true;
+  /** Cancels the query. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface RuleQueryResult extends RuleResult {
   readonly status: JobStatus;
 }
 
+type Node = Pick<NodeService, "submit" | "result" | "cancel" | "view">;
+
 export class EvaluationJobs {
-  readonly #node: () => Pick<NodeService, "submit" | "result">;
+  readonly #node: () => Node;
   readonly #small: () => SmallService;
+  readonly #clock: Pick<Clock, "nowMs">;
   readonly #slots = new Slots(MAX_CONCURRENT_JOBS);
 
-  constructor(node: () => Pick<NodeService, "submit" | "result">, small: () => SmallService) {
+  constructor(node: () => Node, small: () => SmallService, clock: Pick<Clock, "nowMs">) {
     this.#small = small;
     this.#node = node;
+    this.#clock = clock;
   }
 
   /** Rejects with the reason if the job is refused or fails. Nodes that run the same query for a tick share one job. */
   async run({ inputs, ...query }: RuleRequest, occasion: Occasion): Promise<RuleQueryResult> {
-    const { applier, tickMs, everyMs, retry } = occasion;
+    const { applier, tickMs, everyMs, retry, isEvidence, signal } = occasion;
+    const name = isEvidence ? EVIDENCE_SUBMITTER : RULES_SUBMITTER;
     const request: JobRequest = {
       ...query,
       ...(inputs.length > 0 && { inputs }),
       allowIncomplete: true,
+      ...(isEvidence && { dropsHolders: true }),
       deadlineMs: Math.min(MAX_DEADLINE_MS, Math.max(MIN_DEADLINE_MS, everyMs)),
       maxResultBytes: MAX_RESULT_BYTES,
-      submitter: { name: RULES_SUBMITTER, sources: actualApplier(applier)?.sources ?? "all" },
+      submitter: { name, sources: actualApplier(applier)?.sources ?? "all" },
     };
     const clientKey = [digestOf(canonicalJson(request)), tickMs, retry ?? []].flat().join(" ");
-    return await this.#slots.run(() => this.#run(clientKey, request));
+    const run = (): Promise<RuleQueryResult> => this.#run(clientKey, request, signal);
+    // Evidence has its own limit, and must not take the slots of evaluations.
+    return await (isEvidence ? run() : this.#slots.run(run, signal));
   }
 
-  async #run(clientKey: string, request: JobRequest): Promise<RuleQueryResult> {
-    const small = await new Promise<SmallOutcome>((resolve) => {
-      this.#small().run({ clientKey, request, maxJobs: MAX_UNFINISHED_JOBS }, resolve);
-    });
+  async #run(clientKey: string, request: JobRequest, signal: AbortSignal | undefined): Promise<RuleQueryResult> {
+    const startedMs = this.#clock.nowMs();
+    const small = await abortable<SmallOutcome>(signal, (done) =>
+      this.#small().run({ clientKey, request, maxJobs: MAX_UNFINISHED_JOBS }, done),
+    );
     if (small.kind === "refused") throw refusalError(small.refusal);
-    const { table, status }: FinishedJob = "status" in small ? small : await this.#runJob(clientKey, request);
+    const { table, status }: FinishedJob = "status" in small ? small : await this.#runJob(clientKey, request, signal);
     if (table === undefined) throw evaluationError(status.error ?? `job ${status.id} has no result`, status.queryError);
     const also = (table.also ?? []).map((other) => ({ table: inMemory(other), groups: other.groups ?? 0 }));
-    return { table: inMemory(table), stats: { groups: table.groups ?? 0 }, also, status, notes: status.typedNotes };
+    const isLate = hasLateHolder(status, this.#node().view(), this.#clock.nowMs() - startedMs);
+    const stats = { groups: table.groups ?? 0 };
+    return { table: inMemory(table), stats, also, status, notes: status.typedNotes, ...(isLate && { isLate }) };
   }
 
-  async #runJob(clientKey: string, request: JobRequest): Promise<FinishedJob> {
+  async #runJob(clientKey: string, request: JobRequest, signal: AbortSignal | undefined): Promise<FinishedJob> {
+    signal?.throwIfAborted();
+    const node = this.#node();
+    // A job that is being planned has no ID to cancel yet.
     const submitted = await new Promise<Submitted | SubmitRefusal>((resolve) => {
-      this.#node().submit(clientKey, request, resolve, { maxJobs: MAX_UNFINISHED_JOBS });
+      node.submit(clientKey, request, resolve, { maxJobs: MAX_UNFINISHED_JOBS });
     });
     if ("code" in submitted) throw refusalError(submitted);
-    const job = await new Promise<FinishedJob | undefined>((resolve) => this.#node().result(submitted.jobId, resolve));
-    if (job === undefined) throw evaluationError(`job ${submitted.jobId} has no result`, undefined);
+    const { jobId } = submitted;
+    const job = await abortable<FinishedJob | undefined>(signal, (done) => node.result(jobId, done)).catch((error) => {
+      node.cancel(jobId, () => undefined);
+      throw error;
+    });
+    if (job === undefined) throw evaluationError(`job ${jobId} has no result`, undefined);
     return job;
   }
 }
 
 const refusalError = (refusal: SubmitRefusal): Error =>
-  evaluationError(refusal.message, "queryError" in refusal ? refusal.queryError : undefined);
+  refusal.code === "full" || refusal.code === "too-many-jobs"
+    ? new OverloadError(refusal.message)
+    : evaluationError(refusal.message, "queryError" in refusal ? refusal.queryError : undefined);
 
 /** Returns an error whose details `queryErrorOf` can read. */
 const evaluationError = (message: string, queryError: QueryErrorDetails | undefined): Error =>

@@ -80,13 +80,13 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const jobs = new EvaluationJobs(options.node, options.small);
+    const jobs = new EvaluationJobs(options.node, options.small, options.clock);
     // A rule may outlive the issuer, and with it the key for pseudonyms.
     const run: EvaluationJobs["run"] = (query, occasion) => {
       const format = withMasks(query.format, withClusterKey(masksOf(query.format) ?? {}, options.trust));
       return jobs.run({ ...query, ...definedOnly({ format }) }, occasion);
     };
-    const worker = ruleWorker({ run }, this.#notifier, (user) => this.#revocationOf(user));
+    const worker = ruleWorker({ run }, this.#notifier, (user) => this.#revocationOf(user), options.clock);
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
     this.dashboards = new NodeDashboards({
       table: this.#driver.table,

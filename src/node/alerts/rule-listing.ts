@@ -14,6 +14,8 @@ const iso = (ms: number): string => new Date(ms).toISOString();
 
 /** What the metrics report about a rule. */
 export interface ShownState extends Pick<ListedRule, "name" | "state" | "value"> {
+  /** See {@link ListedRule.delayMs}. */
+  readonly delayMs: number;
   readonly isSilenced: boolean;
   /** The number of notifications that await delivery. */
   readonly undelivered: number;
@@ -26,7 +28,15 @@ export function shownState(table: AlertTable, entry: LiveRule, wallMs: number, s
   const undelivered = table.get("notifications", name)?.value.filter(isPending).length ?? 0;
   const isSilenced = table.silenceOf(name, wallMs) !== undefined;
   const failing = failingReceivers(table, entry).reduce((sum, { notifications }) => sum + notifications, 0);
-  return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered, failing };
+  const delayMs = delayOf(table, entry, wallMs);
+  return { name, ...stateOf(table, entry, wallMs, stopped), delayMs, isSilenced, undelivered, failing };
+}
+
+function delayOf(table: AlertTable, { name, version, value: { rule, appliedMs } }: LiveRule, wallMs: number): number {
+  const last = table.get("evaluation", name)?.value;
+  if (last?.ruleVersion !== version) return Math.max(0, Math.round(wallMs - appliedMs));
+  const nextMs = Math.max(last.status.tickMs + rule.everyMs, appliedMs);
+  return Math.max(last.delayMs ?? last.elapsedMs, Math.round(wallMs - nextMs));
 }
 
 function failingReceivers(table: AlertTable, { name, value: { rule } }: LiveRule): readonly FailingReceiver[] {
@@ -88,6 +98,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     evaluatedAt: last === undefined ? null : iso(tickMs),
     evaluatedBy: last?.node ?? null,
     elapsedMs: last?.elapsedMs ?? null,
+    delayMs: delayOf(table, entry, wallMs),
     alerts: (last?.status.alerts ?? []).flatMap(({ id, labels, value, activeMs, firingMs }): ListedAlert[] => {
       if (activeMs === undefined) return [];
       const held = table.silenceOf(name, wallMs, labels);

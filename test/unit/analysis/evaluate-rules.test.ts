@@ -1,13 +1,9 @@
 import { utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { backfillRules } from "../../../src/analysis/rules/backfill-rules.js";
 import { backtestRules } from "../../../src/analysis/rules/backtest.js";
-import {
-  backfillRules,
-  evaluateRules,
-  observeRules,
-  type RunRuleQuery,
-} from "../../../src/analysis/rules/evaluate-rules.js";
+import { evaluateRules, observeRules, type RunRuleQuery } from "../../../src/analysis/rules/evaluate-rules.js";
 import { backtestLogs } from "../../../src/client/backtest-logs.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteOf } from "../../../src/job/note.js";
@@ -191,7 +187,8 @@ describe("evaluateRules", () => {
 
 test("a backfill observes what live evaluations do, from each rule's own first tick", async () => {
   const rules = [ERRORS, { below: 1 }, { sql: BY_PATH }].map(ruleOf);
-  const [errors, none, paths] = await backfillRules(rules, [minute(32), minute(35), minute(34)], minute(35), run);
+  const missedMs = [[32, 33, 34].map(minute), [], [minute(34)]];
+  const [errors, none, paths] = await backfillRules(rules, missedMs, run, () => true);
   const live = await Promise.all([32, 33, 34].map((count) => evaluateRules(rules, minute(count), run)));
   expect([errors, none, paths]).toEqual([live.map(([first]) => first), [], [live[2]?.[2]]]);
 });

@@ -12,7 +12,7 @@ test.each([
   ["The rule of a revoked user refreshes only its unknown state", "ada was revoked", [UNKNOWN]],
 ])("%s", (_title, revocation, expected) => {
   const refresh = vi.fn();
-  ruleWorker({ run: vi.fn() }, { send: vi.fn(), refresh }, () => revocation).refresh({
+  ruleWorker({ run: vi.fn() }, { send: vi.fn(), refresh }, () => revocation, { nowMs: () => 0 }).refresh({
     kind: "refresh",
     applied: { rule: ruleOf("a"), file: "", appliedMs: 0 },
     events: [FIRING, UNKNOWN],

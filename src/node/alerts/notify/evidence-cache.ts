@@ -11,7 +11,7 @@ import type { Log } from "../../../ports/log.js";
 import { Slots } from "./slots.js";
 
 const DEADLINE_MS = 5_000;
-/** When many alerts fire at once, their queries must leave room for the evaluation of rules. */
+/** When many alerts fire at once, their queries must leave room for searches. */
 const MAX_QUERIES = 4;
 /** An estimate, because the size is not known until the query has ended. */
 const EVIDENCE_BYTES = 4_000;
@@ -43,10 +43,10 @@ export class EvidenceCache {
 
   async #collect(rule: AlertRule, event: AlertEvent, run: RunRuleQuery): Promise<Evidence> {
     let evidence: Evidence = {};
-    let isLate = false;
+    const ended = new AbortController();
+    const { signal } = ended;
     // Alerts take turns with each query, so all get their samples before any gets its finding.
-    const runInTime: RunRuleQuery = (request) =>
-      this.#slots.run(() => (isLate ? Promise.reject(new Error("timed out")) : run(request)));
+    const runInTime: RunRuleQuery = (request) => this.#slots.run(() => run(request, signal), signal);
     const collect = async (): Promise<void> => {
       for await (const more of collectEvidence(
         rule,
@@ -62,7 +62,7 @@ export class EvidenceCache {
     await Promise.race([collect(), deadline]).catch((error: unknown) => {
       this.#log.warn({ rule: rule.name, reason: messageOf(error) }, "A notification lacks some details");
     });
-    isLate = true;
+    ended.abort();
     cancel();
     return evidence;
   }

@@ -1,3 +1,5 @@
+import { abortable } from "../abortable.js";
+
 /** Limits how many asynchronous tasks run at once. Waiting tasks start in order. */
 export class Slots {
   #free: number;
@@ -7,9 +9,15 @@ export class Slots {
     this.#free = count;
   }
 
-  async run<Output>(task: () => Promise<Output>): Promise<Output> {
+  /** An aborted `signal` removes a waiting task from the queue. */
+  async run<Output>(task: () => Promise<Output>, signal?: AbortSignal): Promise<Output> {
+    signal?.throwIfAborted();
     if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else
+      await abortable<void>(signal, (start) => {
+        this.#waiting.push(start);
+        return () => void this.#waiting.splice(this.#waiting.indexOf(start), 1);
+      });
     try {
       return await task();
     } finally {

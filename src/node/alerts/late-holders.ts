@@ -1,0 +1,26 @@
+/** Distinguishes a holder that was too slow for a query from one that is down. */
+
+import { blockageOf, type Member, type View } from "../../cluster/member.js";
+import { isOutdated } from "../../job/releases.js";
+import type { JobStatus } from "../../job/status.js";
+
+/** A query that ended sooner has not waited for a holder. One that it lacks has crashed, even if the view does not show that yet. */
+const MIN_WAIT_MS = 1_000;
+
+type Status = Pick<JobStatus, "absentHolders" | "submitted" | "ended">;
+
+/** Whether a result lacks the logs of a member that is running and could have answered. */
+export function hasLateHolder({ absentHolders, submitted, ended }: Status, view: View, elapsedMs: number): boolean {
+  // Another node may have started the job.
+  const jobMs = submitted === null || ended === null ? 0 : Date.parse(ended) - Date.parse(submitted);
+  if (Math.max(elapsedMs, jobMs) < MIN_WAIT_MS || absentHolders.length === 0) return false;
+  const names = new Set(absentHolders.flatMap((holder) => [holder, ...holder.split(" or ")]));
+  const self = view.members.find(({ id }) => id === view.self);
+  const couldAnswer = (member: Member): boolean =>
+    (member.state === "alive" || member.state === "suspect") &&
+    member.isUntried !== true &&
+    member.semanticsVersion === self?.semanticsVersion &&
+    !isOutdated(member) &&
+    blockageOf(view, member.id) === undefined;
+  return view.members.some((member) => names.has(member.name) && couldAnswer(member));
+}
