@@ -11,7 +11,7 @@ export const EXIT = {
   input: 3,
   /** An incomplete result was allowed and printed. */
   incomplete: 4,
-  /** The job failed or was canceled, or an incomplete result was not allowed. */
+  /** The job failed or was canceled, the cluster is overloaded, or an incomplete result was not allowed. */
   failed: 5,
   /** No node is reachable. */
   unreachable: 6,
@@ -58,6 +58,7 @@ const NODE_EXIT_CODES: Readonly<Record<NodeRefusal, ExitCode>> = {
   invalid: EXIT.usage,
   conflict: EXIT.usage,
   limit: EXIT.usage,
+  busy: EXIT.failed,
   forbidden: EXIT.usage,
   unknown: EXIT.input,
   precondition: EXIT.failed,

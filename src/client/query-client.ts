@@ -15,6 +15,7 @@ import type { JobCode, JobPriority, Seek } from "../job/request.js";
 import type { LazyResultTable, ResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
 import type { FormatTraits } from "../sources/model/format-fields.js";
+import type { Caller } from "./caller.js";
 
 export interface QueryClient {
   /** gRPC addresses of the cluster, separated by commas. Undefined for local files. */
@@ -103,6 +104,7 @@ export interface ClientOptions {
   readonly memoryBytes?: number | undefined;
 
   // Cluster queries only; see JobRequest.
+  readonly caller?: Caller | undefined;
   /** Idempotency key. Submitting the same request with the same key returns the same job. */
   readonly clientKey?: string | undefined;
   readonly deadlineMs?: number | undefined;
@@ -118,7 +120,7 @@ export interface ClientOptions {
 }
 
 export interface QueryObserver {
-  /** A running job waits for nodes that have failed or are restarting. */
+  /** A running query waits for nodes that are slow, have failed or are restarting. */
   readonly onBlocked?: ((note: Note) => void) | undefined;
   /** `totalBytes` is undefined for standard input. */
   onProgress?:

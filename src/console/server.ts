@@ -4,12 +4,15 @@
  */
 
 import { once } from "node:events";
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders, Server, ServerResponse } from "node:http";
+import { useCountriesOf } from "../client/local/own-countries.js";
 import { actAs } from "../client/remote/acting.js";
 import { closeSignalOf, serveRequests } from "../runtime/http-requests.js";
 import { failureOf, HttpError } from "../service/failure.js";
+import { LightRequests } from "../service/light-requests.js";
 import { type ErrorEvent, MEDIA_TYPES, type Reply, type Route } from "../service/route.js";
 import { confinementOf, type Scope } from "../service/scope.js";
+import type { Assignment } from "../service/worker-messages.js";
 import { WorkerPool } from "../service/worker-pool.js";
 import { confine } from "../sources/model/confinement.js";
 import { type Access, bearerOf, checkSite, checkToken } from "./access.js";
@@ -25,6 +28,8 @@ const API = "/api/v1/";
  * The idle timeout is 60 s in nginx and in AWS's load balancer, and 600 s in Google's.
  */
 const KEEP_ALIVE_MS = 620_000;
+/** In seconds. It outlasts the wait in a standing queue. */
+const RETRY_AFTER = "3";
 
 const HEADERS = new Map([
   ["Cache-Control", "no-store"],
@@ -46,16 +51,18 @@ export interface ConsoleSettings extends Access {
 interface Services {
   readonly settings: ConsoleSettings;
   readonly workers: WorkerPool;
+  readonly light: LightRequests;
   assetAt(path: string): Asset | undefined;
 }
 
-/** Handles the requests of `server` until this process exits. */
-export function serveConsole(server: Server, settings: ConsoleSettings): void {
+/** Handles the requests of `server` until this process exits. Before it does, call the returned function, which cancels their jobs. */
+export function serveConsole(server: Server, settings: ConsoleSettings): () => Promise<void> {
   const scope = actAs("self", settings.scope);
   confine(confinementOf(scope));
-  const workers = new WorkerPool(scope);
+  useCountriesOf(scope.countries);
+  const [workers, light] = [new WorkerPool(scope), new LightRequests()];
   process.once("exit", () => workers.close());
-  const services = { settings, workers, assetAt: loadAssets() };
+  const services = { settings, workers, light, assetAt: loadAssets() };
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   serveRequests(server, {
     async respond(request, response) {
@@ -65,10 +72,11 @@ export function serveConsole(server: Server, settings: ConsoleSettings): void {
     },
     respondWithError,
   });
+  return () => light.close();
 }
 
 async function serve(request: IncomingMessage, response: ServerResponse, services: Services): Promise<void> {
-  const { settings, workers } = services;
+  const { settings } = services;
   const left = closeSignalOf(request, response);
   checkSite(request.headers, settings);
   const [path = ""] = (request.url ?? "").split("?");
@@ -91,19 +99,33 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   }
   checkMethod(request, response, Object.keys(route.body).length === 0 ? ["GET", "POST"] : ["POST"]);
   const json = withAcceptedOutput(await readJson(request), request, route);
-  const reply = replyTo(response, closed);
+  const scope: Scope = { ...settings.scope(), ...session };
+  const affinity = route.isRepeated === true ? JSON.stringify(json) : undefined;
+  // Until its first event, a request can still get the status of a refusal from the nodes.
+  const reply = replyTo(response, closed, route.hasEvents === true && route.isEndless !== true && !!scope.cluster);
   try {
-    const affinity = route.isRepeated === true ? JSON.stringify(json) : undefined;
-    const scope: Scope = { ...settings.scope(), ...session };
-    const assignment = { name: route.name, json, scope, affinity };
-    if (route.isQuick === true) await actAs(scope.person ?? "self", () => route.handle(json, scope, reply));
-    else if (route.isEndless === true) await workers.follow(assignment, reply, closed);
-    else await workers.run(assignment, reply, closed);
+    await dispatch(route, { name: route.name, json, scope, affinity }, { reply, closed }, services);
+    reply.flush();
   } catch (error) {
-    if (route.hasEvents !== true || !response.headersSent) throw error;
     const { code, message } = failureOf(error);
+    if (code !== "busy") reply.flush();
+    if (route.hasEvents !== true || !response.headersSent) throw error;
     await reply.write(`${JSON.stringify({ type: "error", code, message } satisfies ErrorEvent)}\n`);
   }
+}
+
+async function dispatch(
+  route: Route,
+  assignment: Assignment,
+  { reply, closed }: { readonly reply: Reply; readonly closed: AbortSignal },
+  { workers, light }: Services,
+): Promise<void> {
+  const { json, scope } = assignment;
+  if (route.isQuick === true) await actAs(scope.person ?? "self", () => route.handle(json, scope, reply));
+  else if (route.isEndless === true) await workers.follow(assignment, reply, closed);
+  else if (!LightRequests.accepts(route, assignment)) await workers.run(assignment, reply, closed);
+  else if ((await light.run(route, assignment, reply, closed)) === "too-large")
+    await workers.run({ ...assignment, isAdmitted: true }, reply, closed);
 }
 
 /** The Accept header sets the default of the `output` parameter. */
@@ -112,13 +134,21 @@ function withAcceptedOutput(json: unknown, { headers }: IncomingMessage, { outpu
   return output === undefined || outputs.length === 1 || json?.constructor !== Object ? json : { output, ...json };
 }
 
-function replyTo(response: ServerResponse, closed: AbortSignal): Reply {
+/** With `defersHeaders`, they are sent by the first write or by `flush`. Only the first call of `start` counts. */
+function replyTo(response: ServerResponse, closed: AbortSignal, defersHeaders: boolean): Reply & { flush(): void } {
   let drained: Promise<unknown> | undefined;
+  let started: OutgoingHttpHeaders | undefined;
+  const flush = (): void => {
+    if (started !== undefined && !response.headersSent) response.writeHead(200, started).flushHeaders();
+  };
   return {
+    flush,
     start(output, headers) {
-      response.writeHead(200, { ...headers, "Content-Type": `${MEDIA_TYPES[output]}; charset=utf-8` }).flushHeaders();
+      started ??= { ...headers, "Content-Type": `${MEDIA_TYPES[output]}; charset=utf-8` };
+      if (!defersHeaders) flush();
     },
     async write(text) {
+      flush();
       if (closed.aborted || response.write(text)) return;
       drained ??= once(response, "drain", { signal: closed })
         .catch(() => undefined)
@@ -133,6 +163,7 @@ function replyTo(response: ServerResponse, closed: AbortSignal): Reply {
 function respondWithError(response: ServerResponse, error: unknown): void {
   const { status, code, message } = failureOf(error);
   if (status === 401) response.setHeader("WWW-Authenticate", "Bearer");
+  if (code === "busy") response.setHeader("Retry-After", RETRY_AFTER);
   response.writeHead(status, { "Content-Type": `${MEDIA_TYPES.json}; charset=utf-8` });
   response.end(`${JSON.stringify({ error: { code, message } })}\n`);
 }

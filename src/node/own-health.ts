@@ -11,13 +11,17 @@ import type { RunningKubernetes } from "./kubernetes/start-kubernetes.js";
 import type { NodeService } from "./node-service.js";
 import { callersOf } from "./security/callers.js";
 import type { Trust } from "./security/trust.js";
+import type { QueryLoad } from "./small/small-service.js";
 
 /** A thread that takes longer is reported, so that a hung disk does not hide the other facts. */
 export const THREAD_TIMEOUT_MS = 6_000;
+/** A degraded node whose report takes this long is short of CPU. */
+const STARVED_MS = 2_000;
 const NOT_LISTED = { path: "**", problem: `cannot be listed within ${THREAD_TIMEOUT_MS / 1000} s` };
 
 export interface NodeParts {
   readonly node: Pick<NodeService, "view">;
+  readonly small: { load(): QueryLoad };
   readonly files: Pick<NodeCatalog, "unreadableLogs">;
   readonly kept: Pick<KeptCatalog, "health" | "keptSources">;
   readonly kubernetes: Pick<RunningKubernetes, "pods"> | undefined;
@@ -30,30 +34,36 @@ const inTime = <Result>(work: Promise<Result>): Promise<Result | undefined> =>
 
 /** Names only the logs within `rights`, but all users. Throws if the data directory is gone. */
 export async function ownHealth(
-  { node, files, kept, kubernetes, trust, diskUse }: NodeParts,
+  { node, small, files, kept, kubernetes, trust, diskUse }: NodeParts,
   rights: Sources,
 ): Promise<Omit<NodeHealth, "probes">> {
   const { self, members } = node.view();
+  const startedMs = performance.now();
+  const degradedMembers = members.flatMap(({ id, demoted }) => (demoted === true ? id : []));
+  // Its threads are then slow too, which says nothing about its disks.
+  const isStarved = (): boolean => degradedMembers.includes(self) && performance.now() - startedMs > STARVED_MS;
   // Listing a bucket from every node would cost too many requests.
   const sources = members
     .find(({ id }) => id === self)
     ?.sources.filter(({ name, isRemote }) => !isRemote && includesPartOf(rights, name));
   const check = async (source: string): Promise<readonly UnreadableLogs[]> => {
-    const logs = (await inTime(files.unreadableLogs(source, rights))) ?? [NOT_LISTED];
+    const logs = (await inTime(files.unreadableLogs(source, rights))) ?? (isStarved() ? [] : [NOT_LISTED]);
     return logs.slice(0, 1).map((first) => ({ source, count: logs.length, ...first }));
   };
   const [keepers, ...unreadable] = await Promise.all([
     inTime(kept.health(rights)),
     ...(sources ?? []).map(({ name }) => check(name)),
   ]);
-  const isStalled = keepers === undefined || keepers instanceof Error;
+  const isStalled = keepers instanceof Error || (keepers === undefined && !isStarved());
+  const { refused, lateHolders } = small.load();
   return {
     id: self,
     freeDisk: freeShareOf(diskUse()),
-    keepers: isStalled ? [] : [...keepers],
+    keepers: keepers instanceof Error ? [] : [...(keepers ?? [])],
     stalledKeepers: isStalled ? kept.keptSources.filter((source) => includesPartOf(rights, source)) : [],
     unreadable: unreadable.flat(),
     certificates: Object.fromEntries(callersOf(trust).expirations),
     kubernetesProblem: kubernetes?.pods.problem ?? "",
+    load: { isStarved: isStarved(), refusedQueries: refused, lateMembers: [...lateHolders], degradedMembers },
   };
 }

@@ -14,13 +14,15 @@ import type { ClockSkew } from "./clock-skew.js";
 import type { Connections, Running } from "./connections.js";
 import type { Catalogs } from "./open-catalogs.js";
 import type { DataDir } from "./open-data-dir.js";
+import type { NodeParts } from "./own-health.js";
 import type { NodeConfig } from "./settings/config.js";
 
 interface ServingParts
   extends DataDir,
     Omit<Catalogs, "catalog">,
     Omit<Running, "served">,
-    Pick<ServedNode, "small" | "finder" | "revocations"> {
+    Pick<ServedNode, "finder" | "revocations"> {
+  readonly small: ServedNode["small"] & NodeParts["small"];
   readonly config: NodeConfig;
   readonly self: NodeDescription;
   readonly connections: Connections;

@@ -226,12 +226,11 @@ function addSmallQueries(
   ports: Omit<SmallPorts, "driver">,
   journal: Journal,
   metrics: NodeMetrics,
-): SmallService {
+): SmallService & Pick<SmallQueries, "load"> {
   const onEnded = (status: JobStatus): void => journal.ended(status);
-  return meteredSmallQueries(
-    node.withSmallQueries((driver) => new SmallQueries({ ...ports, driver, onEnded })),
-    metrics,
-  );
+  const small = node.withSmallQueries((driver) => new SmallQueries({ ...ports, driver, onEnded }));
+  metrics.watchQueries(small);
+  return { ...meteredSmallQueries(small, metrics), load: () => small.load() };
 }
 
 /** Returns the other members of this node's previous run, or undefined on its first start. */

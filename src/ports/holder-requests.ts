@@ -32,6 +32,10 @@ export interface HolderRequest {
   /** Whether later queries may read the same lists. */
   readonly isOfSnapshot: boolean;
   readonly submitter?: Submitter | undefined;
+  /** Whether its search has made an earlier request. It then goes before those of newer searches. */
+  readonly isFollowUp?: boolean | undefined;
+  /** Whether the reply may omit late holders. The receiver then sends heartbeats only while it makes progress. */
+  readonly omitsLate?: boolean | undefined;
   readonly questions: readonly Question[];
   /** What to scan for. With the action `list`, its kinds are a guess. */
   readonly header?: ScanHeader | undefined;
@@ -64,7 +68,10 @@ export type NotScanned = (typeof NOT_SCANNED)[number];
 export interface HolderReply {
   /** The holders that responded, each with one listing per question. */
   readonly holders: readonly { readonly holder: NodeId; readonly listings: readonly Listing[] }[];
+  /** It covers only `holders` if the others are late. */
   readonly scan: Scanned | NotScanned;
+  /** The holders that were omitted because of `HolderRequest.omitsLate`. Absent if there are none. */
+  readonly late?: readonly NodeId[];
 }
 
 /** `reply` is called at most once, and nothing after it. */

@@ -3,11 +3,14 @@
 import { setTimeout } from "node:timers/promises";
 import { withNode } from "../client/remote/connect.js";
 import type { ListedCluster } from "../client/remote/node-client.js";
+import { isSocketAddress } from "../transport/grpc/node-address.js";
 import type { ListedMember } from "../wire/wire-cluster.js";
 import { failureOf } from "./failure.js";
 
 const POLL_INTERVAL_MS = 2_000;
 const MAX_CHANGES = 20;
+/** A node that takes this long to list the members is short of CPU, and another one serves requests better. */
+const SLOW_POLL_MS = 2_000;
 
 export interface ClusterView {
   /** gRPC addresses, starting with the one in use. */
@@ -55,14 +58,21 @@ export class ClusterWatch {
     for (;;) {
       let hasResponded = false;
       try {
-        return await withNode(this.view.addresses.join(), async (client) => {
+        const end = await withNode(this.view.addresses.join(), async (client) => {
           for (;;) {
+            const startedMs = performance.now();
             this.#update(await client.cluster(), client.address);
+            const isSlow = performance.now() - startedMs > SLOW_POLL_MS;
             hasResponded = true;
-            if (!goesOn()) return;
+            if (!goesOn()) return "ended";
+            // The user of an admin socket may have no certificate for the other nodes.
+            if (isSlow && !isSocketAddress(client.address) && this.view.addresses.length > 1) return "slow";
             await setTimeout(POLL_INTERVAL_MS);
           }
         });
+        if (end === "ended") return;
+        const { addresses } = this.view;
+        this.view = { ...this.view, addresses: [...addresses.slice(1), ...addresses.slice(0, 1)] };
       } catch (error) {
         // The next connection uses the current certificate, which may have been renewed.
         if (hasResponded) continue;

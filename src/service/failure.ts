@@ -22,7 +22,11 @@ export class HttpError extends Error implements Failure {
   }
 }
 
-const STATUS_BY_CODE: Readonly<Record<string, number>> = { forbidden: 403, conflict: 409 };
+/** A refusal for overload. */
+export const busyError = (cause: string): HttpError =>
+  new HttpError({ status: 503, code: "busy", message: `${cause}; try again when one has finished` });
+
+const STATUS_BY_CODE: Readonly<Record<string, number>> = { forbidden: 403, conflict: 409, busy: 503 };
 
 const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
   [EXIT.usage]: 400,

@@ -17,8 +17,8 @@ export type Output = keyof typeof MEDIA_TYPES;
 /** A response with status 200. Unless it has events, a later error closes the connection without completing the body. */
 export interface Reply {
   start(output: Output, headers?: Readonly<Record<string, string>>): void;
-  /** Resolves when the client can take more. */
-  write(text: string): Promise<void>;
+  /** Resolves when the client can take more. A request that has written only progress can still start over. */
+  write(text: string, isProgress?: boolean): Promise<void>;
 }
 
 interface Description<Given extends Parameters> {
@@ -31,6 +31,10 @@ interface Description<Given extends Parameters> {
   readonly outputs: readonly Output[];
   /** Runs in the server's process instead of a worker. Such a route must neither scan logs nor need canceling. */
   readonly isQuick?: boolean;
+  /** On a cluster, whether a request with this body, which is not yet validated, runs in the server's process while its results are small. */
+  readonly isLight?: (json: Readonly<Record<string, unknown>>) => boolean;
+  /** Its results may lack a node that does not answer in time, and then name it. */
+  readonly omitsLateNodes?: boolean;
   /** Lasts until the client leaves, so other requests never wait for it. */
   readonly isEndless?: boolean;
   /** The worker caches what it has read, so a repeated request goes to the same worker. */
@@ -43,6 +47,9 @@ export interface Route extends Description<Parameters> {
   /** `json` is the request's body, not yet validated. */
   handle(json: unknown, scope: Scope, reply: Reply): Promise<void>;
 }
+
+/** The traits of a route that reads a page of lines or a few counts. */
+export const LIGHT_PAGE = { isLight: (): boolean => true, omitsLateNodes: true };
 
 export function route<Given extends Parameters>({
   run,
@@ -97,6 +104,8 @@ export const eventRoute = <Given extends Parameters, Event extends { readonly ty
       const { inputs }: Readonly<Record<string, unknown>> = body;
       reply.start("ndjson");
       const options = await optionsOf(scope, SELECTION.inputs.accepts(inputs) ? inputs : []);
-      await run(body, { options, scope }, (event) => reply.write(`${JSON.stringify(event)}\n`));
+      await run(body, { options, scope }, (event) =>
+        reply.write(`${JSON.stringify(event)}\n`, event.type === "progress"),
+      );
     },
   });

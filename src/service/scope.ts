@@ -1,5 +1,6 @@
 /** What a console or an MCP server was started with, and the client options that follow from it for one request. */
 
+import type { Caller } from "../client/caller.js";
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import type { Credential } from "../credentials/certificates.js";
@@ -22,6 +23,10 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly cluster: ClusterView | undefined;
   /** The certificate and key of the person who sent the request, with single sign-on. It must never reach a response. */
   readonly person?: Credential | undefined;
+  /** Set by the process that runs the request, and never sent. */
+  readonly caller?: Caller | undefined;
+  /** Whether the request runs in a worker, which a SIGINT ends. */
+  readonly isInWorker?: boolean;
 }
 
 export const confinementOf = ({ command, inputs, cluster }: Scope): Confinement =>
@@ -43,7 +48,7 @@ export function nodeOf({ cluster }: Scope): string {
 
 /** Returns the options for reading `selected`, or all inputs. Throws if there are none, or if one is not permitted. */
 export async function optionsOf(scope: Scope, selected: readonly string[] = []): Promise<ClientOptions> {
-  const { format, threads, memoryBytes, cluster } = scope;
+  const { format, threads, memoryBytes, cluster, caller, isInWorker: cancelsOnInterrupt } = scope;
   const inputs = selected.length > 0 ? selected : inputsOf(scope);
   if (inputs.length === 0) {
     if (cluster?.problem !== undefined) throw new CommandError(EXIT.unreachable, cluster.problem);
@@ -54,7 +59,7 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   // A tail refuses URLs.
   else for (const name of selected) if (!isUrl(name)) await listInputs([name]);
   const node = cluster?.addresses.join(",");
-  return { inputs, node, format, threads, memoryBytes, waitMs: 0, dropsHolders: true, cancelsOnInterrupt: true };
+  return { inputs, node, format, threads, memoryBytes, caller, waitMs: 0, dropsHolders: true, cancelsOnInterrupt };
 }
 
 /** Whether a job or a rule with this mask hides everything that `--mask` does. */

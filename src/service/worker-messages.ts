@@ -11,10 +11,12 @@ export interface Assignment {
   readonly scope: Scope;
   /** Requests with the same affinity run in the same worker if it is idle. */
   readonly affinity?: string | undefined;
+  /** Whether the request was admitted before, and starts over. */
+  readonly isAdmitted?: boolean;
 }
 
-/** `written` acknowledges one `write`. */
-export type ToWorker = Assignment | "written";
+/** `written` acknowledges one `write`. `cancel` stops the queries of the current request on a cluster. */
+export type ToWorker = Assignment | "written" | "cancel";
 
 export type FromWorker =
   | { readonly kind: "start"; readonly output: Output; readonly headers: Readonly<Record<string, string>> }

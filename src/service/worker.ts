@@ -22,8 +22,12 @@ export async function serveRequests(routes: readonly Route[]): Promise<void> {
   // SIGINT lets a running query cancel its job.
   process.once("disconnect", platform.interruptSelf);
   const unacknowledged: (() => void)[] = [];
+  let current: AbortController | undefined;
   process.on("message", async (message: ToWorker) => {
     if (message === "written") return unacknowledged.shift()?.();
+    if (message === "cancel") return current?.abort();
+    const controller = new AbortController();
+    current = controller;
     let hasEnded = false;
     const reply: Reply = {
       start: (output, headers = {}) => send({ kind: "start", output, headers }),
@@ -34,10 +38,11 @@ export async function serveRequests(routes: readonly Route[]): Promise<void> {
         await new Promise<void>((resolve) => unacknowledged.push(resolve));
       },
     };
-    const failure = await run(routes, message, reply).then(() => undefined, failureOf);
+    const failure = await run(routes, message, reply, controller.signal).then(() => undefined, failureOf);
     hasEnded = true;
-    // Any failure other than a mistake in the request may have left work running.
-    const isClean = failure === undefined || failure.status === 400;
+    controller.abort();
+    // Any failure other than a mistake in the request may have left work running, which only a cluster can cancel.
+    const isClean = failure === undefined || failure.status === 400 || message.scope.cluster !== undefined;
     send({
       kind: "end",
       failure,
@@ -49,10 +54,12 @@ export async function serveRequests(routes: readonly Route[]): Promise<void> {
   else await import("../client/remote/remote-client.js");
 }
 
-async function run(routes: readonly Route[], { name, json, scope }: Assignment, reply: Reply): Promise<void> {
+async function run(routes: readonly Route[], assignment: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
+  const { name, json, scope, isAdmitted = false } = assignment;
   confine(confinementOf(scope));
   useCountriesOf(scope.countries);
   const route = routes.find((candidate) => candidate.name === name);
   assert(route !== undefined, `unknown route ${name}`);
-  await actAs(scope.person ?? "self", () => route.handle(json, scope, reply));
+  const caller = { signal, omitsLateNodes: route.omitsLateNodes, isAdmitted };
+  await actAs(scope.person ?? "self", () => route.handle(json, { ...scope, caller, isInWorker: true }, reply));
 }

@@ -12,7 +12,7 @@ import type { Listing } from "../ports/source-catalog.js";
 import { type Check, isNumber, isText, isWellFormedListing, listOf, objectWith } from "./listing-shapes.js";
 
 /** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
-interface ReplyHead extends Pick<HolderReply, "holders"> {
+interface ReplyHead extends Pick<HolderReply, "holders" | "late"> {
   readonly scan: NotScanned | (OmittedBytes & { readonly partials: readonly number[] });
 }
 
@@ -23,6 +23,7 @@ const isScanned = objectWith({ partials: listOf(isLength), ruledOutBytes: isNumb
 const isReplyHead = objectWith({
   holders: listOf(objectWith({ holder: isText, listings: listOf(isWellFormedListing) })),
   scan: (scan) => NOT_SCANNED.some((reason) => reason === scan) || isScanned(scan),
+  late: (late) => late === undefined || listOf(isText)(late),
 });
 
 const isSlots = objectWith({ first: isLength, count: isLength });
@@ -51,11 +52,12 @@ const forOthers = ({ duplicates: _, files, ...listing }: Listing): Listing => ({
   files: files.map(({ identity: _identity, ...file }) => file),
 });
 
-export function holderReplyToBytes({ holders, scan }: HolderReply): Uint8Array {
+export function holderReplyToBytes({ holders, scan, late }: HolderReply): Uint8Array {
   const partials = typeof scan === "string" ? [] : scan.partials;
   const head = deflateJson({
     holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(forOthers) })),
     scan: typeof scan === "string" ? scan : { ...scan, partials: partials.map(({ length }) => length) },
+    ...(late && { late }),
   } satisfies ReplyHead);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32LE(head.length);
@@ -68,12 +70,13 @@ export function holderReplyFromBytes(bytes: Uint8Array): HolderReply | undefined
   let end = LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   const head = inflateJson(bytes.subarray(LENGTH_BYTES, end));
   if (!isReplyHead(head)) return undefined;
-  const { holders, scan } = head as ReplyHead;
-  if (typeof scan === "string") return { holders, scan };
+  const { holders, scan, late } = head as ReplyHead;
+  const responders = { holders, ...(late && { late }) };
+  if (typeof scan === "string") return { ...responders, scan };
   // Each partial gets its own buffer, because a thread receives a copy of the whole buffer.
   const partials = scan.partials.map((length) => {
     end += length;
     return new Uint8Array(bytes.subarray(end - length, end));
   });
-  return end === bytes.length ? { holders, scan: { ...scan, partials } } : undefined;
+  return end === bytes.length ? { ...responders, scan: { ...scan, partials } } : undefined;
 }

@@ -88,6 +88,27 @@ describeInChromium("Views for people on call", ({ visit }) => {
       );
   });
 
+  it("says that the cluster is busy, keeps the last result, and tries again", async () => {
+    const { page } = await open("explore?q=step");
+    const rows = page.locator(".row");
+    await page.locator(".explore[data-phase=done]").waitFor();
+    const shown = await rows.count();
+    let refusals = 0;
+    await page.route(/explore\/search$/, (route) => {
+      refusals += 1;
+      return route.fulfill({ status: 503, json: { error: { code: "busy", message: "too many queries" } } });
+    });
+    await page.evaluate(() => {
+      location.hash = "#/explore?q=nowhere";
+    });
+    const band = page.getByText("The cluster is busy.");
+    await band.waitFor();
+    expect([shown > 0, await rows.count(), refusals]).toEqual([true, shown, 1]);
+    await page.unroute(/explore\/search$/);
+    await band.waitFor({ state: "detached", timeout: 60_000 });
+    await expect.poll(() => rows.count(), { timeout: 30_000 }).toBe(0);
+  });
+
   it("charts a percentile with the route that slowed, and continues in Query", async () => {
     const { page, button, menu } = await open("explore?q=step");
     await button("Chart").click();

@@ -32,12 +32,12 @@ export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
         HolderTree,
         "ask",
         (ask) =>
-          function (this: HolderTree, request, done, lifetime) {
+          function (this: HolderTree, request, terms, done, lifetime) {
             const hidden: typeof done = (reply) =>
               done(
                 request.action === "scan" && reply.scan === "unscanned" ? { ...reply, scan: NOTHING_SCANNED } : reply,
               );
-            ask.call(this, request, hidden, lifetime);
+            ask.call(this, request, terms, hidden, lifetime);
           },
       ),
     options: { ...CALM, ...WITH_SEARCHES, firewall: "none", crashes: 4 },
@@ -50,8 +50,14 @@ export const SEARCH_MUTATIONS: { readonly [name: string]: NamedMutation } = {
         HolderTree,
         "ask",
         (ask) =>
-          function (this: HolderTree, request, done, lifetime) {
-            ask.call(this, request, (reply) => reply.holders.length === request.tasks.length && done(reply), lifetime);
+          function (this: HolderTree, request, terms, done, lifetime) {
+            ask.call(
+              this,
+              request,
+              terms,
+              (reply) => reply.holders.length === request.tasks.length && done(reply),
+              lifetime,
+            );
           },
       ),
     options: { ...CALM, ...WITH_SEARCHES, firewall: "none", crashes: 4 },

@@ -17,6 +17,7 @@ const CONNECT_TIMEOUT_MS = 5000;
 const KEEPALIVE_MS = 20_000;
 /** A production channel detects a frozen server after 7 s, and the planner's second call fails after 4 s. This is their mean. */
 const CHANNEL_KEEPALIVE_MS = 5500;
+const PING_MS = 1000;
 
 /** The handlers of all nodes, by address. */
 export type ExchangeServers = Map<NodeId, ExchangeHandlers>;
@@ -201,6 +202,13 @@ export class SimulatedExchange implements Exchange, MemberCheck {
           reply: (reply) => respond(() => end(reply)),
         });
         stop = this.#network.guard(holder.id, withdraw);
+        // Such a holder may send no heartbeat, but its connection still answers pings.
+        const pong: () => void = this.#network.guard(holder.id, () => {
+          if (isOver) return;
+          respond(() => undefined);
+          this.#time.schedule(PING_MS, pong);
+        });
+        if (request.omitsLate) this.#time.schedule(PING_MS, pong);
       },
       () => end("unreachable"),
     );

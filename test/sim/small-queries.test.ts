@@ -5,7 +5,7 @@ import { RepairPace } from "../../src/cluster/job/repair-pace.js";
 import { jobIdOf } from "../../src/job/request.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
 import { VertexKeys } from "../../src/job/vertex-key.js";
-import { QUERY_LIMITS } from "../../src/node/small/limits.js";
+import { HOLDER_LIMITS, MAX_BACKLOG, QUERY_LIMITS } from "../../src/node/small/limits.js";
 import { FleetSearch } from "./fleet-search.js";
 import { SimulatedFleet } from "./simulated-fleet.js";
 import { searchRequest } from "./simulated-snapshot.js";
@@ -120,25 +120,17 @@ test("A query that has ended no longer counts for its user on another member", (
   expect(kinds).toEqual(["result", "result"]);
 });
 
-test("A slow scan continues as a job", () => {
-  const fleet = warmFleet(4);
-  fleet.scanMs.set(fleet.nodes[1].id, 4000);
-  const outcome = new FleetSearch(fleet, "search").next(60_000);
-  fleet.checkResult(outcome, []);
-  expect(outcome.way).toBe("job");
-});
-
 test.each([
-  [8000, "result"],
-  [21_000, "job"],
-])("Scans that share a holder and take %i ms end with a %s", (scanMs, expected) => {
+  [1, 21_000],
+  [6, 8000],
+])("%i scans that share a holder and take %i ms each start no job", (count, scanMs) => {
   const fleet = warmFleet(3, 1);
   fleet.scanMs.set(fleet.nodes[1].id, scanMs);
   const outcomes = [];
-  for (let n = 0; n < 6; n += 1) new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));
-  pass(fleet, 40_000);
-  expect(outcomes.map(({ kind }) => kind)).toEqual(Array(6).fill(expected));
-  for (const job of outcomes) if (job.kind === "result") fleet.checkResult({ job }, []);
+  for (let n = 0; n < count; n += 1) new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));
+  pass(fleet, 55_000);
+  expect(outcomes.map(({ kind }) => kind)).toEqual(Array(count).fill("result"));
+  for (const job of outcomes) fleet.checkResult({ job }, []);
 });
 
 test("A holder that is silent for seconds, but not suspect, causes no job", () => {
@@ -225,7 +217,8 @@ test("Any member lists a slow query, counts it for its user, and cancels it", ()
 
 test("Under overload, a rule goes first, the queue is bounded, and every answer is exact", () => {
   const fleet = warmFleet(3);
-  const { slots, maxWaiting } = QUERY_LIMITS;
+  const { maxWaiting } = QUERY_LIMITS;
+  const slots = HOLDER_LIMITS.slots + MAX_BACKLOG.running;
   const outcomes = [];
   for (let n = 0; n < slots + maxWaiting + 10; n += 1)
     new FleetSearch(fleet, `search ${n}`).start((outcome) => outcomes.push(outcome));

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
 import { InvalidArgumentError, Option } from "commander";
 import { formatHostPort, type HostPort, isHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
@@ -30,6 +31,8 @@ export interface ConsoleFlags extends ScopeFlags, SsoFlags {
 }
 
 const DEFAULT_ADDRESS: HostPort = { host: "127.0.0.1", port: 7403 };
+/** Canceling a job can hang if the node is unhealthy. */
+const EXIT_WAIT_MS = 2_000;
 
 export const listenOption = (): Option =>
   new Option("--listen <host:port>", "listen on this address (default: 127.0.0.1:7403, or a free port)").argParser(
@@ -63,8 +66,9 @@ export async function startConsole(inputs: readonly string[], flags: ConsoleFlag
   const reachable = formatHostPort({ host: host === "0.0.0.0" || host === "::" ? "localhost" : host, port });
   const base = flags.url?.href ?? `${tls === undefined ? "http" : "https"}://${reachable}/`;
   const signIn = sso && new SignIn({ ...sso, url: base });
-  serveConsole(server, { token, host, publicUrl: flags.url, scope, signIn });
-  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(EXIT.done));
+  const cancelJobs = serveConsole(server, { token, host, publicUrl: flags.url, scope, signIn });
+  const exit = (): void => void Promise.race([cancelJobs(), sleep(EXIT_WAIT_MS)]).then(() => process.exit(EXIT.done));
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, exit);
   signIn?.providerHost().catch((error: unknown) => warn(`nobody can sign in yet: ${messageOf(error)}`));
   const signedIn = token === undefined ? base : `${base}#token=${encodeURIComponent(token)}`;
   // The token of a file outlives this process, so it must not end up in a service's log.

@@ -13,6 +13,7 @@ import type { ListedMember } from "../../wire/wire-cluster.js";
 import { type Diagnosis, type KeptSource, type Problem, problemOf, type Retention, worstFirst } from "./diagnosis.js";
 import { percentText, sentenceOf } from "./findings-text.js";
 import { keeperProblems, keepingOf, unmatchedGlobs } from "./keeper-problems.js";
+import { loadProblems, silentButBusy } from "./load-problems.js";
 import { memberProblems, twinProblems, unresponsiveProblem } from "./member-problems.js";
 import { networkProblems } from "./network-problems.js";
 import { ruleProblems } from "./rule-problems.js";
@@ -39,7 +40,7 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     .flatMap(({ version }) => version ?? [])
     .sort(compareNumbered)
     .at(-1);
-  const probed = networkProblems(members, nodes);
+  const probed = new Map([...silentButBusy(members, nodes), ...networkProblems(members, nodes)]);
   const problemsOf = (member: ListedMember): readonly Problem[] => {
     const health = reports.get(member.id);
     if (outdated.includes(member.id)) return [outdatedProblem(member, "It is too old to report its health.")];
@@ -49,7 +50,7 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
         ? [unresponsiveProblem(member)]
         : [];
     const version = member.version === newest ? [] : [outdatedProblem(member, `Other nodes run ${newest}.`)];
-    return [...version, ...nodeProblems(member.name, health)];
+    return [...version, ...loadProblems(member, health, nodes), ...nodeProblems(member.name, health)];
   };
   const keepers = members.flatMap(
     ({ id, name }) => reports.get(id)?.keepers.map((keeper) => ({ ...keeper, node: name })) ?? [],
@@ -66,7 +67,9 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     ...certificateProblems(nodes, nowMs),
   ]);
   const affected = new Set(problems.map(({ node }) => node));
-  const offered = members.flatMap(({ id, sources }) => (reports.get(id)?.stalledKeepers.length === 0 ? sources : []));
+  const hasListedKeepers = (health: NodeHealth | undefined): boolean =>
+    health?.stalledKeepers.length === 0 && health.load?.isStarved !== true;
+  const offered = members.flatMap(({ id, sources }) => (hasListedKeepers(reports.get(id)) ? sources : []));
   return {
     nodes: {
       total: members.length,

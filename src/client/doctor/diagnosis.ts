@@ -19,6 +19,8 @@ export const SEVERITIES = {
   "logs-unreadable": "error",
   "receiver-failing": "error",
   "node-restarting": "warning",
+  "node-busy": "warning",
+  "queries-refused": "warning",
   "node-outdated": "warning",
   "keeping-behind": "warning",
   "segment-missing": "warning",

@@ -8,20 +8,28 @@ import { noNodeRespondsError } from "./find-node.js";
 import { SignedAccess } from "./node-access.js";
 import { NodeClientError } from "./node-client.js";
 import { RoamingClient } from "./roaming-client.js";
+import type { SharedConnections } from "./shared-connections.js";
 
-/** Runs `use` with a connection to `node`, or to the default node. Errors from the node become a {@link CommandError}. */
+/**
+ * Runs `use` with a connection to `node`, or to the default node. It is a new one, unless `connections` has one. Errors from the node
+ * become a {@link CommandError}.
+ */
 export async function withNode<Result>(
   node: string | undefined,
   use: (client: RoamingClient) => Promise<Result>,
+  connections?: SharedConnections,
 ): Promise<Result> {
-  const client = await connect(node);
   try {
-    return await use(client);
+    if (connections !== undefined && node !== undefined) return await connections.use(node, () => connect(node), use);
+    const client = await connect(node);
+    try {
+      return await use(client);
+    } finally {
+      client.close();
+    }
   } catch (error) {
     if (error instanceof NodeClientError) throw new CommandError(exitCodeOf(error), error.message, error);
     throw error;
-  } finally {
-    client.close();
   }
 }
 

@@ -10,12 +10,13 @@ import type { ResultTable } from "../../job/result.js";
 import { isTerminal } from "../../job/status.js";
 import { boundsOf } from "../../job/time-bounds.js";
 import { checkSources, confinement } from "../../sources/model/confinement.js";
+import { signalOf } from "../caller.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
 import { bindInputs } from "./bind-inputs.js";
 import { clusterFormat } from "./cluster-format.js";
 import { lookupsOf } from "./joined-files.js";
-import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
+import { NodeClientError, type ResultEvents, type ResultOfJob, type SubmittedJob } from "./node-client.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { watchForBlock } from "./watch-for-block.js";
 import { watchPreviews } from "./watch-previews.js";
@@ -78,9 +79,10 @@ export async function jobRequestOf(
 }
 
 const tableReader =
-  (client: RoamingClient, { waitMs, format }: ClientOptions) =>
+  (client: RoamingClient, { waitMs, format, caller }: ClientOptions) =>
   async (sql: string): Promise<ResultTable> =>
-    (await runJob(client, { inputs: [], ...definedOnly({ waitMs, format: onlyMasks(format) }) }, { sql })).table;
+    (await runJob(client, { inputs: [], caller, ...definedOnly({ waitMs, format: onlyMasks(format) }) }, { sql }))
+      .table;
 
 /**
  * Submits a job. If a busy disk delays the acknowledgment, the job is submitted again with the same key, which adds the
@@ -113,7 +115,7 @@ export async function awaitResult(
   client: RoamingClient,
   jobId: string,
   observer?: QueryObserver,
-  onPreview?: JobQuery["onPreview"],
+  { onPreview, ...events }: ResultEvents & Pick<JobQuery, "onPreview"> = {},
 ): Promise<ResultOfJob> {
   const stopPreviews = onPreview && watchPreviews(client, jobId, onPreview);
   const onProgress = observer?.onProgress;
@@ -127,7 +129,7 @@ export async function awaitResult(
       // A failure to report progress must not fail the query.
       await watching.catch(() => undefined);
     }
-    return await client.result(jobId);
+    return await client.result(jobId, false, events);
   } finally {
     stopWatching?.();
     stopPreviews?.();
@@ -186,7 +188,7 @@ async function runOnce(
   request: JobRequest,
   privateKey: string = randomUUID(),
 ): Promise<ResultOfJob> {
-  const { signal } = query;
+  const signal = signalOf(options.caller, query.signal);
   signal?.throwIfAborted();
   const isPrivate = options.clientKey === undefined;
   const { clientKey = privateKey } = options;
@@ -201,7 +203,8 @@ async function runOnce(
   });
   signal?.addEventListener("abort", onAbort);
   try {
-    const running = submission.then(({ jobId }) => awaitResult(client, jobId, options.observer, query.onPreview));
+    const events = { signal, onReceived: options.caller?.onReceived, onPreview: query.onPreview };
+    const running = submission.then(({ jobId }) => awaitResult(client, jobId, options.observer, events));
     const result = await Promise.race([running, aborted]).finally(() => (signal?.aborted ? aborted : undefined));
     if (result.status.sql === request.sql) return result;
     // Nodes that are partitioned from each other may each accept a request with the same key. Only one job survives.

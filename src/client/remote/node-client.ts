@@ -35,7 +35,7 @@ import { provenSkewMs } from "./client-clock.js";
 import { ResultCollector } from "./result-collector.js";
 import type { RunCall, ServiceClass } from "./service-call.js";
 
-/** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond. */
+/** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond, and `busy` that it is overloaded. */
 export type NodeRefusal =
   | "unreachable"
   | "unavailable"
@@ -44,6 +44,7 @@ export type NodeRefusal =
   | "conflict"
   | "precondition"
   | "limit"
+  | "busy"
   | "forbidden"
   | "internal";
 
@@ -115,6 +116,8 @@ export interface ResultOfJob {
 export interface SmallCall {
   readonly clientKey: string;
   readonly request?: JobRequest | undefined;
+  readonly isFollowUp?: boolean | undefined;
+  readonly omitsLateNodes?: boolean | undefined;
   readonly snapshot?:
     | {
         readonly key: string;
@@ -126,8 +129,15 @@ export interface SmallCall {
     | undefined;
 }
 
-export interface SmallCallEvents {
+export interface ResultEvents {
   readonly signal?: AbortSignal | undefined;
+  /** See `Caller.onReceived`. */
+  readonly onReceived?: ((bytes: number) => void) | undefined;
+}
+
+export interface SmallCallEvents extends ResultEvents {
+  /** Receives the names of the nodes for which the query has long been waiting. */
+  readonly onStalled?: ((nodes: readonly string[]) => void) | undefined;
   readonly onSnapshot?: (part: { readonly opened: OpenedSnapshot } | { readonly state: Uint8Array }) => void;
 }
 
@@ -204,11 +214,13 @@ export class NodeClient {
 
   /** Runs a small query. `onSnapshot` is called first if the call opens its snapshot, even if the query then fails. */
   query(
-    { clientKey, request, snapshot }: SmallCall,
-    { signal, onSnapshot }: SmallCallEvents = {},
+    { request, snapshot, ...terms }: SmallCall,
+    { signal, onSnapshot, onStalled, onReceived }: SmallCallEvents = {},
   ): Promise<SmallAnswer> {
+    if (signal?.aborted) return Promise.reject(signal.reason);
     const call = this.#jobs.query({
-      clientKey,
+      ...terms,
+      reportsStalls: onStalled && true,
       request: request && requestToWire(request),
       snapshot: snapshot && {
         ...snapshot,
@@ -218,7 +230,7 @@ export class NodeClient {
     });
     const cancel = (): void => call.cancel();
     signal?.addEventListener("abort", cancel);
-    const collected = new ResultCollector();
+    const collected = new ResultCollector(onReceived);
     let answer: SmallAnswer = "opened";
     return new Promise((resolve, reject) => {
       readStream(
@@ -226,6 +238,7 @@ export class NodeClient {
         ({ part }) => {
           if (part?.$case === "opened") onSnapshot?.({ opened: openedFromWire(part.value) });
           if (part?.$case === "state") onSnapshot?.({ state: part.value });
+          if (part?.$case === "stalled") onStalled?.(part.value.nodes);
           if (part?.$case === "result") collected.push(part.value);
           if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
         },
@@ -234,6 +247,7 @@ export class NodeClient {
           if (error === null) resolve(collected.result ?? answer);
           else if (signal?.aborted) reject(signal.reason);
           else if (error.code === code.UNIMPLEMENTED) resolve("declined");
+          else if (errorInfoOf(error.metadata)?.reason === "FULL") reject(this.#error("busy", error.details, error));
           else reject(this.#errorOf(error));
         },
       );
@@ -273,15 +287,20 @@ export class NodeClient {
   }
 
   /** Waits for a running job, or with `preview` returns its partial result immediately. */
-  result(jobId: string, preview = false): Promise<ResultOfJob> {
-    const collected = new ResultCollector();
+  result(jobId: string, preview = false, { signal, onReceived }: ResultEvents = {}): Promise<ResultOfJob> {
+    if (signal?.aborted) return Promise.reject(signal.reason);
+    const collected = new ResultCollector(onReceived);
+    const call = this.#jobs.getResult({ jobId, preview, also: true });
+    const cancel = (): void => call.cancel();
+    signal?.addEventListener("abort", cancel);
     return new Promise((resolve, reject) => {
       readStream(
-        this.#jobs.getResult({ jobId, preview, also: true }),
+        call,
         (message) => collected.push(message),
         (error) => {
+          signal?.removeEventListener("abort", cancel);
           const result = collected.result;
-          if (error !== null) reject(this.#errorOf(error));
+          if (error !== null) reject(signal?.aborted ? signal.reason : this.#errorOf(error));
           else if (result === undefined) reject(this.#error("internal", "the node sent a result without a header"));
           else resolve(result);
         },

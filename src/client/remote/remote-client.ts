@@ -1,4 +1,4 @@
-/** Queries a cluster's sources through any of its nodes. Each operation opens its own connection. */
+/** Queries a cluster's sources through any of its nodes. Each operation opens its own connection, unless its caller shares one. */
 
 import type { ResultTable } from "../../job/result.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -16,6 +16,7 @@ import { withClockNote } from "./client-clock.js";
 import { unreachableNote, withNode } from "./connect.js";
 import { queryResultOf } from "./job-result.js";
 import { jobRequestOf } from "./jobs.js";
+import type { RoamingClient } from "./roaming-client.js";
 import { runSingleQuery } from "./small-queries.js";
 
 /** A cluster does not announce changes to its files, so they are assumed to change this often. */
@@ -31,7 +32,7 @@ export class RemoteQueryClient implements QueryClient {
   }
 
   async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
-    const result = await withNode(this.node, async (client) => {
+    const result = await this.#withNode(async (client) => {
       const job = withClockNote(await runSingleQuery(client, this.#options, request), client.clockSkewMs);
       const members = this.#options.countsThreads === true ? await client.members() : [];
       const workers = members.filter(({ name }) => job.status.nodes.includes(name));
@@ -69,7 +70,7 @@ export class RemoteQueryClient implements QueryClient {
   ): Promise<Output> {
     const { withRemoteSnapshot } = await import("./remote-snapshot.js");
     const options = { ...this.#options, extent };
-    return await withNode(this.node, (client) => withRemoteSnapshot(client, options, title, use));
+    return await this.#withNode((client) => withRemoteSnapshot(client, options, title, use));
   }
 
   async follow({ search, before, after, columns }: FollowRequest, events: FollowEvents): Promise<void> {
@@ -80,5 +81,9 @@ export class RemoteQueryClient implements QueryClient {
 
   async poll(): Promise<string> {
     return String(Math.floor(Date.now() / POLL_INTERVAL_MS));
+  }
+
+  #withNode<Result>(use: (client: RoamingClient) => Promise<Result>): Promise<Result> {
+    return withNode(this.node, use, this.#options.caller?.connections);
   }
 }

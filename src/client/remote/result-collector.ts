@@ -5,20 +5,35 @@ import type { ResultTable, Value } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { columnTypeFromWire, countersFromWire, statusFromWire, valueFromWire } from "../../wire/wire-jobs.js";
 
+const VALUE_BYTES = 8;
+
+const sizeOf = (row: readonly Value[]): number =>
+  row.reduce<number>((sum, value) => sum + VALUE_BYTES + (typeof value === "string" ? value.length : 0), 0);
+
 export class ResultCollector {
   #status: JobStatus | undefined;
   readonly #tables: (Omit<ResultTable, "rows"> & { readonly rows: Value[][] })[] = [];
+  readonly #onReceived: ((bytes: number) => void) | undefined;
+
+  /** See `Caller.onReceived`. */
+  constructor(onReceived?: (bytes: number) => void) {
+    this.#onReceived = onReceived;
+  }
 
   push({ part }: GetResultResponse): void {
     switch (part?.$case) {
       case "header":
         this.#begin(part.value);
         break;
-      case "page":
-        for (const { values } of part.value.rows) this.#tables.at(-1)?.rows.push(values.map(valueFromWire));
+      case "page": {
+        const rows = part.value.rows.map(({ values }) => values.map(valueFromWire));
+        for (const row of rows) this.#tables.at(-1)?.rows.push(row);
+        this.#onReceived?.(rows.reduce((sum, row) => sum + sizeOf(row), 0));
         break;
+      }
       case "rest":
         this.#continue(part.value);
+        this.#onReceived?.(part.value.text.length);
         break;
       case undefined:
         break;

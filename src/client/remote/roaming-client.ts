@@ -17,6 +17,7 @@ import {
   type ListedSources,
   NodeClient,
   NodeClientError,
+  type ResultEvents,
   type ResultOfJob,
   type SmallAnswer,
   type SmallCall,
@@ -71,6 +72,8 @@ export class RoamingClient {
   #current: NodeCalls;
   #hasResponded = false;
   #discovery: Promise<void> | undefined;
+  /** The calls that fail together switch to another node only once. */
+  #switching: Promise<void> | undefined;
 
   /** Connects on the first call. Throws a RangeError unless the address is `HOST:PORT`. */
   constructor(address: string, others: readonly string[] = [], access: NodeAccess = OVER_GRPC) {
@@ -161,9 +164,9 @@ export class RoamingClient {
   }
 
   /** Waits for a running job, or with `preview` returns its partial result immediately. */
-  async result(jobId: string, preview = false): Promise<ResultOfJob> {
+  async result(jobId: string, preview = false, events?: ResultEvents): Promise<ResultOfJob> {
     await this.#discover();
-    return await this.#call((node) => node.result(jobId, preview));
+    return await this.#call((node) => node.result(jobId, preview, events));
   }
 
   /** Like `NodeClient.tail`. `requests` is called for each node that is tried, so that it can resume. */
@@ -195,8 +198,9 @@ export class RoamingClient {
   /** If the only known node has never responded, its address is probably wrong, so the call is not retried. */
   async #call<Result>(call: (node: NodeCalls) => Promise<Result>): Promise<Result> {
     for (let failures = 0; ; failures += 1) {
+      const node = this.#current;
       try {
-        const result = await call(this.#current);
+        const result = await call(node);
         this.#hasResponded = true;
         return result;
       } catch (error) {
@@ -207,7 +211,11 @@ export class RoamingClient {
         // Redirects are followed only to known members.
         if (elsewhere !== undefined && this.#others.includes(elsewhere))
           this.#others = [...new Set([elsewhere, ...this.#others])];
-        await this.#failOver();
+        if (this.#current !== node) continue;
+        this.#switching ??= this.#failOver().finally(() => {
+          this.#switching = undefined;
+        });
+        await this.#switching;
       }
     }
   }

@@ -1,12 +1,21 @@
 /** Runs queries without a job where a node agrees to, and as jobs otherwise. */
 
 import { randomUUID } from "node:crypto";
+import { nameList } from "../../base/name-list.js";
+import { noteOf } from "../../job/note.js";
 import type { JobRequest } from "../../job/request.js";
 import type { SnapshotFacts } from "../../planner/snapshot-facts.js";
+import { signalOf } from "../caller.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions } from "../query-client.js";
 import { type JobQuery, jobRequestOf, runJob, runRequest } from "./jobs.js";
-import { NodeClientError, type ResultOfJob, type SmallCall } from "./node-client.js";
+import {
+  NodeClientError,
+  type ResultOfJob,
+  type SmallAnswer,
+  type SmallCall,
+  type SmallCallEvents,
+} from "./node-client.js";
 import { refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { MAX_STEPS, SnapshotMachine, type SnapshotReply, type SnapshotStep } from "./snapshot-machine.js";
@@ -14,6 +23,34 @@ import { MAX_STEPS, SnapshotMachine, type SnapshotReply, type SnapshotStep } fro
 /** Searches, console pages and MCP ask for an answer now, rather than for a job that someone can wait for or look up later. */
 const maySkipJobs = ({ dropsHolders, clientKey, durability, priority, waitMs = 0, observer }: ClientOptions): boolean =>
   dropsHolders === true && (clientKey ?? durability ?? priority ?? observer?.onJob) === undefined && waitMs === 0;
+
+/** Calls `Jobs.Query` on behalf of the client's caller. */
+async function callNode(
+  client: RoamingClient,
+  { caller, observer }: ClientOptions,
+  call: SmallCall,
+  { signal, onSnapshot }: Pick<SmallCallEvents, "signal" | "onSnapshot">,
+): Promise<SmallAnswer> {
+  const onBlocked = observer?.onBlocked;
+  const onStalled = (nodes: readonly string[]): void =>
+    onBlocked?.(noteOf("waiting-for-nodes", `The query is waiting for ${nameList(nodes)}; see logmr doctor.`));
+  let isGuess = false;
+  const answer = await client.query(
+    { ...call, isFollowUp: caller?.isAdmitted, omitsLateNodes: caller?.omitsLateNodes },
+    {
+      signal: signalOf(caller, signal),
+      onReceived: caller?.onReceived,
+      onStalled: onBlocked && onStalled,
+      onSnapshot(part) {
+        isGuess ||= "opened" in part && part.opened.isGuess;
+        onSnapshot?.(part);
+      },
+    },
+  );
+  // A node returns a guess without admitting anything.
+  if (caller !== undefined && !isGuess) caller.isAdmitted = true;
+  return answer;
+}
 
 export async function runSingleQuery(
   client: RoamingClient,
@@ -23,7 +60,7 @@ export async function runSingleQuery(
   if (!maySkipJobs(options) || query.code !== undefined) return await runJob(client, options, query);
   const [clientKey, request] = [randomUUID(), await jobRequestOf(client, options, query)];
   query.signal?.throwIfAborted();
-  const answer = await client.query({ clientKey, request }, query);
+  const answer = await callNode(client, options, { clientKey, request }, query);
   return typeof answer === "string" ? await runRequest(client, options, query, request, clientKey) : answer;
 }
 
@@ -98,7 +135,7 @@ export class SnapshotCalls {
     };
     try {
       const snapshot = { ...this.#snapshot, state, mayGuess };
-      const answer = await this.#client.query({ ...call, snapshot }, { signal, onSnapshot });
+      const answer = await callNode(this.#client, this.#options, { ...call, snapshot }, { signal, onSnapshot });
       onSnapshot({ kind: typeof answer === "string" ? answer : "result" });
       return typeof answer === "string" ? undefined : answer;
     } finally {

@@ -63,10 +63,11 @@ const MAX_COUNTED_BYTES = 256 * 1024 * 1024;
  * `status` in the result names them. Throws what a query throws.
  */
 export async function searchLogs(
-  options: ClientOptions,
+  given: ClientOptions,
   request: SearchRequest,
   events: SearchEvents,
 ): Promise<SearchSummary> {
+  const options = { ...given, caller: given.caller ?? { isAdmitted: false } };
   // Mistakes in the search are reported before any input is opened.
   checkSearch(request.search);
   const { readsJournal = options.inputs.some(isJournalName) } = request;

@@ -8,6 +8,7 @@ import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import type { Dashboard } from "../../job/dashboard.js";
 import { covers, type Extent } from "../../job/extent.js";
+import { failureOf } from "../../service/failure.js";
 import { type BodyOf, indexes, object, required, SELECTION, text, textsByName } from "../../service/parameters.js";
 import { type Emit, route } from "../../service/route.js";
 import { optionsOf, type Scope } from "../../service/scope.js";
@@ -43,6 +44,7 @@ export const panelsRoute = route({
   outputs: ["ndjson"],
   hasEvents: true,
   isRepeated: true,
+  omitsLateNodes: true,
   async run(body, scope, reply) {
     const dashboard = definitionOf("dashboard", body.dashboard, { checksQueries: false });
     const run = new PanelsRun(dashboard, body, scope, (event) => reply.write(`${JSON.stringify(event)}\n`));
@@ -129,6 +131,7 @@ class PanelsRun {
         this.#readSource(await this.#clientOf(sources), { ...request, panels: pending() }),
       );
     } catch (error) {
+      if (this.#scope.caller?.signal?.aborted || failureOf(error).code === "busy") throw error;
       await this.#fixFrame(expectedFrame(this.#times));
       for (const { index } of pending()) await this.#emit(panelErrorEvent(index, error));
     }

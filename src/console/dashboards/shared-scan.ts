@@ -55,7 +55,7 @@ export function isChangedInput(error: unknown): boolean {
 /** Whether an error concerns the logs or the cluster, and so would recur in every query of the snapshot. */
 function endsSnapshot(error: unknown): boolean {
   const { code }: { readonly code?: unknown } = Object(error);
-  return isChangedInput(error) || code === "unreachable" || code === "unavailable";
+  return isChangedInput(error) || code === "unreachable" || code === "unavailable" || code === "busy";
 }
 
 export class SharedScan {

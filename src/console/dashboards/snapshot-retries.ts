@@ -20,7 +20,8 @@ export async function withSnapshotRetries(
       return await read();
     } catch (error) {
       const pauseMs = (isChangedInput(error) ? changed : other).shift();
-      if (pauseMs === undefined || failureOf(error).status === 403) throw error;
+      const { status, code } = failureOf(error);
+      if (pauseMs === undefined || status === 403 || code === "busy") throw error;
       await pause(pauseMs);
     }
   }

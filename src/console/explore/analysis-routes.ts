@@ -38,6 +38,7 @@ const eventOf = <Value>(analyzed: Analyzed<Value>): AnalysisEvent<Value> => ({
 
 export const patternsRoute = eventRoute({
   name: "explore/patterns",
+  omitsLateNodes: true,
   summary: "Return the message templates of the matches, as logmr patterns does.",
   body: SEARCH,
   async run({ text, ...times }, { options }, emit: Emit<PatternsEvent>) {
@@ -48,6 +49,7 @@ export const patternsRoute = eventRoute({
 
 export const whyRoute = eventRoute({
   name: "explore/why",
+  omitsLateNodes: true,
   summary: "Return what sets the matches apart, as logmr why does.",
   body: {
     ...SELECTION,

@@ -15,7 +15,7 @@ import { extentOf } from "../../job/extent.js";
 import type { Value } from "../../job/result.js";
 import { sendTable } from "../../service/operations/tables.js";
 import { choice, flag, required, text, texts } from "../../service/parameters.js";
-import { type Emit, eventRoute, route } from "../../service/route.js";
+import { type Emit, eventRoute, LIGHT_PAGE, route } from "../../service/route.js";
 import { optionsOf } from "../../service/scope.js";
 import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { DurationsEvent, LinesEvent, Percentiles } from "./model.js";
@@ -46,6 +46,7 @@ function queryOf(
 }
 
 export const linesRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "explore/lines",
   summary: "Return a page of the matches of a search.",
   body: {
@@ -113,6 +114,7 @@ export const downloadRoute = route({
 });
 
 export const durationsRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "explore/durations",
   summary: "Return the 95th percentile of the matches' durations over time, in total and for some routes.",
   body: {

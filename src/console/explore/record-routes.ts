@@ -13,7 +13,7 @@ import {
 import { parsePodPath } from "../../job/pods.js";
 import { POSITION, readContext, withRecord } from "../../service/operations/read-context.js";
 import { choice, integer } from "../../service/parameters.js";
-import { type Emit, eventRoute } from "../../service/route.js";
+import { type Emit, eventRoute, LIGHT_PAGE } from "../../service/route.js";
 import { isSearchable } from "./facet-columns.js";
 import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
@@ -24,6 +24,7 @@ const MAX_TERM_CHARACTERS = 1000;
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
 
 export const recordRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "explore/record",
   summary: "Return a record with its fields.",
   body: POSITION,
@@ -74,6 +75,7 @@ export const recordRoute = eventRoute({
 });
 
 export const contextRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "explore/context",
   summary: "Return the lines around a record, oldest first.",
   body: {

@@ -18,7 +18,7 @@ import { QueryError } from "../../engine/front/sql.js";
 import type { ResultTable } from "../../job/result.js";
 import { progressObserver } from "../../service/operations/query.js";
 import { flag, integer, SELECTION, text } from "../../service/parameters.js";
-import { type Emit, eventRoute } from "../../service/route.js";
+import { type Emit, eventRoute, LIGHT_PAGE } from "../../service/route.js";
 import { type CountedLines, countLines } from "./counts.js";
 import { type FacetColumn, facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, previewOfLines, tableFields } from "./lines.js";
@@ -38,6 +38,7 @@ const PROGRESS_INTERVAL_MS = 250;
 const MAX_RELAXED_TERMS = 8;
 
 export const searchRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "explore/search",
   summary: "Stream the newest matches of a search, and then their counts by time, level and field.",
   body: {

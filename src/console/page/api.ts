@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals";
 import type { ErrorEvent } from "../../service/route.js";
+import { withBackOff } from "./back-off.js";
 
 /** A cookie would also be sent to every other port of this host, so the token is kept in local storage. */
 const TOKEN_KEY = "logmr-token";
@@ -55,13 +56,21 @@ export async function post(path: string, body: object, abort?: AbortSignal): Pro
   throw new ApiError(error);
 }
 
-/** Yields the events of a route. Leaving the loop or aborting cancels the request. Throws like {@link request}. */
+const isBusy = (error: unknown): boolean => error instanceof ApiError && error.code === "busy";
+
+/**
+ * Yields the events of a route, once the console accepts the request. Leaving the loop or aborting cancels it. Throws like
+ * {@link request}.
+ */
 export async function* stream<Event extends { readonly type: string }>(
   name: string,
   body: object,
   abort?: AbortSignal,
 ): AsyncGenerator<Event, void, undefined> {
-  const reader = (await request(name, body, abort)).body?.pipeThrough(new TextDecoderStream()).getReader();
+  const send = (): Promise<Response> => request(name, body, abort);
+  // Only the end of another tail makes room for one, and its refusal says so.
+  const response = await (name === "explore/tail" ? send() : withBackOff(send, isBusy, abort));
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   if (reader === undefined) return;
   let unfinished = "";
   try {

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { isPaging, rules, watchRules } from "./alerts/rules.js";
 import { token } from "./api.js";
+import { refusedRequests } from "./back-off.js";
 import { health } from "./cluster/health.js";
 import { visible } from "./format.js";
 import { href, pageName } from "./location.js";
@@ -64,6 +65,7 @@ function Frame(): JSX.Element {
       <Rail pages={pages} current={page} />
       <main>
         <Band />
+        <BusyBand />
         {hasStatus.value && page !== undefined && <page.component />}
         <Toast />
       </main>
@@ -138,6 +140,18 @@ function SavedLinks(): JSX.Element | null {
         </a>
       ))}
     </section>
+  );
+}
+
+function BusyBand(): JSX.Element | null {
+  if (refusedRequests.value === 0 || connection.value === "lost") return null;
+  return (
+    <p class="band warn" role="status">
+      <span>
+        <b>{status.value.isLocal ? "The console" : "The cluster"} is busy.</b> This page keeps its last result, and
+        tries again automatically.
+      </span>
+    </p>
   );
 }
 

@@ -10,6 +10,7 @@ import { route } from "../../service/route.js";
 import { optionsOf } from "../../service/scope.js";
 
 const DEFAULT_LIMIT = 1_000;
+const MAX_LIGHT_RECORDS = 10_000;
 
 /** The keys of `logmr search --output ndjson`. */
 const COLUMNS: readonly ResultColumn[] = [
@@ -35,6 +36,9 @@ export const searchRoute = route({
     output: OUTPUT,
   },
   outputs: OUTPUTS,
+  isLight: ({ limit = 0, before = 0, after = 0 }) =>
+    Number(limit || DEFAULT_LIMIT) * (1 + Number(before) + Number(after)) <= MAX_LIGHT_RECORDS,
+  omitsLateNodes: true,
   async run(body, scope, reply) {
     const { limit = DEFAULT_LIMIT, before, after, seek: seeks } = body;
     const cursor = body.cursor === undefined ? undefined : parseCursor(body.cursor);

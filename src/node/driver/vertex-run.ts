@@ -34,6 +34,8 @@ export interface CutEvents extends TaskEvents<Uint8Array> {
 export interface TransientScan {
   /** Receives the ranges that are left after skipping. `oldBytes` is what `ZoneMaps.skipOld` has left out. */
   admits(ranges: readonly ScanRange[], oldBytes: number): boolean;
+  /** More bytes have been read. It is not one of the final callbacks. */
+  onProgress(): void;
   onDone(partial: Uint8Array): void;
   /** The ranges were not admitted, or some must be skipped, which only a job can report. */
   onTooLarge(): void;

@@ -210,7 +210,7 @@ export class VertexWorker {
   /** Scans all files of a manifest. */
   scanTransient(manifest: Manifest, scan: TransientScan): Cancel {
     const run = new VertexRun(
-      { onProgress: () => undefined, onDone: () => undefined, onFailed: () => scan.onFailed() },
+      { onProgress: () => scan.onProgress(), onDone: () => undefined, onFailed: () => scan.onFailed() },
       (handle, skipped) => (skipped.length === 0 ? scan.onDone(handle.encoded()) : scan.onTooLarge()),
       () => undefined,
     );

@@ -16,7 +16,11 @@ export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned 
   );
 }
 
-export const combineReplies = (replies: readonly HolderReply[]): HolderReply => ({
-  holders: replies.flatMap(({ holders }) => holders),
-  scan: combineScans(replies.map(({ scan }) => scan)),
-});
+export function combineReplies(replies: readonly HolderReply[]): HolderReply {
+  const late = replies.flatMap((reply) => reply.late ?? []);
+  return {
+    holders: replies.flatMap(({ holders }) => holders),
+    scan: combineScans(replies.map(({ scan }) => scan)),
+    ...(late.length > 0 && { late }),
+  };
+}

@@ -11,15 +11,26 @@ import { callableMember, isFull, isRestrictedIn, type Member, memberIn, type Vie
 import { isEvaluation } from "../../job/submitter.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
-import { Admission } from "./admission.js";
-import { combineReplies } from "./combine-replies.js";
+import { Admission } from "../../runtime/admission/admission.js";
+import { combineReplies, NOTHING_SCANNED } from "./combine-replies.js";
 import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES, MAX_RESTRICTED_BYTES } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";
+import { Stragglers, type StragglerTerms } from "./stragglers.js";
 
 type Done = (reply: HolderReply) => void;
 
 const NO_REPLY: HolderReply = { holders: [], scan: "unscanned" };
+
+const lateReply = (holder: NodeId): HolderReply => ({ holders: [], scan: NOTHING_SCANNED, late: [holder] });
+
+/** What the parts of one request share. */
+interface Round {
+  readonly lifetime: Lifetime;
+  readonly stragglers: Stragglers;
+  /** Called when this node's own task makes progress, and when it ends. */
+  readonly onOwnTask?: (event: "progress" | "end") => void;
+}
 
 /** Divides the restricted holders among their gateways. Undefined stands for this node. */
 function relayOf(view: View, holder: NodeId): Member | undefined {
@@ -33,15 +44,25 @@ export class HolderTree {
   readonly #admission: Admission;
   /** The number of requests of other nodes that are in progress. */
   serving = 0;
-  #ownTasks = 0;
 
   constructor(ports: SmallPorts) {
     this.#ports = ports;
     this.#admission = new Admission(ports.clock, HOLDER_LIMITS);
   }
 
+  /** The number of tasks of searches that wait on this node. */
+  get backlog(): number {
+    return this.#admission.waiting;
+  }
+
   /** Calls `done` once, unless the request is withdrawn. The reply omits the holders that did not respond. */
-  ask(request: HolderRequest, done: Done, lifetime: Lifetime, isRelayed = false): void {
+  ask(request: HolderRequest, terms: Omit<StragglerTerms, "omitsLate">, done: Done, parent: Lifetime): void {
+    const lifetime = new Lifetime(parent);
+    const stragglers = new Stragglers(this.#ports, { ...terms, omitsLate: request.omitsLate === true }, lifetime);
+    this.#spread(request, lifetime.endWith(done), { lifetime, stragglers }, false);
+  }
+
+  #spread(request: HolderRequest, done: Done, round: Round, isRelayed: boolean): void {
     const view = this.#ports.driver.view();
     const restricted = request.tasks.filter(({ holder }) => isRestrictedIn(view, holder));
     const full = request.tasks.filter(({ holder }) => !isRestrictedIn(view, holder));
@@ -51,32 +72,26 @@ export class HolderTree {
       [...byGateway, undefined],
       (group, replied: Done) =>
         group === undefined
-          ? this.#askFull({ ...request, tasks: full }, replied, lifetime)
-          : this.#askRestricted(group[0], { ...request, tasks: group[1] }, replied, lifetime),
+          ? this.#askFull({ ...request, tasks: full }, replied, round)
+          : this.#askRestricted(group[0], { ...request, tasks: group[1] }, replied, round),
       (replies) => done(combineReplies(replies)),
     );
   }
 
   /** Restricted nodes pass nothing on. This node calls each of them, unless their gateway does. */
-  #askRestricted(gateway: Member | undefined, request: HolderRequest, done: Done, lifetime: Lifetime): void {
+  #askRestricted(gateway: Member | undefined, request: HolderRequest, done: Done, round: Round): void {
     const maxPartialBytes = Math.min(MAX_PARTIAL_BYTES, Math.floor(MAX_RESTRICTED_BYTES / request.tasks.length));
     const askEach = (): void =>
       gather(
         request.tasks,
-        (task, replied: Done) => this.#delegate({ ...request, maxPartialBytes, tasks: [task] }, replied, lifetime),
+        (task, replied: Done) => this.#delegate({ ...request, maxPartialBytes, tasks: [task] }, replied, round),
         (replies) => done(combineReplies(replies)),
       );
     if (gateway === undefined) askEach();
-    else
-      this.#call(
-        gateway,
-        request,
-        (reply) => (reply === "unreachable" ? askEach() : done(reply)),
-        new Lifetime(lifetime),
-      );
+    else this.#call(gateway, request, (reply) => (typeof reply === "string" ? askEach() : done(reply)), round);
   }
 
-  #askFull(request: HolderRequest, done: Done, lifetime: Lifetime): void {
+  #askFull(request: HolderRequest, done: Done, round: Round): void {
     const { self, members } = this.#ports.driver.view();
     const zones = new Map(request.tasks.length > FAN_OUT ? members.map(({ id, zone }) => [id, zone]) : []);
     const others = request.tasks
@@ -91,8 +106,8 @@ export class HolderTree {
       [...groups, ...own],
       (work, replied: Done) =>
         "holder" in work
-          ? this.#runOwn(request, work, replied, lifetime)
-          : this.#delegate({ ...request, tasks: work }, replied, lifetime),
+          ? this.#runOwn(request, work, replied, round)
+          : this.#delegate({ ...request, tasks: work }, replied, round),
       (replies) => done(combineReplies(replies)),
     );
   }
@@ -101,8 +116,12 @@ export class HolderTree {
   serve(request: HolderRequest, events: HolderEvents): Cancel {
     const { clock, driver } = this.#ports;
     const lifetime = new Lifetime();
+    const omitsLate = request.omitsLate === true;
+    // Once its own task has ended, this node decides which of the other holders are late.
+    let own = request.tasks.some(({ holder }) => holder === driver.self.id) ? "pending" : "end";
     const beat = (): void => {
-      events.heartbeat();
+      if (!omitsLate || own !== "pending") events.heartbeat();
+      if (own === "progress") own = "pending";
       stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
     };
     let stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
@@ -112,88 +131,105 @@ export class HolderTree {
       stopHeartbeat();
     });
     const reply: Done = lifetime.endWith((outcome) => events.reply(outcome));
-    this.ask(
-      request,
-      request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, lifetime),
-      lifetime,
-      true,
-    );
+    const merge: Done = request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, lifetime);
+    const onOwnTask = (event: "progress" | "end"): void => {
+      own = event;
+    };
+    const stragglers = new Stragglers(this.#ports, { omitsLate }, lifetime);
+    this.#spread(request, merge, { lifetime, stragglers, onOwnTask }, true);
     return lifetime.end;
   }
 
-  #merge({ header }: HolderRequest, { holders, scan }: HolderReply, done: Done, lifetime: Lifetime): void {
+  #merge({ header }: HolderRequest, reply: HolderReply, done: Done, lifetime: Lifetime): void {
+    const { scan } = reply;
     const plan = header && orElse(() => this.#ports.planner.planOfHeader(header), undefined);
     if (typeof scan === "string" || scan.partials.length < 2 || plan === undefined) {
-      done({ holders, scan });
+      done(reply);
       return;
     }
     const onMerged = (partial: Uint8Array): void =>
-      done({ holders, scan: partial.length > MAX_PARTIAL_BYTES ? "too-large" : { ...scan, partials: [partial] } });
+      done({ ...reply, scan: partial.length > MAX_PARTIAL_BYTES ? "too-large" : { ...scan, partials: [partial] } });
     const events = {
       onDone: (handle: { encoded(): Uint8Array }) => onMerged(handle.encoded()),
-      onFailed: () => done({ holders, scan: "too-large" }),
+      onFailed: () => done({ ...reply, scan: "too-large" }),
     };
     lifetime.own(this.#ports.executor.merge(plan.map, scan.partials, events, { urgency: "small" }));
   }
 
-  #runOwn(request: HolderRequest, task: HolderTask, done: Done, lifetime: Lifetime): void {
-    const ofTask = new Lifetime(lifetime);
-    this.#ownTasks += 1;
-    ofTask.own(() => {
-      this.#ownTasks -= 1;
+  #runOwn(request: HolderRequest, task: HolderTask, done: Done, round: Round): void {
+    const { holder } = task;
+    const lifetime = new Lifetime(round.lifetime);
+    const onReply = lifetime.endWith((reply: HolderReply) => {
+      round.stragglers.countAnswers(reply.holders.length);
+      round.onOwnTask?.("end");
+      done(reply);
     });
-    const end = ofTask.endWith(done);
-    const onAdmitted = (): void => new OwnTask(this.#ports, request, task, ofTask, () => this.#ownTasks).run(end);
-    const onRefused = (): void => end({ holders: [], scan: "busy" });
-    this.#admission.enter({ isUrgent: isEvaluation(request), onAdmitted, onRefused }, ofTask.own);
+    const onFailed = (failure: "dead" | "late"): void => onReply(failure === "late" ? lateReply(holder) : NO_REPLY);
+    const advance = round.stragglers.watch({ holder, size: 1, onFailed }, lifetime);
+    const onProgress = lifetime.guard(() => {
+      advance();
+      round.onOwnTask?.("progress");
+    });
+    // A task that has started keeps its slot until it is idle, even if its request is withdrawn.
+    const slot = new Lifetime();
+    let hasStarted = false;
+    lifetime.own(() => hasStarted || slot.end());
+    const onAdmitted = (): void => {
+      hasStarted = true;
+      new OwnTask(this.#ports, request, task, lifetime, { onProgress, onReply, onIdle: slot.end }).run();
+    };
+    // Listing the logs of absent nodes waits for a bucket, whose outage must not hold up the logs on this node.
+    if (
+      task.questions.length > 0 &&
+      task.questions.every(({ index }) => "standIn" in (request.questions[index] ?? {}))
+    ) {
+      onAdmitted();
+      return;
+    }
+    const onRefused = (): void => onReply({ holders: [], scan: "busy" });
+    const priority = isEvaluation(request) ? "rule" : request.isFollowUp === true ? "follow-up" : "new";
+    const user = request.submitter?.name ?? "";
+    this.#admission.enter({ priority, user, burstMs: Number.POSITIVE_INFINITY, onAdmitted, onRefused }, slot.own);
   }
 
-  /** Sends a request to one of its holders. If that fails, the next one serves the rest. */
-  #delegate(request: HolderRequest, done: Done, lifetime: Lifetime): void {
+  /** Sends a request to one of its holders. If that fails or is late, the next one serves the rest. */
+  #delegate(request: HolderRequest, done: Done, round: Round): void {
     const view = this.#ports.driver.view();
     let relay: Member | undefined;
     for (const { holder } of request.tasks) {
       const member = callableMember(view, holder);
       relay = member?.state === "alive" ? member : (relay ?? member);
-      if (relay?.state === "alive") break;
+      if (relay?.state === "alive" && relay.demoted !== true) break;
     }
     if (relay === undefined) {
       done(NO_REPLY);
       return;
     }
-    const rest = { ...request, tasks: request.tasks.filter(({ holder }) => holder !== relay.id) };
-    const onFailed = (): void => this.#delegate(rest, (reply) => done(combineReplies([NO_REPLY, reply])), lifetime);
-    this.#call(relay, request, (reply) => (reply === "unreachable" ? onFailed() : done(reply)), new Lifetime(lifetime));
+    const { id } = relay;
+    const rest = { ...request, tasks: request.tasks.filter(({ holder }) => holder !== id) };
+    const onFailed = (own: HolderReply): void =>
+      rest.tasks.length === 0 ? done(own) : this.#delegate(rest, (reply) => done(combineReplies([own, reply])), round);
+    this.#call(
+      relay,
+      request,
+      (reply) => (typeof reply === "string" ? onFailed(reply === "late" ? lateReply(id) : NO_REPLY) : done(reply)),
+      round,
+    );
   }
 
-  /**
-   * A listing waits for a silent holder until it is declared dead, since the result would lack its logs. Other requests give up
-   * sooner, because the query then continues as a job. They wait longer for a holder that is not suspect, which may only be busy.
-   */
+  /** Unless the request may omit it, a slow holder is awaited until it is declared dead or the call fails. */
   #call(
     member: Member,
     request: HolderRequest,
-    done: (reply: HolderReply | "unreachable") => void,
-    lifetime: Lifetime,
+    done: (reply: HolderReply | "unreachable" | "dead" | "late") => void,
+    { lifetime: parent, stragglers }: Round,
   ): void {
-    const { clock, driver, exchange } = this.#ports;
-    const { pullSilenceMs, pullStallMs, idleTickMs } = driver.protocol;
-    let silentChecks = 0;
-    const end = lifetime.endWith(done);
-    // Counting the checks, rather than the time, does not blame the holder for a stall of this node.
-    const check = (): void => {
-      silentChecks += 1;
-      const current = memberIn(driver.view(), member.id);
-      const isDead = current?.state === "dead" && current.away === undefined;
-      const maxSilenceMs = current?.state === "alive" ? pullStallMs : pullSilenceMs;
-      if (isDead || (request.action !== "list" && silentChecks * idleTickMs > maxSilenceMs)) end("unreachable");
-      else stopChecking = clock.setTimer(idleTickMs, check);
-    };
-    let stopChecking = clock.setTimer(idleTickMs, check);
-    const heartbeat = (): void => {
-      silentChecks = 0;
-    };
-    lifetime.own(() => stopChecking());
-    lifetime.own(exchange.ask(member, request, { heartbeat, reply: end }));
+    const lifetime = new Lifetime(parent);
+    const end: typeof done = lifetime.endWith((reply) => {
+      if (typeof reply !== "string") stragglers.countAnswers(reply.holders.length);
+      done(reply);
+    });
+    const heartbeat = stragglers.watch({ holder: member.id, size: request.tasks.length, onFailed: end }, lifetime);
+    lifetime.own(this.#ports.exchange.ask(member, request, { heartbeat, reply: end }));
   }
 }

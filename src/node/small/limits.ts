@@ -4,7 +4,7 @@ import type { MapPlan } from "../../engine/plan.js";
 import { parsesAllLines } from "../../engine/plan-time.js";
 import { costOf } from "../../planner/choose-spans.js";
 import type { ScanRange } from "../../ports/executor.js";
-import type { AdmissionLimits } from "./admission.js";
+import type { AdmissionLimits } from "../../runtime/admission/admission.js";
 
 const MIB = 2 ** 20;
 
@@ -35,10 +35,8 @@ export function isSmallScan(ranges: readonly ScanRange[], map: MapPlan, files: n
   );
 }
 
-/** A job shows its progress, and replaces a holder that stalls. */
-export const MAX_SCAN_MS = 5_000;
-/** That time is multiplied by the number of tasks that share the holder, up to this factor, because a job would add to their load. */
-export const MAX_SCAN_STRETCH = 4;
+/** After this long, a job starts although a holder is still storing its lists. */
+export const MAX_STORE_MS = 5_000;
 /** A holder that has not listed its files by then counts as missing, as when a call for a job times out. */
 export const MAX_TASK_MS = 60_000;
 /** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */
@@ -52,7 +50,18 @@ export const MAX_HEADER_CHARACTERS = 256 * 1024;
 /** The number of other nodes that one node calls for a request. */
 export const FAN_OUT = 16;
 
-/** The queries that clients have sent to this node. */
-export const QUERY_LIMITS: AdmissionLimits = { slots: 4, maxWaiting: 256, maxWaitMs: 20_000, slotMs: 2_000 };
-/** The requests that this node serves as a holder. A second slot lists files while the first one scans. */
-export const HOLDER_LIMITS: AdmissionLimits = { slots: 2, maxWaiting: 256, maxWaitMs: 20_000, slotMs: 2_000 };
+/** The queries that clients have sent to this node. Rules have a limit of their own. */
+export const QUERY_LIMITS: AdmissionLimits = { slots: 4, maxWaiting: 256, maxWaitMs: 20_000 };
+/** The time over which a burst arrives. Commands take longer than the requests of a console, because each starts a process. */
+export const BURST_MS = { console: 3_000, command: 10_000 };
+/**
+ * The tasks that wait on this node show how many searches the whole cluster has admitted. It admits no more beyond these numbers.
+ * The higher one applies if it has no search running, so that a flood on another node leaves it a share.
+ */
+export const MAX_BACKLOG = { running: 1, idle: 3 };
+/** While a query has run for `ms`, new searches get only `slots`. More would wait on the slowest holder, and delay all others. */
+export const WHILE_SLOW = { ms: 2_000, slots: 2 };
+/** The queries that wait for a few slow holders without a slot. */
+export const MAX_STALLED = 64;
+/** The tasks that this node runs as a holder. A second slot lists files while the first one scans. Their searches were admitted. */
+export const HOLDER_LIMITS: AdmissionLimits = { slots: 2, maxWaiting: 256, maxWaitMs: Number.POSITIVE_INFINITY };

@@ -10,16 +10,10 @@ import { compareFiles, type Manifest, type ScanHeader } from "../../job/manifest
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
 import { isCurrent } from "../../job/releases.js";
-import type {
-  FileSlots,
-  HolderReply,
-  HolderRequest,
-  NotScanned,
-  Question,
-  Scanned,
-} from "../../ports/holder-requests.js";
+import type { FileSlots, HolderReply, NotScanned, Question, Scanned } from "../../ports/holder-requests.js";
 import type { Describe } from "../../ports/planner.js";
 import { type Forecast, fileCountIn } from "./forecasts.js";
+import type { Asked } from "./query-holders.js";
 
 interface Pending {
   readonly holder: NodeId;
@@ -32,10 +26,7 @@ export interface Guess {
   readonly forecast: Forecast;
 }
 
-type Ask = (
-  request: Pick<HolderRequest, "action" | "questions" | "header" | "tasks">,
-  done: (reply: HolderReply) => void,
-) => void;
+type Ask = (request: Asked, done: (reply: HolderReply) => void) => void;
 
 /** Leaves room for the files that have appeared since the forecast. */
 const slotsFor = (files: number): number => files + Math.ceil(files / 4) + 16;

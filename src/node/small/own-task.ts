@@ -14,63 +14,92 @@ import { isRepeated } from "../../planner/choose-spans.js";
 import type { HeldList } from "../../planner/held-lists.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
-import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
+import type {
+  HolderReply,
+  HolderRequest,
+  HolderTask,
+  NotScanned,
+  Question,
+  Scanned,
+} from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS, MAX_SCAN_STRETCH, MAX_TASK_MS } from "./limits.js";
+import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
 type ScanDone = (scan: Scanned | NotScanned) => void;
+
+interface TaskEvents {
+  /** A scan has read more bytes. */
+  onProgress(): void;
+  /** Must end the lifetime, and ignore later calls. */
+  onReply(reply: HolderReply): void;
+  /** Nothing of the task runs any longer. It may be called twice. */
+  onIdle(): void;
+}
 
 export class OwnTask {
   readonly #ports: SmallPorts;
   readonly #request: HolderRequest;
   readonly #task: HolderTask;
   readonly #lifetime: Lifetime;
-  readonly #taskCount: () => number;
+  readonly #events: TaskEvents;
+  #isListing = false;
 
-  /** `taskCount` returns the number of this node's running and waiting tasks, including this one. */
-  constructor(
-    ports: SmallPorts,
-    request: HolderRequest,
-    task: HolderTask,
-    lifetime: Lifetime,
-    taskCount: () => number,
-  ) {
-    this.#taskCount = taskCount;
+  constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask, lifetime: Lifetime, events: TaskEvents) {
     this.#lifetime = lifetime;
     this.#ports = ports;
     this.#request = request;
     this.#task = task;
+    this.#events = events;
   }
 
-  /** `done` must end the lifetime, and ignore later calls. */
-  run(done: (reply: HolderReply) => void): void {
-    const { action, isOfSnapshot, questions } = this.#request;
+  run(): void {
+    const { action, questions } = this.#request;
     const { holder, lists } = this.#task;
-    const { members } = this.#ports.driver.view();
+    const { onReply, onIdle } = this.#events;
     const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void =>
-      done({ holders: [{ holder, listings }], scan });
-    const giveUp = (): void => done({ holders: [], scan: "unscanned" });
-    this.#lifetime.own(this.#ports.clock.setTimer(MAX_TASK_MS, giveUp));
+      onReply({ holders: [{ holder, listings }], scan });
+    const giveUp = (): void => onReply({ holders: [], scan: "unscanned" });
+    const stopTimer = this.#ports.clock.setTimer(MAX_TASK_MS, () => {
+      giveUp();
+      onIdle();
+    });
+    // A listing cannot be canceled, so it can outlast the lifetime.
+    const settle = (): void => {
+      if (this.#isListing || !this.#lifetime.isOver) return;
+      stopTimer();
+      onIdle();
+    };
+    this.#lifetime.own(settle);
     const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
     if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source))) giveUp();
     else if (action === "scan") this.#scan(lists, reply);
     else if (action === "store") this.#store(() => reply(NOTHING_SCANNED));
     else
-      gather(
-        asked,
-        (question, listed: (listing: Listing) => void) =>
-          this.#ports.lists.list(question, { isOfSnapshot, members }, listed),
-        this.#lifetime.guard((listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings))),
+      this.#list(asked, (listings) =>
+        this.#lifetime.isOver ? settle() : this.#scan(this.#newLists(listings), (scan) => reply(scan, listings)),
       );
+  }
+
+  #list(questions: readonly Question[], done: (listings: readonly Listing[]) => void): void {
+    const terms = { isOfSnapshot: this.#request.isOfSnapshot, members: this.#ports.driver.view().members };
+    this.#isListing = true;
+    gather<Question, Listing>(
+      questions,
+      (question, listed) => this.#ports.lists.list(question, terms, listed),
+      (listings) => {
+        this.#isListing = false;
+        done(listings);
+      },
+    );
   }
 
   /** A job can also read a list that is not stored yet, although it then caches nothing. */
   #store(done: () => void): void {
     const { clock, lists } = this.#ports;
-    this.#lifetime.own(clock.setTimer(MAX_SCAN_MS, done));
+    this.#lifetime.own(clock.setTimer(MAX_STORE_MS, done));
     gather<List, void>(
       this.#task.lists,
       ({ entry }, stored) => lists.store(entry, this.#request.submitter, stored),
@@ -105,7 +134,6 @@ export class OwnTask {
       done("unscanned");
       return;
     }
-    this.#limitScan(() => done("too-large"));
     gather(
       lists,
       this.#lifetime.guard((list: List, scanned: ScanDone) =>
@@ -113,17 +141,6 @@ export class OwnTask {
       ),
       (scans) => done(combineScans(scans)),
     );
-  }
-
-  #limitScan(onLate: () => void): void {
-    let [periods, mostTasks] = [0, 1];
-    const check = (): void => {
-      mostTasks = Math.max(mostTasks, this.#taskCount());
-      periods += 1;
-      if (periods > Math.min(mostTasks, MAX_SCAN_STRETCH)) onLate();
-      else this.#lifetime.own(this.#ports.clock.setTimer(MAX_SCAN_MS, check));
-    };
-    check();
   }
 
   #scanList(header: ScanHeader, plan: QueryPlan, list: List, done: ScanDone): void {
@@ -164,6 +181,7 @@ export class OwnTask {
       },
       onDone: (partial) =>
         done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes, skippedBytes }),
+      onProgress: this.#events.onProgress,
       onTooLarge: () => done("too-large"),
       onFailed: () => done("unscanned"),
     });

@@ -1,6 +1,6 @@
 /**
  * The small queries that are running in the cluster, so that any node can list and cancel them. Most end before anyone could look,
- * so a node announces only those that it has had for a while.
+ * so a node announces only those that have run for a while. It announces none that waits, since an overload would multiply those messages.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
@@ -30,7 +30,8 @@ const MAX_SQL_CHARACTERS = 2_000;
 const ENDED_MS = 10_000;
 
 interface OwnQuery extends RunningQuery {
-  readonly startedMs: number;
+  /** Infinite until it is admitted. */
+  startedMs: number;
   readonly cancel: () => void;
   isAnnounced: boolean;
 }
@@ -49,17 +50,21 @@ export class RunningQueries {
     this.#ports = ports;
   }
 
-  /** Returns a function that removes the query. */
-  add(query: RunningQuery, cancel: () => void): (end: QueryEnd | undefined) => void {
-    const own = { ...query, cancel, startedMs: this.#ports.clock.nowMs(), isAnnounced: false };
+  /** Returns the functions that record the query's admission, and that remove it. */
+  add(query: RunningQuery, cancel: () => void): { admit(): void; remove(end: QueryEnd | undefined): void } {
+    const own = { ...query, cancel, startedMs: Number.POSITIVE_INFINITY, isAnnounced: false };
     this.#own.add(own);
-    if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS);
-    return (end) => {
+    const admit = (): void => {
+      own.startedMs = this.#ports.clock.nowMs();
+      if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS);
+    };
+    const remove = (end: QueryEnd | undefined): void => {
       if (!this.#own.delete(own)) return;
       if (end !== undefined && (own.isAnnounced || this.#shown.has(own))) this.#keepEnded({ query, end });
       // Its user's next query may go to another node at once.
       if (own.isAnnounced) this.#ports.driver.announce({ kind: "ended", id: own.id, end } satisfies Message);
     };
+    return { admit, remove };
   }
 
   markShown(queries: readonly RunningQuery[]): void {

@@ -8,6 +8,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { tooManyJobs } from "../../cluster/job/user-job-limit.js";
+import { memberIn } from "../../cluster/member.js";
 import { allFilesOf, type Manifest } from "../../job/manifest.js";
 import { type JobRequest, jobIdOf } from "../../job/request.js";
 import { sourceOfEntry } from "../../job/source-rights.js";
@@ -16,16 +17,18 @@ import { isEvaluation } from "../../job/submitter.js";
 import { fromTextsOf } from "../../planner/source-glob.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js";
+import { Admission, type RunningWork } from "../../runtime/admission/admission.js";
 import { LEAVING, tooManyJobsRefusal } from "../driver/job-effects.js";
 import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
-import { Admission } from "./admission.js";
 import { Forecasts } from "./forecasts.js";
 import { HolderTree } from "./holder-tree.js";
-import { QUERY_LIMITS } from "./limits.js";
+import { LateHolders } from "./late-holders.js";
+import { BURST_MS, MAX_BACKLOG, MAX_STALLED, QUERY_LIMITS, WHILE_SLOW } from "./limits.js";
+import { RecentTrouble } from "./recent-trouble.js";
 import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
 import { type QueryContext, SmallQuery } from "./small-query.js";
-import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
+import type { QueryLoad, SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
 import { lastStatus, type QueryEnd, type RunningQuery, runningStatus } from "./small-status.js";
 
 /** If a job comes too late for its snapshot, its client hands the snapshot over again. */
@@ -44,6 +47,8 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
   readonly #handovers: IdleCache<Manifest>;
   readonly #admission: Admission;
   readonly #running: RunningQueries;
+  /** The number of queries that have given up their slots. */
+  #stalled = 0;
 
   constructor(ports: SmallPorts) {
     this.#handovers = new IdleCache(ports.clock, HANDOVERS);
@@ -51,9 +56,11 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
       ...ports,
       tree: new HolderTree(ports),
       forecasts: new Forecasts(ports.clock),
+      lateHolders: new LateHolders(ports.clock, () => ports.driver.view()),
+      trouble: new RecentTrouble(ports.clock),
       handovers: this.#handovers,
     };
-    this.#admission = new Admission(ports.clock, QUERY_LIMITS);
+    this.#admission = new Admission(ports.clock, QUERY_LIMITS, (running) => this.#hasRoom(running));
     this.#running = new RunningQueries(ports);
   }
 
@@ -69,7 +76,20 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const idOf = (key: string): JobId => jobIdOf(key, shown.submitter?.name);
     const opening = snapshot && { ...snapshot, id: idOf(snapshot.key) };
     const continued = request && opening ? { ...request, continues: opening.id } : request;
-    const terms = { id: idOf(clientKey), clientKey, request: continued, snapshot: opening };
+    const lifetime = new Lifetime();
+    const slot = new Lifetime(lifetime);
+    const terms = {
+      id: idOf(clientKey),
+      clientKey,
+      request: continued,
+      snapshot: opening,
+      isFollowUp: isFollowUp(given),
+      omitsLate: given.omitsLateNodes === true && shown.allowIncomplete && shown.dropsHolders === true,
+      onStalled: (holders: readonly NodeId[]): void => {
+        this.#stall(slot, lifetime);
+        given.onStalled?.(holders.flatMap((holder) => memberIn(driver.view(), holder)?.name ?? []));
+      },
+    };
     const running = {
       id: terms.id,
       node: driver.self.id,
@@ -77,29 +97,54 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
       sources: sourcesOf(shown),
       submittedMs: clock.wallMs(),
     };
-    const lifetime = new Lifetime();
     const stop = (outcome?: SmallOutcome): void => {
       remove(endOf(outcome, clock.wallMs()));
       lifetime.end();
     };
     const end = lifetime.guard((outcome: SmallOutcome) => {
       stop(outcome);
+      if (outcome.kind === "refused" && outcome.refusal.code === "full") this.#context.trouble.countRefusal();
       if ("status" in outcome) onEnded?.(outcome.status);
       done(outcome);
     });
-    const remove = this.#running.add(running, () => end({ kind: "canceled", status: this.#canceledStatus(running) }));
+    const { admit, remove } = this.#running.add(running, () =>
+      end({ kind: "canceled", status: this.#canceledStatus(running) }),
+    );
     const start = lifetime.guard(() => new SmallQuery(this.#context, terms, lifetime, end).start());
-    const onAdmitted = (): void => driver.whenCaughtUp(start);
+    const onAdmitted = (): void => {
+      admit();
+      driver.whenCaughtUp(start);
+    };
     const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
-    this.#admission.enter({ isUrgent: isEvaluation(shown), onAdmitted, onRefused }, lifetime.own);
+    const priority = terms.isFollowUp ? "follow-up" : "new";
+    const burstMs = given.omitsLateNodes === true ? BURST_MS.console : BURST_MS.command;
+    const user = shown.submitter?.name ?? "";
+    if (isEvaluation(shown)) onAdmitted();
+    else this.#admission.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot.own);
     return () => stop();
   }
 
+  /** If this node is late itself, its backlog says nothing about the cluster. */
+  #hasRoom({ count, longestMs }: RunningWork): boolean {
+    const { tree, lateHolders, driver } = this.#context;
+    if (lateHolders.has(driver.self.id)) return true;
+    if (longestMs > WHILE_SLOW.ms && count >= WHILE_SLOW.slots) return false;
+    return tree.backlog < (count === 0 ? MAX_BACKLOG.idle : MAX_BACKLOG.running);
+  }
+
+  /** A query that waits for a few slow holders is no longer a load on the others, so it must not keep their logs from being searched. */
+  #stall(slot: Lifetime, query: Lifetime): void {
+    if (slot.isOver || this.#stalled >= MAX_STALLED) return;
+    this.#stalled += 1;
+    query.own(() => {
+      this.#stalled -= 1;
+    });
+    slot.end();
+  }
+
   /** Returns the outcome of a call that involves no holder. */
-  #earlyOutcome(
-    { clientKey, request, snapshot, mayGuess, maxJobs }: SmallRequest,
-    shown: JobRequest,
-  ): SmallOutcome | undefined {
+  #earlyOutcome(given: SmallRequest, shown: JobRequest): SmallOutcome | undefined {
+    const { clientKey, request, snapshot, mayGuess, maxJobs } = given;
     const { driver, forecasts } = this.#context;
     const { submitter, maxResultBytes } = shown;
     if (!driver.isRunning()) return { kind: "refused", refusal: LEAVING };
@@ -121,11 +166,9 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
           (query.node === driver.self.id || continues === undefined || query.request.continues !== continues),
       )
       .map((query) => query.id);
-    const excess = tooManyJobs(
-      { request: shown, smallQueries, ...(maxJobs !== undefined && { maxJobs }) },
-      driver.runningJobs(),
-      driver.protocol.jobsPerUser,
-    );
+    // Newer queries may have reached the limit since this search was admitted.
+    const limit = (maxJobs ?? driver.protocol.jobsPerUser) * (isFollowUp(given) ? 2 : 1);
+    const excess = tooManyJobs({ request: shown, smallQueries }, driver.runningJobs(), limit);
     return excess && { kind: "refused", refusal: tooManyJobsRefusal(excess) };
   }
 
@@ -139,6 +182,11 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
 
   serve(request: HolderRequest, events: HolderEvents): Cancel {
     return this.#context.tree.serve(request, events);
+  }
+
+  load(): QueryLoad {
+    const { trouble, tree } = this.#context;
+    return { ...trouble.trouble, waiting: { queries: this.#admission.waiting, tasks: tree.backlog } };
   }
 
   get isServing(): boolean {
@@ -180,6 +228,8 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     return query && this.#canceledStatus(query);
   }
 }
+
+const isFollowUp = (given: SmallRequest): boolean => given.isFollowUp === true || given.snapshot?.state !== undefined;
 
 /** Without an outcome, the client has withdrawn the query. Returns undefined if a job takes over. */
 function endOf(outcome: SmallOutcome | undefined, endedMs: number): QueryEnd | undefined {

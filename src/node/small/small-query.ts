@@ -8,9 +8,11 @@ import { groupBy } from "../../base/group-by.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Lifetime } from "../../base/lifetime.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
+import { memberIn } from "../../cluster/member.js";
+import type { FailedHolder } from "../../job/dropped-holders.js";
 import { jobFeaturesOf } from "../../job/features.js";
 import { ordinalOf } from "../../job/listed-files.js";
-import { allFilesOf, type Manifest, SEMANTICS_VERSION, totalCountersOf } from "../../job/manifest.js";
+import { allFilesOf, holderOf, type Manifest, SEMANTICS_VERSION, totalCountersOf } from "../../job/manifest.js";
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
 import type { JobRequest } from "../../job/request.js";
@@ -18,18 +20,14 @@ import type { LazyResultTable } from "../../job/result.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
 import { mayBeSmall } from "../../planner/planner.js";
 import { factsOf, type OpenedSnapshot } from "../../planner/snapshot-facts.js";
-import type {
-  HolderReply,
-  HolderRequest,
-  HolderTask,
-  NotScanned,
-  OmittedBytes,
-  Scanned,
-} from "../../ports/holder-requests.js";
+import type { HolderReply, HolderTask, NotScanned, OmittedBytes, Scanned } from "../../ports/holder-requests.js";
 import type { Forecasts } from "./forecasts.js";
 import type { HolderTree } from "./holder-tree.js";
+import type { LateHolders } from "./late-holders.js";
 import { MAX_HEADER_CHARACTERS } from "./limits.js";
 import { type Guess, ListingRound } from "./listing-round.js";
+import { type Asked, QueryHolders } from "./query-holders.js";
+import type { RecentTrouble } from "./recent-trouble.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { SmallOutcome, SnapshotTerms } from "./small-service.js";
 import { endedStatus } from "./small-status.js";
@@ -38,6 +36,8 @@ import { decodeSnapshotState, encodeSnapshotState } from "./snapshot-state.js";
 export interface QueryContext extends SmallPorts {
   readonly tree: HolderTree;
   readonly forecasts: Forecasts;
+  readonly lateHolders: LateHolders;
+  readonly trouble: RecentTrouble;
   /** The manifests that jobs are about to continue, by the ID of their snapshot. */
   readonly handovers: { set(id: JobId, manifest: Manifest): void };
 }
@@ -49,6 +49,10 @@ export interface QueryTerms {
   readonly request: JobRequest | undefined;
   /** Absent for a single query. */
   readonly snapshot: (SnapshotTerms & { readonly id: JobId }) | undefined;
+  readonly isFollowUp: boolean;
+  readonly omitsLate: boolean;
+  /** Called whenever the query has long been waiting for only these holders. */
+  readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
 type Snapshot = NonNullable<QueryTerms["snapshot"]>;
@@ -79,6 +83,7 @@ export class SmallQuery {
   readonly #onEnd: (outcome: SmallOutcome) => void;
   readonly #nowMs: number;
   readonly #lifetime: Lifetime;
+  readonly #holders: QueryHolders;
   /** The manifest that the query continues, if it has a snapshot. */
   #earlier: Manifest | undefined;
   /** The snapshot's manifest, if this call has changed it. */
@@ -87,7 +92,11 @@ export class SmallQuery {
 
   /** `onEnd` must end the `lifetime`, which withdraws the requests to the holders. */
   constructor(context: QueryContext, terms: QueryTerms, lifetime: Lifetime, onEnd: (outcome: SmallOutcome) => void) {
-    const state = terms.snapshot?.state;
+    const { request, snapshot, isFollowUp, omitsLate, onStalled } = terms;
+    const state = snapshot?.state;
+    const { submitter } = request ?? snapshot?.request ?? {};
+    const common = { isOfSnapshot: snapshot !== undefined, submitter, isFollowUp, omitsLate, onStalled };
+    this.#holders = new QueryHolders(context, common, lifetime);
     this.#context = context;
     this.#terms = terms;
     this.#lifetime = lifetime;
@@ -194,25 +203,40 @@ export class SmallQuery {
     round.send();
   }
 
-  #ask(
-    asked: Pick<HolderRequest, "action" | "questions" | "header" | "tasks">,
-    done: (reply: HolderReply) => void,
-  ): void {
-    const { request, snapshot } = this.#terms;
-    const common = { isOfSnapshot: snapshot !== undefined, submitter: (request ?? snapshot?.request)?.submitter };
-    const onReply = (reply: HolderReply): void =>
+  #ask(asked: Asked, done: (reply: HolderReply) => void): void {
+    this.#holders.ask(asked, (reply) =>
       reply.scan === "busy" && asked.action !== "store"
         ? this.#enter(ended({ kind: "refused", refusal: BUSY }))
-        : done(reply);
-    this.#context.tree.ask({ ...asked, ...common }, this.#lifetime.guard(onReply), this.#lifetime);
+        : done(reply),
+    );
   }
 
   #scan(manifest: Manifest): void {
-    const header = scanHeaderOf(manifest);
-    const onReply = this.#then(({ scan }: Pick<HolderReply, "scan">) => this.#afterScan(manifest, scan));
-    if (!allFilesOf(manifest).every(isListing) || JSON.stringify(header).length > MAX_HEADER_CHARACTERS)
+    const [header, tasks] = [scanHeaderOf(manifest), tasksOf(manifest)];
+    const omitted = this.#holders.omittedOf(tasks.map(({ holder }) => holder));
+    const onReply = this.#then(({ scan, late = [] }: Pick<HolderReply, "scan" | "late">) =>
+      late.length > 0 ? this.#without(manifest, late) : this.#afterScan(manifest, scan),
+    );
+    if (omitted.length > 0) onReply({ scan: "unscanned", late: omitted });
+    else if (!allFilesOf(manifest).every(isListing) || JSON.stringify(header).length > MAX_HEADER_CHARACTERS)
       onReply({ scan: "too-large" });
-    else this.#ask({ action: "scan", questions: [], header, tasks: tasksOf(manifest) }, onReply);
+    else this.#ask({ action: "scan", questions: [], header, tasks }, onReply);
+  }
+
+  /** Starts over without holders that are late after they have listed their files. The snapshot's later queries omit them too. */
+  #without(manifest: Manifest, late: readonly NodeId[]): State {
+    const { driver, planner } = this.#context;
+    const view = driver.view();
+    const dropped = new Set(manifest.dropped?.map(holderOf));
+    const failed = new Map<string, FailedHolder>();
+    for (const { source, node } of allFilesOf(manifest)) {
+      if (node === null || !late.includes(node) || dropped.has(holderOf({ source, node }))) continue;
+      failed.set(holderOf({ source, node }), { source, node, name: memberIn(view, node)?.name ?? node });
+    }
+    const rest = planner.dropHolders(manifest, [...failed.values()], view);
+    if ("code" in rest) return ended({ kind: "refused", refusal: rest });
+    this.#keep(rest);
+    return { name: "scanning", manifest: rest };
   }
 
   #afterScan(manifest: Manifest, scanned: Scanned | NotScanned): State {
@@ -265,8 +289,11 @@ export class SmallQuery {
 }
 
 function tasksOf(manifest: Manifest): readonly HolderTask[] {
+  const dropped = new Set(manifest.dropped?.map(holderOf));
   const lists = manifest.files.flatMap((entry, index) =>
-    isListing(entry) ? { entry, slots: { first: ordinalOf(manifest, index), count: entry.fileCount } } : [],
+    isListing(entry) && !dropped.has(holderOf(entry))
+      ? { entry, slots: { first: ordinalOf(manifest, index), count: entry.fileCount } }
+      : [],
   );
   const byHolder = groupBy(lists, ({ entry }) => entry.node as NodeId);
   return Array.from(byHolder, ([holder, own]) => ({ holder, questions: [], lists: own }));

@@ -6,6 +6,7 @@ import type { JobStatus } from "../../job/status.js";
 import type { OpenedSnapshot } from "../../planner/snapshot-facts.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { SubmitRefusal } from "../node-service.js";
+import type { Trouble } from "./recent-trouble.js";
 
 /** Describes a snapshot completely, so that any node can serve its next query. */
 export interface SnapshotTerms {
@@ -29,6 +30,12 @@ export interface SmallRequest {
   readonly mayGuess?: boolean | undefined;
   /** See `SubmitTerms`. */
   readonly maxJobs?: number | undefined;
+  /** Whether an earlier query of the same search was admitted. A snapshot's `state` implies it. */
+  readonly isFollowUp?: boolean | undefined;
+  /** Whether a result that may be incomplete omits the holders that are late. */
+  readonly omitsLateNodes?: boolean | undefined;
+  /** Receives the names of the nodes for which the query has long been waiting. */
+  readonly onStalled?: ((nodes: readonly string[]) => void) | undefined;
 }
 
 /**
@@ -50,4 +57,9 @@ export type SmallOutcome = (
 export interface SmallService {
   /** Calls `done` once, unless the returned function is called first. */
   run(request: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel;
+}
+
+export interface QueryLoad extends Trouble {
+  /** The queries of clients that wait for a slot, and the tasks of searches that wait on this node as a holder. */
+  readonly waiting: Readonly<Record<"queries" | "tasks", number>>;
 }

@@ -16,7 +16,7 @@ import { timesOf } from "../../client/time-range.js";
 import { AGGREGATE_NAMES, SCALAR_NAMES, sourcesOfQuery } from "../../engine/front/sql.js";
 import { type NoteLines, noteTexts } from "../../job/note.js";
 import { type BodyOf, flag, required, SELECTION, text } from "../parameters.js";
-import { type Emit, eventRoute, route } from "../route.js";
+import { type Emit, eventRoute, LIGHT_PAGE, route } from "../route.js";
 import { optionsOf } from "../scope.js";
 import { OUTPUT, OUTPUTS, type ShownTable, sendTable, shownTable } from "./tables.js";
 
@@ -144,6 +144,7 @@ export interface FieldsEvent {
 }
 
 export const fieldsRoute = eventRoute({
+  ...LIGHT_PAGE,
   name: "fields",
   summary: "List the fields of the logs and the SQL functions, as one fields event.",
   body: { inputs: SELECTION.inputs },

@@ -97,3 +97,30 @@ test.each([
   expect(problems).toMatchObject([{ code, node: "web-2", text: expect.stringContaining(words) }]);
   expect(problems[0]?.text.includes("retire")).toBe(mayRetire);
 });
+
+const CALM = { isStarved: false, refusedQueries: 0, lateMembers: [], degradedMembers: [] };
+const RESPONDS = [{ id: "b", outcome: ProbeOutcome.RUNNING }];
+
+test.each([
+  ["is short of CPU", "ALIVE", {}, { isStarved: true }, ["node-busy"]],
+  ["was late for searches", "ALIVE", { lateMembers: ["b"] }, {}, ["node-busy"]],
+  ["lags for a moment", "ALIVE", { degradedMembers: ["b"] }, {}, []],
+  ["has refused queries", "ALIVE", {}, { refusedQueries: 3 }, ["queries-refused"]],
+  ["lags, and has not reported", "ALIVE", { degradedMembers: ["b"] }, undefined, ["node-busy"]],
+  ["has not reported", "ALIVE", { lateMembers: ["b"] }, undefined, ["node-unresponsive"]],
+  [
+    "lags and is suspect, but responds",
+    "SUSPECT",
+    { degradedMembers: ["b"], probes: RESPONDS },
+    undefined,
+    ["node-busy"],
+  ],
+  ["lagged before it froze", "SUSPECT", { degradedMembers: ["b"] }, undefined, ["node-unresponsive"]],
+  ["lagged before it died", "DEAD", { degradedMembers: ["b"], lateMembers: ["b"] }, undefined, ["node-down"]],
+])("A member that %s", (_, state, { probes = [], ...seenByOther }, own, codes) => {
+  const member = (id, name) => memberFromWire({ ...Member.decode(EMPTY), id, name: id, state: MemberState[name] });
+  const report = (id, load) => ({ ...NodeHealth.decode(EMPTY), id, load: { ...CALM, ...load } });
+  const nodes = [{ ...report("a", seenByOther), probes }, ...(own ? [report("b", own)] : [])];
+  const facts = { members: [member("a", "ALIVE"), member("b", state)], nodes, outdated: [], rules: [], nowMs: 0 };
+  expect(diagnose(facts).problems.map(({ code, node }) => [code, node])).toEqual(codes.map((code) => [code, "b"]));
+});

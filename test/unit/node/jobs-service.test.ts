@@ -1,6 +1,7 @@
-import { credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
+import { credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { JobId, NodeId } from "../../../src/base/ids.js";
+import { exitCodeOf } from "../../../src/client/exit-codes.js";
 import { NodeClient, type NodeClientError } from "../../../src/client/remote/node-client.js";
 import { JobsClient } from "../../../src/generated/logmr/v1/jobs.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
@@ -8,6 +9,7 @@ import type { JobStatus } from "../../../src/job/status.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import type { NodeService, SubmitRefusal } from "../../../src/node/node-service.js";
+import { failureOf } from "../../../src/service/failure.js";
 import { errorInfoOf } from "../../../src/wire/error-details.js";
 import { answerWith } from "./answering-node.js";
 import { ID, STATUS } from "./job-status-sample.js";
@@ -40,6 +42,23 @@ const REQUEST: JobRequest = {
   title: "report of web:*",
   continues: ID,
 };
+
+test("Query reports a stall, and its refusal for overload has exit code 5 and status 503", async () => {
+  const seen = [];
+  answerWith(server, {}, undefined, {
+    run({ isFollowUp, omitsLateNodes, onStalled }, done) {
+      seen.push({ isFollowUp, omitsLateNodes });
+      onStalled(["web-2"]);
+      done({ kind: "refused", refusal: { code: "full", message: "this node has too many queries" } });
+      return nothing;
+    },
+  });
+  const call = { clientKey: "key", request: REQUEST, isFollowUp: true, omitsLateNodes: true };
+  const error = await client.query(call, { onStalled: (nodes) => seen.push(nodes) }).catch((thrown) => thrown);
+  expect(seen).toEqual([{ isFollowUp: true, omitsLateNodes: true }, ["web-2"]]);
+  expect([error.cause.code, exitCodeOf(error)]).toEqual([status.RESOURCE_EXHAUSTED, 5]);
+  expect(failureOf(error)).toEqual({ status: 503, code: "busy", message: "this node has too many queries" });
+});
 
 describe("Submit", () => {
   test("forwards the whole request, and acknowledges with the ID and replica count", async () => {

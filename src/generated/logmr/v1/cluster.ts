@@ -110,11 +110,24 @@ export interface NodeHealth {
   kubernetesProblem: string;
   /** What the node found at the addresses of members that are absent or have not reported. */
   probes: MemberProbe[];
+  /** Version 0.8 or later. */
+  load?: NodeLoad | undefined;
 }
 
 export interface NodeHealth_CertificatesEntry {
   key: string;
   value: number;
+}
+
+export interface NodeLoad {
+  /** The node is short of CPU. Its keepers and unreadable logs may then be unknown. */
+  isStarved: boolean;
+  /** The queries that it has refused for overload in the last minute. */
+  refusedQueries: number;
+  /** The IDs of the members that its queries have omitted in the last minute for being late. */
+  lateMembers: string[];
+  /** The IDs of the members that report lag. */
+  degradedMembers: string[];
 }
 
 export interface MemberProbe {
@@ -660,6 +673,7 @@ function createBaseNodeHealth(): NodeHealth {
     certificates: {},
     kubernetesProblem: "",
     probes: [],
+    load: undefined,
   };
 }
 
@@ -688,6 +702,9 @@ export const NodeHealth: MessageFns<NodeHealth> = {
     }
     for (const v of message.probes) {
       MemberProbe.encode(v!, writer.uint32(66).fork()).join();
+    }
+    if (message.load !== undefined) {
+      NodeLoad.encode(message.load, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -772,6 +789,14 @@ export const NodeHealth: MessageFns<NodeHealth> = {
             message.probes.push(MemberProbe.decode(reader, reader.uint32()));
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.load = NodeLoad.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -827,6 +852,85 @@ export const NodeHealth_CertificatesEntry: MessageFns<NodeHealth_CertificatesEnt
             }
 
             message.value = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNodeLoad(): NodeLoad {
+  return { isStarved: false, refusedQueries: 0, lateMembers: [], degradedMembers: [] };
+}
+
+export const NodeLoad: MessageFns<NodeLoad> = {
+  encode(message: NodeLoad, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.isStarved !== false) {
+      writer.uint32(8).bool(message.isStarved);
+    }
+    if (message.refusedQueries !== 0) {
+      writer.uint32(16).uint32(message.refusedQueries);
+    }
+    for (const v of message.lateMembers) {
+      writer.uint32(26).string(v!);
+    }
+    for (const v of message.degradedMembers) {
+      writer.uint32(34).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeLoad {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeLoad();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.isStarved = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.refusedQueries = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.lateMembers.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.degradedMembers.push(reader.string());
             continue;
           }
         }

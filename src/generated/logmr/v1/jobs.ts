@@ -279,7 +279,22 @@ export interface QueryRequest {
   /** Gives the query its id, as in SubmitRequest. Required. */
   clientKey: string;
   /** Absent for a single query. */
-  snapshot?: SnapshotRequest | undefined;
+  snapshot?:
+    | SnapshotRequest
+    | undefined;
+  /** An earlier query of the same search was admitted, so an overloaded node does not refuse this one. Version 0.8 or later. */
+  isFollowUp?:
+    | boolean
+    | undefined;
+  /**
+   * With allow_incomplete and drops_holders, omit a holder that makes no progress for seconds after most others have
+   * answered. The status names it like any missing holder. Version 0.8 or later.
+   */
+  omitsLateNodes?:
+    | boolean
+    | undefined;
+  /** Send QueryResponse.stalled. Version 0.8 or later. */
+  reportsStalls?: boolean | undefined;
 }
 
 /** The files that several queries read, at the same sizes. Send it with each of them. */
@@ -308,7 +323,15 @@ export interface QueryResponse {
     | //
     /** Opaque. It precedes the result, and lets any node continue the snapshot. */
     { $case: "state"; value: Buffer }
+    | //
+    /** Only with reports_stalls. It precedes the other parts, and is repeated when the nodes change. */
+    { $case: "stalled"; value: StalledQuery }
     | undefined;
+}
+
+/** The query has been waiting for seconds, and only for a few nodes. */
+export interface StalledQuery {
+  nodes: string[];
 }
 
 export interface OpenedSnapshot {
@@ -1277,7 +1300,14 @@ export const SubmitRequest: MessageFns<SubmitRequest> = {
 };
 
 function createBaseQueryRequest(): QueryRequest {
-  return { request: undefined, clientKey: "", snapshot: undefined };
+  return {
+    request: undefined,
+    clientKey: "",
+    snapshot: undefined,
+    isFollowUp: undefined,
+    omitsLateNodes: undefined,
+    reportsStalls: undefined,
+  };
 }
 
 export const QueryRequest: MessageFns<QueryRequest> = {
@@ -1290,6 +1320,15 @@ export const QueryRequest: MessageFns<QueryRequest> = {
     }
     if (message.snapshot !== undefined) {
       SnapshotRequest.encode(message.snapshot, writer.uint32(26).fork()).join();
+    }
+    if (message.isFollowUp !== undefined) {
+      writer.uint32(32).bool(message.isFollowUp);
+    }
+    if (message.omitsLateNodes !== undefined) {
+      writer.uint32(40).bool(message.omitsLateNodes);
+    }
+    if (message.reportsStalls !== undefined) {
+      writer.uint32(48).bool(message.reportsStalls);
     }
     return writer;
   },
@@ -1329,6 +1368,30 @@ export const QueryRequest: MessageFns<QueryRequest> = {
             }
 
             message.snapshot = SnapshotRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isFollowUp = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.omitsLateNodes = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.reportsStalls = reader.bool();
             continue;
           }
         }
@@ -1453,6 +1516,9 @@ export const QueryResponse: MessageFns<QueryResponse> = {
       case "state":
         writer.uint32(34).bytes(message.part.value);
         break;
+      case "stalled":
+        StalledQuery.encode(message.part.value, writer.uint32(42).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1500,6 +1566,60 @@ export const QueryResponse: MessageFns<QueryResponse> = {
             }
 
             message.part = { $case: "state", value: Buffer.from(reader.bytes()) };
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.part = { $case: "stalled", value: StalledQuery.decode(reader, reader.uint32()) };
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStalledQuery(): StalledQuery {
+  return { nodes: [] };
+}
+
+export const StalledQuery: MessageFns<StalledQuery> = {
+  encode(message: StalledQuery, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.nodes) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StalledQuery {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStalledQuery();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.nodes.push(reader.string());
             continue;
           }
         }

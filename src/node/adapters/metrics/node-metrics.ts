@@ -20,6 +20,7 @@ import type { ClockSkew } from "../../clock-skew.js";
 import type { LogMetrics } from "../../log-metrics/log-metrics.js";
 import type { NodeService } from "../../node-service.js";
 import type { Callers } from "../../security/callers.js";
+import type { QueryLoad } from "../../small/small-service.js";
 import { alertMetrics } from "./alert-metrics.js";
 import { keepMetrics } from "./keep-metrics.js";
 import { metricHealth, seriesText } from "./log-series.js";
@@ -73,6 +74,7 @@ export class NodeMetrics {
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
   #alerts: Pick<NodeAlerts, "states"> | undefined;
+  #queries: { load(): QueryLoad } | undefined;
   #threadCaches: () => Promise<CacheSizes> = async () => ({});
   #callers: Pick<Callers, "expirations"> | undefined;
 
@@ -137,6 +139,7 @@ export class NodeMetrics {
     ]);
     info.set({ version, protocol_version: PROTOCOL_VERSION, semantics_version: SEMANTICS_VERSION }, 1);
     this.#collectMembersAndJobs();
+    this.#collectLoad();
     this.#collectDisk();
     this.#collectCaches();
     this.#initializeSeries();
@@ -163,6 +166,11 @@ export class NodeMetrics {
   /** Starts reporting the caches of the main thread, and those that `ofThreads` returns. */
   watchCaches(ofThreads: () => Promise<CacheSizes>): void {
     this.#threadCaches = ofThreads;
+  }
+
+  /** Starts reporting the queues of small queries. */
+  watchQueries(queries: { load(): QueryLoad }): void {
+    this.#queries = queries;
   }
 
   /** Starts reporting expiring certificates. */
@@ -248,6 +256,31 @@ export class NodeMetrics {
         counter.inc(Math.round(node.scannedBytes()));
       }),
     });
+  }
+
+  #collectLoad(): void {
+    const waiting =
+      "Work that waits for a slot, by kind: the queries of clients, or the tasks of searches on this holder.";
+    this.#gauge("logmr_waiting_work", waiting, ["kind"], (_node, gauge) => {
+      for (const kind of ["queries", "tasks"] as const) gauge.set({ kind }, this.#queries?.load().waiting[kind] ?? 0);
+    });
+    const degraded = "Members that are running but report lag, as seen by this node.";
+    this.#gauge("logmr_degraded_members", degraded, [], (node, gauge) =>
+      gauge.set(
+        node.view().members.filter(({ state, demoted }) => demoted && state !== "dead" && state !== "left").length,
+      ),
+    );
+    const totals = [
+      ["logmr_refused_queries_total", "Queries that this node refused for overload.", "refusedTotal"],
+      ["logmr_late_holders_total", "Holders that the queries of this node omitted for being late.", "omittedTotal"],
+    ] as const;
+    for (const [name, help, total] of totals) {
+      const collect = this.#whenServing((_node, counter: Counter) => {
+        counter.reset();
+        counter.inc(this.#queries?.load()[total] ?? 0);
+      });
+      new Counter({ name, help, registers: this.#registers, collect });
+    }
   }
 
   #collectCaches(): void {

@@ -80,7 +80,7 @@ export function holderRequestFor(
   request: HolderRequest,
   map: MapPlan | undefined,
 ): HolderRequest & { readonly tasks: readonly [HolderTask] } {
-  const { action, isOfSnapshot, submitter, header } = request;
+  const { action, isOfSnapshot, submitter, isFollowUp, omitsLate, header } = request;
   const task = request.tasks.find(({ holder }) => holder === member.id);
   assert(task !== undefined, `${member.name} has a task`);
   const questions = task.questions
@@ -96,6 +96,8 @@ export function holderRequestFor(
     action,
     isOfSnapshot,
     submitter,
+    isFollowUp,
+    omitsLate,
     questions,
     header: header && map && headerFor(member, header, map),
     tasks: [own],

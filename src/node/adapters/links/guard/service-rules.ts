@@ -8,6 +8,7 @@ import type {
   KeeperHealth,
   KeepQuota,
   NodeHealth,
+  NodeLoad,
   SpaceUse,
   UnclearedNode,
   UnreadableLogs,
@@ -104,6 +105,14 @@ export function healthRule(member: Member): rule.Rule<NodeHealth> {
     kubernetesProblem: sentence,
     certificates: fixed({}),
     probes: fixed([]),
+    load: optional(
+      object<NodeLoad>({
+        isStarved: rule.flag,
+        refusedQueries: uint32,
+        lateMembers: fixed([]),
+        degradedMembers: fixed([]),
+      }),
+    ),
   });
 }
 

@@ -1,0 +1,79 @@
+/** Sends the requests of one small query to its holders, and leaves out those that are late if the client allows it. */
+
+import type { NodeId } from "../../base/ids.js";
+import { Lifetime } from "../../base/lifetime.js";
+import type { HolderReply, HolderRequest } from "../../ports/holder-requests.js";
+import type { HolderTree } from "./holder-tree.js";
+import type { LateHolders } from "./late-holders.js";
+import type { RecentTrouble } from "./recent-trouble.js";
+
+export type Asked = Pick<HolderRequest, "action" | "questions" | "header" | "tasks">;
+
+interface Terms extends Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
+  readonly isFollowUp: boolean;
+  readonly omitsLate: boolean;
+  /** See `StragglerTerms`. */
+  readonly onStalled: (holders: readonly NodeId[]) => void;
+}
+
+interface Context {
+  readonly tree: HolderTree;
+  readonly lateHolders: LateHolders;
+  readonly trouble: RecentTrouble;
+}
+
+export class QueryHolders {
+  readonly #context: Context;
+  readonly #terms: Terms;
+  readonly #lifetime: Lifetime;
+  readonly #answered = new Set<NodeId>();
+  readonly #omitted = new Set<NodeId>();
+  #hasAsked = false;
+
+  constructor(context: Context, terms: Terms, lifetime: Lifetime) {
+    this.#context = context;
+    this.#terms = terms;
+    this.#lifetime = lifetime;
+  }
+
+  /** Returns those of `holders` that this query omits. Only the first request of a search tries a holder that was late before. */
+  omittedOf(holders: readonly NodeId[], trial?: Lifetime): readonly NodeId[] {
+    const isFirst = !this.#hasAsked && !this.#terms.isFollowUp;
+    if (this.#terms.omitsLate) {
+      const skipped = this.#context.lateHolders.skippedOf(holders, isFirst ? trial : undefined);
+      for (const holder of skipped) if (!this.#answered.has(holder)) this.#omit(holder);
+    }
+    return holders.filter((holder) => this.#omitted.has(holder));
+  }
+
+  /** Calls `done` once, unless the query ends. `late` in the reply has every holder of the request that was omitted. */
+  ask(asked: Asked, done: (reply: HolderReply) => void): void {
+    const { onStalled, ...common } = this.#terms;
+    const lifetime = new Lifetime(this.#lifetime);
+    const holders = asked.tasks.map(({ holder }) => holder);
+    // A job needs the lists of all its holders.
+    const omitsLate = common.omitsLate && asked.action !== "store";
+    const skipped = new Set(omitsLate ? this.omittedOf(holders, lifetime) : []);
+    const tasks = asked.tasks.filter(({ holder }) => !skipped.has(holder));
+    const isRetry = holders.every((holder) => !this.#answered.has(holder));
+    const request = { ...asked, ...common, tasks, omitsLate, isFollowUp: common.isFollowUp || this.#hasAsked };
+    this.#hasAsked = true;
+    const onReply = lifetime.endWith((reply: HolderReply) => {
+      const answered = new Set(reply.holders.map(({ holder }) => holder));
+      // A relay of the previous release does not pass `late` on.
+      const isLate = (holder: NodeId): boolean =>
+        typeof reply.scan !== "string" || reply.late?.includes(holder) === true;
+      const late = tasks.map(({ holder }) => holder).filter((holder) => !answered.has(holder) && isLate(holder));
+      if (omitsLate) this.#context.lateHolders.record(late, [...answered]);
+      for (const holder of answered) this.#answered.add(holder);
+      for (const holder of late) this.#omit(holder);
+      done({ ...reply, late: [...skipped, ...late] });
+    });
+    this.#context.tree.ask(request, { answered: isRetry ? this.#answered.size : 0, onStalled }, onReply, lifetime);
+  }
+
+  #omit(holder: NodeId): void {
+    if (!this.#omitted.has(holder)) this.#context.trouble.countOmission(holder);
+    this.#omitted.add(holder);
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Watches the parts of one request to holders: the calls to other nodes, and this node's own task. A part is late only compared with
+ * the others, so a cluster that is slow as a whole omits nothing.
+ */
+
+import type { NodeId } from "../../base/ids.js";
+import type { Lifetime } from "../../base/lifetime.js";
+import { memberIn } from "../../cluster/member.js";
+import type { SmallPorts } from "./small-ports.js";
+
+export interface StragglerTerms {
+  /** Whether a late part is given up. */
+  readonly omitsLate: boolean;
+  /** The number of holders that have answered an earlier attempt, which this request repeats for the rest. */
+  readonly answered?: number;
+  /** Called whenever the request has long been waiting for only a few holders. */
+  readonly onStalled?: ((holders: readonly NodeId[]) => void) | undefined;
+}
+
+interface Part {
+  readonly holder: NodeId;
+  /** The number of holders for which it replies. */
+  readonly size: number;
+  /** Must end the part's lifetime. */
+  onFailed(failure: "dead" | "late"): void;
+}
+
+export class Stragglers {
+  readonly #ports: Pick<SmallPorts, "clock" | "driver">;
+  readonly #terms: StragglerTerms;
+  /** How long each part has been among the last ones without making progress. */
+  readonly #idleMs = new Map<Part, number>();
+  #answered: number;
+  #stalledMs = 0;
+  #reported = "";
+  #checkedAtMs: number;
+
+  constructor(ports: Pick<SmallPorts, "clock" | "driver">, terms: StragglerTerms, lifetime: Lifetime) {
+    this.#ports = ports;
+    this.#terms = terms;
+    this.#answered = terms.answered ?? 0;
+    this.#checkedAtMs = ports.clock.nowMs();
+    const check = (): void => {
+      stopChecking = ports.clock.setTimer(ports.driver.protocol.idleTickMs, check);
+      this.#check();
+    };
+    let stopChecking = ports.clock.setTimer(ports.driver.protocol.idleTickMs, check);
+    lifetime.own(() => stopChecking());
+  }
+
+  /** Watches a part until its lifetime ends. Returns the function that records its progress. */
+  watch(part: Part, lifetime: Lifetime): () => void {
+    this.#idleMs.set(part, 0);
+    lifetime.own(() => this.#idleMs.delete(part));
+    return lifetime.guard(() => this.#idleMs.set(part, 0));
+  }
+
+  countAnswers(holders: number): void {
+    this.#answered += holders;
+  }
+
+  #check(): void {
+    const { clock, driver } = this.#ports;
+    const { idleTickMs, pullStallMs } = driver.protocol;
+    const [view, parts] = [driver.view(), [...this.#idleMs.keys()]];
+    const elapsedMs = clock.nowMs() - this.#checkedAtMs;
+    this.#checkedAtMs += elapsedMs;
+    const pending = parts.reduce((sum, { size }) => sum + size, 0);
+    const areLast = pending <= this.#answered;
+    for (const part of parts) {
+      const idleMs = this.#idleMs.get(part);
+      if (idleMs === undefined) continue;
+      // Counting the checks, rather than the time, does not blame another node for a stall of this one.
+      const longerMs = areLast ? idleMs + (part.holder === view.self ? elapsedMs : idleTickMs) : 0;
+      this.#idleMs.set(part, longerMs);
+      const member = memberIn(view, part.holder);
+      if (member?.state === "dead" && member.away === undefined) part.onFailed("dead");
+      else if (this.#terms.omitsLate && longerMs > pullStallMs) part.onFailed("late");
+    }
+    this.#stalledMs = areLast || pending === 1 ? this.#stalledMs + idleTickMs : 0;
+    if (this.#stalledMs > pullStallMs) this.#report();
+  }
+
+  #report(): void {
+    const holders = [...this.#idleMs.keys()].map(({ holder }) => holder);
+    if (holders.length === 0 || holders.join() === this.#reported) return;
+    this.#reported = holders.join();
+    this.#terms.onStalled?.(holders);
+  }
+}

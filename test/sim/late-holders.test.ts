@@ -1,0 +1,117 @@
+/** Searches beside one holder that is slow, or whose disk hangs. All times are simulated. */
+
+import { expect, test } from "vitest";
+import { RULES_SUBMITTER } from "../../src/job/submitter.js";
+import { FleetSearch } from "./fleet-search.js";
+import { SimulatedFleet } from "./simulated-fleet.js";
+import { countSql, LISTING_SQL, searchRequest } from "./simulated-snapshot.js";
+
+function warmFleet(members: number, options = {}) {
+  const fleet = new SimulatedFleet({ members, filesEach: 2, ...options });
+  new FleetSearch(fleet, "warm-up").next(5000);
+  const { time } = fleet;
+  let count = 0;
+  /** Starts a query on the first member. Its outcome is filled in as time passes. */
+  const start = (terms = {}, state = undefined) => {
+    const [key, startMs] = [`search ${count++}`, time.nowMs];
+    const search = { outcome: undefined, tookMs: undefined, stalls: [] };
+    const snapshot = { key, request: searchRequest(LISTING_SQL), state };
+    const onStalled = (nodes) => search.stalls.push(nodes);
+    const given = { clientKey: key, request: searchRequest(countSql(key)), snapshot, omitsLateNodes: true, onStalled };
+    fleet.nodes[0].small.run({ ...given, ...terms }, (outcome) =>
+      Object.assign(search, { outcome, tookMs: time.nowMs - startMs }),
+    );
+    return search;
+  };
+  const pass = (ms) => time.runUntil(time.nowMs + ms);
+  const expectAnswer = (search, withinMs, absent) => {
+    time.runUntil(time.nowMs + withinMs, () => search.outcome !== undefined);
+    expect(search.outcome?.kind).toBe("result");
+    fleet.checkResult({ job: search.outcome }, absent);
+    return search;
+  };
+  return { fleet, ids: fleet.nodes.map(({ id }) => id), start, pass, expectAnswer };
+}
+
+test.each([
+  [2, 1],
+  [3, 0],
+  [3, 2],
+  [40, 1],
+  [40, 2],
+])("Among %i members, holder %i costs only its own logs when it hangs, and one search its time", (members, victim) => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(members);
+  fleet.hungDisks.add(ids[victim]);
+  expectAnswer(start(), 8000, [ids[victim]]);
+  expectAnswer(start(), 1000, [ids[victim]]);
+  pass(5000);
+  const trial = start();
+  expectAnswer(start(), 1000, [ids[victim]]);
+  expectAnswer(trial, 8000, [ids[victim]]);
+  fleet.hungDisks.clear();
+  pass(5000);
+  expectAnswer(start(), 1000, []);
+  expectAnswer(start(), 1000, []);
+  expect(fleet.nodes.flatMap(({ driver }) => driver.jobs())).toEqual([]);
+});
+
+test("A holder that is late for a later query of a snapshot is dropped from it, without a job", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3);
+  const first = expectAnswer(start(), 1000, []);
+  fleet.hungDisks.add(ids[1]);
+  const second = expectAnswer(start({}, first.outcome.state), 8000, [ids[1]]);
+  fleet.hungDisks.clear();
+  pass(30_000);
+  expectAnswer(start({}, second.outcome.state), 1000, [ids[1]]);
+  expectAnswer(start(), 1000, []);
+});
+
+test("A long scan that makes progress is not late", () => {
+  const { fleet, ids, start, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 40 });
+  fleet.scanMs.set(ids[1], 600);
+  expect(expectAnswer(start(), 40_000, []).tookMs).toBeGreaterThan(20_000);
+});
+
+test("No holder is late if most are slow", () => {
+  const { fleet, ids, start, pass } = warmFleet(3);
+  for (const id of ids.slice(1)) fleet.hungDisks.add(id);
+  const search = start();
+  pass(30_000);
+  expect(search.outcome).toBeUndefined();
+});
+
+test.each([
+  ["a command", { omitsLateNodes: false }],
+  [
+    "a strict query",
+    { request: { ...searchRequest(countSql("strict")), allowIncomplete: false }, snapshot: undefined },
+  ],
+  [
+    "a rule",
+    {
+      request: { ...searchRequest(countSql("rule")), submitter: { name: RULES_SUBMITTER, sources: "all" } },
+      snapshot: undefined,
+      omitsLateNodes: undefined,
+    },
+  ],
+])("%s waits for a holder that searches omit, and names it meanwhile", (_, terms) => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3);
+  fleet.hungDisks.add(ids[1]);
+  expectAnswer(start(), 8000, [ids[1]]);
+  const waiting = start(terms);
+  pass(30_000);
+  expect([waiting.outcome, waiting.stalls]).toEqual([
+    undefined,
+    [[fleet.nodes[1].driver.view().members.find(({ id }) => id === ids[1]).name]],
+  ]);
+});
+
+test("Commands that wait for a slow holder do not block the searches that omit it", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3);
+  fleet.hungDisks.add(ids[1]);
+  expectAnswer(start(), 8000, [ids[1]]);
+  const commands = Array.from({ length: 6 }, () => start({ omitsLateNodes: false }));
+  pass(15_000);
+  expectAnswer(start(), 8000, [ids[1]]);
+  expect(commands.map(({ outcome }) => outcome)).toEqual(Array(6).fill(undefined));
+});
