@@ -6,10 +6,10 @@ import { brotliDecompressSync } from "node:zlib";
 import { packageRoot } from "../../src/base/package-root.js";
 
 /** The releases that CI does not build. */
-export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4"] as const;
+export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4", "0.5", "0.6"] as const;
 
 /** Bytes are Latin-1 text. */
-interface Fixtures {
+export interface Fixtures {
   /** Of the node `one` of a stopped, secured cluster. `job` counted the 50 lines of a log. */
   readonly "data-directory": { readonly id: string; readonly job: string; readonly files: Record<string, string> };
   /** A compressed log with the orders `Order-0` to `Order-1999`, and the file that `logmr index` wrote for it. Only 0.3 has it. */

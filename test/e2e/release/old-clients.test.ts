@@ -5,7 +5,7 @@ import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { GetResultResponse } from "../../../src/generated/logmr/v1/jobs.js";
+import { GetResultResponse, QueryRequest, QueryResponse } from "../../../src/generated/logmr/v1/jobs.js";
 import { Processes } from "../../support/node-process.js";
 import { fixtureOf, OLD_RELEASES, type RecordedCall } from "../../support/old-releases.js";
 
@@ -20,16 +20,37 @@ async function replay(session: ClientHttp2Session, { path, request }: RecordedCa
   return call;
 }
 
-/** Returns the rows in the response of `GetResult`. */
-function pagesOf({ response }: RecordedCall): readonly unknown[] {
-  const pages: unknown[] = [];
-  for (let bytes = Buffer.from(response, "latin1"); bytes.length > 0; ) {
+/** Splits the body of a call into its length-prefixed messages. */
+function messagesOf(body: string): readonly Buffer[] {
+  const messages: Buffer[] = [];
+  for (let bytes = Buffer.from(body, "latin1"); bytes.length > 0; ) {
     const end = 5 + bytes.readUInt32BE(1);
-    const { part } = GetResultResponse.decode(bytes.subarray(5, end));
-    if (part?.$case === "page") pages.push(part.value);
+    messages.push(bytes.subarray(5, end));
     bytes = bytes.subarray(end);
   }
-  return pages;
+  return messages;
+}
+
+const queryPartsOf = ({ path, response }: RecordedCall) =>
+  path.endsWith("/Query") ? messagesOf(response).map((message) => QueryResponse.decode(message).part) : [];
+
+/** Returns the rows in the response of `GetResult` or `Query`. */
+function pagesOf(call: RecordedCall): readonly unknown[] {
+  const results = call.path.endsWith("/GetResult")
+    ? messagesOf(call.response).map((message) => GetResultResponse.decode(message))
+    : queryPartsOf(call).flatMap((part) => (part?.$case === "result" ? part.value : []));
+  return results.flatMap(({ part }) => (part?.$case === "page" ? part.value : []));
+}
+
+/** A client returns the latest state of its snapshot, which is opaque and names the node. */
+function withState(call: RecordedCall, state: Uint8Array | undefined): RecordedCall {
+  if (state === undefined || !call.path.endsWith("/Query")) return call;
+  const { snapshot, ...query } = QueryRequest.decode(messagesOf(call.request)[0]);
+  if (!snapshot?.state.length) return call;
+  const message = QueryRequest.encode({ ...query, snapshot: { ...snapshot, state } }).finish();
+  const header = Buffer.alloc(5);
+  header.writeUInt32BE(message.length, 1);
+  return { ...call, request: Buffer.concat([header, message]).toString("latin1") };
 }
 
 /** Later releases have more hidden fields, which the first job of a command lists. */
@@ -53,10 +74,12 @@ test.concurrent.for(OLD_RELEASES)("The client of version %s gets the same answer
   context.onTestFinished(() => session.destroy());
   let results = 0;
   for (const { command, calls } of commands) {
+    let state: Uint8Array | undefined;
     for (const recorded of calls) {
-      const replayed = await replay(session, recorded);
+      const replayed = await replay(session, withState(recorded, state));
+      for (const part of queryPartsOf(replayed)) if (part?.$case === "state") state = part.value;
       context.expect.soft(replayed.status, `${command}: ${recorded.path}`).toBe(recorded.status ?? "0");
-      if (!recorded.path.endsWith("/GetResult") || listsFields(recorded)) continue;
+      if (listsFields(recorded)) continue;
       context.expect.soft(pagesOf(replayed), command).toEqual(pagesOf(recorded));
       results += pagesOf(recorded).length;
     }
