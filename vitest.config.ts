@@ -1,22 +1,18 @@
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 import { BUNDLES, bundleTests } from "./test/support/bundle-tests.js";
 import { hideExtraCertificates } from "./test/support/certificates.js";
 import { LongestFirst } from "./test/support/longest-first.js";
-import { isInSuite, sharesProcess } from "./test/support/suites.js";
+import { filesOutsideGate, gateFiles, isInSuite, sharesProcess, testFiles } from "./test/support/suites.js";
 
 hideExtraCertificates();
 
 /** Set by scripts/test.mjs. Without it, any test file can be selected. */
 const suite = process.env.LOGMR_SUITE ?? "full";
-const files = ["test", "scripts/test"]
-  .flatMap((directory) =>
-    readdirSync(join(import.meta.dirname, directory), { recursive: true, encoding: "utf8" }).map(
-      (file) => `${directory}/${file.replaceAll("\\", "/")}`,
-    ),
-  )
-  .filter((file) => file.endsWith(".test.ts") && isInSuite(file, suite));
+const allFiles = testFiles(import.meta.dirname);
+const files =
+  process.env.LOGMR_TIER === "gate"
+    ? gateFiles(allFiles, suite, filesOutsideGate(import.meta.dirname))
+    : allFiles.filter((file) => isInSuite(file, suite));
 
 // On a busy machine, tests that restart nodes repeatedly take minutes. In CI, simulations get only the CPU time that is left over.
 const timeoutMs = suite === "sim" ? 1_800_000 : 300_000;

@@ -8,12 +8,13 @@ works() { "$1" --version >/dev/null 2>&1; }
 has_browser() { works chromium-headless-shell || works chromium || works chromium-browser || works google-chrome; }
 as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo --non-interactive "$@"; fi; }
 apt_get() { as_root env DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq -o Acquire::Retries=3 -o DPkg::Lock::Timeout=120 "$@"; }
+apt_update() { [ -f "$tools/apt-updated" ] || { apt_get update; touch "$tools/apt-updated"; }; }
 fail() { echo "CI needs $1, but it could not be installed" >&2; exit 1; }
 
-install_debian_tools() {
-  packages=()
+# The browser, and the programs that write or read logs.
+install_debian_packages() {
+  local packages=("$@")
   has_browser || packages+=(chromium-headless-shell fonts-dejavu-core)
-  works goaccess || packages+=(goaccess)
   works logrotate || packages+=(logrotate)
   works age || packages+=(age)
   works zstd || packages+=(zstd)
@@ -21,10 +22,14 @@ install_debian_tools() {
   works xz || packages+=(xz-utils)
   command -v bzip2 >/dev/null || packages+=(bzip2)
   command -v ip >/dev/null || packages+=(iproute2)
-  missing=${#packages[@]}
-  for tool in "${servers[@]}" systemd-journal-remote; do works "$tool" || missing=1; done
-  if [ "$missing" -gt 0 ]; then apt_get update; fi
-  if [ ${#packages[@]} -gt 0 ]; then apt_get install --yes --no-install-recommends "${packages[@]}" >/dev/null; fi
+  [ ${#packages[@]} -gt 0 ] || return 0
+  apt_update
+  apt_get install --yes --no-install-recommends "${packages[@]}" >/dev/null
+}
+
+install_debian_tools() {
+  if works goaccess; then install_debian_packages; else install_debian_packages goaccess; fi
+  for tool in "${servers[@]}" systemd-journal-remote; do works "$tool" || apt_update; done
   for tool in "${servers[@]}"; do
     # Extracted instead of installed, because the package would start a server. Some distributions ship promtool with prometheus.
     works "$tool" || (cd "$tools" && apt-get -qq download "$tool" && dpkg-deb --extract "$tool"_*.deb .)
@@ -52,13 +57,10 @@ extract_journal_tools() {
   done
 }
 
-# Programs that Debian lacks.
+# Usage: install_conda_tools PROGRAM[:PACKAGE]...   For programs that Debian lacks.
 install_conda_tools() {
-  local packages=()
-  command -v weed >/dev/null || packages+=(seaweedfs)
-  command -v helm >/dev/null || packages+=(kubernetes-helm)
-  command -v consul >/dev/null || packages+=(consul)
-  command -v grpcurl >/dev/null || packages+=(grpcurl)
+  local packages=() tool
+  for tool in "$@"; do command -v "${tool%:*}" >/dev/null || packages+=("${tool#*:}"); done
   [ ${#packages[@]} -gt 0 ] || return 0
   command -v micromamba >/dev/null || fail "${packages[*]} (install micromamba first)"
   timeout 600 micromamba create --quiet --yes --prefix "$tools/conda" --channel conda-forge "${packages[@]}" >/dev/null
@@ -83,8 +85,17 @@ install_python_packages() {
 }
 export LOGMR_TEST_PYTHON=$tools/python/bin/python
 
+install_gate_tools() {
+  install_conda_tools grpcurl &
+  local conda=$!
+  install_debian_packages
+  wait $conda
+  has_browser || fail Chromium
+  for tool in logrotate age zstd grpcurl; do works "$tool" || fail "$tool"; done
+}
+
 install_tools() {
-  install_conda_tools &
+  install_conda_tools weed:seaweedfs helm:kubernetes-helm consul grpcurl &
   local conda=$!
   install_python_packages &
   local python=$!
