@@ -1,9 +1,10 @@
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { JobCore } from "../../../src/cluster/job/job-core.js";
 import type { JobEffect } from "../../../src/cluster/job/job-events.js";
 import { type JobRecord, runningRecord } from "../../../src/cluster/job/job-record.js";
 import { ReplicaFlowControl } from "../../../src/cluster/job/replica-flow-control.js";
+import { ReplicaOffers } from "../../../src/cluster/job/replica-offers.js";
 import { INCARNATIONS_PER_GENERATION, type View } from "../../../src/cluster/member.js";
 import { type Protocol, protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
@@ -13,6 +14,12 @@ import { manifestOf, memberOf, viewOf } from "./cluster-cores.js";
 import { PROTOCOL } from "./job-node.js";
 
 type Replicate = Extract<JobEffect, { kind: "replicate" }>;
+
+// These tests cover what is sent once a peer is known to lack a record. test/sim/restart-repair.test.ts covers the offers before that.
+beforeEach(() => {
+  const offer = vi.spyOn(ReplicaOffers.prototype, "add").mockReturnValue(false);
+  return () => offer.mockRestore();
+});
 
 const ended = (key: string, changes = {}): JobRecord => ({
   ...runningRecord({ ...manifestOf([2], { key }), ...changes }),
