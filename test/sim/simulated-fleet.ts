@@ -20,6 +20,7 @@ import type { PeerNetworkHandlers } from "../../src/ports/peer-network.js";
 import { RandomStream } from "../support/random-stream.js";
 import { FleetTraffic } from "./fleet-traffic.js";
 import { oracleTable, textOf } from "./oracle.js";
+import type { CpuCosts } from "./simulated-cpu.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { SimulatedNode } from "./simulated-node.js";
@@ -39,6 +40,8 @@ export interface FleetOptions {
   /** The last member does not support listings. */
   readonly hasOldMember?: boolean;
   readonly checksPorts?: boolean;
+  /** Gives each member a finite CPU, which replaces `scanMs`. */
+  readonly cpu?: CpuCosts;
 }
 
 export interface FleetOutcome {
@@ -140,6 +143,7 @@ export class SimulatedFleet {
           },
           decorate: (ports) => this.#decorate(ports, { id }),
           plansSources: true,
+          cpu: options.cpu,
           checksPorts,
         }),
     );

@@ -13,7 +13,9 @@ import { SmallQueries } from "../../src/node/small/small-queries.js";
 import { watchedExchange } from "../../src/node/watched-exchange.js";
 import { planningPorts } from "../../src/planner/planning-ports.js";
 import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
+import type { Planner } from "../../src/ports/planner.js";
 import type { RandomStream } from "../support/random-stream.js";
+import { type CpuCosts, SimulatedCpu } from "./simulated-cpu.js";
 import { type ExchangeServers, SimulatedExchange } from "./simulated-exchange.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import { SimulatedProcess } from "./simulated-process.js";
@@ -37,6 +39,8 @@ export interface NodeSetup {
   readonly protocol: Protocol;
   readonly toy: Omit<ToyOptions, "clock" | "self" | "semantics">;
   readonly threads: number;
+  /** Without it, concurrent tasks do not slow each other down. */
+  readonly cpu?: CpuCosts | undefined;
   /** The version that the node runs. */
   readonly semantics?: number;
   /** The version that it reports. */
@@ -58,9 +62,15 @@ const CLUSTER = "5d81c2715872da5c76de";
 
 export const addressOf = (id: NodeId): string => `${id}:7400`;
 
+function chargePlans(planner: Planner, cpu: SimulatedCpu): void {
+  const plan = planner.plan.bind(planner);
+  planner.plan = (job, done) => plan(job, (planned) => void cpu.run(cpu.costs.planMs, () => done(planned)));
+}
+
 export class SimulatedNode {
   readonly id: NodeId;
   readonly process: SimulatedProcess;
+  readonly cpu: SimulatedCpu | undefined;
   driver: NodeDriver | undefined;
   small: SmallQueries | undefined;
   /** The number of starts. */
@@ -81,6 +91,7 @@ export class SimulatedNode {
     this.#setup = setup;
     this.stays = setup.all ?? [];
     this.process = new SimulatedProcess(setup.time, 1.7e12 + setup.skewMs, setup.lateness);
+    this.cpu = setup.cpu && new SimulatedCpu(setup.time, this.process, setup.cpu);
     setup.network.addHost(setup.id, addressOf(setup.id), this);
   }
 
@@ -147,6 +158,7 @@ export class SimulatedNode {
     const planning = this.#setup.plansSources
       ? planningPorts({ id, zone: this.zone, threads }, { ...ports, sources: ports.catalog })
       : undefined;
+    if (planning !== undefined && this.cpu !== undefined) chargePlans(planning.planner, this.cpu);
     this.driver = new NodeDriver(
       { ...ports, ...planning },
       {
@@ -219,6 +231,6 @@ export class SimulatedNode {
   #toyOptions(): ToyOptions {
     const { toy, id } = this.#setup;
     const slowness = (): number => this.process.slowness;
-    return { ...toy, slowness, clock: this.process.clock(), self: id, semantics: this.semantics };
+    return { ...toy, slowness, cpu: this.cpu, clock: this.process.clock(), self: id, semantics: this.semantics };
   }
 }

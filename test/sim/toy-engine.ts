@@ -30,6 +30,7 @@ import type {
 import type { Planner } from "../../src/ports/planner.js";
 import type { Listing, OpenOutcome, SourceCatalog } from "../../src/ports/source-catalog.js";
 import type { PartialSource } from "../../src/ports/stored-partial.js";
+import type { SimulatedCpu } from "./simulated-cpu.js";
 import {
   countRange,
   decodeCounts,
@@ -130,6 +131,8 @@ export interface ToyOptions {
   readonly spanLevel: SpanLevel;
   /** Duration of planning, scanning a leaf, or merging. 0 completes synchronously. */
   readonly taskMs: (leaves: number) => number;
+  /** If set, listing, scanning and merging take their time from it, instead of `taskMs`. */
+  readonly cpu?: SimulatedCpu | undefined;
   /** The current slowdown factor; 1 by default. */
   readonly slowness?: () => number;
   /** Other versions produce different keys. */
@@ -232,6 +235,12 @@ export class ToyCatalog implements SourceCatalog {
   }
 
   describe({ glob }: { readonly glob: string }, done: (listing: Listing) => void): void {
+    const { cpu } = this.#options;
+    if (cpu === undefined) this.#list(glob, done);
+    else cpu.run(cpu.costs.listMs, () => this.#list(glob, done));
+  }
+
+  #list(glob: string, done: (listing: Listing) => void): void {
     const { matches } = compileGlob(glob);
     const own = this.#options.files.filter(({ node, path }) => node === this.#options.self && matches(path));
     done({
@@ -366,23 +375,30 @@ export class ToyExecutor implements Executor {
   }
 
   #run<Result>(leaves: number, events: TaskEvents<Result>, compute: () => Result, bytes = 0): Cancel {
-    const { clock, taskMs, slowness = () => 1 } = this.#options;
-    const durationMs = taskMs(leaves);
+    const { clock, cpu, taskMs, slowness = () => 1 } = this.#options;
+    const costMs = bytes === 0 ? cpu?.costs.finishMs : cpu && leaves * cpu.costs.leafMs;
+    const durationMs = costMs ?? taskMs(leaves);
     let leftMs = durationMs;
     let isCancelled = false;
     let cancel: Cancel = () => undefined;
     const goOn = (): void => {
       if (leftMs < durationMs) events.onProgress?.(Math.floor(bytes * (1 - leftMs / durationMs)));
       if (isCancelled) return;
+      if (cpu !== undefined) {
+        const stepMs = Math.min(leftMs, PROGRESS_MS);
+        cancel = cpu.run(stepMs, () => advance(stepMs));
+        return;
+      }
       // One step at a time, because a slowdown may end during the scan.
       const slow = slowness();
       const begunMs = clock.nowMs();
       const stepMs = Math.min(leftMs, PROGRESS_MS / slow);
-      cancel = after(clock, stepMs * slow, () => {
-        leftMs -= Math.max(stepMs, (clock.nowMs() - begunMs) / slow);
-        if (leftMs > 0) goOn();
-        else end();
-      });
+      cancel = after(clock, stepMs * slow, () => advance(Math.max(stepMs, (clock.nowMs() - begunMs) / slow)));
+    };
+    const advance = (doneMs: number): void => {
+      leftMs -= doneMs;
+      if (leftMs > 0) goOn();
+      else end();
     };
     const end = (): void => {
       if (this.broken !== undefined) events.onFailed(new Error(this.broken));
