@@ -28,6 +28,8 @@ test.each<[string, number, Partial<OverloadPlan>]>([
   ["a surge", 3, {}],
   ["a surge at one node", 9, {}],
   ["a surge of searches with two queries", 12, {}],
+  ["a surge of commands", 24, {}],
+  ["a surge at 20 nodes", 4, { trouble: "surge", members: 20 }],
   ["a flood beside other users", 16, {}],
   ["a slow node", 8, {}],
   ["a slow holder", 5, {}],

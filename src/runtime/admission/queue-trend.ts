@@ -5,8 +5,8 @@
 
 /** The load must exceed that of the burst by this much, because clients that each await an answer cause small variations. */
 const MIN_GROWTH = { count: 2, share: 0.25 };
-/** A queue no longer stands after this long without a refusal. */
-const QUIET_MS = 10_000;
+/** A queue no longer stands after this long without a refusal. If many nodes share a surge, each refuses only every few seconds. */
+const QUIET_MS = 30_000;
 
 export class QueueTrend {
   /** When the queue formed, and the highest load during its burst. Undefined while nothing waits. */
