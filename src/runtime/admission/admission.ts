@@ -145,7 +145,13 @@ export class Admission {
     // The work of a user who floods the queue does not count against the others.
     if (this.#hasRoom(light.length > 0 ? NOTHING_RUNNING : running))
       return candidates.at(this.#trend.isStanding(nowMs) ? -1 : 0);
-    return others.find(({ priority }) => priority === "follow-up");
+    return this.#overdueOf(light, nowMs) ?? others.find(({ priority }) => priority === "follow-up");
+  }
+
+  /** A flood through other nodes can leave this one no room at all. The other users then get one slot regardless. */
+  #overdueOf(light: readonly Waiter[], nowMs: number): Waiter | undefined {
+    if ([...this.#running.keys()].some(({ user }) => this.#demand.isLight(user))) return undefined;
+    return light.findLast(({ arrivedMs }) => nowMs - arrivedMs >= STANDING_WAIT_MS);
   }
 
   #scheduleReview(): void {

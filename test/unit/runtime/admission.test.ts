@@ -124,6 +124,16 @@ test("A user at the limit of slots leaves the rest to others", () => {
   expect([...own, other].map(({ outcome }) => outcome)).toEqual(["running", "running", "waiting", "running"]);
 });
 
+test("Without room, the users beside a flood still get one slot", () => {
+  const server = new Server(LIMITS, () => false);
+  const flood = server.flood(0, 10_000, 4, { user: "script" });
+  const others = ["ada", "bob"].map((user) => server.send(5000, { user, workMs: 3000 }));
+  server.time.runUntil(8000);
+  expect(others.map(({ outcome }) => outcome)).toEqual(["waiting", "running"]);
+  server.time.runUntil(40_000);
+  expect([withOutcome(others, "answered"), withOutcome(flood, "refused")]).toEqual([others, flood]);
+});
+
 test("New work waits for room, and a follow-up does not", () => {
   let hasRoom = false;
   const server = new Server(LIMITS, () => hasRoom);
