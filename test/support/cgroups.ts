@@ -5,8 +5,14 @@ import { join } from "node:path";
 
 const ROOT = "/sys/fs/cgroup";
 const IS_V2 = existsSync(join(ROOT, "cgroup.controllers"));
+const PERIOD_MICROS = 100_000;
 
 let count = 0;
+
+function cpuLimitsOf(cores: number): Readonly<Record<string, string>> {
+  const [quota, period] = [String(Math.round(cores * PERIOD_MICROS)), String(PERIOD_MICROS)];
+  return IS_V2 ? { "cpu.max": `${quota} ${period}` } : { "cpu.cfs_period_us": period, "cpu.cfs_quota_us": quota };
+}
 
 /** The limit is set on the parent of the processes' cgroup, as for a systemd slice or a Kubernetes pod. */
 export class Cgroup {
@@ -38,8 +44,17 @@ export class Cgroup {
   }
 
   static withOneCpu(): Cgroup {
-    const v1 = { "cpu.cfs_period_us": "100000", "cpu.cfs_quota_us": "100000" };
-    return new Cgroup("cpu", IS_V2 ? { "cpu.max": "100000 100000" } : v1);
+    return new Cgroup("cpu", cpuLimitsOf(1));
+  }
+
+  /** Changes the quota of a cgroup from {@link withOneCpu}. */
+  limitCpu(cores: number): void {
+    for (const [name, value] of Object.entries(cpuLimitsOf(cores))) writeFileSync(join(this.#parent, name), value);
+  }
+
+  /** Moves a running process into this cgroup. */
+  add(pid: number): void {
+    writeFileSync(join(this.#child, "cgroup.procs"), String(pid));
   }
 
   /** Returns the arguments for `sh` that run Node.js in this cgroup. */

@@ -42,6 +42,10 @@ export class LiveCluster {
     this.machines.push(logs);
   }
 
+  get pids(): readonly number[] {
+    return this.#nodes.map((node) => node.process.pid ?? 0);
+  }
+
   /** Returns the gRPC address of the node whose turn it is. */
   address(turn: number): string {
     return this.#nodes[turn % this.#nodes.length]?.grpc ?? "";
@@ -54,7 +58,7 @@ export class LiveCluster {
   }
 
   async measure(work: () => Promise<unknown>): Promise<Usage> {
-    const pids = this.#nodes.map((node) => node.process.pid);
+    const { pids } = this;
     const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length;
     const cpu = (): number => mean(pids.map((pid) => cpuSecondsOf(pid).own));
     const memory = (): number[] => pids.map((pid) => memoryBytesOf(pid, "RssAnon") / 2 ** 20);
