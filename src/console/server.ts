@@ -105,6 +105,8 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   const reply = replyTo(response, closed, route.hasEvents === true && route.isEndless !== true && !!scope.cluster);
   try {
     await dispatch(route, { name: route.name, json, scope, affinity }, { reply, closed }, services);
+    // The writes of a request that was canceled are dropped, so its response must not end as if it were whole.
+    closed.throwIfAborted();
     reply.flush();
   } catch (error) {
     const { code, message } = failureOf(error);

@@ -17,7 +17,7 @@ import type { QueryLoad } from "./small/small-service.js";
 export const THREAD_TIMEOUT_MS = 6_000;
 /** A degraded node whose report takes this long is short of CPU. */
 const STARVED_MS = 2_000;
-const NOT_LISTED = { path: "**", problem: `cannot be listed within ${THREAD_TIMEOUT_MS / 1000} s` };
+const NOT_LISTED = { path: "**", problem: `cannot be listed within ${THREAD_TIMEOUT_MS / 1000} s`, isTimeout: true };
 
 export interface NodeParts {
   readonly node: Pick<NodeService, "view">;
@@ -39,22 +39,23 @@ export async function ownHealth(
 ): Promise<Omit<NodeHealth, "probes">> {
   const { self, members } = node.view();
   const startedMs = performance.now();
-  const degradedMembers = members.flatMap(({ id, demoted }) => (demoted === true ? id : []));
-  // Its threads are then slow too, which says nothing about its disks.
-  const isStarved = (): boolean => degradedMembers.includes(self) && performance.now() - startedMs > STARVED_MS;
   // Listing a bucket from every node would cost too many requests.
   const sources = members
     .find(({ id }) => id === self)
     ?.sources.filter(({ name, isRemote }) => !isRemote && includesPartOf(rights, name));
   const check = async (source: string): Promise<readonly UnreadableLogs[]> => {
-    const logs = (await inTime(files.unreadableLogs(source, rights))) ?? (isStarved() ? [] : [NOT_LISTED]);
+    const logs = (await inTime(files.unreadableLogs(source, rights))) ?? [NOT_LISTED];
     return logs.slice(0, 1).map((first) => ({ source, count: logs.length, ...first }));
   };
   const [keepers, ...unreadable] = await Promise.all([
     inTime(kept.health(rights)),
     ...(sources ?? []).map(({ name }) => check(name)),
   ]);
-  const isStalled = keepers instanceof Error || (keepers === undefined && !isStarved());
+  const degraded = [...members, ...node.view().members].filter(({ demoted }) => demoted === true);
+  const degradedMembers = [...new Set(degraded.map(({ id }) => id))];
+  const isStarved = degradedMembers.includes(self) && performance.now() - startedMs > STARVED_MS;
+  // The threads of a starved node are slow too, which says nothing about its disks.
+  const isStalled = keepers instanceof Error || (keepers === undefined && !isStarved);
   const { refused, lateHolders } = small.load();
   return {
     id: self,
@@ -64,6 +65,6 @@ export async function ownHealth(
     unreadable: unreadable.flat(),
     certificates: Object.fromEntries(callersOf(trust).expirations),
     kubernetesProblem: kubernetes?.pods.problem ?? "",
-    load: { isStarved: isStarved(), refusedQueries: refused, lateMembers: [...lateHolders], degradedMembers },
+    load: { isStarved, refusedQueries: refused, lateMembers: [...lateHolders], degradedMembers },
   };
 }

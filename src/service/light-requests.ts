@@ -5,6 +5,7 @@
 
 import { actAs } from "../client/remote/acting.js";
 import { SharedConnections } from "../client/remote/shared-connections.js";
+import { isPlainSearch } from "./plain-search.js";
 import { RequestSlots } from "./request-slots.js";
 import type { Reply, Route } from "./route.js";
 import type { Assignment } from "./worker-messages.js";
@@ -24,7 +25,8 @@ export class LightRequests {
     return (
       scope.cluster !== undefined &&
       JSON.stringify(json).length <= MAX_BODY_CHARACTERS &&
-      route.isLight?.(Object(json)) === true
+      route.isLight?.(Object(json)) === true &&
+      isPlainSearch(Object(json).text)
     );
   }
 
@@ -61,6 +63,8 @@ export class LightRequests {
     this.#running.set(own, running);
     try {
       await running;
+      // Its last writes were dropped.
+      own.signal.throwIfAborted();
     } catch (error) {
       if (!isTooLarge) throw error;
     } finally {

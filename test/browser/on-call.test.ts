@@ -92,7 +92,7 @@ describeInChromium("Views for people on call", ({ visit }) => {
     const { page } = await open("explore?q=step");
     const rows = page.locator(".row");
     await page.locator(".explore[data-phase=done]").waitFor();
-    const shown = await rows.count();
+    const shown = await rows.first().textContent();
     let refusals = 0;
     await page.route(/explore\/search$/, (route) => {
       refusals += 1;
@@ -103,7 +103,7 @@ describeInChromium("Views for people on call", ({ visit }) => {
     });
     const band = page.getByText("The cluster is busy.");
     await band.waitFor();
-    expect([shown > 0, await rows.count(), refusals]).toEqual([true, shown, 1]);
+    expect([await rows.first().textContent(), refusals]).toEqual([shown, 1]);
     await page.unroute(/explore\/search$/);
     await band.waitFor({ state: "detached", timeout: 60_000 });
     await expect.poll(() => rows.count(), { timeout: 30_000 }).toBe(0);

@@ -50,7 +50,10 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
         ? [unresponsiveProblem(member)]
         : [];
     const version = member.version === newest ? [] : [outdatedProblem(member, `Other nodes run ${newest}.`)];
-    return [...version, ...loadProblems(member, health, nodes), ...nodeProblems(member.name, health)];
+    const load = loadProblems(member, health, nodes);
+    const isBusy = probed.get(member.id)?.code === "node-busy" || load.some(({ code }) => code === "node-busy");
+    const unreadable = health.unreadable.filter(({ isTimeout }) => !(isBusy && isTimeout));
+    return [...version, ...load, ...nodeProblems(member.name, { ...health, unreadable })];
   };
   const keepers = members.flatMap(
     ({ id, name }) => reports.get(id)?.keepers.map((keeper) => ({ ...keeper, node: name })) ?? [],

@@ -32,8 +32,12 @@ async function callNode(
   { signal, onSnapshot }: Pick<SmallCallEvents, "signal" | "onSnapshot">,
 ): Promise<SmallAnswer> {
   const onBlocked = observer?.onBlocked;
-  const onStalled = (nodes: readonly string[]): void =>
-    onBlocked?.(noteOf("waiting-for-nodes", `The query is waiting for ${nameList(nodes)}; see logmr doctor.`));
+  let shown = "";
+  const onStalled = (nodes: readonly string[]): void => {
+    const text = `The query is waiting for ${nameList(nodes)}; see logmr doctor.`;
+    if (text !== shown) onBlocked?.(noteOf("waiting-for-nodes", text));
+    shown = text;
+  };
   let isGuess = false;
   const answer = await client.query(
     { ...call, isFollowUp: caller?.isAdmitted, omitsLateNodes: caller?.omitsLateNodes },

@@ -74,7 +74,6 @@ const listRoute = jsonRoute({
 
 const automaticRoute = jsonRoute({
   name: "dashboards/automatic",
-  omitsLateNodes: true,
   summary: "Build a dashboard from the fields of a source.",
   body: { source: required(text("A source, or one of the local inputs.")) },
   async run({ source }, scope): Promise<AutomaticDashboard> {

@@ -159,7 +159,8 @@ export const durationsRoute = eventRoute({
           const ofRoute = (value: string): Percentiles =>
             seriesOf(other?.table.rows.filter((row) => row[2] === value) ?? []);
           const series = routes.map((value) => ({ value, percentiles: ofRoute(value) }));
-          return emit({ type: "durations", startMs, stepMs, all: seriesOf(table.rows), routes: series });
+          const [all, coverage] = [seriesOf(table.rows), coverageOf(query.coverage)];
+          return emit({ type: "durations", startMs, stepMs, all, routes: series, coverage });
         },
       );
     }),

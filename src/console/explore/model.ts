@@ -119,6 +119,7 @@ export interface DurationsEvent {
   readonly stepMs: number;
   readonly all: Percentiles;
   readonly routes: readonly { readonly value: string; readonly percentiles: Percentiles }[];
+  readonly coverage: Coverage;
 }
 
 export interface CountsEvent {

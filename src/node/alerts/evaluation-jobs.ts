@@ -44,7 +44,7 @@ export interface RuleQueryResult extends RuleResult {
   readonly status: JobStatus;
 }
 
-type Node = Pick<NodeService, "submit" | "result" | "cancel" | "view">;
+type Node = Pick<NodeService, "submit" | "result" | "cancel" | "view" | "absentMs">;
 
 export class EvaluationJobs {
   readonly #node: () => Node;
@@ -86,7 +86,7 @@ export class EvaluationJobs {
     const { table, status }: FinishedJob = "status" in small ? small : await this.#runJob(clientKey, request, signal);
     if (table === undefined) throw evaluationError(status.error ?? `job ${status.id} has no result`, status.queryError);
     const also = (table.also ?? []).map((other) => ({ table: inMemory(other), groups: other.groups ?? 0 }));
-    const isLate = hasLateHolder(status, this.#node().view(), this.#clock.nowMs() - startedMs);
+    const isLate = hasLateHolder(status, this.#node(), this.#clock.nowMs() - startedMs);
     const stats = { groups: table.groups ?? 0 };
     return { table: inMemory(table), stats, also, status, notes: status.typedNotes, ...(isLate && { isLate }) };
   }

@@ -144,8 +144,8 @@ export interface FieldsEvent {
 }
 
 export const fieldsRoute = eventRoute({
-  ...LIGHT_PAGE,
   name: "fields",
+  isLight: LIGHT_PAGE.isLight,
   summary: "List the fields of the logs and the SQL functions, as one fields event.",
   body: { inputs: SELECTION.inputs },
   async run(_body, { options }, emit: Emit<FieldsEvent>) {

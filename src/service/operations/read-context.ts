@@ -74,19 +74,24 @@ export async function withRecord<Output>(
   use: (found: FoundRecord, snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
   const { node, file, offset, timeMs } = position;
-  let isListed = false;
+  let [isListed, isAbsent] = [false, false];
   const near = timeMs === undefined ? [] : [extentOf({ sinceMs: timeMs, untilMs: timeMs + 1 }, HOUR_MS, HOUR_MS)];
   // A record can be far from the date of its partition.
   for (const extent of [...near, undefined]) {
     const used = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
       isListed = snapshot.paths.includes(file);
-      const found = await readRecord(snapshot, position, more);
+      const query: Snapshot["query"] = async (request) => {
+        const result = await snapshot.query(request);
+        isAbsent = result.status.absentHolders?.some((name) => name === node) === true;
+        return result;
+      };
+      const found = await readRecord({ ...snapshot, query }, position, more);
       return found && { output: await use(found, snapshot) };
     });
     if (used !== undefined) return used.output;
   }
   const holders = scope.cluster?.members.filter(({ name }) => name === node) ?? [];
-  if (holders.length > 0 && holders.every(({ state }) => state !== "alive"))
+  if (isAbsent || (holders.length > 0 && holders.every(({ state }) => state !== "alive")))
     throw new CommandError(EXIT.input, `${node} is not responding, so its lines are unavailable until it is back`);
   if (scope.command === "ui")
     throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);

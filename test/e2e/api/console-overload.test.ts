@@ -90,6 +90,7 @@ test.skipIf(!isLinux)("Beside a frozen node, a search names it, and canceled que
     const leaving = new AbortController();
     const canceled = query({ signal: leaving.signal }).catch(() => "canceled");
     const searching = search("needle");
+    const opening = ui.call("explore/record", { node: "two", file: "web:app.log", offset: 0 });
     await eventually(async () => {
       const seen = await running();
       return { found: seen.includes("count(*)") || undefined, seen };
@@ -98,6 +99,7 @@ test.skipIf(!isLinux)("Beside a frozen node, a search names it, and canceled que
     expect(await canceled).toBe("canceled");
     const answer = await searching;
     expect([messagesOf(answer), answer.missing]).toEqual([["needle on one"], expect.stringContaining("two")]);
+    expect(await (await opening).text()).toContain("two is not responding");
     expect(await running()).not.toContain("RUNNING");
     expect(workers()).toEqual(before);
   } finally {
@@ -107,4 +109,16 @@ test.skipIf(!isLinux)("Beside a frozen node, a search names it, and canceled que
     const answer = await search("needle");
     return { found: (answer.missing === null && answer.body.length === 2) || undefined, seen: JSON.stringify(answer) };
   });
+});
+
+test("A response that the console's exit cuts short does not end as if it were whole", async () => {
+  const own = await startConsole(processes, ["--node", cluster.nodes.one.grpc], await cluster.signIn("bob"));
+  const response = await own.call("search", { text: "long", limit: 350, output: "csv" });
+  const stopped = own.stop();
+  const lines = await response.text().then(
+    (text) => text.trim().split("\n").length,
+    () => "reset",
+  );
+  await stopped;
+  expect(["reset", 351]).toContain(lines);
 });

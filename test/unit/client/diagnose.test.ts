@@ -124,3 +124,15 @@ test.each([
   const facts = { members: [member("a", "ALIVE"), member("b", state)], nodes, outdated: [], rules: [], nowMs: 0 };
   expect(diagnose(facts).problems.map(({ code, node }) => [code, node])).toEqual(codes.map((code) => [code, "b"]));
 });
+
+test.each([
+  [true, ["node-busy"]],
+  [false, ["logs-unreadable"]],
+])("A listing that times out is an error unless its node is busy (%s)", (isStarved, codes) => {
+  const members = [memberFromWire({ ...Member.decode(EMPTY), id: "a", name: "a", state: MemberState.ALIVE })];
+  const unreadable = [{ source: "web", count: 1, path: "**", problem: "cannot be listed", isTimeout: true }];
+  const nodes = [{ ...NodeHealth.decode(EMPTY), id: "a", unreadable, load: { ...CALM, isStarved } }];
+  expect(diagnose({ members, nodes, outdated: [], rules: [], nowMs: 0 }).problems.map(({ code }) => code)).toEqual(
+    codes,
+  );
+});

@@ -34,6 +34,7 @@ function setUp(other: Partial<Member> = {}) {
   const [self, second] = ["a", "b"].map((name) => memberOf(name));
   const node = {
     view: () => ({ self: self?.id, members: [self, { ...second, ...other }] }),
+    absentMs: () => time.nowMs,
     submit: vi.fn(),
     result: vi.fn(() => () => undefined),
     cancel: vi.fn(),
@@ -77,6 +78,8 @@ describe("A rule with allow-missing", () => {
     ["a dead node", { state: "dead" }, 20_000, withoutB(), true],
     ["a node that has just crashed", {}, 10, withoutB(), true],
     ["an outdated node", { revisions: {} }, 20_000, withoutB(), true],
+    ["a lagging node that was just declared dead", { state: "dead", demoted: true }, 10, withoutB(), false],
+    ["a lagging node that has stayed dead", { state: "dead", demoted: true }, 20_000, withoutB(), true],
     ["a live node that missed the deadline", {}, 60_000, withoutB(), false],
     ["a suspect that the job has dropped", { state: "suspect" }, 5_000, withoutB(), false],
     ["a slow holder of a shared source", {}, 60_000, withoutB({ absentHolders: ["b or c"] }), false],

@@ -124,7 +124,7 @@ test("Rules are not exchanged with an outdated member, and beside one a node of 
   const admin = { applier: undefined, isAdmin: true };
   const { entries } = applyRules(new AlertTable(), { file: "a.yaml", rules, receivers: [] }, admin, 0);
   const run = (...nodes: FakeNode[]) => {
-    const core = new AlertCore(entries, protocolWith());
+    const core = new AlertCore(entries, protocolWith({ alertEvaluations: rules.length }));
     const effects = Array.from({ length: 300 }, (_, step) => {
       const context = { nowMs: 100 * step, wallMs: 1e12, spreadMs: 0, view: viewOf(...nodes), isReady: true };
       const message = { kind: "index", digests: [] } as const;

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { Percentiles } from "../../explore/model.js";
 import { visible } from "../format.js";
 import type { Durations } from "./use-durations.js";
+import { gapOf } from "./verdict.js";
 
 const MAX_ROUTE_CHARACTERS = 40;
 
@@ -29,6 +30,7 @@ export function DurationLane({
 }: LaneProps): JSX.Element {
   const name = `${isNarrow ? "p95" : "Response time, p95"}${withoutErrors ? " without errors" : ""}`;
   if (event === undefined) return <text y={bottom - height - 4}>{`${name}: ${error ?? "reading…"}`}</text>;
+  const gap = gapOf(event.coverage);
   const highest = Math.max(...[...event.all, ...(route?.percentiles ?? [])].map((ms) => ms ?? 0));
   // A line is broken where a bucket has no request. `h0` draws a lone point.
   const pathOf = (values: Percentiles): string =>
@@ -44,7 +46,7 @@ export function DurationLane({
       <path class={route === undefined ? "is-leading" : ""} d={pathOf(event.all)} />
       {route !== undefined && <path class="is-leading" d={pathOf(route.percentiles)} />}
       <text y={bottom - height - 4}>
-        {`${name}: up to ${durationText(highest)}`}
+        {`${name}: up to ${durationText(highest)}${gap && `. ${visible(gap)}`}`}
         {route !== undefined && (
           <>
             <tspan class="is-leading" dx={14}>

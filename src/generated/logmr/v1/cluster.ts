@@ -120,7 +120,7 @@ export interface NodeHealth_CertificatesEntry {
 }
 
 export interface NodeLoad {
-  /** The node is short of CPU. Its keepers and unreadable logs may then be unknown. */
+  /** The node is short of CPU. Its keepers may then be unknown. */
   isStarved: boolean;
   /** The queries that it has refused for overload in the last minute. */
   refusedQueries: number;
@@ -206,6 +206,8 @@ export interface UnreadableLogs {
   /** The first of them, and why it cannot be read. */
   path: string;
   problem: string;
+  /** The source was not listed in time, so nothing is known about its logs. Version 0.8 or later. */
+  isTimeout?: boolean | undefined;
 }
 
 export interface ForgetQuery {
@@ -1466,7 +1468,7 @@ export const SpaceUse: MessageFns<SpaceUse> = {
 };
 
 function createBaseUnreadableLogs(): UnreadableLogs {
-  return { source: "", count: 0, path: "", problem: "" };
+  return { source: "", count: 0, path: "", problem: "", isTimeout: undefined };
 }
 
 export const UnreadableLogs: MessageFns<UnreadableLogs> = {
@@ -1482,6 +1484,9 @@ export const UnreadableLogs: MessageFns<UnreadableLogs> = {
     }
     if (message.problem !== "") {
       writer.uint32(34).string(message.problem);
+    }
+    if (message.isTimeout !== undefined) {
+      writer.uint32(40).bool(message.isTimeout);
     }
     return writer;
   },
@@ -1529,6 +1534,14 @@ export const UnreadableLogs: MessageFns<UnreadableLogs> = {
             }
 
             message.problem = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isTimeout = reader.bool();
             continue;
           }
         }

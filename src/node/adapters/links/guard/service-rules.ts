@@ -99,7 +99,13 @@ export function healthRule(member: Member): rule.Rule<NodeHealth> {
     keepers: list(keeper, MAX_RESTRICTED_SOURCES),
     stalledKeepers: list(source, MAX_RESTRICTED_SOURCES),
     unreadable: list(
-      object<UnreadableLogs>({ source, count: uint32, path: sentence, problem: sentence }),
+      object<UnreadableLogs>({
+        source,
+        count: uint32,
+        path: sentence,
+        problem: sentence,
+        isTimeout: optional(rule.flag),
+      }),
       MAX_RESTRICTED_SOURCES,
     ),
     kubernetesProblem: sentence,
