@@ -31,6 +31,7 @@ test.each<[string, number, Partial<OverloadPlan>]>([
   ["a surge of commands", 24, {}],
   ["a surge at 20 nodes", 4, { trouble: "surge", members: 20 }],
   ["a flood beside other users", 16, {}],
+  ["a flood that reaches its user's limit on jobs", 22, {}],
   ["a flood at 20 nodes", 4, { trouble: "flood", members: 20 }],
   ["a slow node", 8, {}],
   ["a slow holder", 5, {}],

@@ -117,7 +117,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     };
     const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
     const priority = terms.isFollowUp ? "follow-up" : "new";
-    const burstMs = given.omitsLateNodes === true ? BURST_MS.console : BURST_MS.command;
+    const burstMs = burstMsOf(given);
     const user = shown.submitter?.name ?? "";
     if (isEvaluation(shown)) onAdmitted();
     else this.#admission.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot.own);
@@ -169,6 +169,8 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     // Newer queries may have reached the limit since this search was admitted.
     const limit = (maxJobs ?? driver.protocol.jobsPerUser) * (isFollowUp(given) ? 2 : 1);
     const excess = tooManyJobs({ request: shown, smallQueries }, driver.runningJobs(), limit);
+    if (excess !== undefined && !isFollowUp(given) && !isEvaluation(shown))
+      this.#admission.countRejection({ user: submitter.name, burstMs: burstMsOf(given) });
     return excess && { kind: "refused", refusal: tooManyJobsRefusal(excess) };
   }
 
@@ -228,6 +230,8 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     return query && this.#canceledStatus(query);
   }
 }
+
+const burstMsOf = ({ omitsLateNodes }: SmallRequest): number => (omitsLateNodes ? BURST_MS.console : BURST_MS.command);
 
 const isFollowUp = (given: SmallRequest): boolean => given.isFollowUp === true || given.snapshot?.state !== undefined;
 

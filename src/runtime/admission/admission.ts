@@ -102,6 +102,12 @@ export class Admission {
       this.#trend.queued(arrivedMs, this.#running.size + this.#waiting.size, burstMs);
   }
 
+  /** Records new work that another limit has refused. That limit keeps the queue from growing, which would hide a flood. */
+  countRejection({ user, burstMs }: Pick<Applicant, "user" | "burstMs">): void {
+    this.#demand.add(user, this.#clock.nowMs());
+    this.#trend.rejected(this.#clock.nowMs(), burstMs);
+  }
+
   /** Work that ends at once frees its slot from within this loop. */
   #admit(): void {
     if (this.#isAdmitting) return;
