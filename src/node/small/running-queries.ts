@@ -5,7 +5,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { JobRequest } from "../../job/request.js";
-import { isEvaluation } from "../../job/submitter.js";
+import { isAlerting } from "../../job/submitter.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { QueryEnd, RunningQuery } from "./small-status.js";
 
@@ -56,7 +56,7 @@ export class RunningQueries {
     this.#own.add(own);
     const admit = (): void => {
       own.startedMs = this.#ports.clock.nowMs();
-      if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS);
+      if (!isAlerting(query.request.submitter?.name)) this.#announceAfter(ANNOUNCE_AFTER_MS);
     };
     const remove = (end: QueryEnd | undefined): void => {
       if (!this.#own.delete(own)) return;
@@ -123,7 +123,7 @@ export class RunningQueries {
     const { clock, driver } = this.#ports;
     clock.setTimer(delayMs, () => {
       this.#isAnnouncementDue = false;
-      const visible = [...this.#own].filter(({ request }) => !isEvaluation(request));
+      const visible = [...this.#own].filter(({ request }) => !isAlerting(request.submitter?.name));
       const slow = visible.filter(({ startedMs }) => clock.nowMs() - startedMs >= ANNOUNCE_AFTER_MS);
       const queries = withinMessage(slow);
       for (const own of slow.slice(0, queries.length)) own.isAnnounced = true;

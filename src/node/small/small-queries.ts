@@ -13,7 +13,7 @@ import { allFilesOf, type Manifest } from "../../job/manifest.js";
 import { type JobRequest, jobIdOf } from "../../job/request.js";
 import { sourceOfEntry } from "../../job/source-rights.js";
 import type { JobStatus } from "../../job/status.js";
-import { isEvaluation } from "../../job/submitter.js";
+import { isAlerting, isEvaluation } from "../../job/submitter.js";
 import { fromTextsOf } from "../../planner/source-glob.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js";
@@ -215,7 +215,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const view = this.#context.driver.view();
     const queries = this.#running
       .all()
-      .filter((query) => (id === undefined ? !isEvaluation(query.request) : query.id === id));
+      .filter((query) => (id === undefined ? !isAlerting(query.request.submitter?.name) : query.id === id));
     this.#running.markShown(queries);
     return queries.map((query) => runningStatus(query, view));
   }
