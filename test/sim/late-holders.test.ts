@@ -72,11 +72,19 @@ test("A long scan that makes progress is not late", () => {
   expect(expectAnswer(start(), 40_000, []).tookMs).toBeGreaterThan(20_000);
 });
 
+test("A command continues as a job if a holder's scan is stuck", () => {
+  const { fleet, ids, start, pass } = warmFleet(3);
+  fleet.hungDisks.add(ids[1]);
+  const command = start({ omitsLateNodes: false });
+  pass(26_000);
+  expect(command.outcome?.kind).toBe("job");
+});
+
 test("No holder is late if most are slow", () => {
   const { fleet, ids, start, pass } = warmFleet(3);
   for (const id of ids.slice(1)) fleet.hungDisks.add(id);
   const search = start();
-  pass(30_000);
+  pass(19_000);
   expect(search.outcome).toBeUndefined();
 });
 
@@ -99,7 +107,7 @@ test.each([
   fleet.hungDisks.add(ids[1]);
   expectAnswer(start(), 8000, [ids[1]]);
   const waiting = start(terms);
-  pass(30_000);
+  pass(19_000);
   expect([waiting.outcome, waiting.stalls]).toEqual([
     undefined,
     [[fleet.nodes[1].driver.view().members.find(({ id }) => id === ids[1]).name]],

@@ -35,6 +35,8 @@ export function isSmallScan(ranges: readonly ScanRange[], map: MapPlan, files: n
   );
 }
 
+/** A scan that reads nothing for this long is stuck, as on a hung disk. A job then takes over, because it can drop the holder. */
+export const MAX_STUCK_MS = 20_000;
 /** After this long, a job starts although a holder is still storing its lists. */
 export const MAX_STORE_MS = 5_000;
 /** A holder that has not listed its files by then counts as missing, as when a call for a job times out. */

@@ -24,7 +24,7 @@ import type {
 } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_TASK_MS } from "./limits.js";
+import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_STUCK_MS, MAX_TASK_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
@@ -46,6 +46,7 @@ export class OwnTask {
   readonly #lifetime: Lifetime;
   readonly #events: TaskEvents;
   #isListing = false;
+  #advancedAtMs = 0;
 
   constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask, lifetime: Lifetime, events: TaskEvents) {
     this.#lifetime = lifetime;
@@ -134,6 +135,7 @@ export class OwnTask {
       done("unscanned");
       return;
     }
+    this.#watchProgress(() => done("too-large"));
     gather(
       lists,
       this.#lifetime.guard((list: List, scanned: ScanDone) =>
@@ -141,6 +143,17 @@ export class OwnTask {
       ),
       (scans) => done(combineScans(scans)),
     );
+  }
+
+  #watchProgress(onStuck: () => void): void {
+    const { clock } = this.#ports;
+    this.#advancedAtMs = clock.nowMs();
+    const check = (): void => {
+      const leftMs = this.#advancedAtMs + MAX_STUCK_MS - clock.nowMs();
+      if (leftMs <= 0) onStuck();
+      else this.#lifetime.own(clock.setTimer(Math.ceil(leftMs), check));
+    };
+    check();
   }
 
   #scanList(header: ScanHeader, plan: QueryPlan, list: List, done: ScanDone): void {
@@ -181,7 +194,10 @@ export class OwnTask {
       },
       onDone: (partial) =>
         done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes, skippedBytes }),
-      onProgress: this.#events.onProgress,
+      onProgress: () => {
+        this.#advancedAtMs = this.#ports.clock.nowMs();
+        this.#events.onProgress();
+      },
       onTooLarge: () => done("too-large"),
       onFailed: () => done("unscanned"),
     });
