@@ -1,6 +1,8 @@
 /** Finds the files that have secrets or personal data, for `logmr secrets`. No query returns a value. */
 
 import { compare } from "../base/compare.js";
+import { sqlName, sqlString } from "../base/sql-text.js";
+import { columnTestOf, keyOfColumn } from "../engine/front/masking.js";
 import { kindsOfMask, MASK_KINDS } from "../job/masks.js";
 import { type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import type { ClientOptions, TimeRange } from "./query-client.js";
@@ -17,7 +19,23 @@ export interface SensitiveFinding {
   readonly firstOffset: number;
 }
 
-const SQL = "SELECT _file, _node, sensitive_kinds(_raw), count(*), min(_offset) FROM records() GROUP BY 1, 2, 3";
+const SECRETS = { layers: ["secrets"] };
+
+/** A mask turns the digits of a number into ones. */
+const textOf = (column: string): string => `regexp_replace(CAST(${sqlName(column)} AS VARCHAR), '^-?[1.,]+$', '')`;
+
+/** The text of a CSV record lacks the names of its columns, so those that may hold a secret are appended as pairs. */
+function sqlFor(fields: ReadonlySet<string>): string {
+  const names = [...fields];
+  const pairs = names.flatMap((name, at) => {
+    if (columnTestOf([name], SECRETS) === undefined) return [];
+    const isIndirect = name.toLowerCase() === "value";
+    const key = isIndirect ? `CAST(${sqlName(names[at - 1] ?? name)} AS VARCHAR)` : sqlString(keyOfColumn(name));
+    return `chr(10) || ${key} || '=' || ${textOf(name)}`;
+  });
+  const text = pairs.length === 0 ? "_raw" : `concat(_raw, ${pairs.join(", ")})`;
+  return `SELECT _file, _node, sensitive_kinds(${text}), count(*), min(_offset) FROM records() GROUP BY 1, 2, 3`;
+}
 
 const rankOf = ({ kind }: SensitiveFinding): number => (MASK_KINDS as readonly string[]).indexOf(kind);
 
@@ -28,7 +46,8 @@ export const findSensitive = (
 ): Promise<Analyzed<readonly SensitiveFinding[]>> =>
   analyzeLogs(options, { title: "secrets", seeks: false }, async (run, { snapshot }) => {
     const findings = new Map<string, SensitiveFinding>();
-    for (const [path, node, kinds, count, offset] of (await run({ ...times, sql: SQL })).table.rows) {
+    for (const [path, node, kinds, count, offset] of (await run({ ...times, sql: sqlFor(snapshot.fields) })).table
+      .rows) {
       for (const kind of kindsOfMask(String(kinds ?? ""))) {
         const key = JSON.stringify([path, node, kind]);
         const known = findings.get(key);

@@ -212,6 +212,8 @@ export class RangeScanner {
 
   /** See `ScanAccumulator.keysReadIn`. */
   keysReadIn(range: VertexRange): readonly string[] | undefined {
+    // One column may identify the secret in another, so a mask needs whole rows.
+    if (range.mask !== undefined) return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
     const keys = keysReadBy(plans, formatFor(range.format, plans));
     return keys?.map(unescapedName);

@@ -18,6 +18,11 @@ export const FEATURES = {
     release: "0.8",
     without: "logs are read as in the previous version, which misses or misreads some values",
   },
+  /** Each node applies its own rules, because imitating the previous ones would show secrets. Only a note depends on this. */
+  revisedMasks: {
+    release: "0.8",
+    without: "Older nodes, and results that they have cached, miss some values that this version masks",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

@@ -50,6 +50,7 @@ export const NOTE_IMPORTANCE = {
   "clock-skew": "warning",
   "client-clock": "warning",
   "older-reading": "warning",
+  "older-masks": "warning",
   "no-records-in-range": "warning",
   "not-a-field": "warning",
   "range-as-text": "warning",

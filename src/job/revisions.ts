@@ -25,7 +25,7 @@ export const MICROSECOND_RANGE = "feature:microsecond-range";
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
-/** The revision of the detectors, which a job has if it is masked. */
+/** A job has this revision if it is masked. The release's revision covers changes to the detectors. */
 export const MASKS = "feature:masks";
 
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */

@@ -86,7 +86,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       ),
     ),
     ...podNotes(state),
-    ...maskNotes(request, state.formats, (format) => namesWhere(state, nameOf, (other) => other === format)),
+    ...maskNotes(state, (format) => namesWhere(state, nameOf, (other) => other === format)),
     ...containerNotes(state),
     ...hiddenPodColumnNotes(state, facts, nameOf),
     ...listed(

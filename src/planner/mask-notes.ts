@@ -1,27 +1,25 @@
-/** Notes on how masks affect a query. They depend only on the request and on the names of columns. */
+/** Notes on how masks affect a query. They depend only on the request, the names of columns and the versions of the members. */
 
 import { logList } from "../base/log-names.js";
-import { formatByName, keyedSpecOf } from "../engine/front/formats.js";
-import { isMaskable, sampleMaskOf } from "../engine/front/masking.js";
+import { keyedSpecOf } from "../engine/front/formats.js";
+import { columnLayoutOf, isMaskable, sampleMaskOf } from "../engine/front/masking.js";
 import { tokenize } from "../engine/front/sql.js";
+import { segmentsOf } from "../job/format-segments.js";
 import { hasPseudonyms, kindsOfMask, masksOf, type ScanMask } from "../job/masks.js";
 import { type Note, noteOf } from "../job/note.js";
-import type { JobRequest } from "../job/request.js";
+import type { QueryState } from "./query-state.js";
 
 const NETWORK_FUNCTIONS: ReadonlySet<string> = new Set(["country", "ip_in_network", "ip_prefix"]);
 
-/** Returns the columns whose values would be masked if their names were next to them. */
+/** Returns the columns whose values would be masked if their names were next to them, and that the masker cannot locate. */
 function exposedColumns(format: string, mask: ScanMask): readonly string[] {
   if (keyedSpecOf(format) !== undefined || /\b(?:xml|ltsv):|\b(?:embedded|pairs)\(/.test(format)) return [];
-  return formatByName(format).fields.flatMap(({ name, isHidden }) =>
-    !isHidden && isMaskable(`${name}=x`, mask) ? name : [],
-  );
+  return [...new Set(segmentsOf(format).flatMap((segment) => columnLayoutOf(segment.format, mask).unreached))];
 }
 
 /** `filesIn` returns the names of the files that have a format. */
 export function maskNotes(
-  request: Pick<JobRequest, "sql" | "also" | "format">,
-  formats: readonly string[],
+  { request, formats, lacking }: Pick<QueryState, "request" | "formats" | "lacking">,
   filesIn: (format: string) => readonly string[],
 ): readonly Note[] {
   const mask = sampleMaskOf(request.format);
@@ -29,6 +27,7 @@ export function maskNotes(
   const kinds = mask.layers.flatMap(kindsOfMask);
   const tokens = [request.sql, ...(request.also ?? [])].flatMap((sql) => tokenize(sql));
   const notes = [noteOf("masked", `These values are masked: ${kinds.join(", ")}.`, [], { kinds: kinds.join() })];
+  if (lacking?.revisedMasks !== undefined) notes.push(noteOf("older-masks", `${lacking.revisedMasks}.`));
   if (hasPseudonyms(masksOf(request.format)))
     notes.push(
       noteOf(
@@ -55,7 +54,7 @@ export function maskNotes(
     const columns = exposedColumns(format, mask).join(", ");
     const files = columns === "" ? [] : filesIn(format);
     if (files.length === 0) continue;
-    const text = `In ${logList(files)}, these columns are not masked, because their names are not next to their values: ${columns}.`;
+    const text = `In ${logList(files)}, these columns may not be masked, because their names are not next to their values: ${columns}.`;
     notes.push(noteOf("unmasked-columns", text, files, { columns }));
   }
   return notes;

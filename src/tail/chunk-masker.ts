@@ -1,18 +1,16 @@
 /** Masks the chunks of one followed log. A value may start in an earlier chunk, or continue in the next piece of a long line. */
 
 import { assert } from "../base/assert.js";
-import { leadBytesOf, MAX_LEAD_BYTES, maskBytes, TRAIL_BYTES } from "../engine/front/masking.js";
+import { columnLayoutOf, contextOf, maskBytes, type ReadRange } from "../engine/front/masking.js";
 import { type ScanMask, scanMaskOf } from "../job/masks.js";
 import type { Chunk } from "./chunk-scanner.js";
 
 /** Reads the text of a log, or less of it at its end. */
 export type ReadText = (offset: number, length: number) => Buffer;
 
-const NEWLINE = 0x0a;
-
 export class ChunkMasker {
   readonly mask: ScanMask;
-  /** The end of the previous chunks. */
+  /** As much of the previous chunks as the next one depends on. */
   #before: Buffer = Buffer.alloc(0);
 
   private constructor(mask: ScanMask) {
@@ -26,15 +24,20 @@ export class ChunkMasker {
     return mask && new ChunkMasker(mask);
   }
 
-  /** Without `read`, only the previous chunks supply the context. */
-  apply(chunk: Chunk, read?: ReadText): Chunk {
-    const { bytes, offset } = chunk;
-    const leadStart = Math.max(0, offset - MAX_LEAD_BYTES);
-    const before = read?.(leadStart, offset - leadStart) ?? this.#before;
-    const lead = before.subarray(before.subarray(0, before.length - leadBytesOf(before)).lastIndexOf(NEWLINE) + 1);
-    const after = read?.(offset + bytes.length, TRAIL_BYTES) ?? Buffer.alloc(0);
-    if (read === undefined) this.#before = Buffer.concat([before, bytes]).subarray(-MAX_LEAD_BYTES);
-    const masked = maskBytes(Buffer.concat([lead, bytes, after]), this.mask);
+  /** Without `read`, only the previous chunks supply the context. `format` is that of the chunk's first line. */
+  apply(chunk: Chunk, read?: ReadText, format?: string): Chunk {
+    const { bytes } = chunk;
+    const isCsv = format !== undefined && columnLayoutOf(format, this.mask).isCsv;
+    const known = read === undefined ? Buffer.concat([this.#before, bytes]) : undefined;
+    const start = known === undefined ? chunk.offset : this.#before.length;
+    const end = start + bytes.length;
+    const range: ReadRange = (from, to) =>
+      known?.subarray(from, to) ?? (from < to ? read?.(from, to - from) : undefined) ?? Buffer.alloc(0);
+    const context = contextOf(range, { start, end }, isCsv);
+    // The file may have changed since the chunk was read.
+    const lead = Buffer.from(range(context.start, start));
+    const masked = maskBytes(Buffer.concat([lead, bytes, range(end, context.end)]), this.mask, format);
+    if (known !== undefined) this.#before = known.subarray(contextOf(range, { start: end, end }, isCsv).start);
     return { ...chunk, bytes: masked.subarray(lead.length, lead.length + bytes.length) };
   }
 }

@@ -2,7 +2,7 @@
 
 import type { ByteReader } from "../engine/front/bytes.js";
 import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
-import { maskSample } from "../engine/front/masking.js";
+import { maskUnknownSample } from "../engine/front/masking.js";
 import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
 import { binaryLogNote, containerOf } from "../job/containers.js";
@@ -71,22 +71,23 @@ export class RecordMatcher {
     const form = readsJson(this.#query.format) ? batchFormIn(sample.bytes) : undefined;
     if (form !== undefined) this.#batches ??= new BatchRecords(form);
     if (this.hasBatches) this.#awaitsRecords = true;
-    else this.#useFormatOf(maskSample(sample, this.#masker?.mask), before);
+    else this.#useFormat(maskUnknownSample(sample, this.#query.format).resolve(), before);
   }
 
-  #useFormatOf(sample: FormatSample, before?: Pick<ByteReader, "read">): void {
-    const requested = this.#query.format;
-    const [format = "plain"] = formatsToScan([resolveFormat(requested, sample).format], requested);
+  #useFormat(resolved: string, before?: Pick<ByteReader, "read">): void {
+    const [format = "plain"] = formatsToScan([resolved], this.#query.format);
     this.#scanners.matches.useFormat(format, before);
   }
 
   /** Returns the matches and their context in file order. Throws a QueryError if the search does not fit the format's types. */
   match(read: Chunk, readAround?: ReadText): readonly LogRecord[] {
     const converted = this.#batches?.convert(read);
-    const chunk = this.#masker?.apply(converted ?? read, converted ? undefined : readAround) ?? converted ?? read;
+    const masked = converted ? this.#masker?.apply(converted) : this.#masker?.apply(read, readAround, this.format);
+    const chunk = masked ?? converted ?? read;
     if (this.hasBatches && chunk.bytes.length === 0) return [];
     if (this.#awaitsRecords) {
-      this.#useFormatOf({ bytes: chunk.bytes.subarray(0, SAMPLE_BYTES), isWhole: false, referenceMs: Date.now() });
+      const sample = { bytes: chunk.bytes.subarray(0, SAMPLE_BYTES), isWhole: false, referenceMs: Date.now() };
+      this.#useFormat(resolveFormat(this.#query.format, sample).format);
       this.#awaitsRecords = false;
     }
     const scanned = this.#scan(this.#scanners, chunk);

@@ -31,7 +31,7 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const { table, formats, leftOut } = await runLocalQuery({ ...query, files: [input.path], inputs: [input] });
     const { lines, unparsed } = table.counters;
     const [format = input.format] = formats;
-    const sample = maskSample(readSample(input), mask && { ...mask, key: ownPseudonymKey(given) });
+    const sample = maskSample(readSample(input), mask && { ...mask, key: ownPseudonymKey(given) }, format);
     const reason = resolveFormat(given, sample).reason();
     const { columns, canonical } = await withComputedExamples(
       {

@@ -1,6 +1,7 @@
-/** Finds the text that a log shows only after parsing: lines that a container runtime has split, and the journal's arrays of bytes. */
+/** Finds the text that a log shows only after parsing: lines that a container runtime has split, the journal's arrays of bytes, and UTF-16. */
 
 import type { ByteRange } from "../../job/tree.js";
+import { WRAPPED_REACH_BYTES } from "../formats/lines/record-shapes.js";
 
 export interface HiddenText {
   /** Where it is in the log. */
@@ -13,13 +14,21 @@ export interface HiddenText {
 const STAR = 0x2a;
 const CONTAINER_LINES = 1;
 const JOURNAL_ENTRIES = 2;
+const WIDE_LINES = 4;
+/** The parser does not join parts that are further apart. */
+export const MAX_PART_GAP_BYTES = WRAPPED_REACH_BYTES;
+const OTHER = 0xe0;
+/** A line in UTF-16 has at least this many characters of Latin-1 in a row. */
+const WIDE_START = /(?:[^\0]\0){3}/g;
+const CONTAINER_LINE = /^(?:\d{4}-\S+ std(?:out|err) [PF] |\{"log":")/m;
 /** A field that an entry has several times is an array of strings and of arrays of bytes. */
 const ARRAY_FIELD = /"([A-Z\d_]+)" ?: ?(?=\[)/g;
 const ARRAY_PART = /\[ ?\d[\d, ]*\]|"[^"\\]*(?:\\.[^"\\]*)*"|null|[[, ]/gy;
 const CRI_HEADER = /^\d{4}-\S+ (stdout|stderr) ([PF]) /;
 const DOCKER_START = '{"log":"';
 const DOCKER_END = '","stream":"';
-const DOCKER_PART = /(?:(?<!\\n)|(?<=\\\\n))","stream":"/;
+/** Starts with the literal, which is much faster to find. It also matches a few lines that are not parts. */
+const DOCKER_PART = /","stream":"(?<!(?<!\\)\\n","stream":")/;
 
 /** The text of one line inside its wrapper. */
 interface Payload extends ByteRange {
@@ -40,26 +49,87 @@ function payloadOf(line: string): Payload | undefined {
   return { start: DOCKER_START.length, end: isPart ? end : end - 2, stream: line.slice(name, name + 6), isPart };
 }
 
-function splitLinesIn(log: Buffer): HiddenText[] {
+/** A line that a container runtime has split. Its range covers its parts with their headers. */
+interface SplitRecord extends ByteRange {
+  readonly ranges: readonly ByteRange[];
+  /** Whether it may continue after the text. */
+  readonly isOpen: boolean;
+}
+
+/** Whether a text has the start of a line of Docker or of a CRI runtime. */
+export const isContainerLog = (log: Buffer): boolean => CONTAINER_LINE.test(log.toString("latin1"));
+
+export function splitRecordsIn(log: Buffer): readonly SplitRecord[] {
   const text = log.toString("latin1");
   if (!/std(?:out|err) P /.test(text) && !(text.includes(DOCKER_START) && DOCKER_PART.test(text))) return [];
-  const records: ByteRange[][] = [];
-  const open = new Map<string, ByteRange[]>();
+  const records: { start: number; end: number; readonly ranges: ByteRange[]; isOpen: boolean }[] = [];
+  const latest = new Map<string, (typeof records)[number]>();
   let offset = 0;
   for (const line of text.split("\n")) {
     const payload = payloadOf(line);
+    const end = offset + line.length + 1;
     if (payload !== undefined) {
-      const ranges = open.get(payload.stream) ?? [];
-      if (ranges.push({ start: offset + payload.start, end: offset + payload.end }) === 2) records.push(ranges);
-      open.set(payload.stream, payload.isPart ? ranges : []);
+      let record = latest.get(payload.stream);
+      if (!record?.isOpen || offset - record.end > MAX_PART_GAP_BYTES) {
+        record = payload.isPart ? { start: offset, end, ranges: [], isOpen: true } : undefined;
+        if (record !== undefined) records.push(record);
+      }
+      if (record !== undefined) {
+        record.ranges.push({ start: offset + payload.start, end: offset + payload.end });
+        latest.set(payload.stream, Object.assign(record, { end, isOpen: payload.isPart }));
+      }
     }
-    offset += line.length + 1;
+    offset = end;
   }
-  return records.map((ranges) => ({
-    ranges,
-    text: Buffer.concat(ranges.map(({ start, end }) => log.subarray(start, end))),
-    encode: (masked) => masked,
+  return records.map((record) => ({
+    ...record,
+    isOpen: record.isOpen && log.length - record.end <= MAX_PART_GAP_BYTES,
   }));
+}
+
+const splitLinesIn = (log: Buffer): HiddenText[] =>
+  splitRecordsIn(log)
+    .filter(({ ranges }) => ranges.length > 1)
+    .map(({ ranges }) => ({
+      ranges,
+      text: Buffer.concat(ranges.map(({ start, end }) => log.subarray(start, end))),
+      encode: (masked) => masked,
+    }));
+
+/** Each code unit becomes one byte. Those outside Latin-1 get a placeholder, and stay unless it is masked. */
+function wideTextOf(log: Buffer, start: number, end: number): HiddenText {
+  const units = Buffer.from(log.subarray(start, end));
+  const text = Buffer.alloc(units.length / 2).map((_, at) => (units[2 * at + 1] === 0 ? (units[2 * at] ?? 0) : OTHER));
+  const encode = (masked: Buffer): Buffer => {
+    for (const [at, byte] of masked.entries()) if (byte !== text[at]) units.writeUInt16LE(byte, 2 * at);
+    return units;
+  };
+  return { ranges: [{ start, end }], text: Buffer.from(text), encode };
+}
+
+/** Finds the lines in UTF-16 of a file that starts in another encoding. Big-endian ASCII reads the same, one byte later. */
+function wideLinesIn(log: Buffer): HiddenText[] {
+  const text = log.includes(0) ? log.toString("latin1") : "";
+  const ranges: { readonly start: number; end: number }[] = [];
+  const search = new RegExp(WIDE_START);
+  for (let found = search.exec(text); found !== null; found = search.exec(text)) {
+    const last = ranges.at(-1);
+    let [start, end] = [found.index, found.index];
+    while (start - 2 >= (last?.end ?? 0) && isWideUnit(text, start - 2)) start -= 2;
+    while (isWideUnit(text, end)) end += 2;
+    if (text.startsWith("\n\0", end)) end += 2;
+    if (last?.end === start) last.end = end;
+    else ranges.push({ start, end });
+    search.lastIndex = Math.max(search.lastIndex, end);
+  }
+  return ranges.map(({ start, end }) => wideTextOf(log, start, end));
+}
+
+/** Whether two bytes continue a line in UTF-16. Two printable characters are more likely text in the file's own encoding. */
+function isWideUnit(text: string, at: number): boolean {
+  const unit = text.slice(at, at + 2);
+  if (unit.length < 2 || unit.includes("\n") || unit === "\0\0") return false;
+  return !/^[ -~]{2}$/.test(unit) || /^(?:..){0,16}?[^\0]\0/s.test(text.slice(at, at + 34));
 }
 
 function byteArrayOf(field: string, array: string, start: number): HiddenText {
@@ -94,4 +164,5 @@ function byteArraysIn(log: Buffer): HiddenText[] {
 export const hiddenTextsIn = (log: Buffer, wrappers: number): readonly HiddenText[] => [
   ...(wrappers & JOURNAL_ENTRIES ? byteArraysIn(log) : []),
   ...(wrappers & CONTAINER_LINES ? splitLinesIn(log) : []),
+  ...(wrappers & WIDE_LINES ? wideLinesIn(log) : []),
 ];

@@ -5,23 +5,14 @@
 
 import type { ScanMask } from "../../job/masks.js";
 import type { ByteReader } from "../byte-reader.js";
-import { maskedView } from "./masker.js";
+import { columnLayoutOf } from "./column-layout.js";
+import { contextOf, MAX_LEAD_BYTES, USUAL_LEAD_BYTES } from "./mask-context.js";
+import { formatAfter, formatAt, maskedView } from "./mask-lines.js";
 
 /** A block and its copies fit in the CPU's cache. */
 const BLOCK_BYTES = 256 * 1024;
-/** The context before a block. Only a private key needs the larger one. */
-const LEAD_BYTES = 8 * 1024;
-export const MAX_LEAD_BYTES = 64 * 1024;
-/** The context after a block. */
-export const TRAIL_BYTES = 1024;
-/** The context is extended to whole lines, by at most this much. */
-const MAX_LINE_BYTES = 1024 * 1024;
-const STEP_BYTES = 4096;
-const NEWLINE = 0x0a;
-
-/** Returns how much of the end of `before` the text after it depends on, apart from the rest of a line. */
-export const leadBytesOf = (before: Buffer): number =>
-  Math.min(before.length, before.includes("PRIVATE KEY", -MAX_LEAD_BYTES) ? MAX_LEAD_BYTES : LEAD_BYTES);
+/** A block is read together with its usual context. */
+const READ_AHEAD_BYTES = 8 * 1024;
 
 /** The latest bytes of a file. While blocks are masked in order, each byte is read once, as a stream requires. */
 class RawWindow {
@@ -43,9 +34,9 @@ class RawWindow {
   range(start: number, end: number): Buffer {
     const wanted = Math.min(end, this.#size);
     if (start >= wanted) return this.#buffer.subarray(0, 0);
-    if (start < this.#start || start > this.#end) [this.#start, this.#end] = [start, start];
+    if (start < this.#start || start > this.#end + BLOCK_BYTES) [this.#start, this.#end] = [start, start];
     if (wanted - this.#start > this.#buffer.length)
-      this.#makeRoom(Math.max(this.#start, Math.min(start, this.neededFrom)), wanted);
+      this.#makeRoom(Math.max(this.#start, Math.min(start, this.neededFrom, this.#end)), wanted);
     while (this.#end < Math.min(wanted, this.#size)) {
       const count = this.#reader.read(this.#buffer.subarray(this.#end - this.#start, wanted - this.#start), this.#end);
       if (count === 0) this.#size = this.#end;
@@ -65,14 +56,20 @@ class RawWindow {
 /** It has neither stored columns nor columnar access, which would bypass the mask. */
 class MaskedReader implements ByteReader {
   readonly mask: ScanMask;
+  readonly format: string | undefined;
   readonly size: number;
   readonly #raw: RawWindow;
+  /** The format at the end of the previous block. The format of a stream does not list its changes. */
+  #streamFormat: string | undefined;
+  /** The most context that a block has needed. A file can read more of it again, but a stream cannot. */
+  #leadBytes = USUAL_LEAD_BYTES;
   /** The last block that a read did not use up. */
   #held = { start: -1, bytes: Buffer.alloc(0) };
 
-  constructor(reader: ByteReader, mask: ScanMask, size: number) {
+  constructor(reader: ByteReader, mask: ScanMask, format: string | undefined, size: number) {
     this.#raw = new RawWindow(reader, size);
     this.mask = mask;
+    this.format = format;
     this.size = size;
   }
 
@@ -90,42 +87,39 @@ class MaskedReader implements ByteReader {
 
   #maskBlock(start: number): Buffer {
     const raw = this.#raw;
-    const farthest = Math.max(0, start - MAX_LEAD_BYTES);
-    raw.neededFrom = Math.max(0, this.#lineStart(farthest) - STEP_BYTES);
-    const first = this.#lineStart(start - leadBytesOf(raw.range(farthest, start)));
-    const trailEnd = start + BLOCK_BYTES + TRAIL_BYTES;
-    for (let extra = STEP_BYTES; ; extra *= 4) {
-      const text = raw.range(first, trailEnd + extra);
-      const lineEnd = text.indexOf(NEWLINE, trailEnd - first) + 1;
-      if (lineEnd === 0 && first + text.length === trailEnd + extra && extra < MAX_LINE_BYTES) continue;
-      const masked = maskedView(text.subarray(0, lineEnd || text.length), this.mask);
-      return masked.subarray(start - first, start - first + BLOCK_BYTES);
-    }
-  }
-
-  #lineStart(offset: number): number {
-    const limit = Math.max(0, offset - MAX_LINE_BYTES);
-    for (let end = offset; end > limit; end -= STEP_BYTES) {
-      const start = Math.max(limit, end - STEP_BYTES);
-      const newline = this.#raw.range(start, end).lastIndexOf(NEWLINE);
-      if (newline >= 0) return start + newline + 1;
-    }
-    return limit;
+    const isStream = !Number.isFinite(this.size);
+    const read = (from: number, to: number): Buffer => {
+      this.#leadBytes = Math.max(this.#leadBytes, start - from);
+      return raw.range(from, to);
+    };
+    const end = start + BLOCK_BYTES;
+    raw.neededFrom = Math.max(0, start - (isStream ? MAX_LEAD_BYTES : this.#leadBytes));
+    read(Math.max(0, start - USUAL_LEAD_BYTES), end + READ_AHEAD_BYTES);
+    const layout = this.format === undefined ? undefined : columnLayoutOf(formatAt(this.format, start), this.mask);
+    const context = contextOf(read, { start, end }, layout?.isCsv === true);
+    const text = read(context.start, context.end);
+    const format = this.#streamFormat ?? (this.format && formatAt(this.format, start));
+    if (isStream && format !== undefined)
+      this.#streamFormat = formatAfter(text.subarray(0, end - context.start), format);
+    return maskedView(text, this.mask, format).subarray(start - context.start, end - context.start);
   }
 }
 
 /** Consecutive ranges of a file share a block. */
 const wrappers = new WeakMap<ByteReader, MaskedReader>();
 
+interface MaskedFile {
+  readonly mask?: ScanMask | undefined;
+  readonly format?: string;
+  readonly scanSize: number;
+}
+
 /** Returns `reader` itself if the range has no mask. `scanSize` is infinite for a stream. */
-export function maskedReader(
-  reader: ByteReader,
-  { mask, scanSize }: { readonly mask?: ScanMask | undefined; readonly scanSize: number },
-): ByteReader {
+export function maskedReader(reader: ByteReader, { mask, format, scanSize }: MaskedFile): ByteReader {
   if (mask === undefined) return reader;
   const known = wrappers.get(reader);
-  if (known?.mask === mask && known.size === scanSize) return known;
-  const wrapper = new MaskedReader(reader, mask, scanSize);
+  if (known?.mask === mask && known.format === format && known.size === scanSize) return known;
+  const wrapper = new MaskedReader(reader, mask, format, scanSize);
   if (Number.isFinite(scanSize)) wrappers.set(reader, wrapper);
   return wrapper;
 }

@@ -1,7 +1,7 @@
-/** The names and prefixes by which secrets are recognized. A change needs a new revision of `feature:masks`. */
+/** The names and prefixes by which secrets are recognized. A change needs a row in `job/features.ts`. */
 
 /**
- * The ends of credential keys, by their class in `assembly/masking/keyed-values.ts`, starting at 1. They match in any case, and with
+ * The ends of credential keys, by their class in `assembly/masking/key-names.ts`, starting at 1. They match in any case, and with
  * any dashes, underscores, dots and spaces. The longest one decides.
  */
 export const KEY_CLASSES = {
@@ -9,19 +9,34 @@ export const KEY_CLASSES = {
   strong:
     "password passwords passwd passphrase passcode passwordconfirmation passwordconfirm passwordhash passworddigest " +
     "apikey apikeys apisecret apitoken accesskey accesstoken authtoken refreshtoken sessiontoken csrftoken " +
-    "clientsecret secretkey secretkeybase accountkey identifiedby",
+    "clientsecret secretkey secretkeybase accountkey identifiedby " +
+    "csrfmiddlewaretoken requirepass masterauth storepass keypass sshpass bindpw rootpw userpwd",
   /** After a colon, these also occur in sentences, so an ordinary word is not taken for their value. */
   weak:
     "pwd secret secrets token credential credentials authorization jwt bearer privatekey signingkey encryptionkey masterkey " +
     "licensekey subscriptionkey appkey applicationkey authkey sharedkey psk otp cvv cvc jsessionid phpsessid clientassertion " +
-    "codeverifier samlresponse dbpass userpass smtppass adminpass",
+    "codeverifier samlresponse dbpass userpass smtppass adminpass " +
+    "pw pswd passw creds hmackey signkey clientkeydata consumerkey",
   /** These have other meanings too, so only a long word is taken for a secret. */
-  vague: "auth pass sig signature",
+  vague: "auth pass sig signature tokens",
   /** Like `weak`, but an unquoted value needs a `=`, and continues after a semicolon. */
   cookie: "cookie cookies",
-  harmless: "pagetoken nexttoken continuationtoken cancellationtoken unexpectedtoken firsttoken usingpassword",
+  harmless:
+    "pagetoken nexttoken continuationtoken cancellationtoken unexpectedtoken firsttoken usingpassword " +
+    "publickey pubkey publickeytoken publishablekey hostkey sshkey gpgkey cachekey idempotencykey dedupkey dedupekey " +
+    "partitionkey shardkey routingkey primarykey foreignkey sortkey rangekey hashkey rowkey objectkey s3key filekey lockkey " +
+    "groupkey messagekey recordkey entitykey businesskey correlationkey uniquekey duplicatekey rediskey jobkey taskkey " +
+    "websocketkey",
   /** The previous string names the key. */
   indirect: "value",
+  /** These name a secret in a URL or a cookie, if the value looks random. */
+  parameter: "session sessionid sid code ticket",
+  /** These may follow the name of a key without changing its meaning, as in `JWT_SECRET_PROD`. */
+  qualifier:
+    "prod production staging stage dev development test qa live local old new current previous primary secondary " +
+    "backup plain plaintext raw str string b64 base64 hex encrypted",
+  /** Most keys are not secrets, so the value must look random. */
+  generic: "key",
 } as const;
 
 /** By their class in `assembly/masking/settings.ts`, starting at 1. */
@@ -31,8 +46,45 @@ export const WORD_CLASSES = {
   /** The credentials follow these words in an `Authorization` header. */
   scheme: "basic bearer token digest negotiate ntlm oauth dpop apikey api-key key bot jwt splunk ssws sharedkey",
   /** Names such as `logo@2x.png` and `user@1000.service` are not email addresses. */
-  fileSuffix: "png jpg jpeg gif svg webp js css json html log journal service socket slice timer mount scope",
+  fileSuffix:
+    "png jpg jpeg gif svg webp js css json html log journal service socket slice timer mount scope gz zip txt",
+  /** A name that ends with one of these describes a credential, and does not hold it, as in `token_id`. */
+  descriptive:
+    "id ids uuid name names file path dir url uri endpoint type kind arn ref sha fingerprint checksum prefix hint " +
+    "user username owner issuer audience expiry expires at time ttl count length size policy algorithm provider " +
+    "manager handler filter controller store cache request error",
+  /** These may stand between the name of a credential and its value. */
+  filler: "is was to as set now value string str len bytes s b text plain",
+  /** A network interface or a channel, whose name precedes an address as that of a product precedes a version. */
+  interface:
+    "outside inside wan lan dmz internet external internal public untrust trust guest mgmt vpn sip pjsip iax tcp udp",
+  /** A version follows these, and every word that ends with `version`. */
+  versionLabel: "rv ver firmware fw build revision",
 } as const;
+
+/**
+ * The short options that take a secret, by their class in `assembly/masking/command-options.ts`, starting at 1. Each entry has the
+ * letters of options, and the programs or subcommands that have them.
+ */
+export const OPTION_CLASSES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  /** Without a value, the option prompts for the password. */
+  attached: {
+    p: "mysql mysqldump mysqladmin mysqlimport mysqlcheck mysqlshow mysqlsh mariadb mariadb-dump mariadb-admin 7z 7za rar unrar",
+  },
+  argument: {
+    p: "sshpass login mongo mongosh mongodump mongorestore mongoexport mongoimport cqlsh cypher-shell rabbitmqadmin useradd usermod",
+    P: "sqlcmd bcp tsql mosquitto_pub mosquitto_sub ipmitool zip unzip",
+    a: "redis-cli valkey-cli keydb-cli redis-benchmark",
+    w: "ldapsearch ldapadd ldapmodify ldapdelete ldapwhoami ldappasswd",
+    kK: "enc",
+    NP: "ssh-keygen",
+    cAX: "snmpget snmpwalk snmpbulkwalk snmpset",
+    // Oracle's clients take `user/password@service`.
+    "@": "sqlplus sqlldr expdp impdp rman",
+  },
+  /** The value is `user:password`. */
+  afterUser: { uU: "curl", u: "lftp", a: "http https xh", U: "smbclient rpcclient", A: "ab" },
+};
 
 /** Each includes the previous ones: `urlSafe` adds `-` and `_`, `parts` requires a dot, and `base64` adds `+`, `/`, `=` and `~`. */
 export const ALPHABETS = ["uppercase", "alphanumeric", "urlSafe", "dotted", "parts", "base64"] as const;

@@ -7,10 +7,11 @@ import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
+import { KEY_LEAD_BYTES } from "../../engine/front/masking.js";
 import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
 import { containerIdOf, UNKNOWN_CONTAINER } from "../../job/containers.js";
 import type { Extent } from "../../job/extent.js";
-import { withoutMasks } from "../../job/masks.js";
+import { masksOf, withoutMasks } from "../../job/masks.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
@@ -77,11 +78,22 @@ export async function describeKept(
 async function neededFrames(
   frames: readonly KeptFrame[],
   format: StreamFormat,
-  { extent }: DescribeRequest,
+  { extent, format: requested }: DescribeRequest,
 ): Promise<readonly KeptFrame[]> {
   // An encoded text can only be read as a whole.
   if (format.encoding !== undefined) return frames;
-  return frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
+  const needed = frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
+  return masksOf(requested) === undefined ? needed : withMaskContext(frames, new Set(needed));
+}
+
+/** Adds the frames before the needed ones. Without the header of a private key, a mask would not recognize its body. */
+function withMaskContext(frames: readonly KeptFrame[], needed: ReadonlySet<KeptFrame>): readonly KeptFrame[] {
+  let nextOffset = Number.POSITIVE_INFINITY;
+  const reversed = frames.toReversed().filter((frame) => {
+    if (needed.has(frame)) nextOffset = frame.offset;
+    return frame.offset + frame.bytes > nextOffset - KEY_LEAD_BYTES;
+  });
+  return reversed.reverse();
 }
 
 /** A search dates a record without a timestamp by the one before it, so the bounds reach back to the previous frame. */

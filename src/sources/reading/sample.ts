@@ -11,13 +11,12 @@ import {
   isInferred,
   missedColumnDoubts,
   parseSpec,
-  resolveFormat,
   suggestedOffset,
   templateDoubts,
   unitDoubts,
   wholeCharactersOf,
 } from "../../engine/front/formats.js";
-import { maskSample, sampleMaskOf } from "../../engine/front/masking.js";
+import { maskUnknownSample, sampleMaskOf } from "../../engine/front/masking.js";
 import { withoutMasks } from "../../job/masks.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
@@ -43,9 +42,9 @@ export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
 export function formatOf(original: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
   const mask = sampleMaskOf(requested);
-  const sample = maskSample(original, mask);
+  const { sample, resolve } = maskUnknownSample(original, requested);
   const { bytes, isWhole = false } = sample;
-  const { result: format, blanks } = findingBlanks(() => resolveFormat(requested, sample).format);
+  const { result: format, blanks } = findingBlanks(resolve);
   const hasInvalidUtf8 =
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));

@@ -2,7 +2,7 @@
 
 import type { LogRecord } from "../lines/lines.js";
 
-const MAX_RECORD_BYTES = 64 * 1024;
+export const MAX_RECORD_BYTES = 64 * 1024;
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
@@ -52,7 +52,12 @@ const hasOddQuotes = (line: Uint8Array): boolean =>
   line.includes(QUOTE) && line.reduce((count, byte) => count + (byte === QUOTE ? 1 : 0), 0) % 2 === 1;
 
 /** Returns the length of the first record without its newline, or undefined if it has the wrong number of columns. */
-function recordLength(text: Uint8Array, delimiter: number, columns: number, isWhole: boolean): number | undefined {
+export function recordLength(
+  text: Uint8Array,
+  delimiter: number,
+  columns: number,
+  isWhole: boolean,
+): number | undefined {
   let at = 0;
   for (let column = 0; column < columns; column += 1) {
     if (column > 0) {

@@ -30,9 +30,14 @@ const HIGH_POINTS = memory.data<u16>([
 function endOfCode(at: usize, end: usize): usize {
   const isRaw = load<u8>(at) == ESCAPE && load<u8>(at, 1) == 0x5b;
   if (!isRaw && (load<u64>(at) & 0xffffffffffffff) != JSON_ESCAPE) return at;
-  let next = at + (isRaw ? 2 : 7);
+  return max(at, endOfSequence(at + (isRaw ? 2 : 7), end));
+}
+
+/** Returns the address after a control sequence whose parameters start at `next`, or 0 if it has no final letter. */
+@inline
+export function endOfSequence(next: usize, end: usize): usize {
   while (next < end && u32(load<u8>(next)) - 0x30 < 16) next++;
-  return next < end && u32(load<u8>(next) | 0x20) - 0x61 < 26 ? next + 1 : at;
+  return next < end && u32(load<u8>(next) | 0x20) - 0x61 < 26 ? next + 1 : 0;
 }
 
 /** Returns the address of the first byte in [from, end) that may need a change, or `end`. */

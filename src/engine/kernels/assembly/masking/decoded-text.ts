@@ -1,11 +1,12 @@
 /**
- * A copy of the text with its escapes decoded and its color codes removed. Detectors read only this copy. They write through this
+ * A copy of the text with its escapes decoded and its terminal codes removed. Detectors read only this copy. They write through this
  * file, which replaces each escape in the original as a whole, so the original keeps its length and its syntax.
  */
 
-import { isDigit, isHex } from "../ascii";
+import { isHex } from "../ascii";
+import { endOfSequence } from "../clean-text";
 import {
-  AMPERSAND, APOSTROPHE, BACKSLASH, byteAt, ESCAPE, GREATER, HASH, hasWord, hexValue, isQuote, LESS, NEWLINE,
+  AMPERSAND, APOSTROPHE, BACKSLASH, byteAt, COLON, EQUALS, ESCAPE, GREATER, HASH, hasWord, hexValue, inRange, isQuote, LESS, NEWLINE,
   OPEN_BRACKET, PERCENT, QUOTE, RETURN, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, ZERO,
 } from "./characters";
 
@@ -17,12 +18,13 @@ const PADDING: usize = 128;
  * escape or an entity. Each level of percent-encoding adds this value.
  */
 export const URL_DEPTH: u32 = 16;
-/** The depth of a color code, which has no decoded character. */
+/** The depth of a terminal code, which has no decoded character. */
 const REMOVED: u32 = 255;
-/** These stand for an escaped character that has two bytes in UTF-8, and for any other that is not ASCII. */
-const ACCENTED: u32 = 0xc3;
-const OTHER: u32 = 0xe0;
-const MAX_COLOR_BYTES: usize = 32;
+/** `masking/column-cuts.ts` writes this in the place of the second of two quotes. It is removed like a terminal code. */
+const SKIPPED: u32 = 0x1a;
+/** Added to a code point that is not ASCII, to distinguish it from an escaped byte. */
+const CODE_POINT: u32 = 1 << 24;
+const REPLACEMENT: u32 = 0xfffd;
 
 @unmanaged
 class Escape {
@@ -34,6 +36,8 @@ class Escape {
   depth: u32;
 }
 
+/** Counts the texts, so that nothing is cached from one to the next. */
+export let textNumber: u32 = 0;
 export let textStart: usize = 0;
 export let textEnd: usize = 0;
 let original: usize = 0;
@@ -60,7 +64,7 @@ function found(code: u32, depth: u32, end: usize): usize {
 }
 
 function byteOfCodePoint(code: u32): u32 {
-  return code < 0x80 ? code : code - 0xc0 < 0x740 ? ACCENTED : OTHER;
+  return code < 0x80 ? code : CODE_POINT + (code > 0xffff ? REPLACEMENT : code);
 }
 
 /** Returns -1 unless there are `count` hexadecimal digits. */
@@ -83,7 +87,9 @@ function readBackslashes(at: usize, end: usize): usize {
   const depth = isSelfEscaping ? ctz(~count) : ctz(count) + 1;
   const own: u32 = isSelfEscaping ? (1 << depth) - 1 : 1 << (depth - 1);
   if (own < count) return found(BACKSLASH, 1, next - own);
-  if (isQuote(byte) || byte == SLASH) return found(byte, depth, next + 1);
+  if (isQuote(byte) || byte == SLASH || byte == COLON || byte == EQUALS) return found(byte, depth, next + 1);
+  if (hasWord(next, "033[")) return found(ESCAPE, depth, next + 3);
+  if (hasWord(next, "e[")) return found(ESCAPE, depth, next + 1);
   if (byte == 0x6e) return found(NEWLINE, depth, next + 1);
   if (byte == 0x72) return found(RETURN, depth, next + 1);
   if (byte == 0x74 || (count == 1 && (byte == 0x62 || byte == 0x66))) return found(TAB, depth, next + 1);
@@ -122,15 +128,40 @@ function readEscape(at: usize, end: usize): usize {
     byte == BACKSLASH ? readBackslashes(at, end)
     : byte == PERCENT ? readPercent(at)
     : byte == AMPERSAND ? readEntity(at)
-    : found(ESCAPE, 0, at + 1);
-  if (next == 0 || decodedByte != ESCAPE || byteAt(next) != OPEN_BRACKET) return next;
-  let last = next + 1;
-  while (last < next + MAX_COLOR_BYTES && (isDigit(byteAt(last)) || byteAt(last) == SEMICOLON)) last++;
-  return byteAt(last) == 0x6d ? found(0, REMOVED, last + 1) : next;
+    : byte == ESCAPE ? found(ESCAPE, 0, at + 1)
+    : byte == SKIPPED ? found(0, REMOVED, at + 1)
+    // rsyslog writes control characters in octal.
+    : hasWord(at, "#033[") ? found(ESCAPE, 1, at + 4)
+    : 0;
+  if (next == 0 || decodedByte != ESCAPE) return next;
+  // `tput sgr0` also selects a character set.
+  const last = byteAt(next) == OPEN_BRACKET ? endOfSequence(next + 1, end) : hasWord(next, "(b") ? next + 2 : 0;
+  return last == 0 ? next : found(0, REMOVED, last);
 }
 
-/** `workspace` needs 9 bytes for each byte of the text, and 512 more. Unless `writes` is set, only the copy is ever changed. */
+/** Records that the byte at `to` in the copy comes from a range of the original, and returns the address of the next one. */
+function addEscape(to: usize, start: usize, end: usize, byte: u32): usize {
+  const entry = escapeAt(escapeCount++);
+  entry.at = to;
+  entry.start = start;
+  entry.end = end;
+  entry.depth = decodedDepth;
+  if (decodedDepth == REMOVED) return to;
+  store<u8>(to, byte);
+  return to + 1;
+}
+
+/** Writes the decoded character as UTF-8. Each of its bytes stands for the whole escape. */
+function addCodePoint(to: usize, start: usize, end: usize): usize {
+  const code = decodedByte - CODE_POINT;
+  if (code >= 0x800) to = addEscape(to, start, end, 0xe0 | (code >> 12));
+  to = addEscape(to, start, end, code >= 0x800 ? 0x80 | ((code >> 6) & 0x3f) : 0xc0 | (code >> 6));
+  return addEscape(to, start, end, 0x80 | (code & 0x3f));
+}
+
+/** `workspace` needs 17 bytes for each byte of the text, and 512 more. Unless `writes` is set, only the copy is ever changed. */
 export function decodeText(text: usize, length: u32, workspace: usize, writes: bool): void {
+  textNumber++;
   original = text;
   isWriting = writes;
   textStart = workspace + PADDING;
@@ -138,7 +169,8 @@ export function decodeText(text: usize, length: u32, workspace: usize, writes: b
   escapeCount = 0;
   lastCount = 0;
   const end = text + length;
-  const backslash = splat(BACKSLASH), percent = splat(PERCENT), ampersand = splat(AMPERSAND), escape = splat(ESCAPE);
+  const backslash = splat(BACKSLASH), escape = splat(ESCAPE), one = splat(1);
+  const signShift = splat(0x80 - HASH), signLimit = splat(0x80 + AMPERSAND - HASH + 1);
   let from = text;
   let to = textStart;
   while (from < end) {
@@ -146,8 +178,8 @@ export function decodeText(text: usize, length: u32, workspace: usize, writes: b
     do {
       const bytes = v128.load(from);
       v128.store(to, bytes);
-      const either = v128.or(i8x16.eq(bytes, backslash), i8x16.eq(bytes, percent));
-      bits = i8x16.bitmask(v128.or(either, v128.or(i8x16.eq(bytes, ampersand), i8x16.eq(bytes, escape))));
+      const either = v128.or(i8x16.eq(bytes, backslash), inRange(bytes, signShift, signLimit));
+      bits = i8x16.bitmask(v128.or(either, i8x16.eq(v128.or(bytes, one), escape)));
       from += 16;
       to += 16;
     } while (bits == 0 && from < end);
@@ -156,17 +188,13 @@ export function decodeText(text: usize, length: u32, workspace: usize, writes: b
     to -= back;
     if (from >= end) break;
     const next = readEscape(from, end);
-    if (next <= from + 1 || next > end) {
+    if (next == 0 || next > end || (next == from + 1 && decodedDepth != REMOVED)) {
       from++;
       to++;
       continue;
     }
-    const entry = escapeAt(escapeCount++);
-    entry.at = to;
-    entry.start = from;
-    entry.end = next;
-    entry.depth = decodedDepth;
-    if (decodedDepth != REMOVED) store<u8>(to++, decodedByte);
+    // Only the end of a column is NUL in the copy.
+    to = decodedByte >= CODE_POINT ? addCodePoint(to, from, next) : addEscape(to, from, next, max(decodedByte, 1));
     from = next;
   }
   textEnd = to - (from - end);
@@ -217,7 +245,7 @@ export function endsWord(at: usize, depth: u32): bool {
   return (byteAt(at) <= SPACE || byteAt(at) == QUOTE) && delimits(at, depth);
 }
 
-/** Whether a line of the file ends here. */
+/** Whether a line of the file or a column ends here. */
 export function endsLine(at: usize): bool {
   const byte = byteAt(at);
   return (byte == NEWLINE || byte == RETURN || byte == 0) && depthAt(at) == 0;

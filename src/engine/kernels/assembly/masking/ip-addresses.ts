@@ -2,14 +2,19 @@
 
 import { isDigit, isHex, isLetter } from "../ascii";
 import {
-  byteAt, COLON, digitsEnd, DOT, hasWord, hexValue, inRange, isAlphanumeric, isLower, isNameByte, isUpper, SLASH, splat,
-  ZERO,
+  byteAt, COLON, DASH, digitsEnd, DOT, EQUALS, GREATER, hasWord, hexValue, inRange, isAlphanumeric, isLower, isNameByte, isQuote,
+  isUpper, OPEN_PAREN, SLASH, SPACE, splat, ZERO,
 } from "./characters";
-import { directTarget, hexDigit, replace, textEnd, textStart } from "./decoded-text";
+import { directTarget, endsLine, hexDigit, replace, textEnd, textStart } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
-import { CACHE_BITS, MaskSettings } from "./settings";
+import { CACHE_BITS, classOfWord, FILE_SUFFIX, INTERFACE, MaskSettings, VERSION_LABEL } from "./settings";
 
 const MAX_PRODUCT_BYTES: usize = 32;
+const MAX_LABEL_GAP_BYTES: usize = 5;
+const MAX_AGENT_BYTES: usize = 256;
+const MAX_HOST_BYTES: usize = 255;
+/** Most products have smaller major and minor versions, and only 1% of the addresses have such octets. */
+const MAX_SMALL_VERSION: u32 = 24;
 const MAX_V6_BYTES: usize = 39;
 const MIN_UNUSUAL_V6_BYTES: usize = 20;
 
@@ -26,17 +31,69 @@ function baseOf(octet: u32): u32 {
   return octet < 10 ? 0 : octet < 100 ? 10 : 100;
 }
 
-/** Recognizes `Chrome/120.0.0.0` and `rv:1.9.0.1`, but not Java's `host/8.8.8.8:53` or Squid's `DIRECT/8.8.8.8`. */
-function isVersion(start: usize, end: usize): bool {
-  if (!isAlphanumeric(byteAt(start - 2))) return false;
-  if (hasWord(start - 4, " rv:") || hasWord(start - 8, "version ") || hasWord(start - 8, "version=")) return true;
-  if (byteAt(start - 1) != SLASH || byteAt(end) == COLON) return false;
+/** Whether the value of a key such as `version`, `"app_version"` or `<FileVersion>` starts here. */
+function followsVersionLabel(settings: MaskSettings, start: usize): bool {
+  let end = start;
+  for (; start - end < MAX_LABEL_GAP_BYTES; end--) {
+    const byte = byteAt(end - 1);
+    if (byte != SPACE && byte != COLON && byte != EQUALS && byte != GREATER && !isQuote(byte)) break;
+  }
+  let word = end;
+  while (end - word < MAX_PRODUCT_BYTES && isLetter(byteAt(word - 1)) && !(isUpper(byteAt(word)) && isLower(byteAt(word + 1)) && word < end)) word--;
+  if (end == start || (isQuote(byteAt(end)) && byteAt(end + 1) == SPACE && byteAt(end + 2) != COLON)) return false;
+  return hasWord(end - 7, "version") || (classOfWord(settings, word, end) == VERSION_LABEL && start - end > usize(byteAt(end) == SPACE));
+}
+
+function isInUserAgent(name: usize): bool {
+  for (let at = name; name - at < MAX_AGENT_BYTES && !endsLine(at) && !isQuote(byteAt(at)); at--) {
+    if (hasWord(at, "mozilla/") || hasWord(at, "opera/")) return true;
+  }
+  return false;
+}
+
+/** Recognizes `Chrome/120.0.0.0`, but not Java's `host/8.8.8.8:53`, Squid's `DIRECT/8.8.8.8` or a firewall's `Outside/8.8.8.8(53)`. */
+function followsProduct(settings: MaskSettings, start: usize, end: usize, address: u32): bool {
+  const next = byteAt(end);
+  if (next == COLON || ((next == OPEN_PAREN || next == DASH) && isDigit(byteAt(end + 1)))) return false;
   let name = start - 1;
   let hasLower = false;
   for (; start - name < MAX_PRODUCT_BYTES && isNameByte(byteAt(name - 1)); name--) {
     if (isLower(byteAt(name - 1))) hasLower = true;
   }
-  return isUpper(byteAt(name)) && byteAt(name - 1) != SLASH && (hasLower || start - name <= 4);
+  if (!isUpper(byteAt(name)) || byteAt(name - 1) == SLASH || !(hasLower || start - name <= 4)) return false;
+  let wordEnd = name;
+  while (isLetter(byteAt(wordEnd))) wordEnd++;
+  if (classOfWord(settings, name, wordEnd) == INTERFACE) return false;
+  const major = address & 255, minor = (address >> 8) & 255;
+  const isSmall = minor == 0 ? major < 100 || ((address >> 16) & 255) == 0 : max(major, minor) <= MAX_SMALL_VERSION;
+  return isSmall || isInUserAgent(name);
+}
+
+function isVersion(settings: MaskSettings, start: usize, end: usize, address: u32): bool {
+  const before = byteAt(start - 1);
+  if (before == SLASH) return followsProduct(settings, start, end, address);
+  return before >= SPACE && followsVersionLabel(settings, start);
+}
+
+/** Whether a domain of at least two labels follows the label that contains `at`. */
+function precedesDomain(settings: MaskSettings, at: usize): bool {
+  let labels = 0;
+  let last = at;
+  for (const limit = at + MAX_HOST_BYTES; at < limit; at++) {
+    if (byteAt(at) == DOT && isAlphanumeric(byteAt(at + 1))) {
+      labels++;
+      last = at + 1;
+    } else if (!isNameByte(byteAt(at))) break;
+  }
+  return labels >= 2 && isLetter(byteAt(last)) && isLetter(byteAt(at - 1)) && classOfWord(settings, last, at) != FILE_SUFFIX;
+}
+
+/** Whether four octets are part of a reverse DNS name, such as `host-8-8-4-4.isp.example`, rather than of a date. */
+function isInHostName(settings: MaskSettings, start: usize, end: usize): bool {
+  let before = start - 1;
+  while (isDigit(byteAt(before - 1)) && start - before < MAX_PRODUCT_BYTES) before--;
+  if (before < start - 1 && !isLetter(byteAt(before - 1)) && (byteAt(start - 1) == DASH || byteAt(start - 1) == DOT)) return false;
+  return precedesDomain(settings, end) || ((hasWord(start - 4, "ec2-") || hasWord(start - 3, "ip-")) && !isNameByte(byteAt(end)));
 }
 
 /** The first octet is the lowest byte. */
@@ -57,26 +114,45 @@ function pseudonymOf(settings: MaskSettings, address: u32): u32 {
 }
 
 function maskV4(settings: MaskSettings, start: usize): void {
-  if (isLetter(byteAt(start - 1)) || (byteAt(start - 1) == DOT && isDigit(byteAt(start - 2)))) return;
+  // Most user agents have a version such as `Chrome/126.0.0.0`.
+  if (byteAt(start - 1) == SLASH && hasWord(start - 7, "chrome/")) return;
   let address: u32 = 0;
   let at = start;
+  let isPlain = !isLetter(byteAt(start - 1));
+  // The end of each octet, as an offset.
+  let ends: u32 = 0;
   for (let index: u32 = 0; index < 4; index++) {
-    if (index > 0 && byteAt(at++) != DOT) return;
+    if (index > 0 && byteAt(at) != DOT) {
+      if (byteAt(at) != DASH) return;
+      isPlain = false;
+    }
+    if (index > 0) at++;
     const first = at;
     let octet: u32 = 0;
     for (; isDigit(byteAt(at)) && at < first + 4; at++) octet = octet * 10 + byteAt(at) - ZERO;
-    if (at == first || octet > 255 || (byteAt(first) == ZERO && at > first + 1)) return;
+    if (at == first || octet > 255 || at == first + 4) return;
+    if (byteAt(first) == ZERO && at > first + 1) isPlain = false;
     address |= octet << (index << 3);
+    ends |= u32(at - start) << (index << 3);
   }
   // A fifth number is a port, as tcpdump writes it. More make an object identifier.
   const portEnd = byteAt(at) == DOT ? digitsEnd(at + 1) : at;
-  if (isLetter(byteAt(at)) || (portEnd > at + 1 && byteAt(portEnd) == DOT && isDigit(byteAt(portEnd + 1)))) return;
-  if (!isPublic(address & 255, (address >> 8) & 255) || isVersion(start, at)) return;
+  if (portEnd > at + 1 && byteAt(portEnd) == DOT && isDigit(byteAt(portEnd + 1))) return;
+  if (isLetter(byteAt(at)) || (byteAt(start - 1) == DOT && isDigit(byteAt(start - 2)))) isPlain = false;
+  // The first of five numbers ends a word, as in `ec2-8-8-4-4`.
+  if (isLetter(byteAt(start - 1)) && byteAt(at) == DASH && isDigit(byteAt(at + 1))) return;
+  const isName = (!isPlain || byteAt(at) == DOT) && isInHostName(settings, start, at);
+  if (!isPlain && !isName) return;
+  // Many names have the octets in reverse order. No host has an address that starts with 0, or with 224 and more.
+  const isReversed = isName && (hasWord(at, ".in-addr.") || (address & 255) - 1 >= 223);
+  if (isReversed) address = bswap<u32>(address);
+  if (!isPublic(address & 255, (address >> 8) & 255) || isVersion(settings, start, at, address)) return;
   const slot = settings.cache + (usize((address * 0x9e3779b1) >> (32 - CACHE_BITS)) << 3);
   if (load<u32>(slot) != address) store<u64>(slot, u64(address) | (u64(pseudonymOf(settings, address)) << 32));
   const target = directTarget(start, at);
-  for (let index = 3; index >= 0; index--, at--) {
-    let octet = byteAt(slot + 4 + index);
+  for (let index: u32 = 0; index < 4; index++) {
+    let octet = byteAt(slot + 4 + (isReversed ? 3 - index : index));
+    at = start + ((ends >> (index << 3)) & 255);
     do {
       const tens = (octet * 205) >> 11;
       if (target == 0) replace(--at, ZERO + octet - 10 * tens);
@@ -141,9 +217,10 @@ function maskV6(settings: MaskSettings, colon: usize): usize {
   return end;
 }
 
-/** A candidate starts a run of seven digits and dots, or is a colon before a group that no time of day has. */
+/** A candidate starts a run of seven digits, dots and dashes, or is a colon before a group that no time of day has. */
 export function maskIpAddresses(settings: MaskSettings): void {
-  const digitShift = splat(0x80 - ZERO), digitLimit = splat(0x80 + 10), dot = splat(DOT), colon = splat(COLON);
+  const digitShift = splat(0x80 - ZERO), digitLimit = splat(0x80 + 10), colon = splat(COLON);
+  const dashShift = splat(0x80 - DASH), dashLimit = splat(0x80 + 2);
   const end = textEnd;
   let next: usize = 0;
   // One bit for each of the 64 bytes before `at`.
@@ -152,7 +229,7 @@ export function maskIpAddresses(settings: MaskSettings): void {
     for (const stop = at + 48; at < stop; at += 16) {
       const bytes = v128.load(at);
       digits = (digits >> 16) | (u64(i8x16.bitmask(inRange(bytes, digitShift, digitLimit))) << 48);
-      dots = (dots >> 16) | (u64(i8x16.bitmask(i8x16.eq(bytes, dot))) << 48);
+      dots = (dots >> 16) | (u64(i8x16.bitmask(inRange(bytes, dashShift, dashLimit))) << 48);
       colons = (colons >> 16) | (u64(i8x16.bitmask(i8x16.eq(bytes, colon))) << 48);
     }
     let runs = digits | dots;

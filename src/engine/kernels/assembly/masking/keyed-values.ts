@@ -1,67 +1,48 @@
 /** Masks the values of credential keys and of `key:NAME`. SIMD finds the separators, and a trie reads the key before each. */
 
-import { isDigit, isLetter } from "../ascii";
+import { isLetter } from "../ascii";
 import {
-  AMPERSAND, APOSTROPHE, AT, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange,
-  isAlphanumeric, isBase64, isLower, isNameByte, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
+  AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange,
+  isAlphanumeric, isLower, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
   QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, UNDERSCORE, ZERO,
 } from "./characters";
+import { maskOption } from "./command-options";
 import { delimits, depthAt, endsLine, fill, textEnd, textStart, URL_DEPTH } from "./decoded-text";
+import {
+  classOfEnding, classOfKey, COOKIE, HARMLESS, INDIRECT, isUncertain, isUppercaseName, looksSecret, NAMED, nameStart, STRONG, VAGUE, WEAK,
+} from "./key-names";
+import { maskNextWord } from "./labeled-words";
+import { enclosingStrings } from "./line-counts";
+import { maskNested, maskScalar, structureStart } from "./nested-values";
+import { maskPrivateKey } from "./private-keys";
 import { classOfWord, LITERAL, MaskSettings, NAMED_KEYS, nextState, ROOT, SCHEME, SECRETS, stateValue } from "./settings";
-import { maskBearerToken, maskPrivateKey, maskUrlPassword } from "./tokens";
-import { closesString, maskNested, maskScalar, opensString, quotedEnd, startsPair, unquotedEnd } from "./value-ends";
+import { followsPasswordClause, maskInsertedValues, maskPasswordLiteral } from "./sql-statements";
+import { maskBearerToken } from "./tokens";
+import { maskUrlCredentials } from "./url-credentials";
+import { backtickEnd, closesString, MAX_JUDGED_BYTES, opensString, quotedEnd, startsPair, unquotedEnd } from "./value-ends";
 
-/** The values in the trie of keys. `secret-words.ts` describes them. `NAMED` is a flag for `key:NAME`. */
-const STRONG: u32 = 1;
-const WEAK: u32 = 2;
-const VAGUE: u32 = 3;
-const COOKIE: u32 = 4;
-const HARMLESS: u32 = 5;
-const INDIRECT: u32 = 6;
-const NAMED: u32 = 8;
-
-const MAX_KEY_BYTES: usize = 96;
 const MAX_TAG_BYTES: usize = 256;
-const MAX_SPACES: usize = 32;
-const MIN_VAGUE_BYTES: usize = 16;
+const MAX_SPACES: usize = 64;
 const MAX_PROSE_WORD_BYTES: usize = 14;
-
-/** Returns the class of the longest key that ends at `end`, or 0. */
-function classOfKey(keys: usize, end: usize): u32 {
-  let result: u32 = 0;
-  let state = ROOT;
-  for (let at = end - 1; end - at < MAX_KEY_BYTES; at--) {
-    const byte = byteAt(at);
-    const previous = state;
-    state = nextState(keys, state, byte);
-    if (state == 0) break;
-    const value = stateValue(keys, state);
-    // The punctuation inside a key leaves the state unchanged.
-    if (value == 0 || state == previous) continue;
-    const before = byteAt(at - 1);
-    if (value >= NAMED && !isAlphanumeric(before) && !(isNameByte(before) && isAlphanumeric(byteAt(at - 2)))) return NAMED;
-    const own = value & ~NAMED;
-    if (own == STRONG || (own != 0 && (!isLetter(before) || (isUpper(byte) && (isLower(before) || isLower(byteAt(at + 1))))))) result = own;
-  }
-  return result;
-}
+/** By the low four bits of the last letter of `bearer`, `values` and `password`, the fourth letter from its end. */
+const FOURTH_LETTERS = memory.data<u8>([0, 0, 0x61, 0x6c, 0x77, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 
 /** Returns the class of the name before `value`, as in `{"name":"DB_PASSWORD","value":"…"}`. */
-function classOfName(keys: usize, valueKey: usize): u32 {
+function classOfName(settings: MaskSettings, valueKey: usize): u32 {
   let at = valueKey - usize(isQuote(byteAt(valueKey - 1)));
   if (byteAt(at - 1) == SPACE) at--;
   if (byteAt(at - 1) == COMMA) at--;
-  if (isQuote(byteAt(at - 1))) return classOfKey(keys, at - 1);
+  if (isQuote(byteAt(at - 1))) return classOfKey(settings, at - 1);
   // The kubelet logs `{Name:DB_PASSWORD,Value:…}`.
-  return hasWord(nameStart(at) - 5, "name") ? classOfKey(keys, at) : 0;
+  return hasWord(nameStart(at) - 5, "name") ? classOfKey(settings, at) : 0;
 }
 
 /** Returns the class of the name of an XML element whose attributes end at `end`. */
-function classOfElement(keys: usize, end: usize): u32 {
+function classOfElement(settings: MaskSettings, end: usize): u32 {
   let nameEnd = end;
   for (let at = end; end - at < MAX_TAG_BYTES && !endsLine(at) && byteAt(at) != GREATER; at--) {
     if (byteAt(at) == SPACE) nameEnd = at;
-    if (byteAt(at) == LESS) return classOfKey(keys, nameEnd);
+    if (byteAt(at) == LESS) return classOfKey(settings, nameEnd);
   }
   return 0;
 }
@@ -71,6 +52,8 @@ function isShortForPassword(keyEnd: usize): bool {
   if (!hasWord(keyEnd - 4, "pass")) return false;
   const before = byteAt(keyEnd - 5);
   if (isQuote(before)) return byteAt(keyEnd + 2 + usize(byteAt(keyEnd + 2) == SPACE)) == before;
+  // OpenSSL takes `-passin pass:PASSWORD`.
+  if (before == SPACE && byteAt(keyEnd) == COLON) return hasWord(nameStart(keyEnd - 5), "-pass");
   return before == AMPERSAND || before == QUESTION || (before == UNDERSCORE && isUpper(byteAt(keyEnd - 1)));
 }
 
@@ -81,12 +64,6 @@ function blanksEnd(at: usize): usize {
 
 function lettersEnd(at: usize): usize {
   while (isLetter(byteAt(at))) at++;
-  return at;
-}
-
-function nameStart(end: usize): usize {
-  let at = end;
-  while (end - at < MAX_KEY_BYTES && (isNameByte(byteAt(at - 1)) || byteAt(at - 1) == DOT)) at--;
   return at;
 }
 
@@ -113,13 +90,6 @@ function isProse(start: usize, end: usize): bool {
   return end - start <= MAX_PROSE_WORD_BYTES;
 }
 
-function isLongWord(start: usize, end: usize): bool {
-  for (let at = start; at < end; at++) {
-    if (!isBase64(byteAt(at)) && !isNameByte(byteAt(at))) return false;
-  }
-  return end - start >= MIN_VAGUE_BYTES;
-}
-
 /** Masks a word and a string that is attached to it, as in `Some("abc")`. Returns the end of both. */
 function maskWord(start: usize, end: usize, depth: u32): usize {
   const isArgument = end == start || byteAt(end - 1) == EQUALS || byteAt(end - 1) == OPEN_PAREN;
@@ -143,7 +113,7 @@ function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separato
   const isJson = isQuote(byteAt(keyEnd)) && byteAt(separator) == COLON;
   const before: u32 = isJson ? QUOTE : kind == COOKIE ? 0 : byteAt(nameStart(keyEnd) - 1);
   const context: u32 = before == QUOTE && !isJson ? 0 : before;
-  let end = unquotedEnd(start, depth, context);
+  let end = unquotedEnd(start, depth, context, isUncertain(kind) ? MAX_JUDGED_BYTES : usize.MAX_VALUE);
   const word = classOfWord(settings, start, end);
   if (word == LITERAL || end == start) return end;
   // OpenStack logs the digest of a token in its place.
@@ -153,8 +123,9 @@ function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separato
     if (word != SCHEME) fill(start, end, STAR);
     start = blanksEnd(end);
     end = unquotedEnd(start, depth, context);
-  } else if (kind == VAGUE) {
-    if (!isLongWord(start, end)) return start;
+  } else if (isUncertain(kind)) {
+    if (!looksSecret(kind, start, end)) return start;
+    end = unquotedEnd(start, depth, context);
   } else if (kind == COOKIE) {
     if (!startsPair(start)) return start;
   } else if (kind == WEAK) {
@@ -178,13 +149,39 @@ function maskUnquoted(settings: MaskSettings, kind: u32, keyEnd: usize, separato
   return end;
 }
 
+/** Go writes `[]string{"a"}`. */
+function isSliceType(start: usize): bool {
+  return hasWord(start, "[]") && isLetter(byteAt(start + 2));
+}
+
+/** Returns the closing quote of a quoted assignment such as `'DB_PASSWORD=two words'`, as shells and lists of arguments write it, or 0. */
+function assignmentEnd(keyEnd: usize): usize {
+  const name = nameStart(keyEnd);
+  const mark = byteAt(name - 1);
+  const before = byteAt(name - 2 - usize(mark == QUOTE && byteAt(name - 2) == SPACE));
+  if (mark == QUOTE ? before != OPEN_BRACKET && before != COMMA : mark != APOSTROPHE || isAlphanumeric(before) || before == mark) return 0;
+  if (byteAt(keyEnd) != EQUALS || !(mark == APOSTROPHE || isUppercaseName(name, keyEnd) || byteAt(name) == DASH)) return 0;
+  const end = quotedEnd(name - 1);
+  for (let at = keyEnd; at < end; at++) {
+    const byte = byteAt(at);
+    if ((byte <= SPACE || byte == SEMICOLON || byte == AMPERSAND || byte == COMMA) && startsPair(at + 1)) return 0;
+  }
+  return byteAt(end) == mark ? end : 0;
+}
+
 /** Returns where the search continues. */
 function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: usize): usize {
   const sign = byteAt(separator);
   const isKeyQuoted = isQuote(byteAt(keyEnd));
   let start = separator + 1;
-  if (sign == GREATER) return kind == VAGUE || (!isKeyQuoted && byteAt(nameStart(keyEnd) - 1) == SLASH) ? start : maskElement(start);
+  if (sign == GREATER) return isUncertain(kind) || (!isKeyQuoted && byteAt(nameStart(keyEnd) - 1) == SLASH) ? start : maskElement(start);
   if (sign == COLON && byteAt(start) == COLON) return start;
+  const assigned: usize = isUncertain(kind) ? 0 : assignmentEnd(keyEnd);
+  if (assigned > start && classOfWord(settings, start, assigned) != LITERAL) {
+    fill(start, assigned, STAR);
+    return assigned;
+  }
+  if (sign == COLON && hasWord(start, "= ")) start++;
   const isSpaced = byteAt(separator - 1) == SPACE || byteAt(separator - 1) == TAB;
   const isArrow = sign == EQUALS && byteAt(start) == GREATER && (isKeyQuoted || isSpaced || isQuote(byteAt(start + 1)));
   if (isArrow) start++;
@@ -198,8 +195,8 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
   if (next > start && (sign != EQUALS || isSpaced || (kind == STRONG && byteAt(nameStart(keyEnd) - 1) <= SPACE))) {
     if (!startsPair(next) && !startsPair(next, COLON)) start = next;
   }
-  // Python marks bytes and Unicode strings.
-  if (hasWord(start, "b'") || hasWord(start, "u'")) start++;
+  // Python, SQL and shells have prefixes for strings.
+  if (hasWord(start, "b'") || hasWord(start, "u'") || hasWord(start, "e'") || hasWord(start, "n'") || hasWord(start, "$'")) start += usize(!closesString(start + 1));
   const first = byteAt(start);
   if (isQuote(first) && (isKeyQuoted || delimits(start, depthAt(separator)))) {
     const isLikeKey = byteAt(keyEnd) == first && depthAt(keyEnd) == depthAt(start);
@@ -208,18 +205,28 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
     const isDoubled = isKeyQuoted ? byteAt(keyEnd + 1) == QUOTE : isAlphanumeric(byteAt(start + 2));
     if (isDoubled && byteAt(start + 1) == QUOTE && depthAt(start + 1) == depthAt(start)) start++;
     const end = quotedEnd(start);
-    if (kind == VAGUE && !isLongWord(start + 1, end)) return start;
+    if (isUncertain(kind) && !looksSecret(kind, start + 1, end)) return start;
     if (first == QUOTE || byteAt(end) == first) {
       fill(start + 1, end, STAR);
       return end;
     }
-  } else if ((first == OPEN_BRACKET || first == OPEN_BRACE) && kind != VAGUE) {
+  } else if (first == BACKTICK && !isUncertain(kind)) {
+    const end = backtickEnd(start);
+    fill(start + 1, end, STAR);
+    if (end != 0) return end;
+  } else if ((first == OPEN_BRACKET || first == OPEN_BRACE) && !isUncertain(kind) && !isSliceType(start)) {
     if (byteAt(keyEnd) == QUOTE) return maskNested(settings, start, depthAt(keyEnd));
     if (byteAt(start + 1) == QUOTE && !closesString(start + 1)) return maskNested(settings, start, depthAt(start + 1));
     // Java prints headers as {Authorization=[Basic …]}.
-    if (kind == COOKIE || classOfWord(settings, start + 1, lettersEnd(start + 1)) == SCHEME) return maskNested(settings, start, 1);
+    if (kind == COOKIE || classOfWord(settings, start + 1, lettersEnd(start + 1)) == SCHEME) return maskNested(settings, start, enclosingStrings(start));
     // Go prints headers as map[Authorization:[Basic …]].
-    if (isKeyQuoted || byteAt(start + 1) == APOSTROPHE || byteAt(start - 1) == COLON) return maskNested(settings, start, 1);
+    if (isKeyQuoted || byteAt(start + 1) == APOSTROPHE || byteAt(start - 1) == COLON) return maskNested(settings, start, enclosingStrings(start));
+  }
+  // Python's HTTP clients take `auth=('user', 'password')`.
+  const bracket: usize = !isUncertain(kind) || (kind == VAGUE && hasWord(start, "('")) ? structureStart(start) : 0;
+  if (bracket != 0) {
+    fill(start, bracket - usize(byteAt(bracket - 1) == SPACE), STAR);
+    return maskNested(settings, bracket, enclosingStrings(bracket));
   }
   return maskUnquoted(settings, kind, keyEnd, separator, start);
 }
@@ -229,11 +236,10 @@ function maskPair(settings: MaskSettings, separator: usize): usize {
   while ((byteAt(keyEnd - 1) == SPACE || byteAt(keyEnd - 1) == TAB) && separator - keyEnd < MAX_SPACES) keyEnd--;
   if (byteAt(keyEnd - 1) == CLOSE_BRACKET) keyEnd--;
   if (isQuote(byteAt(keyEnd - 1))) keyEnd -= 1 + usize(byteAt(keyEnd - 2) == QUOTE);
-  let kind = classOfKey(settings.keys, keyEnd);
-  if (kind == 0 && isDigit(byteAt(keyEnd - 1))) kind = u32(classOfKey(settings.keys, keyEnd - 1) == STRONG);
-  if (kind == 0 && byteAt(separator) == GREATER && isQuote(byteAt(keyEnd))) kind = classOfElement(settings.keys, keyEnd);
+  let kind = classOfKey(settings, keyEnd);
+  if ((kind == 0 || isUncertain(kind)) && byteAt(separator) == GREATER && isQuote(byteAt(keyEnd))) kind = classOfElement(settings, keyEnd);
   if (kind == VAGUE && isShortForPassword(keyEnd)) kind = WEAK;
-  if (kind == INDIRECT) kind = classOfName(settings.keys, keyEnd - 5);
+  if (kind == INDIRECT) kind = classOfName(settings, keyEnd - 5);
   if (kind == 0 || kind == HARMLESS || kind == INDIRECT) return separator;
   // A path is not a key, as in `/etc/passwd: permission denied`.
   if (kind != NAMED && byteAt(keyEnd) == COLON && byteAt(nameStart(keyEnd) - 1) == SLASH) return separator;
@@ -254,23 +260,28 @@ function maskCandidate(settings: MaskSettings, at: usize): usize {
   const byte = byteAt(at);
   if (byte == COLON || byte == EQUALS || byte == GREATER) return maskPair(settings, at);
   const before = byteAt(at - 1);
-  if (byte == DASH && (byteAt(at - 2) == SPACE || isQuote(byteAt(at - 2))) && isLetter(byteAt(at + 1))) {
-    let end = at;
-    while (isNameByte(byteAt(end))) end++;
-    if (isQuote(byteAt(at - 2)) && precedesString(end)) return max(at, maskPair(settings, end + 1));
-    return byteAt(end) == SPACE && byteAt(end + 1) != DASH ? max(at, maskPair(settings, end)) : at;
+  if (byte == DASH && byteAt(at - 2) != DASH) {
+    const end = maskOption(settings, at);
+    return end == 0 ? at : max(at, maskPair(settings, end));
   }
   if (byte == APOSTROPHE && precedesString(at)) {
     // Python prints headers as [('Authorization', 'Basic …')].
     const name = nameStart(at);
     if (hasWord(name - 2, "('") || hasWord(name - 3, "(b'")) return maskPair(settings, at + 1);
   }
+  if ((before | 0x20) == 0x73 && hasWord(at - 6, "values")) maskInsertedValues(settings, at);
   if ((settings.kinds & SECRETS) == 0) return at;
-  if (byte == AT) maskUrlPassword(at);
-  else if (byte == DASH && hasWord(at - 4, "-----begin")) maskPrivateKey(at + 7);
-  else if (byte == APOSTROPHE) {
-    if (before == SPACE && classOfKey(settings.keys, at - 1) == STRONG) return maskPair(settings, at - 1);
+  if (byte == AT) maskUrlCredentials(settings, at);
+  else if (byte == DASH) {
+    if (hasWord(at - 4, "-----begin")) maskPrivateKey(at + 7);
+  } else if (byte == APOSTROPHE && before == SPACE) {
+    if (classOfEnding(settings.keys, at - 1) == STRONG) return maskPair(settings, at - 1);
+    if (followsPasswordClause(at)) fill(at + 1, quotedEnd(at), STAR);
   } else if ((byte == SPACE || byte == PLUS) && hasWord(at - 6, "bearer")) maskBearerToken(at + 1);
+  else if (hasWord(at - 8, "password") && byteAt(nameStart(at) - 1) != SLASH) {
+    maskPasswordLiteral(at);
+    maskNextWord(settings, at);
+  }
   return at;
 }
 
@@ -281,13 +292,14 @@ function isOrdinaryPair(keys: usize, separator: usize): bool {
   const first = nextState(keys, ROOT, byteAt(last));
   const second = nextState(keys, first, byteAt(last - 1));
   const matches = stateValue(keys, first) | stateValue(keys, second) | nextState(keys, second, byteAt(last - 2));
-  return matches == 0 && isLetter(byteAt(last)) && byteAt(separator) - COLON <= EQUALS - COLON;
+  return matches == 0 && isLower(byteAt(last)) && byteAt(separator) - COLON <= EQUALS - COLON;
 }
 
-/** The candidates are `:`, `=`, `>`, `@`, an apostrophe, the second of two dashes, and the end of a word like `Bearer`. */
+/** The candidates are `:`, `=`, `>`, `@`, an apostrophe, the dash before an option, and the end of a word like `Bearer`, `password` or `values`. */
 export function maskKeyedValues(settings: MaskSettings): void {
   const colon = splat(COLON), sign = splat(AT), dash = splat(DASH), apostrophe = splat(APOSTROPHE);
-  const equalsShift = splat(0x80 - EQUALS), equalsLimit = splat(0x80 + 2), letterR = splat(0x72), comma = splat(COMMA);
+  const equalsShift = splat(0x80 - EQUALS), equalsLimit = splat(0x80 + 2), fold = splat(0x20), nibble = splat(15);
+  const fourthLetters = v128.load(FOURTH_LETTERS);
   // Most colons are in timestamps. Only a named key may end with two digits.
   const digitShift = splat(0x80 - ZERO), digitLimit = splat((settings.kinds & NAMED_KEYS) == 0 ? 0x80 + 10 : 0x80);
   const end = textEnd;
@@ -299,9 +311,10 @@ export function maskKeyedValues(settings: MaskSettings): void {
       const bytes = v128.load(part), before = v128.load(part - 1);
       const colons = v128.andnot(i8x16.eq(bytes, colon), v128.and(inRange(before, digitShift, digitLimit), inRange(v128.load(part - 2), digitShift, digitLimit)));
       const signs = v128.or(inRange(bytes, equalsShift, equalsLimit), v128.or(i8x16.eq(bytes, sign), i8x16.eq(bytes, apostrophe)));
-      const dashes = v128.and(i8x16.eq(bytes, dash), i8x16.eq(before, dash));
-      const bearers = v128.and(i8x16.gt_s(comma, bytes), v128.and(i8x16.eq(before, letterR), i8x16.eq(v128.load(part - 3), letterR)));
-      bits = (bits >> 16) | (u64(i8x16.bitmask(v128.or(v128.or(colons, signs), v128.or(dashes, bearers)))) << 48);
+      const dashes = v128.and(v128.andnot(i8x16.eq(bytes, dash), i8x16.gt_s(before, dash)), i8x16.gt_s(v128.load(part + 1), sign));
+      const fourth = i8x16.swizzle(fourthLetters, v128.and(before, nibble));
+      const words = v128.and(i8x16.gt_s(dash, bytes), i8x16.eq(fourth, v128.or(v128.load(part - 4), fold)));
+      bits = (bits >> 16) | (u64(i8x16.bitmask(v128.or(v128.or(colons, signs), v128.or(dashes, words)))) << 48);
     }
     for (; bits != 0; bits &= bits - 1) {
       const candidate = at + usize(ctz(bits));

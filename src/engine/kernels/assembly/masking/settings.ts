@@ -15,10 +15,11 @@ export class MaskSettings {
   /** 0 without a pseudonym key. All addresses of one shape then get the same placeholder. */
   hasKey: u32;
   kinds: u32;
-  /** Tries: the names of keys, reversed; the prefixes of tokens; and other words. */
+  /** Tries: the names of keys, reversed; the prefixes of tokens; other words; and programs with their options. */
   keys: usize;
   prefixes: usize;
   words: usize;
+  options: usize;
   /** Recent IPv4 addresses, each followed by its pseudonym. */
   cache: usize;
 }
@@ -41,6 +42,10 @@ export function stateValue(trie: usize, state: u32): u32 {
 export const LITERAL: u32 = 1;
 export const SCHEME: u32 = 2;
 export const FILE_SUFFIX: u32 = 3;
+export const DESCRIPTIVE: u32 = 4;
+export const FILLER: u32 = 5;
+export const INTERFACE: u32 = 6;
+export const VERSION_LABEL: u32 = 7;
 
 export function classOfWord(settings: MaskSettings, start: usize, end: usize): u32 {
   let state = ROOT;

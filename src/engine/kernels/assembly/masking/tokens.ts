@@ -1,11 +1,9 @@
-/** Secrets that are recognized by their own text: tokens with a vendor's prefix, private keys, and passwords in URLs. */
+/** Secrets that are recognized by their own text: tokens with a vendor's prefix, and long random words after a label. */
 
-import { isDigit, isHex, isLetter } from "../ascii";
-import {
-  byteAt, COLON, COMMA, DASH, digitsEnd, DOT, hasWord, inRange, isAlphanumeric, isBase64, isLower, isUpper, NEWLINE,
-  OPEN_BRACKET, PLUS, QUESTION, QUOTE, RETURN, SLASH, SPACE, splat, STAR, TILDE, UNDERSCORE, ZERO,
-} from "./characters";
-import { delimits, depthAt, endsWord, fill, textEnd, textStart } from "./decoded-text";
+import { isDigit } from "../ascii";
+import { byteAt, DASH, DOT, inRange, isAlphanumeric, isBase64, isLower, isUpper, PLUS, SLASH, splat, STAR, TILDE, UNDERSCORE, ZERO } from "./characters";
+import { fill, textEnd, textStart } from "./decoded-text";
+import { maskLongWord } from "./labeled-words";
 import { MaskSettings, nextState, ROOT, stateValue } from "./settings";
 
 /** The alphabets of tokens. Each includes the previous ones. A prefix's value is its alphabet times 256, plus its minimum length. */
@@ -18,10 +16,6 @@ const BASE64: u32 = 5;
 
 /** A longer word with a known prefix is masked without further checks, so it is never read twice. */
 const MAX_CHECKED_BYTES: usize = 1024;
-const MAX_USER_INFO_BYTES: usize = 512;
-/** A key of 4096 bits has 52 lines, and a journal adds about 1 KiB to each. */
-const MAX_PEM_BYTES: usize = 60 * 1024;
-const MIN_PEM_LINE_BYTES: usize = 40;
 
 function isInAlphabet(byte: u32, alphabet: u32): bool {
   if (isAlphanumeric(byte)) return true;
@@ -83,61 +77,11 @@ export function maskTokens(settings: MaskSettings): void {
       runs &= runs >> 4;
       starts = runs & (runs >> 7) & words & ~(words << 1) & 0x1fffffffffffe;
     } while (starts == 0 && at < end + 15);
-    for (; starts != 0; starts &= starts - 1) {
+    for (const wholeStarts = starts & ~(joined << 1); starts != 0; starts &= starts - 1) {
       const start = at - 64 + usize(ctz(starts));
       if (nextState(prefixes, nextState(prefixes, ROOT, byteAt(start)), byteAt(start + 1)) != 0) maskToken(prefixes, start);
+      const before = byteAt(start - 1);
+      if ((wholeStarts & starts & -starts) != 0 && before != SLASH && before != PLUS && byteAt(start) != STAR) maskLongWord(settings, start);
     }
-  }
-}
-
-/** Masks the password before an `@`, in `scheme://user:password@host` or in Go's `user:password@tcp(host)`. */
-export function maskUrlPassword(sign: usize): void {
-  const depth = depthAt(sign);
-  let user = sign;
-  while (sign - user < MAX_USER_INFO_BYTES && !endsWord(user - 1, depth) && !hasWord(user - 3, "://")) user--;
-  if (!hasWord(user - 3, "://") && !hasWord(sign, "@tcp(")) return;
-  let colon = user;
-  for (; colon < sign && byteAt(colon) != COLON; colon++) {
-    const byte = byteAt(colon);
-    if ((byte == SLASH || byte == QUESTION || byte == OPEN_BRACKET || byte == COMMA) && delimits(colon, depth)) return;
-  }
-  const portEnd = digitsEnd(colon + 1);
-  const next = byteAt(portEnd);
-  const isPort = portEnd - colon - 3 < 4 && (next == SLASH || next == QUESTION || next == COMMA) && delimits(portEnd, depth);
-  if (!isPort) fill(colon + 1, sign, STAR);
-}
-
-/**
- * Masks the body of a private key (RFC 7468), whose lines may each have the header of a log. `label` follows `-----BEGIN `. The short
- * last line is recognized by being in the same place as the previous one.
- */
-export function maskPrivateKey(label: usize): void {
-  let at = label;
-  while (at < label + 32 && !hasWord(at, "private key")) at++;
-  if (at == label + 32) return;
-  while (isLetter(byteAt(at)) || byteAt(at) == SPACE || byteAt(at) == PLUS) at++;
-  while (byteAt(at) == DASH) at++;
-  let fullStart: usize = 0;
-  let fullEnd: usize = 0;
-  let isAdjacent = true;
-  for (const limit = min(textEnd, at + MAX_PEM_BYTES); at < limit && !hasWord(at, "-----"); ) {
-    const start = at;
-    let isHexadecimal = true;
-    for (; isBase64(byteAt(at)); at++) {
-      if (!isHex(byteAt(at)) || isUpper(byteAt(at))) isHexadecimal = false;
-    }
-    if (at == start) {
-      if (byteAt(at++) > SPACE) isAdjacent = false;
-      continue;
-    }
-    const next = byteAt(at);
-    const isLineEnd = next == NEWLINE || next == RETURN;
-    const isFull = at - start >= MIN_PEM_LINE_BYTES && !isHexadecimal;
-    const isInPlace = fullEnd != 0 && next == byteAt(fullEnd) && (isLineEnd || load<u64>(start - 8) == load<u64>(fullStart - 8));
-    isAdjacent = isFull || isInPlace || (isAdjacent && (isLineEnd || next == QUOTE || hasWord(at + 1, "----")));
-    if (!isAdjacent) continue;
-    fill(start, at, STAR);
-    fullStart = start;
-    fullEnd = isFull ? at : 0;
   }
 }

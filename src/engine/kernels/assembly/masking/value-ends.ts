@@ -1,37 +1,27 @@
 /** Finds where the value of a key ends. Text has no grammar, so the surroundings decide which characters are delimiters. */
 
-import { isDigit, isLetter } from "../ascii";
 import {
-  AMPERSAND, APOSTROPHE, BACKSLASH, BAR, byteAt, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DASH, digitsEnd,
-  DOT, EQUALS, isAlphanumeric, isNameByte, isQuote, LESS, NEWLINE, ONE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION,
-  QUOTE, SEMICOLON, SLASH, SPACE, STAR,
+  AMPERSAND, APOSTROPHE, BACKSLASH, BACKTICK, BAR, byteAt, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DOT, EQUALS, GREATER,
+  hasWord, isAlphanumeric, isNameByte, isQuote, LESS, NEWLINE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE,
 } from "./characters";
-import { delimits, depthAt, endsLine, endsWord, fill, textEnd, URL_DEPTH } from "./decoded-text";
-import { classOfWord, LITERAL, MaskSettings } from "./settings";
+import { delimits, depthAt, endsLine, endsWord, URL_DEPTH } from "./decoded-text";
+import { countBefore, enclosingStrings } from "./line-counts";
 
 const MAX_LOOKBEHIND_BYTES: usize = 1024;
 const MAX_NAME_BYTES: usize = 64;
-/** An array or object continues on indented lines for at most this many bytes. */
-const MAX_INDENTED_BYTES: usize = 4096;
-
-/** Counts a character of the given depth in the part of the line before `at`. */
-function countBefore(at: usize, byte: u32, depth: u32): u32 {
-  let count: u32 = 0;
-  for (let before = at - 1; at - before < MAX_LOOKBEHIND_BYTES && !endsLine(before); before--) {
-    if (byteAt(before) == byte && depthAt(before) == depth) count++;
-  }
-  return count;
-}
+/** A value that may stay unmasked is judged by its start, or a long word with many keys would be read again for each. */
+export const MAX_JUDGED_BYTES: usize = 256;
 
 @inline
-function endsJsonValue(byte: u32): bool {
+export function endsJsonValue(byte: u32): bool {
   return byte == COMMA || byte == CLOSE_BRACE || byte == CLOSE_BRACKET;
 }
 
 /** Whether a quote ends the string that contains the key, as in `"GET /?token=" 200`. */
 export function closesString(quote: usize): bool {
   const next = byteAt(quote + 1);
-  return (next <= SPACE || endsJsonValue(next)) && (countBefore(quote, byteAt(quote), depthAt(quote)) & 1) == 1;
+  const endsField = next <= SPACE || endsJsonValue(next) || hasWord(quote + 1, "/>") || (byteAt(quote) == QUOTE && (next == COLON || next == GREATER));
+  return endsField && (countBefore(quote, byteAt(quote), depthAt(quote)) & 1) == 1;
 }
 
 /** Whether a double quote starts a string inside a value, as in `Token token="abc"`. */
@@ -52,12 +42,25 @@ export function quotedEnd(quote: usize): usize {
     if (isOuter) return byteAt(at - 1) == NEWLINE ? at - 1 : at;
     if (byte == SPACE && depth >= URL_DEPTH && depthAt(at) == 0) break;
     if (byte == mark && depthAt(at) <= depth) {
-      // SQL and CSV double a quote to escape it.
-      if (mark == QUOTE || byteAt(at + 1) != mark) break;
-      at++;
+      if (mark == QUOTE) break;
+      // A shell escapes an apostrophe as `'\''` or `'"'"'`, and SQL doubles it.
+      if (hasWord(at, "'''") && depthAt(at + 1) > depth) at += 2;
+      else if (hasWord(at, "'\"'\"'")) at += 4;
+      else if (byteAt(at + 1) == mark) at++;
+      else break;
     } else if (byte == BACKSLASH && depth >= URL_DEPTH && depthAt(at + 1) == depth) at++;
   }
   return at;
+}
+
+/** Returns the backtick that closes a string, which Node.js uses if it has both kinds of quotes, or 0. */
+export function backtickEnd(start: usize): usize {
+  const strings = enclosingStrings(start);
+  for (let at = start + 1; at - start < MAX_LOOKBEHIND_BYTES && !endsLine(at); at++) {
+    if (byteAt(at) == QUOTE && depthAt(at) < strings) break;
+    if (byteAt(at) == BACKTICK) return at;
+  }
+  return 0;
 }
 
 export function startsPair(start: usize, separator: u32 = EQUALS): bool {
@@ -76,69 +79,51 @@ function mayBeInCsv(at: usize): bool {
   return false;
 }
 
+/** Whether at least two columns precede `at`, each ended by this separator without a space, as in `7|ann|token=abc|200`. */
+function separatesColumns(at: usize, separator: u32): bool {
+  let count = 0;
+  for (let before = at - 1; count < 2 && at - before < MAX_LOOKBEHIND_BYTES && !endsLine(before); before--) {
+    if (byteAt(before) == separator && byteAt(before + 1) != SPACE && depthAt(before) == 0) count++;
+  }
+  return count == 2 && (countBefore(at, QUOTE, 0) & 1) == 0;
+}
+
+/** Whether a bracket closes one that precedes the value, as in `[token=abc][200]`. The value has opened `own` brackets. */
+function closesBracket(at: usize, own: i32): bool {
+  const closer = byteAt(at);
+  const next = byteAt(at + 1);
+  const isLast = next <= SPACE || isQuote(next) || endsJsonValue(next) || next == CLOSE_PAREN || next == OPEN_BRACKET;
+  if (!(isLast || next == COLON || next == SEMICOLON || hasWord(at, "]log]!>")) || depthAt(at) != 0) return false;
+  const opener = closer == CLOSE_PAREN ? OPEN_PAREN : closer - 2;
+  return i32(countBefore(at, opener, 0) - countBefore(at, closer, 0)) > own;
+}
+
 function precedesItem(comma: usize): bool {
   return byteAt(comma + 1) <= SPACE || isQuote(byteAt(comma + 1)) || startsPair(comma + 1) || startsPair(comma + 1, COLON);
 }
 
 /** `depth` is that of the separator, and `before` is the character before the key. */
-export function unquotedEnd(start: usize, depth: u32, before: u32): usize {
+export function unquotedEnd(start: usize, depth: u32, before: u32, maxBytes: usize = usize.MAX_VALUE): usize {
   let at = start;
   let hasComma = false;
-  for (; !endsWord(at, depth); at++) {
+  let brackets = 0;
+  for (; !endsWord(at, depth) && at - start < maxBytes; at++) {
     const byte = byteAt(at);
     if (isAlphanumeric(byte) || !delimits(at, depth)) continue;
     if ((byte == LESS && byteAt(at + 1) == SLASH) || (before == QUOTE && endsJsonValue(byte))) break;
+    if (byte == OPEN_PAREN || byte == OPEN_BRACKET || byte == OPEN_BRACE) brackets++;
+    else if (byte == CLOSE_PAREN || byte == CLOSE_BRACKET || byte == CLOSE_BRACE) {
+      if ((brackets == 0 || byteAt(at + 1) <= SPACE) && closesBracket(at, brackets)) break;
+      if (brackets > 0) brackets--;
+    }
     if (byte == COMMA) {
       if (before == COMMA || precedesItem(at) || (!hasComma && mayBeInCsv(start))) break;
       hasComma = true;
     }
     if (byte != AMPERSAND && byte != SEMICOLON && byte != BAR) continue;
     if (byte == before || (byte == AMPERSAND && before == QUESTION) || startsPair(at + 1)) break;
+    if (byte != AMPERSAND && separatesColumns(start, byte)) break;
   }
-  const last = byteAt(at - 1);
-  if (at == start || depthAt(at - 1) != 0) return at;
-  if (last == APOSTROPHE) return at - (countBefore(start, last, 0) & 1);
-  if (last != CLOSE_PAREN && !endsJsonValue(last)) return at;
-  const opener = last == CLOSE_PAREN ? OPEN_PAREN : last - 2;
-  return at - usize(countBefore(start, opener, 0) > countBefore(start, last, 0));
-}
-
-/** Masks an unquoted value of JSON, which must stay valid. */
-export function maskScalar(settings: MaskSettings, start: usize, end: usize): void {
-  if (classOfWord(settings, start, end) == LITERAL) return;
-  const first = start + usize(byteAt(start) == DASH);
-  let at = digitsEnd(first);
-  if (byteAt(at) == DOT) at = digitsEnd(at + 1);
-  if ((byteAt(at) | 0x20) == 0x65 && at + 1 < end) at = digitsEnd(at + (isLetter(byteAt(at + 1)) ? 0 : 2));
-  if (at != end || !isDigit(byteAt(first))) return fill(start, end, STAR);
-  for (at = first; at < end; at++) {
-    if (isDigit(byteAt(at))) fill(at, at + 1, ONE);
-  }
-}
-
-/** Masks all values of an array or object, and returns its end. A double quote below `quoteDepth` ends the enclosing string. */
-export function maskNested(settings: MaskSettings, start: usize, quoteDepth: u32): usize {
-  let open = 0;
-  let at = start;
-  do {
-    const byte = byteAt(at);
-    let end = at + 1;
-    if (endsLine(at)) {
-      if (at >= textEnd || byteAt(end) > SPACE || at - start > MAX_INDENTED_BYTES) break;
-    } else if (byte == OPEN_BRACKET || byte == OPEN_BRACE) open++;
-    else if (byte == CLOSE_BRACKET || byte == CLOSE_BRACE) open--;
-    else if (isQuote(byte)) {
-      if (byte == QUOTE && depthAt(at) < quoteDepth) break;
-      end = quotedEnd(at);
-      const isClosed = byteAt(end) == byte && depthAt(end) == depthAt(at);
-      if (!isClosed || byteAt(end + 1) != COLON) fill(at + 1, end, STAR);
-      if (!isClosed) return end;
-      end++;
-    } else if (byte > SPACE && byte != COMMA && byte != COLON) {
-      while (byteAt(end) > SPACE && byteAt(end) != QUOTE && !endsJsonValue(byteAt(end))) end++;
-      maskScalar(settings, at, end);
-    }
-    at = end;
-  } while (open > 0);
-  return at;
+  const isQuoteLast = at > start && byteAt(at - 1) == APOSTROPHE && depthAt(at - 1) == 0;
+  return isQuoteLast ? at - (countBefore(start, APOSTROPHE, 0) & 1) : at;
 }

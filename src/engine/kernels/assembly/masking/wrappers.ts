@@ -4,16 +4,19 @@ import { hasWord, OPEN_BRACE, QUOTE, splat } from "./characters";
 
 const CONTAINER_LINES: u32 = 1;
 const JOURNAL_ENTRIES: u32 = 2;
+const WIDE_LINES: u32 = 4;
 
-/** Returns a bit for each wrapper in the text. Each mark is found by two of its characters, which are five bytes apart. */
+/** Returns a bit for each wrapper in the text. Each mark is found by two of its characters, which are five bytes apart, and UTF-16 by a NUL. Newlines must follow the text. */
 export function findWrappers(text: usize, length: u32): u32 {
   const brace = splat(OPEN_BRACE), quote = splat(QUOTE), letterP = splat(0x50), fold = splat(0x21), letterE = splat(0x65);
   const end = text + length;
   let found: u32 = 0;
+  let lowest = splat(0xff);
   for (let at = text; at < end; ) {
     let bits: u32;
     do {
       const first = v128.load(at), last = v128.load(at, 5);
+      lowest = i8x16.min_u(lowest, first);
       // Folding maps both `d` and `E` to `e`.
       const letters = v128.and(i8x16.eq(v128.or(first, fold), letterE), i8x16.eq(last, letterP));
       bits = i8x16.bitmask(v128.or(letters, v128.and(i8x16.eq(first, brace), i8x16.eq(last, quote))));
@@ -25,5 +28,5 @@ export function findWrappers(text: usize, length: u32): u32 {
       else if (hasWord(mark - 14, '__realtime_timestamp"')) found |= JOURNAL_ENTRIES;
     }
   }
-  return found;
+  return i8x16.all_true(lowest) ? found : found | WIDE_LINES;
 }

@@ -1,0 +1,92 @@
+/** Finds the cells of CSV records for a mask, by the rules of the parser. */
+
+import { csvTokens, hasBlanks } from "../formats/interpreter/records.js";
+import { MAX_RECORD_BYTES, recordLength } from "../formats/interpreter/split-csv.js";
+import type { RecordOperation } from "../formats/model/format.js";
+import type { ColumnCuts, ColumnTest } from "./column-cuts.js";
+
+const QUOTE = 0x22;
+const SPACE = 0x20;
+const NEWLINE = 0x0a;
+const RETURN = 0x0d;
+const DECLARATION = /^(?:\xef\xbb\xbf)?"?sep=/i;
+
+export class CsvCells {
+  readonly #delimiter: number;
+  readonly #skipsBlanks: boolean;
+  /** The cells of the header, which stay as they are. */
+  readonly #titles: readonly string[];
+  readonly #tests: readonly (ColumnTest | undefined)[];
+  readonly #hasTests: boolean;
+
+  constructor(operation: Extract<RecordOperation, { kind: "csv" }>, tests: readonly (ColumnTest | undefined)[]) {
+    this.#delimiter = operation.delimiter.charCodeAt(0);
+    this.#skipsBlanks = hasBlanks(operation);
+    const titles = csvTokens(operation.header, operation.delimiter, this.#skipsBlanks) ?? [];
+    this.#titles = titles.map(({ text }) => text);
+    this.#tests = tests;
+    this.#hasTests = tests.some((test) => test !== undefined);
+  }
+
+  /** Marks the record that starts at `start`, and returns the start of the next line after it. */
+  cutRecord(log: Buffer, start: number, cuts: ColumnCuts, spansLines: boolean): number {
+    // The start and the end of each cell, without its quotes.
+    const bounds: number[] = [];
+    const newline = log.indexOf(NEWLINE, start);
+    let next = newline < 0 ? log.length : newline;
+    let end = next - Number(next > start && log[next - 1] === RETURN);
+    for (let at = start; ; at += 1) {
+      while (this.#skipsBlanks && at > start && at < end && log[at] === SPACE) at += 1;
+      let first = at;
+      const isQuoted = at < end && log[at] === QUOTE;
+      if (isQuoted) {
+        cuts.cut(at);
+        first += 1;
+        for (at = first; ; at += 1) {
+          if (at === end && spansLines && next === newline) {
+            next = Math.max(next, start + this.#recordLength(log, start));
+            if (next > newline) end = next - Number(log[next - 1] === RETURN);
+          }
+          if (at >= end || (log[at] === QUOTE && log[at + 1] !== QUOTE)) break;
+          if (log[at] === QUOTE) cuts.skip(++at);
+        }
+        if (at < end) cuts.cut(at);
+      }
+      const close = at;
+      while (at < end && log[at] !== this.#delimiter) at += 1;
+      // Text after the closing quote makes the line unparsed, but `_raw` still shows it.
+      bounds.push(first, isQuoted && at <= close + 1 ? close : at);
+      if (at >= end) break;
+      cuts.cut(at);
+    }
+    if (this.#hasTests && !DECLARATION.test(log.toString("latin1", start, start + 8)))
+      this.#nameCells(log, bounds, cuts);
+    return next + 1;
+  }
+
+  #recordLength(log: Buffer, start: number): number {
+    const reach = log.subarray(start, start + MAX_RECORD_BYTES);
+    return recordLength(reach, this.#delimiter, this.#tests.length, start + reach.length === log.length) ?? 0;
+  }
+
+  /** In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. */
+  #nameCells(log: Buffer, bounds: readonly number[], cuts: ColumnCuts): void {
+    const surplus = Math.max(0, bounds.length / 2 - this.#tests.length);
+    for (const [column, test] of this.#tests.entries()) {
+      if (test === undefined) continue;
+      const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);
+      for (let cell = column; cell <= column + surplus; cell += 1) {
+        const [start, end] = [bounds[2 * cell], bounds[2 * cell + 1]];
+        if (start === undefined || end === undefined || this.#isTitle(log.subarray(start, end), column)) continue;
+        cuts.name({ start, end, test, previous });
+      }
+    }
+  }
+
+  #isTitle(cell: Buffer, column: number): boolean {
+    const title = this.#titles[column] ?? "";
+    if (cell.length < title.length) return false;
+    const text = cell.toString("utf8");
+    return text === title || cell.toString("latin1") === title || text.replace(/^\ufeff"?|"$/g, "") === title;
+  }
+}
