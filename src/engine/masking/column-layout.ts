@@ -107,30 +107,30 @@ export class ColumnLayout {
     }
   }
 
-  /** In a template, a space or a colon may also stand between a key and its value, which must stay together. */
-  #isDelimiter(line: string, at: number): boolean {
-    return line[at] === " " ? this.#hasHeader || line[at - 1] === "=" : DELIMITERS.has(line[at]);
-  }
-
   #cutLine(log: Buffer, origin: number, line: string, cuts: ColumnCuts): void {
     // A line that does not parse has no columns to protect, but its named values are still masked.
-    const delimiters: number[] = [];
+    const edges: number[] = [];
     let [cursor, tokenStart, previous] = [0, 0, ""];
     const mark = (token: string | undefined, start: number, end: number): void => {
       const test = this.#tests.get(token);
       if (test !== undefined) cuts.name({ start: origin + start, end: origin + end, test, previous });
-      if (this.#isDelimiter(line, start - 1)) delimiters.push(start - 1);
-      if (this.#isDelimiter(line, end)) delimiters.push(end);
+      edges.push(start - 1, end);
       [tokenStart, previous] = [start, line.slice(start, end)];
     };
+    let remaining = this.#operations.length;
     for (const operation of this.#operations) {
+      remaining -= 1;
       if (operation.kind === "csv") return void this.#cells?.cutRecord(log, origin + cursor, cuts, false);
       if (operation.kind === "enter") cursor = tokenStart;
       else if (operation.kind !== "joined") cursor = markTokens(operation, line, cursor, mark);
       if (cursor < 0) return;
       if (cursor === line.length && operation.kind !== "rest") break;
     }
-    if (this.#hasDelimiters) for (const at of delimiters) cuts.cut(origin + at);
+    if (!this.#hasDelimiters) return;
+    // A space may also separate a key from its value, except in a row that has exactly the columns of its header.
+    const cutsSpaces = this.#hasHeader && remaining === 0 && cursor >= line.trimEnd().length;
+    for (const at of edges)
+      if (line[at] === " " ? cutsSpaces || line[at - 1] === "=" : DELIMITERS.has(line[at])) cuts.cut(origin + at);
   }
 }
 

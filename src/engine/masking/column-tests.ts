@@ -19,7 +19,8 @@ export function columnTestOf(names: readonly string[], { layers }: ScanMask): Co
   if (kinds.length === 0) return undefined;
   const mask = { layers: [[...new Set(kinds)].join()] };
   const masks = (record: object): boolean => isMaskable(JSON.stringify(record), mask);
-  const keys = names.flatMap((name) => [keyOfColumn(name), name]);
+  // In a title such as `token=****`, the key belongs to the value that was masked in the sample.
+  const keys = names.flatMap((name) => (name.includes("****") ? [] : [keyOfColumn(name), name]));
   const plain = keys.filter((key) => !masks({ [key]: null }));
   if (plain.some((key) => masks({ [key]: "x" }))) return ALWAYS;
   const uncertain = plain.find((key) => masks({ [key]: RANDOM_VALUE }));

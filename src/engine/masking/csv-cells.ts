@@ -10,6 +10,8 @@ const SPACE = 0x20;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 const DECLARATION = /^(?:\xef\xbb\xbf)?"?sep=/i;
+/** The format has placeholders for the masked values in its header. A title of this form has none. */
+const PLAIN_TITLE = /^[\p{L}_ -]+$/u;
 
 export class CsvCells {
   readonly #delimiter: number;
@@ -77,10 +79,19 @@ export class CsvCells {
       const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);
       for (let cell = column; cell <= column + surplus; cell += 1) {
         const [start, end] = [bounds[2 * cell], bounds[2 * cell + 1]];
-        if (start === undefined || end === undefined || this.#isTitle(log.subarray(start, end), column)) continue;
+        if (start === undefined || end === undefined) continue;
+        if (this.#isTitle(log.subarray(start, end), column) && this.#isHeader(log, bounds)) continue;
         cuts.name({ start, end, test, previous });
       }
     }
+  }
+
+  /** One cell is not enough to recognize the header, because a password may be `password`. */
+  #isHeader(log: Buffer, bounds: readonly number[]): boolean {
+    return this.#titles.every((title, column) => {
+      const [start = 0, end = 0] = bounds.slice(2 * column, 2 * column + 2);
+      return !PLAIN_TITLE.test(title) || this.#isTitle(log.subarray(start, end), column);
+    });
   }
 
   #isTitle(cell: Buffer, column: number): boolean {

@@ -116,11 +116,17 @@ describe("With --mask", () => {
     expect(page).not.toContain(readFileSync(at("config/logmr/pseudonym.key"), "utf8").trim());
   });
 
-  test("pseudonyms join with those of a table, whose columns of credentials get a note", async () => {
-    const table = write("users.csv", "mail,plan,password\nuser1@example.com,gold,1\nuser2@example.com,free,2\n");
+  test("pseudonyms join with those of a table, whose columns of credentials are masked", async () => {
+    const table = write("users.csv", "mail,plan,password\nuser1@example.com,gold,ab\nuser2@example.com,free,c\n");
     const sql = `SELECT count(*) AS n FROM '${at("b/twina")}' l JOIN '${table}' t ON l.user = t.mail`;
     expect(await output(local, "query", sql, "--mask", "emails")).toContain('{"n":9}');
-    expect(await output(local, "query", "SELECT plan", table, "--mask", "secrets")).toMatch(/not masked.*password/);
+    const shown = await output(local, "query", "SELECT plan, password", table, "--mask", "secrets");
+    expect(shown).toBe('{"plan":"gold","password":"**"}\n{"plan":"free","password":"*"}\nexit 0');
+  });
+
+  test("a named column that is derived from another one gets a note", async () => {
+    const log = write("access.log", '10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "GET /a HTTP/1.1" 200 1 "-" "c"\n');
+    expect(await output(local, "query", "SELECT status", log, "--mask", "key:path")).toMatch(/not be masked.*: path/);
   });
 
   test("user code gets masked rows", async () => {

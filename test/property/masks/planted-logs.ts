@@ -76,13 +76,13 @@ const corpus: readonly PlantedLog[] = readdirSync(CORPUS).map((name) => {
 
 export const CORPUS_SIZE = corpus.length;
 
-/** Plants phrases before random spaces and line ends of a case of the corpus, except in Zeek's list of fields. */
+/** Plants phrases before random spaces and line ends of a case of the corpus, except in a list of fields, whose words name columns. */
 export const plantInCorpus = (random: RandomStream, index: number): PlantedLog =>
   drawReadable(() => plantAnywhere(random, index));
 
 function plantAnywhere(random: RandomStream, index: number): PlantedLog {
   const log = corpus[index % corpus.length];
-  const places = [...log.marked.matchAll(/(?<=[^\s\\])(?= |\r?\n)(?<!^#fields.*)/gm)].map((found) => found.index);
+  const places = [...log.marked.matchAll(/(?<=[^\s\\])(?= |\r?\n)(?<!^#fields.*)/gim)].map((found) => found.index);
   const chosen = new Set(Array.from({ length: random.integer(1, 3) }, () => random.pick(places)));
   const plant = (text: string, at: number): string => `${text.slice(0, at)} ${drawPhrase(random)}${text.slice(at)}`;
   return { ...log, marked: [...chosen].sort((left, right) => right - left).reduce(plant, log.marked) };

@@ -22,6 +22,7 @@ test.each([
   "JWT_SECRET_PROD=«abc» password_2=«abc» apiKeyV2=«abc» API_KEY_STRIPE=«§» githubtoken=«§» mailgun_key: «§»",
   'csrfmiddlewaretoken=«abc» sessionid=«§» /?key=«§»&code=«§» {"secret_for_hooks":"«§»","SecretString":"«a»"}',
   // Command lines
+  "+ mysql -p«my_token» shop; docker login -p«§XPwYYL» hub; mysql -password «§»",
   "+ mysql -u root -p«abc» shop; redis-cli -h db -a «abc» ping; docker login -u ann -p «abc» hub",
   "+ curl -u ann:«abc» x; curl --user=ann:«abc» x; curl -u «§»: x; smbclient -U ann%«xyz» //a/b",
   "+ sshpass -p '«a b»' ssh a; keytool -storepass «abc» && openssl rsa -passin pass:«§» && sqlplus ann/«abc»@db",
@@ -89,9 +90,19 @@ test.each([
   [
     'csv:{"columns":[["name","string"],["value","string"],["secret","string"]],"delimiter":",","header":"name,value,secret"}',
     "secrets",
-    'name,value,secret\nDB_PASSWORD,«a»,"«b""c»"\nHOME,/srv,\nHOME,/srv,«a»,«b»',
+    'name,value,secret\nDB_PASSWORD,«a»,"«b""c»"\nHOME,/srv,\nHOME,/srv,«a»,«b»\nHOME,/srv,«secret»',
+  ],
+  [
+    'csv:{"columns":[["token=****","string"],["secret","string"]],"delimiter":",","header":"token=****,secret"}',
+    "secrets",
+    "token=«a1b2»,secret\nann,«a»",
   ],
 ])("The name of a column masks its values in %s", (format, kinds, form) => check(form, kinds, format));
+
+test.each(["Authorization: Bearer «§» / 200", "mysql -p«§» ", "/ password: 200"])(
+  "Spaces end the columns of W3C only in a row that has their number: %s",
+  (rest) => check(`2026-03-02 10:15:30 ${rest}`, "secrets", "w3c:date time cs-method cs-uri-stem sc-status"),
+);
 
 test.each([
   "Outside/ADDRESS(53)",

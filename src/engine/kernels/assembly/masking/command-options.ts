@@ -95,6 +95,13 @@ function isSecretArgument(kind: u32, hasTwoDashes: bool): bool {
   return kind == STRONG || kind == NAMED || looksRandom(valueStart, valueEnd, MIN_PASSWORD_BYTES) || (hasTwoDashes && isQuote(byteAt(valueStart - 1)));
 }
 
+/** Whether a word such as `-pVALUE` is a short option with its value, although it may end like a key. */
+function hasAttachedValue(settings: MaskSettings, option: usize, end: usize): bool {
+  if ((settings.kinds & SECRETS) == 0 || (end - option == 9 && hasWord(option, "-password"))) return false;
+  const kind = classOfOption(settings, option, byteAt(option + 1));
+  return kind == ATTACHED || (kind == ARGUMENT && looksRandom(option + 2, end, MIN_PASSWORD_BYTES));
+}
+
 /**
  * `dash` precedes the first letter of an option. Returns the end of a long option that a space separates from an unquoted value, to
  * which the rules for pairs apply, or else 0.
@@ -107,7 +114,7 @@ export function maskOption(settings: MaskSettings, dash: usize): usize {
   let end = dash + 1;
   while (isNameByte(byteAt(end)) && end - dash < MAX_OPTION_BYTES) end++;
   const kind = end == dash + 2 ? 0 : classOfKey(settings, end);
-  if (kind != 0 && kind != HARMLESS && kind != INDIRECT) {
+  if (kind != 0 && kind != HARMLESS && kind != INDIRECT && (hasTwoDashes || !hasAttachedValue(settings, option, end))) {
     if (hasTwoDashes && byteAt(end) == SPACE) return byteAt(end + 1) == DASH ? 0 : end;
     if (findArgument(option, end)) {
       if (classOfWord(settings, valueStart, valueEnd) != LITERAL && isSecretArgument(kind, hasTwoDashes)) fill(valueStart, valueEnd, STAR);
