@@ -3,7 +3,7 @@
  * in the place of each delimiter, so no value runs into the next column.
  */
 
-import { WORD_CLASSES } from "./secret-words.js";
+import { WORD_CLASSES } from "../kernels/masking/secret-words.js";
 
 /** Returns whether the value of a column is masked as a whole. `previous` is the value of the column before it. */
 export type ColumnTest = (value: string, previous: string) => boolean;

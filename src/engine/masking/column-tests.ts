@@ -1,8 +1,8 @@
 /** Decides which columns a mask covers by their names. The kernel decides, as it does for the same key in JSON. */
 
 import { KEY_KIND, kindsOfMask, type ScanMask } from "../../job/masks.js";
+import { isMaskable } from "../kernels/masking/masker.js";
 import type { ColumnTest } from "./column-cuts.js";
-import { isMaskable } from "./masker.js";
 
 /** A value that every key masks, if it masks any. */
 const RANDOM_VALUE = "q7Xw2Lr9Zt4Vb8Nk3Hs6";

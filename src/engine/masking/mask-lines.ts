@@ -3,10 +3,10 @@
 import { segmentsOf } from "../../job/format-segments.js";
 import type { ScanMask } from "../../job/masks.js";
 import { type DirectiveLine, directiveOf, segmentsFrom } from "../formats/definitions/changing-format.js";
+import { isMaskable, runMasker } from "../kernels/masking/masker.js";
 import { ColumnCuts } from "./column-cuts.js";
 import { columnLayoutOf } from "./column-layout.js";
 import { hiddenTextsIn } from "./hidden-texts.js";
-import { isMaskable, runMasker } from "./masker.js";
 
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;

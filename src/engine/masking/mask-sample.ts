@@ -4,9 +4,9 @@ import { orElse } from "../../base/or-else.js";
 import { layersOf, masksOf, type ScanMask } from "../../job/masks.js";
 import { shortName } from "../formats/definitions/formats.js";
 import { type FormatSample, resolveFormat } from "../formats/detection/detect-format.js";
+import { isMaskable } from "../kernels/masking/masker.js";
 import { columnLayoutOf } from "./column-layout.js";
 import { formatAt, maskBytes } from "./mask-lines.js";
-import { isMaskable } from "./masker.js";
 
 const OPEN_BRACE = 0x7b;
 

@@ -1,7 +1,7 @@
 /** Encodings and digests: hexadecimal, Base64, percent-encoding, hashes and byte units. */
 
 import { hash } from "node:crypto";
-import { sensitiveKindsOf } from "../../masking/masker.js";
+import { sensitiveKindsOf } from "../../kernels/masking/masker.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 import { DECODE_ESCAPES } from "./escapes.js";

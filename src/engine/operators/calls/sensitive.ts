@@ -2,8 +2,8 @@
 
 import { MASK_KINDS } from "../../../job/masks.js";
 import type { Column } from "../../batches/batch.js";
-import { storeMaskSettings, workspaceBytes } from "../../masking/mask-tables.js";
-import { kindsText } from "../../masking/masker.js";
+import { storeMaskSettings, workspaceBytes } from "../../kernels/masking/mask-tables.js";
+import { kindsText } from "../../kernels/masking/masker.js";
 import type { CallExpression } from "../../plan.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 

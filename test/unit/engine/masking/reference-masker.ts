@@ -3,7 +3,7 @@
  * delimiters are tested by examples instead.
  */
 
-import { KEY_CLASSES, TOKENS } from "../../../../src/engine/masking/secret-words.js";
+import { KEY_CLASSES, TOKENS } from "../../../../src/engine/kernels/masking/secret-words.js";
 import { luhnSum } from "../../../support/logs/sensitive-values.js";
 
 const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);

@@ -1,8 +1,8 @@
 /** Writes the settings of the masking kernel to its memory. See `assembly/masking/settings.ts` for the layout. */
 
-import { KEY_KIND, kindsOfMask, MASK_KINDS, type Mask, type PseudonymKey } from "../../job/masks.js";
-import type { Address } from "../kernels/kernel-exports.js";
-import type { LinearMemory } from "../kernels/linear-memory.js";
+import { KEY_KIND, kindsOfMask, MASK_KINDS, type Mask, type PseudonymKey } from "../../../job/masks.js";
+import type { Address } from "../kernel-exports.js";
+import type { LinearMemory } from "../linear-memory.js";
 import { ALPHABETS, KEY_CLASSES, OPTION_CLASSES, TOKENS, WORD_CLASSES } from "./secret-words.js";
 
 const NAMED_KEYS = 16;

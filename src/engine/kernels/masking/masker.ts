@@ -1,9 +1,9 @@
 /** Runs the masking kernel. Each thread that masks has an instance for that alone, because a scan resets the memory of its own. */
 
-import { MASK_KINDS, type ScanMask } from "../../job/masks.js";
-import type { Address } from "../kernels/kernel-exports.js";
-import { Kernels } from "../kernels/kernels.js";
-import type { Region } from "../kernels/linear-memory.js";
+import { MASK_KINDS, type ScanMask } from "../../../job/masks.js";
+import type { Address } from "../kernel-exports.js";
+import { Kernels } from "../kernels.js";
+import type { Region } from "../linear-memory.js";
 import { storeMaskSettings, workspaceBytes } from "./mask-tables.js";
 
 /** The tables of a mask take about 2 MiB. */
@@ -56,7 +56,7 @@ class Masker {
 
 let masker: Masker | undefined;
 
-/** Masks a text as it stands. `mask-lines.ts` also applies what its wrappers and its format hide. */
+/** Masks a text as it stands. `engine/masking/mask-lines.ts` also applies what its wrappers and its format hide. */
 export function runMasker(text: Uint8Array, mask: ScanMask): ReturnType<Masker["run"]> {
   masker ??= new Masker();
   return masker.run(text, mask);
