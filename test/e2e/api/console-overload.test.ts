@@ -83,7 +83,8 @@ test("A search with a large result starts over in a worker, and is complete", as
 test.skipIf(!isLinux)("Beside a frozen node, a search names it, and canceled queries keep their worker", async () => {
   const query = (init = {}) => ui.call("query", { sql: "SELECT count(*) FROM 'web:**'" }, init);
   const running = async () => await (await ui.call("jobs")).text();
-  expect((await query()).status).toBe(200);
+  // The worker is idle again only once the body has ended.
+  expect(await (await query()).json()).toEqual([{ "count(*)": 2 * (LONG_LINES + 1) }]);
   const before = workers();
   cluster.nodes.two.process.kill("SIGSTOP");
   try {
