@@ -66,5 +66,6 @@ export const STEPS: readonly Step[] = [
   step("calm-days", "check-calm-days --first-seed 101"),
   step("anomalies", "check-nab --data", "nab"),
   step("patterns", "check-patterns --loghub", "loghub"),
+  step("overload", "bench-overload --seconds 20", "root"),
   step("soak", "soak --minutes 90 --seed 1"),
 ];
