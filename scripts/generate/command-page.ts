@@ -1,4 +1,4 @@
-/** Writes the reference in docs/commands.md from the command definitions. With `--check`, fails if the page is out of date. */
+/** Writes the reference in docs/reference/commands.md from the command definitions. With `--check`, fails if the page is out of date. */
 
 import { COMMANDS } from "../../src/cli/lazy-commands.js";
 import { OPTIONAL_INPUTS_HELP } from "../../src/cli/options/query-options.js";
@@ -74,7 +74,7 @@ function sections(command: CommandOutline, path: readonly string[], groups: read
   const shared = groups.flatMap((group) => group.flags);
   const rows = [
     ...command.arguments.map(({ name: argument, description }) =>
-      row(argument, description === OPTIONAL_INPUTS_HELP ? "the [logs to read](inputs.md)" : escaped(description)),
+      row(argument, description === OPTIONAL_INPUTS_HELP ? "the [logs to read](../inputs.md)" : escaped(description)),
     ),
     ...flags.filter((flag) => !shared.some((other) => isSame(flag, other))).map(flagRow),
   ];
@@ -102,4 +102,7 @@ const blocks = [
   ...groups.flatMap(({ name, flags }) => [`### ${capitalized(name)} options`, table("option", flags.map(flagRow))]),
   ...commands.flatMap((command) => sections(command, ["logmr"], groups)),
 ];
-writeTables("docs/commands.md", { commands: [table("command", overview)], reference: [blocks.join("\n\n")] });
+writeTables("docs/reference/commands.md", {
+  commands: [table("command", overview)],
+  reference: [blocks.join("\n\n")],
+});

@@ -1,4 +1,4 @@
-/** Generates the table of built-in formats in docs/formats.md. With `--check`, verifies that it is up to date. */
+/** Generates the table of built-in formats in docs/reference/formats.md. With `--check`, verifies that it is up to date. */
 
 import { FORMATS, SAMPLED_FORMATS } from "../../src/engine/front/formats.js";
 import { writeTables } from "./manual/write-tables.js";
@@ -7,4 +7,4 @@ const rows = [...FORMATS, ...SAMPLED_FORMATS]
   .toSorted((left, right) => (left.name < right.name ? -1 : 1))
   .map(({ name, description }) => `| \`${name}\` | ${description.replace(/[|<>*]/g, "\\$&")} |`);
 
-writeTables("docs/formats.md", { formats: ["| name | description |", "|---|---|", ...rows] });
+writeTables("docs/reference/formats.md", { formats: ["| name | description |", "|---|---|", ...rows] });

@@ -1,4 +1,4 @@
-/** Generates docs/functions.md from the function definitions. With `--check`, verifies that it is up to date. */
+/** Generates docs/reference/functions.md from the function definitions. With `--check`, verifies that it is up to date. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,10 +12,10 @@ const HELP = `Usage: npm run generate
 `;
 
 const { check } = readFlags(HELP, { check: { type: "boolean", default: false } });
-const path = join(packageRoot(), "docs/functions.md");
+const path = join(packageRoot(), "docs/reference/functions.md");
 if (!check) {
   writeFileSync(path, functionPage());
 } else if (readFileSync(path, "utf8") !== functionPage()) {
-  console.error("docs/functions.md is out of date: run npm run generate");
+  console.error("docs/reference/functions.md is out of date: run npm run generate");
   process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 /**
- * Generates the tables of settings and metrics in docs/operations.md. With `--check`, verifies that they are up to
+ * Generates the tables of settings and metrics in docs/reference. With `--check`, verifies that they are up to
  * date.
  */
 
@@ -55,5 +55,6 @@ async function metricsTable(): Promise<readonly string[]> {
   return ["| metric | type | meaning |", "|---|---|---|", ...rows];
 }
 
-writeTables("docs/operations.md", { settings: settingsTable(), metrics: await metricsTable() });
+writeTables("docs/reference/settings.md", { settings: settingsTable() });
+writeTables("docs/reference/metrics.md", { metrics: await metricsTable() });
 process.exit();

@@ -1,4 +1,4 @@
-/** Checks that docs/functions.md matches the function definitions, and that its examples give the results shown. */
+/** Checks that docs/reference/functions.md matches the function definitions, and that its examples give the results shown. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ beforeAll(() => {
 afterAll(() => removeDirectory(folder));
 
 it("is up to date", () => {
-  const page = readFileSync(join(packageRoot(), "docs/functions.md"), "utf8");
+  const page = readFileSync(join(packageRoot(), "docs/reference/functions.md"), "utf8");
   expect(page, "run npm run generate").toBe(functionPage());
 });
 

@@ -77,7 +77,9 @@ test("Each step has its own name, and runs a tool that exists", () => {
 });
 
 test("Every command that the manual gives for a figure is a step", () => {
-  const pages = ["performance", "accuracy"].map((page) => readFileSync(join(packageRoot(), `docs/${page}.md`), "utf8"));
+  const pages = ["performance", "internals/measurements", "accuracy"].map((page) =>
+    readFileSync(join(packageRoot(), `docs/${page}.md`), "utf8"),
+  );
   const commands = [...pages.join("").matchAll(/npm run (?:tool -- )?([^`]+)`/g)]
     .map(([, words = ""]) => words.replace(" -- ", " ").replace(/ (?:FILE|DIR)$/, ""))
     // These two produce no figure of their own.

@@ -13,8 +13,10 @@ const RELEASED_LINKS = [
   "docs/encryption.md",
   "docs/functions.md",
   "docs/install.md",
+  "docs/install.md#restricted-pods",
   "docs/keeping.md",
   "docs/notes.md",
+  "docs/restricted-nodes.md#replace-or-demote-a-node",
   "docs/sign-in.md",
   "docs/sql.md#nested-values",
   "docs/troubleshooting.md",
@@ -50,6 +52,12 @@ test("Messages, comments and deployment files name pages and headings that exist
 test.each(RELEASED_LINKS)("%s, which released versions name, still exists", (link) => {
   const [page = "", anchor] = link.split("#");
   expect(referenceProblems(root, "a release", page, anchor)).toEqual([]);
+});
+
+test("The guide and the topic pages have at most 50,000 words", () => {
+  const pages = MANUAL.filter((path) => /^docs\/(?:guide\/)?[^/]+$/.test(path));
+  expect(pages).toEqual(expect.arrayContaining(["docs/sql.md", "docs/guide/getting-started.md"]));
+  expect(pages.map(read).join(" ").trim().split(/\s+/).length).toBeLessThanOrEqual(50_000);
 });
 
 test("The index links every page", () => {

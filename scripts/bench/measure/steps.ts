@@ -1,4 +1,4 @@
-/** The commands behind the figures of docs/performance.md and docs/accuracy.md. A test compares this list with those pages. */
+/** The commands behind the figures of docs/internals/measurements.md and docs/accuracy.md. A test compares this list with those pages. */
 
 /** The flag of `measure` that names a program or data set which is not in the repository. */
 export type OutsideInput = "victoria-logs" | "nab" | "loghub";

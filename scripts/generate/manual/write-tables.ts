@@ -14,7 +14,7 @@ const HELP = `Usage: npm run generate
  * Replaces the lines between `<!-- NAME: written by npm run generate -->` and `<!-- end -->` for each table. With `--check` on the
  * command line, only sets the exit code to 1 if they differ. Throws if the page lacks a marker.
  *
- * @param page relative to the package root, such as `docs/formats.md`
+ * @param page relative to the package root, such as `docs/reference/formats.md`
  * @param tables the lines of each table, by name
  */
 export function writeTables(page: string, tables: Readonly<Record<string, readonly string[]>>): void {

@@ -44,7 +44,7 @@ const entry = (
   }: { readonly takesFraction?: boolean; readonly synonyms?: readonly string[] } = {},
 ): Documented => ({ name, takes, resultType, takesFraction, manual: manualOf(manual, ...synonyms) });
 
-/** The examples query the sample log in docs/functions.md. */
+/** The examples query the sample log in docs/reference/functions.md. */
 const AGGREGATES: readonly Documented[] = [
   entry("count", EVERY_TYPE, count, [
     "count(*), count(x), count(DISTINCT x)",
@@ -194,7 +194,7 @@ const REWRITTEN: readonly FunctionManual[] = [
   ]),
 ];
 
-/** The aggregates in docs/functions.md. */
+/** The aggregates in docs/reference/functions.md. */
 export const AGGREGATE_MANUALS: readonly FunctionManual[] = [
   ...AGGREGATES.map(({ manual }) => manual),
   ...ORDERED.values(),

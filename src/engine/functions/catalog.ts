@@ -73,7 +73,7 @@ export const scalarFunction = (name: string): ScalarFunction | undefined => BY_N
 const manualsOf = (functions: readonly ScalarFunction[]): readonly FunctionManual[] =>
   functions.flatMap(({ manual }) => manual ?? []);
 
-/** The manual entries of all scalar functions, by their headings in docs/functions.md. */
+/** The manual entries of all scalar functions, by their headings in docs/reference/functions.md. */
 export const SCALAR_MANUALS: ReadonlyMap<string, readonly FunctionManual[]> = new Map([
   ["Conditionals", [...manualsOf(LOGIC), ...CONDITIONALS]],
   ["Strings", manualsOf(TEXTS)],

@@ -22,7 +22,7 @@ export interface CallTypes {
   readonly test?: ((keys: readonly Value[]) => Value) | undefined;
 }
 
-/** A function's entry in docs/functions.md. A test evaluates the example. */
+/** A function's entry in docs/reference/functions.md. A test evaluates the example. */
 export interface FunctionManual {
   /** The signature, such as `round(x [, digits])`. */
   readonly form: string;

@@ -87,7 +87,7 @@ export const LIST_FORMS: readonly FunctionManual[] = [
   },
   {
     form: "unnest(list)",
-    description: "A [row for each element](sql.md#nested-values).",
+    description: "A [row for each element](../sql.md#nested-values).",
     example: "unnest([7])",
     value: "7",
   },

@@ -102,7 +102,7 @@ afterAll(() => cluster.close());
 
 test("Every command, route, tool and RPC has a guard", () => {
   // The command reference is generated, and much cheaper to read than the commands are to load.
-  const reference = readFileSync(new URL("../../../docs/commands.md", import.meta.url), "utf8");
+  const reference = readFileSync(new URL("../../../docs/reference/commands.md", import.meta.url), "utf8");
   const commands = [...reference.matchAll(/^###? logmr (.+)$/gm)].map(([, name]) => name);
   const isGroup = (name: string): boolean => name !== "members" && commands.some((one) => one.startsWith(`${name} `));
   expect(commands).toContain("query");

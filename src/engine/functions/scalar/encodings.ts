@@ -70,7 +70,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
   documented(
     [
       "sensitive_kinds(text)",
-      "The kinds of [masks](masks.md) that match a string, separated by commas, or NULL.",
+      "The kinds of [masks](../masks.md) that match a string, separated by commas, or NULL.",
       "sensitive_kinds('ann@example.com password=x')",
       "secrets,emails",
     ],
