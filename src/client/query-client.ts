@@ -229,7 +229,7 @@ export interface DetectedFile {
 /** Runs a query and buffers its rows. */
 export type BufferedQuery = (request: QueryRequest) => Promise<QueryResult<ResultTable>>;
 
-export type SnapshotTraits = FormatTraits & Pick<SearchScope, "hasNodes">;
+export type SnapshotTraits = FormatTraits & Pick<SearchScope, "hasNodes" | "hasOneFormat">;
 
 /** The inputs of a client at one point in time. */
 export interface Snapshot {

@@ -154,6 +154,15 @@ export interface RecordKey {
   /** See `EmbeddedColumn` for these two. */
   readonly isInferred?: boolean;
   readonly typesOthers?: boolean;
+  /** Set if the formats of the scan differ in this column. Where a format has another type, its values are converted. */
+  readonly varies?: {
+    /** Whether inferred columns with values keep their own types. Otherwise they are read as `type`. */
+    readonly keepsOwnTypes: boolean;
+    /** Whether a finding says which logs have the value. See `withOwner`. */
+    readonly marksFindings: boolean;
+    /** Whether it is also looked up as a field inside text where a sample lacks it, even in JSON, logfmt and CSV records. */
+    readonly mayBeInText: boolean;
+  };
 }
 
 /** A user's map and reduce functions. */
@@ -287,6 +296,29 @@ const INNER_MARK = "\u0000";
 export const innerName = (name: string): string => `${INNER_MARK}${name}`;
 
 export const isInnerName = (name: string): boolean => name.startsWith(INNER_MARK);
+
+const OWN_TYPE = "\u0001type of ";
+
+/** Returns a field that is constant in each format, and says what a name means there. See `ownTypeOf`. */
+export const ownTypeField = (column: string): FieldExpression => ({
+  kind: "field",
+  type: "string",
+  name: OWN_TYPE + column,
+});
+
+/** Returns the argument of {@link ownTypeField}, or undefined for any other expression. */
+export const columnOfOwnType = (expression: Expression): string | undefined =>
+  expression.kind === "field" && expression.name.startsWith(OWN_TYPE)
+    ? expression.name.slice(OWN_TYPE.length)
+    : undefined;
+
+/** Whether an expression is a CASE with a branch for each type that the logs give a column. */
+export function isPerLog(expression: Expression): boolean {
+  if (expression.kind !== "call" || expression.function !== "case") return false;
+  let [subject] = expression.arguments;
+  while (subject?.kind === "call") [subject] = subject.arguments;
+  return subject !== undefined && columnOfOwnType(subject) !== undefined;
+}
 
 /** A column passed between two stages. */
 export interface RowColumn {

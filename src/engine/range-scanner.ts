@@ -15,6 +15,7 @@ import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
 import { PlanColumns } from "./columns/plan-columns.js";
 import { previousFormat } from "./formats/canonical/previous-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
+import { withOwner } from "./formats/inference/own-columns.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
 import { unescapedName } from "./formats/model/escaped-names.js";
 import type { Format } from "./formats/model/format.js";
@@ -354,7 +355,10 @@ export class RangeScanner {
   #attributed(all: readonly Finding[], range: VertexRange): readonly Finding[] {
     const plans = all.length === 0 ? [] : this.#readersOf(range).map(({ plan }) => plan);
     const input = plans[0]?.input;
-    const findings = all.filter((one) => !isContradiction(one) || plans.some((plan) => affectsPlan(plan, one)));
+    const keys = plans.flatMap(({ recordKeys = [] }) => recordKeys);
+    const findings = all
+      .filter((one) => !isContradiction(one) || plans.some((plan) => affectsPlan(plan, one)))
+      .map((one) => withOwner(one, range.format, keys));
     return input?.files === undefined ? findings : findings.map((finding) => fromClauseFinding(finding, input.from));
   }
 }

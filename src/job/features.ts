@@ -18,6 +18,10 @@ export const FEATURES = {
     release: "0.8",
     without: "logs are read as in the previous version, which misses or misreads some values",
   },
+  ownTypes: {
+    release: "0.8",
+    without: "// keeps the fraction for numeric strings, as in the previous version",
+  },
   /** Each node applies its own rules, because imitating the previous ones would show secrets. Only a note depends on this. */
   revisedMasks: {
     release: "0.8",

@@ -59,7 +59,11 @@ export interface FileKind
   readonly fieldSets?: readonly string[];
   /** Set if a restricted node holds any of the job's files of this source. See `planner/restricted-scans.ts`. */
   readonly hasRestrictedHolder?: boolean;
-  /** Set in all kinds if a restricted node has written any of the job's files. */
+  /** Set if only restricted nodes have written the job's files of this format. */
+  readonly isUntrusted?: boolean;
+  /** Set in all kinds if the job has more than one file. */
+  readonly hasSeveralLogs?: boolean;
+  /** Set in all kinds if a restricted node has written any of the job's files, while the feature `ownTypes` is off. */
   readonly declaredTypes?: DeclaredTypes;
   /** The columns that are read as text from logs whose formats do not list them. It is the same in all kinds. */
   readonly textColumns?: readonly string[];

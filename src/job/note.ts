@@ -43,6 +43,7 @@ export const NOTE_IMPORTANCE = {
   "pod-labels-unknown": "missing",
   "undated-matches": "missing",
   "malformed-values": "missing",
+  "mixed-types": "missing",
   "no-time": "missing",
   "partial-time": "missing",
   "unlike-sample": "missing",

@@ -6,6 +6,7 @@ import {
   compileQuery,
   type FieldsOfFiles,
   infersTypes,
+  type Misfit,
   QueryError,
   TOO_MANY_ROWS,
   tooManyValues,
@@ -21,14 +22,16 @@ import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { allComputedNames, appliedSetsOf, keysOfOtherFiles } from "./computed-fields.js";
 import { embeddedFieldColumns } from "./embedded-search.js";
 import { emptyColumnSearch } from "./empty-columns.js";
+import { nextMisfitProbe } from "./misfits.js";
 import { withRecordKeys } from "./named-keys.js";
 import { nestedColumns } from "./nested-columns.js";
 import { withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
+import { QueryVariants } from "./query-variants.js";
+import { withValuesOfAllLogs } from "./revisions/previous-types.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
-import { withValuesOfAllLogs } from "./untrusted-types.js";
 
 /** One scan of a query. */
 export interface Stage {
@@ -37,20 +40,28 @@ export interface Stage {
   readonly search?: ColumnSearch;
   /** The lacking features without which the query has an older meaning. */
   readonly fallbacks?: ReadonlySet<Feature>;
+  /** The logs that the query does not fit. */
+  readonly misfits?: readonly Misfit[];
 }
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
-export function compileStage(state: QueryState): Stage {
+export function compileStage(state: QueryState, variants = new QueryVariants(state)): Stage {
   try {
     const { sql, code } = state.request;
     const fallbacks = new Set<Feature>();
-    const rows = compileQueries(state, (feature) => fallbacks.add(feature));
+    const rows = compileQueries(state, variants, (feature) => fallbacks.add(feature));
+    const { misfits } = variants;
+    const probe = rows.part === undefined ? nextMisfitProbe(state, rows, misfits) : undefined;
+    if (probe !== undefined) return { plan: withInputs(state, variants, probe.plan), search: probe };
     const plan = code === undefined ? rows : withUserCode(sql, rows, code);
-    return { plan: withInputs(state, plan), fallbacks };
+    return { plan: withInputs(state, variants, plan), fallbacks, ...(rows.part === undefined && { misfits }) };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
-    const values = error.code === "type-mismatch" && emptyColumnSearch(state, (from) => fieldsOf(state, from).fields);
-    if (values) return { plan: withInputs(state, values.plan), search: values };
+    const values =
+      error.code === "type-mismatch" && emptyColumnSearch(state, (from) => fieldsOf(state, variants, from).fields);
+    if (values) return { plan: withInputs(state, variants, values.plan), search: values };
+    const lenient = variants.without(error);
+    if (lenient !== undefined) return compileStage(state, lenient);
     const search = error.column === undefined ? undefined : nextSearch(state, error.column);
     if (search === undefined) throw error;
     return { plan: search.plan, search };
@@ -58,13 +69,11 @@ export function compileStage(state: QueryState): Stage {
 }
 
 /** Sets the record keys of each map phase and, in a join, its files. */
-function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
+function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan => {
     const formats = distinctFormats(state, from);
-    return withRecordKeys(map, state, formats, [
-      ...nestedColumns(state, from, formats).keys,
-      ...keysOfOtherFiles(state, from),
-    ]);
+    const nested = [...nestedColumns(state, from, formats).keys, ...keysOfOtherFiles(state, from)];
+    return variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;
@@ -79,13 +88,17 @@ function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
 /** How a query continues: from the start with new formats, or with one more entry in `QueryState.results`. */
 export type Resumption =
   | { readonly formats: readonly string[]; readonly notes: readonly Note[] }
-  | { readonly result: LazyResultTable };
+  | { readonly result: LazyResultTable; readonly notes?: readonly Note[] };
 
 /** Takes the result of a stage whose plan has a `part`. The returned rows stay valid after that scan has ended. */
 export function resumeAfter(state: QueryState, stage: Stage, result: LazyResultTable): Resumption {
   const { plan, search } = stage;
   if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
   if (plan.maxListValues !== undefined) return { result: asList(result, plan.maxListValues) };
+  if (search?.explain !== undefined) {
+    const notes = Array.from(result.rows, search.explain);
+    return { result: inMemory({ ...result, rows: notes.map(() => [""]) }), notes };
+  }
   if (search?.learn === undefined || result.rows.length === 0) return { result: inMemory(result) };
   const values = Array.from(result.rows, ([value]) => String(value));
   const formats = search.learn(values);
@@ -144,7 +157,7 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 }
 
 /** Returns the columns that a query can name in the files of one FROM clause. */
-function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
+function fieldsOf(state: QueryState, variants: QueryVariants, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
   const files = fieldsOfFiles(
     formats,
@@ -163,13 +176,19 @@ function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
     })),
     fields: [
       ...embeddedFieldColumns(state, formats),
-      ...nestedColumns(state, from, formats).columns,
-      ...withValuesOfAllLogs(withContainerColumns(files.fields, formats, state), formats, state),
+      ...variants.resolve(from, [
+        ...nestedColumns(state, from, formats).columns,
+        ...withValuesOfAllLogs(withContainerColumns(files.fields, formats, state), formats, state),
+      ]),
     ],
   };
 }
 
-function compileQueries(state: QueryState, onFallback: CompileOptions["onFallback"]): QueryPlan {
+function compileQueries(
+  state: QueryState,
+  variants: QueryVariants,
+  onFallback: CompileOptions["onFallback"],
+): QueryPlan {
   const { request, nowMs, lookups, results, filesByFrom } = state;
   const { timeZone } = request;
   const options: CompileOptions = {
@@ -178,10 +197,13 @@ function compileQueries(state: QueryState, onFallback: CompileOptions["onFallbac
     parts: results,
     lacking: state.lacking,
     onFallback,
+    perLog: variants,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name, searchesText) => nextSearch(state, name, searchesText ? "embedded" : "key") !== undefined,
-    ...fieldsOf(state, null),
-    ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
+    ...fieldsOf(state, variants, null),
+    ...(filesByFrom && {
+      fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, variants, from)])),
+    }),
     ...exactRangeOf(request),
     ...(timeZone !== undefined && { timeZone }),
   };

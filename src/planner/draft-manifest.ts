@@ -8,10 +8,10 @@ import { MAX_HINTED_MEMBERS } from "../cluster/placement/runs.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
 import { hasFeature, jobScope } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
-import type { ManifestEntry } from "../job/manifest-entry.js";
+import { fileCountOf, type ManifestEntry } from "../job/manifest-entry.js";
 import { snapshotOf } from "../job/manifest-parts.js";
 import { fileName } from "../job/missing-input.js";
-import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
+import { distinctNotes, type Note, type NoteCode, noMatchNote, noteTexts } from "../job/note.js";
 import { listedExtentOf, usesIndexes } from "../job/request.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
@@ -37,9 +37,10 @@ import {
 } from "./missing-files.js";
 import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
 import { withRestrictions } from "./restricted-scans.js";
+import { withDeclaredTypes } from "./revisions/previous-types.js";
 import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
-import { hasUntrustedFiles, withDeclaredTypes } from "./untrusted-types.js";
+import { hasUntrustedFiles, withTrust } from "./untrusted-files.js";
 
 type Header = Omit<ManifestDraft, "files" | "spanLevel">;
 
@@ -87,7 +88,7 @@ export function draftManifest(
     explicit.length < found.length ||
     found.some(({ node, holders }) => node !== null && !holders.every(isFull));
   const withText = withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
-  const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });
+  const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom, ...jobScope(header) });
   const tables = joinedTables(request.sql, filesByFrom, (file) => {
     const listed = found[file]?.list?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
     return listed ?? (found[file]?.isEmpty ? undefined : formats[file]);
@@ -107,7 +108,7 @@ export function draftManifest(
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request), gaps: gapsOf(inputs) }),
   };
   const kinds = isListed && withRestrictions(kindsOf(found, files, request.format), found);
-  const typed = kinds ? withKinds(frozen, isUntrusted ? withDeclaredTypes(kinds, "tentative") : kinds) : frozen;
+  const typed = kinds ? withKinds(frozen, kinds, found, job) : frozen;
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([
@@ -163,12 +164,24 @@ function skippedFiles(skipped: readonly Match[]): Parameters<typeof noteOnSkippe
   return [...new Map(files.map((file) => [file.path, file])).values()].slice(0, MAX_PATHS);
 }
 
-function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDraft {
+function withKinds(
+  draft: ManifestDraft,
+  given: readonly FileKind[],
+  found: readonly Match[],
+  { view }: PlanJob,
+): ManifestDraft {
+  let kinds = given;
+  if (hasFeature(jobScope(draft), "ownTypes")) {
+    const hasSeveralLogs = draft.files.reduce((sum, entry) => sum + fileCountOf(entry), 0) > 1;
+    kinds = withTrust(given, found, view).map((kind) => (hasSeveralLogs ? { ...kind, hasSeveralLogs } : kind));
+  } else if (hasUntrustedFiles(found, view)) kinds = withDeclaredTypes(given, "tentative");
   const listed = { ...draft, kinds };
   const state = stateOf(listed);
   const formats = withTextForBlanks(state.formats, (file) => state.traitsOf(file).doubts);
   return withFormats(listed, unifyFormats({ ...state, formats }));
 }
+
+const QUERY_NOTES: readonly string[] = ["upgrade-pending", "missing-unit", "mixed-types"] satisfies NoteCode[];
 
 /** Builds the manifest of a job that reads the same files as an earlier one. */
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
@@ -178,9 +191,7 @@ export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "n
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));
-  const kept = loadNotes(earlier).filter(
-    ({ code, text }) => code !== "upgrade-pending" && code !== "missing-unit" && !obsolete.includes(text),
-  );
+  const kept = loadNotes(earlier).filter(({ code, text }) => !QUERY_NOTES.includes(code) && !obsolete.includes(text));
   const notes = [...kept, ...queryNotes(stateOf(draft, noted), nameOf)];
   return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
 }

@@ -13,7 +13,7 @@ import { selectAccessLogs } from "./access-logs.js";
 import { compileStage } from "./compile-stage.js";
 import { counted, explanation } from "./explanation.js";
 import { decodeLookups } from "./manifest-state.js";
-import { mergeSelections, type QueryParameters, type QueryState, unifyFormats } from "./query-state.js";
+import { mergeSelections, type QueryParameters, type QueryState } from "./query-state.js";
 import { sourceNames } from "./source-files.js";
 import { noFilesIn, sourceGlobsOf } from "./source-glob.js";
 
@@ -65,7 +65,7 @@ export function explainSources(
   const { files: read, filesByFrom } = mergeSelections(selections, ({ name, path, holders }) =>
     JSON.stringify([name, path, holders]),
   );
-  const formats = unifyFormats({ formats: read.map(({ format }) => format), filesByFrom });
+  const formats = read.map(({ format }) => format);
   // The list does not say which files are compressed, so a key search may be shown where a job would not need one.
   const traitsOf: QueryState["traitsOf"] = (file) => ({
     name: `${read[file]?.name}:${read[file]?.path}`,

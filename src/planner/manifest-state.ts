@@ -25,7 +25,8 @@ import { INDEX_REVISIONS, LISTINGS } from "../job/revisions.js";
 import { storeNotes } from "../job/stored-notes.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
-import { isEmptyFile, type PlannedFile, plannedFilesOf } from "./file-kinds.js";
+import { isEmptyFile, notedFilesOf, type PlannedFile, plannedFilesOf } from "./file-kinds.js";
+import { misfitNotes } from "./misfits.js";
 import { labelColumnsOf } from "./query-pods.js";
 import type { FilesByFrom, QueryParameters, QueryState } from "./query-state.js";
 import { relevantNotes } from "./relevant-notes.js";
@@ -55,12 +56,14 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,
       fieldSets: files[file]?.fieldSets,
+      isUntrusted: files[file]?.isUntrusted,
       hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
     ...jobScope(manifest),
     ...(kinds?.some(({ hasRestrictedHolder }) => hasRestrictedHolder) && { maxListValues: 0 }),
+    hasSeveralLogs: kinds?.[0]?.hasSeveralLogs,
     declaredTypes: kinds?.[0]?.declaredTypes,
     textColumns: kinds?.[0]?.textColumns,
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
@@ -77,8 +80,12 @@ function byClause(request: QueryParameters, kinds: readonly PlannedFile[]): File
 /** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
-  const { plan, fallbacks } = compileStage(state);
-  const notes = distinctNotes([...relevantNotes(draft, plan), ...fallbackNotes(state, fallbacks)]);
+  const { plan, fallbacks, misfits = [] } = compileStage(state);
+  const notes = distinctNotes([
+    ...relevantNotes(draft, plan),
+    ...fallbackNotes(state, fallbacks),
+    ...(misfits.length === 0 ? [] : misfitNotes(stateOf(draft, notedFilesOf(draft)), misfits)),
+  ]);
   const { map } = plan;
   const all = allFilesOf(draft);
   const { indexed, ...rest } = draft;

@@ -68,7 +68,7 @@ export function withRecordKeys(
   return recordKeys.length === 0 ? map : { ...map, recordKeys };
 }
 
-/** The formats are unified, so all of them agree on the type of a column. */
+/** `withVariedKeys` replaces the type of a column on which the formats disagree. */
 function inferredTypes(formats: readonly string[]): ReadonlyMap<string, GuessedType> {
   const columns = formats.flatMap((format) => recordSpecOf(format)?.columns ?? []);
   return new Map(columns.map((column) => [columnName(column), column.type]));

@@ -46,13 +46,13 @@ import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { readRefusal } from "./read-refusal.js";
 import { isPrivatePart, withPartLimits } from "./restricted-scans.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
+import { withoutQuotedNumbers, withoutTentativeTypes, withTextColumns } from "./revisions/previous-types.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
 import { foundFor, unionOf } from "./selections.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
 import { fromTextsOf, isKnownJournal, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 import { planWithoutMissing, withoutUnneeded, withUnneeded } from "./unneeded-holders.js";
-import { withoutQuotedNumbers, withoutTentativeTypes, withTextColumns } from "./untrusted-types.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -136,6 +136,7 @@ export class SourcePlanner implements Planner {
       return restart({ ...withFormats(manifest, next.formats), ...notes });
     }
     let { result } = next;
+    const notes = next.notes && storeNotes([...loadNotes(manifest), ...next.notes]);
     let encoded = encodeWithin(result, MAX_SUBQUERY_BYTES);
     if (encoded === undefined && stage.plan.maxPartRows !== undefined) {
       result = tooLarge(result);
@@ -148,7 +149,7 @@ export class SourcePlanner implements Planner {
     const from = manifest.inputs && { from: manifest.inputs.current };
     const privacy = isPrivatePart(stage.plan, result, manifest) && { isPrivate: true };
     const part = { id, answer: Buffer.from(encoded).toString(), counters: result.counters, ...from, ...privacy };
-    return restart({ ...manifest, parts: [...(manifest.parts ?? []), part] });
+    return restart({ ...manifest, ...notes, parts: [...(manifest.parts ?? []), part] });
   }
 
   expand(job: Manifest, entry: number): Manifest | undefined {

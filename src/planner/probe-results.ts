@@ -11,7 +11,16 @@ export interface Lookup {
   readonly name: string;
 }
 
-export type ProbeName = "words" | "keyText" | "key" | "array" | "anyEmbedded" | "embedded" | "emptyEmbedded" | "values";
+export type ProbeName =
+  | "words"
+  | "keyText"
+  | "key"
+  | "array"
+  | "anyEmbedded"
+  | "embedded"
+  | "emptyEmbedded"
+  | "values"
+  | "misfit";
 
 /** Subqueries have positive IDs. These negative ones are in the manifests of released versions, so they cannot change. */
 export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: ProbeName): number {
@@ -25,6 +34,7 @@ export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: P
     anyEmbedded: -(2 ** 45) - slot,
     emptyEmbedded: -(2 ** 44) - slot,
     values: -(2 ** 46) - slot,
+    misfit: -(2 ** 43) - slot,
     words: -(2 ** 47) - slot,
   }[probe];
 }
@@ -32,3 +42,10 @@ export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: P
 /** Returns undefined if the probe has not run. */
 export const probeRows = (lookup: Lookup, probe: ProbeName): RowSequence | undefined =>
   lookup.state.results.get(probeId(lookup, probe))?.rows;
+
+/** Identifies the probe for a value of a column's variant that has this problem. See `misfits.ts`. */
+export const misfitLookup = (state: QueryState, from: string | null, problem: string, variant: string): Lookup => ({
+  state,
+  from,
+  name: `${problem} ${variant}`,
+});

@@ -8,9 +8,16 @@
  * After step 2 or 3, the query returns to step 1. Each step is a pure function, so every node arrives at the same plan.
  */
 
-import { isDetected, isInferred, unifyTypes, widenTypes, withJournalMessages } from "../engine/front/formats.js";
+import {
+  isDetected,
+  isInferred,
+  unifyTypes,
+  widenOwnTypes,
+  widenTypes,
+  withJournalMessages,
+} from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
-import type { LackingFeatures } from "../job/features.js";
+import { hasFeature, type LackingFeatures } from "../job/features.js";
 import { type DeclaredTypes, type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
@@ -43,13 +50,15 @@ export interface FileTraits {
   readonly doubts?: readonly string[] | undefined;
   /** See `FileKind.fieldSets`. Without it, `name` decides. */
   readonly fieldSets?: readonly string[] | undefined;
+  /** See `FileKind.isUntrusted`. */
+  readonly isUntrusted?: boolean | undefined;
 }
 
 export interface QueryState {
   readonly request: Omit<QueryParameters, "lookups"> & { readonly code?: UserCode | undefined };
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
-  /** The format of each file. */
+  /** The format of each file, with its own types. */
   readonly formats: readonly string[];
   /** A function rather than an array, because a query can have hundreds of thousands of files. */
   readonly traitsOf: (file: number) => FileTraits;
@@ -59,7 +68,9 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. A cluster has it only for restricted nodes, and otherwise limits the size of a subquery. */
   readonly maxListValues?: number | undefined;
-  /** Without it, a declared type overrides inferred ones. */
+  /** Set if `formats` has an entry for each kind of file, and there are several files. */
+  readonly hasSeveralLogs?: boolean | undefined;
+  /** See `FileKind.declaredTypes`. */
   readonly declaredTypes?: DeclaredTypes | undefined;
   /** See `FileKind.textColumns`. */
   readonly textColumns?: readonly string[] | undefined;
@@ -71,7 +82,9 @@ export interface QueryState {
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
 
-type Files = Pick<QueryState, "formats" | "filesByFrom" | "declaredTypes">;
+type Files = Pick<QueryState, "formats" | "filesByFrom" | "declaredTypes" | "lacking" | "hasSeveralLogs">;
+
+export const hasSeveralLogs = (files: Files): boolean => files.hasSeveralLogs === true || files.formats.length > 1;
 
 /** Returns the indexes of the files that a FROM clause selects. */
 export const filesOf = ({ formats, filesByFrom }: Files, from: string | null): Iterable<number> =>
@@ -87,12 +100,14 @@ export const formatsToScan = (formats: readonly string[], requested: string | un
     ? replaceFormats(formats, [...formats.keys()], (distinct) => distinct.map(withJournalMessages))
     : formats;
 
-/** Gives each column one type across all files that are read together. */
+/** While formats cannot keep their own types, gives each column one type across all files that are read together. */
 export const unifyFormats = (files: Files): readonly string[] =>
-  fileGroups(files).reduce(
-    (formats, group) => replaceFormats(formats, group, (texts) => unifyTypes(texts, files.declaredTypes)),
-    files.formats,
-  );
+  hasFeature(files, "ownTypes")
+    ? files.formats
+    : fileGroups(files).reduce(
+        (formats, group) => replaceFormats(formats, group, (texts) => unifyTypes(texts, files.declaredTypes)),
+        files.formats,
+      );
 
 /** Returns the indexes of the files that a plan scans, in order. */
 export function scannedFiles(files: Files, plan: QueryPlan): readonly number[] {
@@ -110,10 +125,11 @@ export function widenFormats(
   const formats = clauses.reduce((known, from) => {
     const [scanned = 0] = filesOf(state, from);
     const group = fileGroups(state).find((files) => files.includes(scanned)) ?? [];
-    return replaceFormats(
-      known,
-      group,
-      (texts) => widenTypes(texts, findingsOf(findings, from), state.declaredTypes) ?? texts,
+    const found = findingsOf(findings, from);
+    return replaceFormats(known, group, (texts) =>
+      hasFeature(state, "ownTypes")
+        ? texts.map((text) => widenOwnTypes(text, found, hasSeveralLogs(state)))
+        : (widenTypes(texts, found, state.declaredTypes) ?? texts),
     );
   }, state.formats);
   return formats === state.formats ? undefined : formats;

@@ -7,6 +7,7 @@ import { COMMON_FIELDS } from "../engine/front/formats.js";
 import { compileQuery, FieldNames, readsUnparsed, splitsOf } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
 import type { Note } from "../job/note.js";
+import type { Value } from "../job/result.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { embeddedUnitNotes, formatsWithEmbeddedField, mayBeEmbedded, valueSearch } from "./embedded-search.js";
 import { exactSearch, formatsWithKey, mayBeKey, textSearch } from "./key-search.js";
@@ -95,6 +96,8 @@ export interface ColumnSearch {
   /** Takes the first column of the scan's rows. Returns `state.formats` itself if they add no column. */
   readonly learn: ((values: readonly string[]) => readonly string[]) | undefined;
   readonly notesOn?: ((values: readonly string[]) => readonly Note[]) | undefined;
+  /** Turns a row of the scan into a note. The row itself is then not kept. */
+  readonly explain?: (row: readonly Value[]) => Note;
 }
 
 /** Returns the next scan for `name`, or undefined if it is absent. With `meaning`, only that one is considered. */

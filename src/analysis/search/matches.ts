@@ -11,7 +11,10 @@ import type { LazyResultTable } from "../../job/result.js";
 export interface SearchedLogs {
   /** The columns that the samples have, including hidden ones. */
   readonly fields: ReadonlySet<string>;
-  readonly traits: Pick<SearchScope, "hasNodes" | "hasContainerText" | "hasTemplates" | "hasStructuredLog">;
+  readonly traits: Pick<
+    SearchScope,
+    "hasNodes" | "hasContainerText" | "hasTemplates" | "hasStructuredLog" | "hasOneFormat"
+  >;
   /** The local files. Empty on a cluster. */
   readonly paths: readonly string[];
   /** The rows are valid only until `consume` returns. `onlyFiles` are the only values of `_file` that `sql` can match. */

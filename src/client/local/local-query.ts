@@ -3,6 +3,7 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlString } from "../../base/sql-text.js";
 import { areRowsWritable } from "../../engine/front/execution.js";
+import { unifyTypes } from "../../engine/front/formats.js";
 import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/sql.js";
 import { LocalPool } from "../../executor/local-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
@@ -130,7 +131,7 @@ export async function readLookups(
     };
     await streamLocalQuery(options, async ({ table: { columns: shown, counters, rows }, formats }) => {
       // Numeric strings and columns without values convert as they do when the file is queried alone.
-      const contents = new Map(fieldsOfFormats(formats).map(({ name, holds }) => [name, holds]));
+      const contents = new Map(fieldsOfFormats(unifyTypes(formats)).map(({ name, holds }) => [name, holds]));
       const columns = shown.map((column) => ({ ...column, ...definedOnly({ holds: contents.get(column.name) }) }));
       tables.set(path, { columns, counters, rows: rows.copy?.(Number.POSITIVE_INFINITY) ?? [...rows] });
     });

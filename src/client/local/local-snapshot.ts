@@ -98,7 +98,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       format,
     },
     fields: logs.some(({ pod }) => pod) ? new Set([...fields, CONTAINER_NAME]) : fields,
-    traits: { ...traits, hasNodes: false },
+    traits: { ...traits, hasNodes: false, hasOneFormat: formats.length === 1 },
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
     screened,
     skippedBytes,

@@ -5,6 +5,7 @@ export {
   CANONICAL_FIELDS,
   PREFER_CANONICAL,
   RECORD_TIME,
+  RECORD_ZONE,
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
@@ -48,6 +49,14 @@ export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";
 export {
+  NO_COLUMN,
+  NO_COLUMN_IN_CONTAINER,
+  type OwnColumn,
+  ownColumnOf,
+  ownTypeOf,
+  scannedColumnOf,
+} from "../formats/inference/own-columns.js";
+export {
   columnsInLines,
   hasUnlistedKeys,
   keyedSpecOf,
@@ -64,6 +73,7 @@ export {
   withTextForBlanks,
 } from "../formats/inference/unify-types.js";
 export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
+export { widenOwnTypes } from "../formats/inference/widen-own-types.js";
 export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
 export { runFieldProgram } from "../formats/interpreter/field-program.js";
 export { isContinuation, recordsOf } from "../formats/interpreter/join-records.js";
@@ -84,7 +94,7 @@ export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../f
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
-export { TOKEN_CLASS, valueTypeOf } from "../formats/model/guessed-types.js";
+export { contentOfType, FINAL_TYPES, TOKEN_CLASS, valueTypeOf, widerType } from "../formats/model/guessed-types.js";
 export { withoutColors } from "../formats/model/levels.js";
 export {
   CONTAINER_TEXT,

@@ -9,8 +9,9 @@ export { programName } from "../functions/scalar/program-name.js";
 export { type Measure, scaledMeasureOf } from "../functions/scalar/quantity.js";
 export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
+export { convertedValue } from "../operators/plan-for-format.js";
 export { planSteps } from "../plan-text.js";
-export { call } from "../sql/canonical.js";
+export { call, connected, flattened, negated } from "../sql/canonical.js";
 export {
   type AppliedFields,
   type CompileOptions,
@@ -37,7 +38,14 @@ export { definitionQuery } from "../sql/parsing/parse-definition.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
-export { type FieldName, FieldNames } from "../sql/scope.js";
+export {
+  type ColumnVariant,
+  type FieldName,
+  FieldNames,
+  type Misfit,
+  type PerLogOptions,
+  type Scope,
+} from "../sql/scope.js";
 export { checkFunctions, computedNamesOf } from "../sql/selects/computed-columns.js";
 export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
 export { checkFieldSet } from "../sql/tree/check-field-set.js";

@@ -23,6 +23,8 @@ export interface FieldSource {
   typeOf?(name: string): ValueType | undefined;
   /** Whether a field has the same value in all rows of a batch. */
   isUniform?(name: string): boolean;
+  /** See `expressionForFormat`. */
+  specialize?(expression: Expression): Expression;
 }
 
 export class ExpressionCompiler implements Compilation {
@@ -60,7 +62,8 @@ export class ExpressionCompiler implements Compilation {
   /**
    * Returns the column that will hold the expression's values. Throws a `PlanError` if the expression is unsupported.
    */
-  compile(expression: Expression): Column {
+  compile(given: Expression): Column {
+    const expression = this.#fields.specialize?.(given) ?? given;
     const text = expressionText(expression);
     return getOrCreate(this.#compiled, text, () => this.#compileNew(expression));
   }

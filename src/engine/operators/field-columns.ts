@@ -17,13 +17,14 @@ import { type Format, mayBeEmpty } from "../formats/model/format.js";
 import { keysOf, normalizedName, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { ValueType } from "../plan.js";
+import type { Expression, ValueType } from "../plan.js";
 import { inLogZone } from "../time/log-zone.js";
 import { cleanColumn, cleanLinesStep } from "./cleanup-steps.js";
 import { derivationStep, requireStep } from "./derivation-steps.js";
 import { FieldContext, type KeySlot } from "./field-context.js";
 import { fuseOperations } from "./fused-operations.js";
 import { emptyStep, operationSteps } from "./operation-steps.js";
+import { expressionForFormat } from "./plan-for-format.js";
 import type { ScanFailures, Step } from "./step.js";
 import { type StoredZone, storeZone } from "./stored-zone.js";
 
@@ -116,6 +117,10 @@ export class FieldColumns {
   /** Returns the tokens of a key that a pick or a check reads. */
   slotOf(key: string): KeySlot | undefined {
     return this.#context.keySlots.get(key);
+  }
+
+  specialize(expression: Expression): Expression {
+    return expressionForFormat(expression, this.#format);
   }
 
   isUniform(name: string): boolean {

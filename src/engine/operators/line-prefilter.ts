@@ -20,6 +20,7 @@ import {
   needlesOfText,
 } from "../regex/needles.js";
 import { mayFail, testOfSource } from "./conditions.js";
+import { branchesForFormat } from "./plan-for-format.js";
 
 /**
  * Returns undefined if there are no usable needles, or if every line must be read to count unparsed lines or malformed
@@ -29,7 +30,7 @@ export function prefilterOf(plan: MapPlan, format: Format): Needles {
   if (plan.filter === null || plan.ofUnparsed === true) return undefined;
   // A cleaned line differs from the bytes in the file.
   if (format.cleanup !== undefined || countsFailures(plan, format)) return undefined;
-  const needles = needlesOf(plan.filter, format);
+  const needles = needlesOf(branchesForFormat(plan.filter, format), format);
   return format.joins === undefined ? needles : needles && wrappedNeedles(needles, format);
 }
 

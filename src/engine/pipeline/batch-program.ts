@@ -32,7 +32,7 @@ import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
 import { inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
 import { timeFieldOf, timeLimitsOf } from "../plan-time.js";
 import type { PlanGroups } from "./plan-groups.js";
-import { SharedSteps } from "./shared-steps.js";
+import { groupingForFormat, SharedSteps } from "./shared-steps.js";
 
 /** A program with many columns takes fewer rows per batch, so that its columns use about as much memory as 64 full ones. */
 const MAX_BATCH_VALUES = 64 * BATCH_ROWS;
@@ -96,10 +96,11 @@ export class BatchProgram {
   readonly checksEncoding: boolean;
 
   /** Throws a `PlanError` if the kernels cannot compute a plan. */
-  constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
-    const [first] = groupings;
+  constructor(batch: Batch, given: readonly PlanGroups[], format: Format) {
+    const [first] = given;
     assert(first !== undefined, "there is a plan");
     const { plan } = first;
+    const groupings = given.map((grouping) => groupingForFormat(grouping, format));
     const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
     this.#batch = batch;
     this.batchRows = Math.max(MIN_BATCH_ROWS, Math.min(BATCH_ROWS, Math.floor(MAX_BATCH_VALUES / names.size)));

@@ -7,6 +7,7 @@ import type { Format } from "../formats/model/format.js";
 import { keysOf, pathsOf, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import { fieldsOfMap } from "../operators/expressions.js";
+import { planForFormat } from "../operators/plan-for-format.js";
 import type { MapPlan } from "../plan.js";
 
 /** `format` includes its canonical columns. Returns top-level keys, or undefined if the plans need the whole records. */
@@ -14,7 +15,9 @@ export function keysReadBy(plans: readonly MapPlan[], format: Format): readonly 
   const { required, fields, derivations, others, joins } = format;
   const [record] = required;
   if (record?.kind !== "json" || required.length > 1 || others !== undefined || joins !== undefined) return undefined;
-  const names = plans.flatMap((plan) => [...fieldsOfMap(plan)]).map((name) => resolveField(fields, name)?.name ?? name);
+  const names = plans
+    .flatMap((plan) => [...fieldsOfMap(planForFormat(plan, format))])
+    .map((name) => resolveField(fields, name)?.name ?? name);
   const needed = neededNames(format, new Set(names));
   if (["_raw", RECORD_TEXT, RECORD_OFFSET].some((name) => needed.has(name))) return undefined;
   const picked = derivations.flatMap((step) => (step.kind === "pick" && needed.has(step.field) ? step.sources : []));

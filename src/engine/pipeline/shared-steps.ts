@@ -5,6 +5,7 @@
 
 import { Batch, type Column } from "../batches/batch.js";
 import { CodeSteps } from "../code/code-steps.js";
+import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { conjunctsOf, countsMalformed, isInfallible, mayFail, mayOverflow } from "../operators/conditions.js";
 import { Dictionary } from "../operators/dictionaries/dictionary.js";
@@ -12,6 +13,7 @@ import { SharedKeys } from "../operators/dictionaries/shared-keys.js";
 import { expressionsOf, stringUses } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
+import { planForFormat } from "../operators/plan-for-format.js";
 import { PlanSteps } from "../operators/plan-steps.js";
 import type { ScanFailures, Step } from "../operators/step.js";
 import { type MapSteps, unnestSteps } from "../operators/unnest-steps.js";
@@ -20,6 +22,21 @@ import type { PlanGroups } from "./plan-groups.js";
 
 /** A call that this many plans make after their filters is evaluated once, before those filters. */
 const MANY_PLANS = 4;
+
+type Grouping = Pick<PlanGroups, "plan" | "tables" | "schema" | "rowLimit" | "code" | "keepBounded">;
+
+export function groupingForFormat(grouping: PlanGroups, format: Format): Grouping {
+  const { plan, tables, schema, rowLimit, code } = grouping;
+  if (format.varied === undefined) return grouping;
+  return {
+    plan: planForFormat(plan, format),
+    tables,
+    schema,
+    rowLimit,
+    code,
+    keepBounded: () => grouping.keepBounded(),
+  };
+}
 
 export class SharedSteps {
   readonly #batch: Batch;
@@ -34,7 +51,7 @@ export class SharedSteps {
   readonly positions: readonly Column[];
 
   /** Throws a `PlanError` if the kernels cannot compute a plan. */
-  constructor(batch: Batch, groupings: readonly PlanGroups[], fields: FieldSource) {
+  constructor(batch: Batch, groupings: readonly Grouping[], fields: FieldSource) {
     this.#batch = batch;
     this.#parsed = batch.newList();
     const compiler = new ExpressionCompiler(batch, fields);

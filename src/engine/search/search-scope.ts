@@ -13,6 +13,8 @@ export interface SearchScope {
   readonly hasTemplates?: boolean | undefined;
   /** Whether any log has its own field `node`. If undefined, the first query finds out. */
   readonly hasNodeField?: boolean | undefined;
+  /** Whether all logs are known to have the same format, and so all of the `columns`. */
+  readonly hasOneFormat?: boolean | undefined;
   /** Names that are known to be columns, and so are not fields inside text. */
   readonly columns?: ReadonlySet<string> | undefined;
 }

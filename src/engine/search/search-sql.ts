@@ -14,7 +14,7 @@ export const MAX_PREDICATE_BYTES = 48 * 1024;
 /**
  * Returns a condition for `FROM records()`, which can be NULL instead of false. A test of a name that `isField` rejects is
  * searched for as text. If it accepts {@link CONTAINER_TEXT}, text is also found where a container runtime split the line.
- * If it accepts {@link EMBEDDED_NAMES}, a test of a field inside text also matches as text. Unless `decodes` is
+ * If it accepts {@link EMBEDDED_NAMES}, a test also matches as text in the logs whose samples lack its field. Unless `decodes` is
  * false, text is also found after decoding its escapes. Throws a QueryError that points into the search text.
  */
 export function searchPredicate(
@@ -31,13 +31,14 @@ export function searchPredicate(
       ...(isWrapped ? textTests(sqlName(CONTAINER_TEXT), pattern, decodes) : []),
       ...(isField(FILLED_MESSAGE) && hasSeveralWords(pattern) ? [filledTest(pattern, isWrapped)] : []),
     ]);
-  // One `error=…` in a log must not hide the matches of `ERROR:root`. The compiler folds the constant test.
+  // A key `db` in one log, or one `error=…` inside text, must not hide the matches of `db:5432` and `ERROR:root`.
   const asTextToo = (test: FieldTest): readonly string[] => {
-    const { name, operator, asText } = test;
-    if (operator !== ":" || !decodes || !isField(EMBEDDED_NAMES) || scope.columns?.has(name)) return [];
-    const isEmbedded = `contains(${sqlName(EMBEDDED_NAMES)}, ${sqlString(JSON.stringify(name.toLowerCase()))})`;
+    const { name, asText } = test;
+    const isInAllLogs = scope.columns?.has(name) === true && (scope.hasOneFormat === true || name.startsWith("_"));
+    if (!decodes || !isField(EMBEDDED_NAMES) || isInAllLogs) return [];
+    const isLacking = `contains(${sqlName(EMBEDDED_NAMES)}, ${sqlString(JSON.stringify(name.toLowerCase()))})`;
     const zone = name === ZONE ? [fieldTest(text, '"_zone"', test)] : [];
-    return [`${isEmbedded} AND ${anyOf([...zone, textTest(asText)])}`];
+    return [`${isLacking} AND ${anyOf([...zone, textTest(asText)])}`];
   };
   const compileField = (test: FieldTest): string => {
     const on = (column: string): string => fieldTest(text, column, test);
@@ -56,7 +57,7 @@ export function searchPredicate(
   const compile = (node: SearchNode): string => {
     const column = columnTestsOf(node);
     if (column !== undefined && isField(column.name)) {
-      const asText = column.connective === "OR" ? column.tests.flatMap(asTextToo) : [];
+      const asText = [...new Set(column.tests.flatMap(asTextToo))];
       const conditions = [...columnConditions(text, column, scope), ...asText];
       return node.kind === "or" ? conditions.join(" OR ") : anyOf(conditions);
     }
@@ -68,7 +69,9 @@ export function searchPredicate(
   const predicate = root.kind === "or" ? nested(root) : compile(root);
   // Decoding doubles the size of a search for a long list of IDs.
   const isTooLong = decodes && Buffer.byteLength(predicate) > MAX_PREDICATE_BYTES;
-  return isTooLong ? searchPredicate(search, isField, scope, false) : predicate;
+  if (!isTooLong) return predicate;
+  const hasSampledNames = scope.hasOneFormat !== true && fieldNamesOf(search).some((name) => scope.columns?.has(name));
+  return searchPredicate(search, isField, { ...scope, hasOneFormat: true }, hasSampledNames);
 }
 
 /** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */

@@ -224,7 +224,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, onAlias, lacking, onFallback } = this.#options;
+    const { nowMs, lookups, mayBeColumn, onAlias, lacking, onFallback, perLog } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -237,6 +237,7 @@ export class QueryBinder implements Subqueries {
       onAlias,
       lacking,
       onFallback,
+      perLog,
     };
   }
 
@@ -279,7 +280,7 @@ export class QueryBinder implements Subqueries {
     // The columns that the statement does not name are never read. They remain for hints about misspelled names.
     const stored = [...read, ...columns.filter((column) => !read.includes(column))];
     const constants = withoutWideIntegers(
-      stored.map(({ definition: _, ...column }) => column),
+      stored.map(({ definition: _, variants: _variants, ...column }) => column),
       rows,
     );
     return { relation: this.#tableOf(constants, []), rows: constants.rows };

@@ -2,6 +2,7 @@
 
 import type { FeatureScope } from "../../job/features.js";
 import type { Value } from "../../job/result.js";
+import type { QueryError } from "../errors/query-error.js";
 import { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
 import { unescapedName } from "../formats/model/escaped-names.js";
@@ -10,16 +11,69 @@ import { synonymsOf } from "../formats/model/synonyms.js";
 import type { AggregateCall, Expression, SortKey, WindowCall } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
-import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
+import type { SyntaxExpression, SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
+
+/** What a column is in some of the logs of a query, if others give it another type or spelling. See `expressions/per-log.ts`. */
+export interface ColumnVariant {
+  /** Unique within a FROM clause. */
+  readonly id: string;
+  readonly column: string;
+  readonly from: string | null;
+  readonly formats: readonly string[];
+  /** True in the records of those formats. */
+  readonly condition: Expression;
+  readonly value: Expression;
+  /** The value as text that converts where an expression needs another type. */
+  readonly asText: Expression;
+  /** Whether the formats have no such column, although their records may. */
+  readonly lacksColumn: boolean;
+  /** Whether a scan chose the type for all of these logs together, so that a value in one of them may have caused it. */
+  readonly isShared: boolean;
+  /** Whether it has values such as `1,500`, which convert to no type. */
+  readonly isAmbiguous: boolean;
+  /** Whether some of these logs may have only whole numbers, although the type allows fractions. */
+  readonly wasWhole: boolean;
+  /** Whether a probe has found no fraction in those of these logs that the query selects. */
+  readonly isWhole: boolean;
+  /** For logs without values in their samples, the ID of the only other variant, if they are read in the same type. */
+  readonly follows?: string;
+}
+
+/** Logs for which a query may give other values than it would for them alone. */
+export interface Misfit {
+  readonly variant: ColumnVariant;
+  /**
+   * An `operation` does not apply to them, or the type of the `result` does not fit them. Or else they affect other logs: they
+   * determine the `order` of the column, or `//` keeps the `fraction` because of them.
+   */
+  readonly problem: "operation" | "result" | "order" | "fraction";
+  /** True for the values that are affected. */
+  readonly evidence?: Expression | undefined;
+  /** Set if such a value makes the query invalid. */
+  readonly error?: QueryError;
+}
+
+/** How columns with variants are bound, and what the binder reports about them. */
+export interface PerLogOptions {
+  /** In a search, a comparison that does not apply to a log matches nothing there. */
+  readonly isSearch: boolean;
+  /** Called for a column that is read in the type that it has in a result. */
+  onResult(column: FieldName, scope: Scope): void;
+  onMisfit(misfit: Misfit): void;
+}
 
 export interface FieldName extends Omit<FieldSpec, "description"> {
   /** Set for a date or a local time. Timestamps in logs are instants. */
   readonly form?: TimeForm;
   /** For a column of an inlined subquery, the expression that defines it. */
   readonly definition?: Expression;
+  /** Set if the logs differ in this column. `type` is then the one that it has in a result. */
+  readonly variants?: readonly ColumnVariant[] | undefined;
+  /** True in the logs whose samples lack this column. Absent if there are none. */
+  readonly isLackedBy?: Expression;
   /** Set for a computed field of a custom format. */
   readonly isComputed?: boolean;
   /** Why a computed field has no `definition`. Reading the column throws it. */
@@ -59,11 +113,14 @@ export class FieldNames {
   readonly #escaped: readonly FieldName[];
   /** Whether unknown names are NULL columns. */
   readonly areOpen: boolean;
+  /** Whether operations are bound for each variant of some column. After a JOIN, a row belongs to several logs. */
+  readonly hasVariants: boolean;
   readonly #tables: ReadonlyMap<string, FieldNames>;
 
   /** `tables` has the columns of each table of a JOIN. */
   constructor(fields: readonly FieldName[], areOpen = false, tables?: ReadonlyMap<string, readonly FieldName[]>) {
     this.areOpen = areOpen;
+    this.hasVariants = tables === undefined && fields.some(({ variants }) => variants !== undefined);
     this.#tables = new Map([...(tables ?? [])].map(([table, columns]) => [table, new FieldNames(columns, areOpen)]));
     this.#byName = new Map(fields.map((field) => [field.name, field]));
     this.#escaped = fields.filter(({ name }) => name.includes("\\"));
@@ -213,7 +270,10 @@ export interface BindingContext extends FeatureScope {
   readonly elementTypes?: ElementTypes;
   /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
   readonly groupsByNames?: boolean;
+  /** The keys of GROUP BY, or the items of SELECT DISTINCT, with positions and aliases resolved. */
+  readonly groupKeys?: readonly SyntaxExpression[];
   /** See `CompileOptions`. */
+  readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName) => void) | undefined;
 }

@@ -6,7 +6,15 @@
 import { literalValue } from "../functions/literal-value.js";
 import { castValue } from "../functions/scalar/cast.js";
 import { bytesOf, hasClearUnit, quantityOf } from "../functions/scalar/quantity.js";
-import { type Expression, isWrittenTimes, retyped, TEXT_CONTENTS, type TextContent, type ValueType } from "../plan.js";
+import {
+  type Expression,
+  isPerLog,
+  isWrittenTimes,
+  retyped,
+  TEXT_CONTENTS,
+  type TextContent,
+  type ValueType,
+} from "../plan.js";
 import { parseTimestamp } from "../time/calendar.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
@@ -35,6 +43,7 @@ export function contentOf(expression: Expression): TextContent | undefined {
 export const passedContentOf = (expression: Expression): TextContent | undefined =>
   expression.kind === "call" &&
   expression.function !== "coalesce" &&
+  !isPerLog(expression) &&
   TEXT_CONTENTS.some((content) => content === expression.holds)
     ? undefined
     : holdsOf(expression);

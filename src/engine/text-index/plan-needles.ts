@@ -6,7 +6,7 @@ import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import { formatWithKeys } from "../formats/inference/record-keys.js";
 import { testOfSource } from "../operators/conditions.js";
 import { countsFailures, hasNestedSplits, needlesOfTest } from "../operators/line-prefilter.js";
-import type { Expression, MapPlan } from "../plan.js";
+import { type Expression, isPerLog, type MapPlan } from "../plan.js";
 import { type Needles, needlesOfText } from "../regex/needles.js";
 import { gramBits } from "./grams.js";
 
@@ -46,6 +46,7 @@ function clausesOf(condition: Expression, isCovered: (field: string) => boolean)
   const ofOperands = (): readonly Clauses[] => condition.arguments.map((operand) => clausesOf(operand, isCovered));
   if (condition.function === "and") return ofOperands().flat();
   if (condition.function === "or") return disjunction(ofOperands());
+  if (isPerLog(condition)) return disjunction(ofOperands().filter((_, index) => index % 2 === 1));
   const ofElements = testOfSource(condition);
   if (ofElements !== undefined) return clausesOf(ofElements, isCovered);
   const [subject, ...operands] = condition.arguments;

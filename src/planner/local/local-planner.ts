@@ -7,7 +7,14 @@ import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
-import { directiveOf, hasUnlistedKeys, isInferred, mayWiden, withTextForBlanks } from "../../engine/front/formats.js";
+import {
+  directiveOf,
+  FINAL_TYPES,
+  hasUnlistedKeys,
+  isInferred,
+  mayWiden,
+  withTextForBlanks,
+} from "../../engine/front/formats.js";
 import {
   assumesTypes,
   fieldsOfMap,
@@ -31,6 +38,7 @@ import { KEY_SAMPLE_BYTES, sampleKeys } from "../../sources/sampling/sample-keys
 import { compileStage, resumeAfter, type Stage } from "../compile-stage.js";
 import { convertsJoinedText } from "../converted-tables.js";
 import { formatNotes } from "../format-notes.js";
+import { misfitNotes } from "../misfits.js";
 import {
   type FilesByFrom,
   formatsToScan,
@@ -38,7 +46,6 @@ import {
   type QueryParameters,
   type QueryState,
   scannedFiles,
-  unifyFormats,
   widenFormats,
 } from "../query-state.js";
 import { GivenFile } from "./given-files.js";
@@ -116,7 +123,7 @@ export class LocalPlanner implements Planner {
     this.#state = {
       request: { sql: "", also, ...(format !== undefined && { format }) },
       nowMs,
-      formats: unifyFormats({ formats: withTextForBlanks(detected, (file) => inputs[file]?.doubts), filesByFrom }),
+      formats: withTextForBlanks(detected, (file) => inputs[file]?.doubts),
       traitsOf,
       filesByFrom,
       lookups,
@@ -171,7 +178,9 @@ export class LocalPlanner implements Planner {
   mayWiden(request: LocalRequest): boolean {
     if (this.#state.results.size > 0 && assumesTypes(this.compile(request))) return true;
     if (hasDeclaredColumns(this.#state.request)) return false;
-    const names = fieldsOfMap(this.compile(request).map);
+    const { map } = this.compile(request);
+    if (map.recordKeys?.some(({ type, varies }) => varies?.marksFindings && !FINAL_TYPES.has(type))) return true;
+    const names = fieldsOfMap(map);
     return [...new Set(this.formats)].some((format) => mayWiden(format, names));
   }
 
@@ -189,9 +198,9 @@ export class LocalPlanner implements Planner {
   /** Resumes the query with the result of a subquery or a key search. */
   takePart(part: number, answer: LazyResultTable, firstUnparsed: UnparsedLine | undefined): void {
     const next = resumeAfter(this.#state, this.stageOf(this.#state.request), answer);
+    this.#probeNotes.push(...(next.notes ?? []));
     if ("formats" in next) {
       this.#setFormats(next.formats);
-      this.#probeNotes.push(...next.notes);
       return;
     }
     this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, next.result) };
@@ -223,7 +232,7 @@ export class LocalPlanner implements Planner {
         nameOf: (file) => inputs[file]?.path ?? "",
         hasInvalidUtf8: (file) => inputs[file]?.hasInvalidUtf8 === true,
       }),
-      ...this.#probeNotes,
+      ...distinctNotes([...this.#probeNotes, ...misfitNotes(this.#state, this.#stage?.misfits)]),
       ...malformedNotes(counters, hasInferredTypes),
     ];
     return [
@@ -307,7 +316,7 @@ export class LocalPlanner implements Planner {
   /** Returns whether any format changed. If so, the subquery results are discarded: they had the previous types. */
   #setFormats(formats: readonly string[]): boolean {
     if (formats.every((format, index) => format === this.formats[index])) return false;
-    this.#state = { ...this.#state, formats: unifyFormats({ ...this.#state, formats }), results: new Map() };
+    this.#state = { ...this.#state, formats, results: new Map() };
     this.#stage = undefined;
     this.#scans = [];
     return true;

@@ -186,6 +186,31 @@ test.each([
   expect(stdout, stderr).toBe(jsonLine({ value }));
 });
 
+test("A restricted node's access log does not change the type that a full node's has", async () => {
+  mixed.append("a", "app/declared/access.log", requestLine());
+  mixed.append("a", "app/declared/job.json", jsonLine({ status: "ok" }));
+  mixed.append("b", "app/declared/access.log", requestLine());
+  const { stdout, stderr } = await mixed.run(["query", "SELECT status WHERE status // 100 = 5", "app:declared/*"]);
+  expect(stdout, stderr).toBe(jsonLine({ status: 503 }).repeat(2));
+  expect(stderr).toContain('status is "ok" in app:declared/job.json on a');
+});
+
+test("A restricted node's value fails no search, and no query that excludes the node", async () => {
+  const record = (took: unknown): string => jsonLine({ took, text: "x".repeat(400) });
+  mixed.append("a", "app/commas/app.json", record(5_000));
+  mixed.append(
+    "b",
+    "app/commas/app.json",
+    lines(1_500, (at) => record(at === 400 ? "1,500" : 7).trim()),
+  );
+  const named = 'took is "1,500" in app:commas/app.json on b';
+  const found = await mixed.run(["search", "-c", "took:>1000", "app:commas/*"]);
+  expect(found).toMatchObject({ code: 0, stdout: "1\n", stderr: expect.stringContaining(named) });
+  const sum = (filter: string) => mixed.run(["query", `SELECT sum(took) AS took WHERE ${filter}`, "app:commas/*"]);
+  expect(JSON.parse((await sum("_node = 'a'")).stdout)).toEqual({ took: 5_000 });
+  expect(await sum("true")).toMatchObject({ code: 2, stderr: expect.stringContaining(named) });
+});
+
 test("A report sums sizes whose type was widened", async () => {
   mixed.append("a", "app/sizes/access.log", requestLine());
   mixed.append("b", "app/sizes/other.log", jsonRequest({ bytes: "large" }));

@@ -1,290 +1,143 @@
-/** Logs that mix formats, and the notes on canonical columns that are missing or guessed. */
+/** One log must not change what a search or an expression means for another. */
 
-import { describe, expect, test } from "vitest";
-import { ACCESS, CANONICAL, KLOG, PINO, POSTGRES, query } from "./query-lines.js";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { searchLogs } from "../../../src/client/search/search-logs.js";
+import { withFieldSets } from "../../../src/engine/front/formats.js";
+import { parseSearch } from "../../../src/engine/front/search.js";
+import type { Note } from "../../../src/job/note.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-describe("a file that mixes formats", () => {
-  const MIXED = [POSTGRES, "\tsecond line", PINO, POSTGRES, KLOG, POSTGRES];
+const root = temporaryDirectory("mixed-logs");
+afterAll(() => removeDirectory(root));
 
-  test("has a row for each record of each format", async () => {
-    const ready = "2026-03-02 10:15|info|ready";
-    expect(await query(MIXED)).toMatchObject({
-      rows: [
-        `${ready}\n\tsecond line`,
-        "2026-03-02 10:16|error|cart is gone",
-        ready,
-        "2026-03-02 10:17|warn|no config",
-        ready,
-      ],
-      unparsed: 0,
-    });
-  });
+const json = (...records: readonly object[]): string =>
+  records.map((record) => `${JSON.stringify({ ts: "2026-03-02T10:00:00Z", msg: "done", ...record })}\n`).join("");
+const syslog = (text: string): string => `2026-03-02T10:00:00Z gate api[71]: ${text}\n`;
+const ACCESS = '192.0.2.7 - - [02/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 503 5 "-" "curl/8"\n';
 
-  test("has the columns of its main format, and a query that reads them gets a note", async () => {
-    const { rows, notes } = await query(MIXED, "SELECT pid, level");
-    expect(rows).toEqual(["7|LOG", "null|null", "7|LOG", "null|WARNING", "7|LOG"]);
-    expect(notes).toMatch(/Several formats are mixed .* pass --format postgresql\./);
-  });
+/** No sample contains the `odd` record. */
+const withLate = (usual: object, odd: object): string =>
+  json(...Array.from({ length: 1500 }, (_, at) => ({ msg: "x".repeat(400), ...(at === 400 ? odd : usual) })));
 
-  test("skips the other records with --format", async () => {
-    expect(await query(MIXED, "SELECT count(*)", "postgresql")).toMatchObject({ rows: ["3"], unparsed: 2 });
-  });
+let directories = 0;
 
-  test("keeps the fields of a wrapper", async () => {
-    const lines = [
-      `db-1   | ${POSTGRES}`,
-      "api-1  | hello",
-      `db-1   | ${POSTGRES}`,
-      `api-1  | ${PINO}`,
-      `db-1   | ${POSTGRES}`,
-    ];
-    const { rows } = await query(lines, "SELECT service, _level, _message WHERE service = 'api-1'");
-    expect(rows).toEqual(["api-1|null|hello", "api-1|error|cart is gone"]);
-  });
+/** Returns the directory, in which the logs are a.log, b.log and so on. */
+function write(logs: readonly string[]): string {
+  const directory = join(root, String(directories++));
+  mkdirSync(directory);
+  for (const [index, text] of logs.entries()) writeFileSync(join(directory, `${"abc"[index]}.log`), text);
+  return directory;
+}
 
-  test("does not append a record with only a time of day to the previous one", async () => {
-    const lines = [POSTGRES, "10:15:31.137 WARN [Grid] slow", POSTGRES];
-    expect((await query(lines, "SELECT _level")).rows).toEqual(["info", "warn", "info"]);
-  });
+const namedIn = (notes: readonly Note[]): readonly string[] =>
+  notes.flatMap(({ code, files }) => (code === "mixed-types" ? files.map((file) => basename(file)) : []));
 
-  test("is not assumed because of a banner or a damaged line", async () => {
-    const lines = ["> node server.js", PINO, PINO.slice(0, -9), PINO, PINO];
-    expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["3"], unparsed: 2 });
-  });
-
-  test("has only requests as rows if it is an access log, but all records in records()", async () => {
-    const lines = [KLOG, ACCESS, ACCESS];
-    expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["2"], unparsed: 1 });
-    expect((await query(lines, `${CANONICAL} FROM records() LIMIT 1`)).rows).toEqual([
-      "2026-03-02 10:17|warn|no config",
-    ]);
-  });
-
-  test("can have several unknown layouts", async () => {
-    const lines = ["kiosk-3 22.03.2026 10:15:30 [info] open", "[23-Mar-2026 10:16:30] WARNING: slow", "bye"];
-    expect((await query(lines)).rows).toEqual([
-      "2026-03-22 10:15|info|open",
-      "2026-03-23 10:16|warn|slow",
-      "null|null|bye",
-    ]);
-  });
-});
-
-describe("a time or a level after the start of a line", () => {
-  test.each([
-    ["a process ID", "[1] 2026/03/02 10:15:30.795736 [WRN] disk is full", "disk is full"],
-    ["pairs", "2026-03-02T10:15:30.529Z pid=85 tid=9uo WARN: disk is full", "disk is full"],
-    ["a level", "WARN[2026-03-02T10:15:30.5Z] disk is full  id=7 type=ssd", "disk is full  id=7 type=ssd"],
-    ["indentation", "    2026/03/02 10:15:30 [WARN] disk is full", "disk is full"],
-  ])("is found after %s, without a note", async (_, line, message) => {
-    const row = `2026-03-02 10:15|warn|${message}`;
-    expect(await query([line, line, line])).toMatchObject({ rows: [row, row, row], notes: "" });
-  });
-
-  test("the jail of fail2ban stays in the message", async () => {
-    const line = "2026-03-02 10:15:30,123 fail2ban.actions   [47]: NOTICE  [sshd] Ban 192.0.2.7";
-    const { rows } = await query([line, "  again"], "SELECT jail, message, _message");
-    expect(rows).toEqual(["sshd|Ban 192.0.2.7\n  again|[sshd] Ban 192.0.2.7\n  again"]);
-  });
-
-  test("text before pairs stays in the message", async () => {
-    const line = "CEF:0|Acme|gate|1.0|100|worm was stopped|10|src=192.0.2.1 dst=192.0.2.2 spt=1232";
-    expect((await query([line, line], "SELECT _message")).rows).toEqual([line, line]);
-  });
-});
-
-describe("lines without the header of a record", () => {
-  const GO = "2026/03/02 10:15:30 [INFO] ready";
-
-  test("get a note if they are appended, unless they are a stack trace", async () => {
-    expect((await query([GO, "linux/amd64", GO])).notes).toMatch(/appended to the previous record/);
-    expect((await query([GO, "java.io.IOException: gone", "\tat a.B.c(B.java:1)", GO])).notes).toBe("");
-  });
-
-  test("are rows if they are a leading banner or come from AWS Lambda", async () => {
-    const lines = ["Using the default profile", GO, "END RequestId: 7", GO];
-    const { rows } = await query(lines, "SELECT _message");
-    expect(rows).toEqual(["Using the default profile", "ready", "END RequestId: 7", "ready"]);
-  });
-
-  test("are rows if they have a timestamp in another layout", async () => {
-    const lines = [GO, GO, '192.0.2.7:4167 - [02/Mar/2026:10:16:11 +0000] 59 "A IN shop." NOERROR'];
-    expect((await query(lines, "SELECT strftime(_time, '%M')")).rows).toEqual(["15", "15", "16"]);
-  });
-
-  test("continue a record of a plain log if they are indented", async () => {
-    const { rows } = await query(["[debug] Processing", "  Parameters: %{}", "[info] Sent"], "SELECT _level, _message");
-    expect(rows).toEqual(["debug|Processing\n  Parameters: %{}", "info|Sent"]);
-  });
-});
-
-describe("the output of another program", () => {
-  const NGINX = "2026/03/02 10:15:30 [notice] 1#1: ready";
-  const TRACE = ["CartError: no cart", "    at load (cart.js:1:2) {", "  code: 'ERR_NO_CART'", "}"];
-  const NEST = "[Nest] 7  - 03/22/2026, 10:15:30 AM   ERROR [Cart] failed";
-  const PYTHON = ["Traceback (most recent call last):", '  File "cart.py", line 1', "KeyError: 7"];
-  const rowsOf = async (lines: readonly string[]) => {
-    const { rows, unparsed } = await query(lines, "SELECT _level, _message");
-    expect(unparsed).toBe(0);
-    return rows;
-  };
-
-  test.each([
-    ["a script's name", [NGINX, "/start.sh: waiting for the disk", NGINX], "null|/start.sh: waiting for the disk"],
-    ["a level", [POSTGRES, "initdb: [Warning] no password", POSTGRES], "warn|no password"],
-    ["an exception", [PINO, ...TRACE, PINO], `null|${TRACE.join("\n")}`],
-    ["a traceback", [PINO, ...PYTHON, PINO], `null|${PYTHON.join("\n")}`],
-  ])("is one row if it starts with %s", async (_, lines, row) => {
-    expect(await rowsOf(lines)).toEqual([expect.any(String), row, expect.any(String)]);
-  });
-
-  test("is a row without a label too, if the file starts with a banner", async () => {
-    const lines = ["Starting up, please wait", POSTGRES, "done", POSTGRES, ...PYTHON];
-    const rows = ["null|Starting up, please wait", "info|ready", "null|done", `info|ready\n${PYTHON.join("\n")}`];
-    expect(await rowsOf(lines)).toEqual(rows);
-  });
-
-  test("is not assumed after a line that announces more", async () => {
-    const lines = [`${POSTGRES}:`, "cart: is empty now", POSTGRES];
-    expect(await rowsOf(lines)).toEqual(["info|ready:\ncart: is empty now", "info|ready"]);
-  });
-
-  test.each(["", "api-1  | "])("ends a record of a plain log after %j, but a stack trace does not", async (prefix) => {
-    const lines = [NEST, ...TRACE, "worker exited", NEST].map((line) => prefix + line);
-    const failed = "error|[Cart] failed";
-    expect(await rowsOf(lines)).toEqual([`${failed}\n${TRACE.join("\n")}`, "null|worker exited", failed]);
-  });
-
-  test("gets a note in an access log, but a damaged request does not", async () => {
-    const notesWith = async (line: string) => (await query([ACCESS, line, ACCESS])).notes;
-    expect(await notesWith("[GIN-debug] Listening on :8080")).toMatch(/Only requests are rows .* FROM records\(\)/);
-    expect(await notesWith(ACCESS.replace("502 80", "502 x"))).toBe("");
-  });
-
-  test.each(["shop.errors.OutOfStock: 7", '"} ', "[previous exception] [object] (Gone(code: 7))"])(
-    "is a row, but %j stays in its stack trace",
-    async (last) => {
-      const trace = [...PYTHON.slice(0, 2), last];
-      const rows = await rowsOf([POSTGRES, "worker: shutting down", POSTGRES, ...trace]);
-      expect(rows).toEqual(["info|ready", "null|worker: shutting down", `info|ready\n${trace.join("\n")}`]);
-    },
+async function search(text: string, logs: readonly string[]) {
+  const files: string[] = [];
+  const { notes } = await searchLogs(
+    { inputs: [write(logs)], threads: 1 },
+    { search: parseSearch(text) },
+    { onRecords: (records) => void files.push(...records.map(({ file }) => basename(file))) },
   );
+  return { files: files.sort(), named: namedIn(notes) };
+}
 
+async function query(sql: string, logs: readonly string[]) {
+  const { table, notes } = await runLocalQuery({ sql, files: [write(logs)], threads: 1 });
+  return { values: table.rows.flat(), named: namedIn(notes) };
+}
+
+describe("a search", () => {
   test.each([
-    ["before the frames", ["hint: try another cart", ...PYTHON]],
-    ["before the frames of PHP", ["hint: try another cart", "[stacktrace]", "#0 /shop/Cart.php(17): load()"]],
-    ["after a frame", ["    at load (cart.js:1:2)", "hint: try another cart"]],
-  ])("is not assumed because of text %s", async (_, trace) => {
-    expect(await rowsOf([POSTGRES, ...trace, POSTGRES])).toEqual([`info|ready\n${trace.join("\n")}`, "info|ready"]);
+    ["db:5432", syslog("cannot reach db:5432"), json({ db: "main" })],
+    ["db:5432", json({ msg: "cannot reach db:5432" }), withLate({}, { db: "main" })],
+    ["body.code:E7", json({ body: '{"code":"E7"}' }), json({ "body.code": "x" })],
+    ["user:ada", json({ msg: "denied user=ada" }), json({ user: "bob" })],
+    ["status:500", json({ Status: 500 }), json({ status: 200 })],
+    ["status:failed", syslog("backup status=failed"), ACCESS],
+    ["took:>1s", syslog("done took=1500ms"), json({ took: "1" })],
+    ["code:5xx", json({ code: 503 }), json({ code: 0.5 })],
+    ["container:web", syslog("stopped container:web"), json({ container: "db" })],
+  ])("for %s finds what it finds in a log alone", async (text, log, other) => {
+    expect(await search(text, [log, other])).toEqual({ files: ["a.log"], named: [] });
   });
 
-  test("is a row among syslog records, which keep their columns", async () => {
-    const syslog = "<133>Mar  2 10:15:30 box shop[7]: backend is up";
-    const lines = [syslog, "[WARNING]  (7) : backend is slow", syslog];
-    const rows = ["info|shop", "warn|null", "info|shop"];
-    expect(await query(lines, "SELECT _level, app")).toMatchObject({ rows, unparsed: 0 });
+  test.each([
+    ["took:>1000", json({ took: 5000 }), json({ took: "1,500" }, { took: 2000 })],
+    ["took:>1000", json({ took: 5000 }), withLate({ took: 7 }, { took: "1,500" })],
+    ["pid:>=4", json({ pid: 4 }), json({ pid: "main" })],
+    ["time:>=5", json({ time: 7 }), ACCESS],
+  ])("for %s matches nothing in a log that it does not fit, and names that log", async (text, log, other) => {
+    expect(await search(text, [log, other])).toEqual({ files: ["a.log"], named: ["b.log"] });
   });
 
-  test.each(["[INFO] lookup", "2026-03-02 10:15:30 lookup of the"])(
-    "is not a CSV header above lines that start with %j",
-    async (start) => {
-      const line = `${start} shop.example flags aa,rd,17`;
-      expect(await rowsOf(["Resolver 2", "linux/amd64, go1.22.0, abc123", line, line, line])).toHaveLength(5);
-    },
-  );
+  test("does not match the text of a term in a log that has the field", async () => {
+    const logs = [json({ db: "main", msg: "cannot reach db:5432" }), syslog("started")];
+    expect((await search("-db:5432", logs)).files).toEqual(["a.log", "b.log"]);
+  });
 
-  test.each([
-    ["Start time,Open carts", "Mon Mar 02 2026 11:15:30 GMT+0100 (Central European Time),7"],
-    ["message,carts", "ERROR the cart is gone,7"],
-  ])("is not assumed for a title above the CSV header %j", async (header, row) => {
-    expect((await query(["Daily report", header, row, row], "SELECT *")).rows).toEqual(
-      new Array(2).fill(expect.stringMatching(/\|7$/)),
+  test("fails if a comparison fits no log", async () => {
+    await expect(search("took:>1000", [json({ took: "1,500" }), json({ took: "2,5", n: 1 })])).rejects.toThrow(
+      "commas",
     );
   });
+});
 
-  test("does not turn a log into CSV", async () => {
-    const line = "2026-03-02 10:15:30,833 WARN  [shop.Cart] (main) no cart";
-    expect(await rowsOf(["Building the cache, please wait.", line, line])).toContain("warn|no cart");
+describe("SQL", () => {
+  test.each([
+    ["SELECT status // 100", [json({ status: "503" })], [5n]],
+    ["SELECT (status + 1) // 100, coalesce(status, 0) // 100", [json({ status: "503" })], [5n, 5n]],
+    ["SELECT max(status) // 100", [json({ status: "503" })], [5n]],
+    ["SELECT id // 10", [json({ id: "9007199254740993" })], [900719925474099n]],
+    ["SELECT status // 100.0", [json({ status: "503" })], [5.03]],
+    ["SELECT n // 2", [json({ n: "3" }, { n: "1.5" })], [1.5, 0.75]],
+    ["SELECT n // 2", [json({ n: "3" }, { n: "500ms" })], [1.5, 0.25]],
+    ["SELECT n // 2", [json({ n: 3 }), json({ n: 1.5 })], [1, 0.75]],
+    ["SELECT n // 2", [syslog("done n=3"), json({ n: 1.5 })], [1, 0.75]],
+    ["SELECT bytes * 2", [ACCESS, json({ bytes: "5kB" })], [10, 10000]],
+    ["SELECT status // 100 || 'xx' GROUP BY status // 100", [ACCESS, json({ status: "404" })], ["4xx", "5xx"]],
+    ["SELECT status + 1 GROUP BY status", [json({ status: 1 }), json({ status: 1.5 })], [2, 2.5]],
+    ["SELECT count(*) WHERE status::text = 'failed'", [ACCESS, syslog("backup status=failed")], [1n]],
+    ["SELECT status", [json({ Status: 500 }), json({ status: 200 })], [500n, 200n]],
+    ["SELECT sum(pid)", [json({ pid: 4 }), syslog("started")], [75]],
+    ["SELECT hour(_time) AS minute, count(*) GROUP BY minute", [ACCESS, json({ minute: 7 })], [10n, 2n]],
+    ["SELECT hour(_time) AS minute WHERE minute > 8", [ACCESS, json({ minute: 7 })], [10n]],
+    ["SELECT count(*) FROM (SELECT n FROM logs) WHERE n // 2 = 1", [json({ n: 3 }), json({ n: 1.5 })], [1n]],
+    ["SELECT sum(n) WHERE _file LIKE '%a.log'", [json({ n: 3 }), json({ n: "1,5" })], [3]],
+    ["SELECT max(n) WHERE _file LIKE '%a.log'", [json({ n: "ada" }), json({ n: 5 })], ["ada"]],
+    ["SELECT n // 2 WHERE _file LIKE '%a.log'", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4n]],
+  ])("%s gives the values of each log alone", async (sql, logs, values) => {
+    const answer = await query(sql, logs);
+    expect(answer.values.map(String)).toEqual(values.map(String));
+    expect(answer.named).toEqual([]);
   });
-});
 
-test("the details of a PostgreSQL message have no level", async () => {
-  const lines = ["ERROR:  no cart", "STATEMENT:  SELECT 1"].map((text) => POSTGRES.replace("LOG:  ready", text));
-  expect((await query(lines, "SELECT level, _level")).rows).toEqual(["ERROR|error", "STATEMENT|null"]);
-});
+  test.each([
+    ["SELECT status", [ACCESS, json({ status: "ok" })], [503n, null]],
+    ["SELECT status", [ACCESS, syslog("backup status=failed")], [503n, null]],
+    ["SELECT count(*) WHERE status // 100 = 5", [ACCESS, json({ status: "ok" })], [1n]],
+    ["SELECT status", [ACCESS, json({ status: "9ms" })], [503n, null]],
+    ["SELECT max(n)", [json({ n: "ada" }), json({ n: 5 })], [5]],
+    ["SELECT max(n // 2)", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4.5]],
+  ])("%s names the log whose values do not fit", async (sql, logs, values) => {
+    expect(await query(sql, logs)).toEqual({ values, named: ["b.log"] });
+  });
 
-test("a number with three decimals after the user agent is the request time", async () => {
-  const lines = [`${ACCESS} 0.027`, `${ACCESS} 1.500 1.499`];
-  expect((await query(lines, "SELECT request_time")).rows).toEqual(["0.027", "1.5"]);
-});
+  test("// truncates numeric strings in a computed field", async () => {
+    const format = withFieldSets("auto", [
+      { name: "classes", files: ["**"], fields: [{ name: "class", sql: "status // 100", place: "formats.yaml:3" }] },
+    ]);
+    const { table } = await runLocalQuery({ sql: "SELECT class", files: [write([json({ status: "503" })])], format });
+    expect(table.rows).toEqual([[5]]);
+  });
 
-test("timestamps without a year take it from others of the same day", async () => {
-  const { rows, notes } = await query([KLOG, KLOG, "2023/03/02 10:18:00 [notice] 1#1: ready"], "SELECT year(_time)");
-  expect(rows).toEqual(["2023", "2023", "2023"]);
-  expect(notes).not.toMatch(/no year/);
-});
-
-test.each(["févr. 02", "Feb 02", "фев 02", "2月 02", "helmi 02"])("a journal can have the date %j", async (date) => {
-  const { rows } = await query([`${date} 10:15:30 box cron[1]: done`], `${CANONICAL}, app`);
-  expect(rows).toEqual(["2026-02-02 10:15|null|done|cron"]);
-});
-
-test("local times in a container's log get a note", async () => {
-  const notesAt = async (hour: string) =>
-    (await query([`2026-03-02T${hour}:15:30.5Z stdout F 2026-03-02 10:15:30 INFO ready`])).notes;
-  expect(await notesAt("17")).toMatch(/differ by hours from others in the same or adjacent lines.* --log-tz/);
-  expect(await notesAt("10")).toBe("");
-});
-
-test("an ambiguous time zone gets a note", async () => {
-  const notesIn = async (zone: string) => (await query([`2026-03-02 10:15:30.024 ${zone} [7] LOG:  ready`])).notes;
-  expect(await notesIn("CST")).toMatch(/is ambiguous.*US Central/);
-  expect(await notesIn("CET")).toBe("");
-});
-
-test("a record of .NET's console does not continue another record", async () => {
-  const host = "[2026-03-02T10:15:30.123Z] host started";
-  const { rows } = await query([host, "fail: Shop.Cart[1]", "      no cart", host], "SELECT _level");
-  expect(rows).toEqual(["null", "error", "null"]);
-});
-
-test("the lines of a Compose service without records are rows, but a damaged record is not", async () => {
-  const shop = new Array(3).fill(`shop-1  | ${PINO}`);
-  const count = (line: string) => query([...shop, line], "SELECT count(*)");
-  expect(await count("proxy-1 |   please upgrade")).toMatchObject({ rows: ["4"], unparsed: 0 });
-  expect(await count('shop-1  | is gone"}')).toMatchObject({ rows: ["3"], unparsed: 1 });
-});
-
-test("a padded level in brackets is not PostgreSQL's process ID", async () => {
-  const { rows } = await query([KLOG, KLOG, "2026-03-02 10:15:30.123 [WARN ]  :  no cart"], "SELECT _level");
-  expect(rows).toEqual(["warn", "warn", "warn"]);
-});
-
-test.each(["[7] 2026/03/02 10:16:30.123456 [WRN] slow", "Mar 02, 2026 10:16:30.123 [0x16b] WARN - slow"])(
-  "%j has a time and a level, so it does not continue a record",
-  async (line) => {
-    const { rows } = await query([POSTGRES, line, POSTGRES, POSTGRES], "SELECT minute(_time), _level");
-    expect(rows).toEqual(["15|info", "16|warn", "15|info", "15|info"]);
-  },
-);
-
-test("an unindented line does not continue a record of .NET, which indents its messages", async () => {
-  const record = ["warn: Shop.Cart[35]", "      no cart"];
-  const { rows } = await query([...record, "Hosting environment: Test", ...record], "SELECT _level");
-  expect(rows).toEqual(["warn", "null", "warn"]);
-});
-
-test("a plain request among JSON records is a row with the level of its status", async () => {
-  const { rows } = await query([PINO, "POST /cart 404 21.045 ms - 77", PINO], "SELECT _level");
-  expect(rows).toEqual(["error", "warn", "error"]);
-});
-
-test.each([PINO, POSTGRES])("the first line of docker compose up is a header before %s", async (record) => {
-  const lines = ["Attaching to shop-1", `shop-1  | ${record}`, `shop-1  | ${record}`];
-  expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["2"], unparsed: 0 });
-});
-
-test("the output that an error announces stays in its record", async () => {
-  const error = ["2026-03-02 10:15:30,123 - shop - ERROR - child failed:", "stdout: 2026-03-02 09:00:00 INFO started"];
-  expect((await query([...error, ...error], "SELECT _level")).rows).toEqual(["error", "error"]);
+  test.each(["SELECT sum(n)", "SELECT count(*) WHERE n > 1", "SELECT n ORDER BY n"])(
+    "%s fails on an ambiguous value, and names it",
+    async (sql) => {
+      await expect(query(sql, [json({ n: 3 }), json({ n: "1,5" })])).rejects.toThrow(/n is "1,5" in \S+b\.log/);
+    },
+  );
 });

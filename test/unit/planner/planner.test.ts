@@ -281,7 +281,7 @@ describe("a plan whose types do not fit all values", () => {
     const wide = planner.widen(narrow, found(TOKEN_CLASS.fraction));
     if (wide === undefined) throw new Error("expected integers to widen to doubles");
     const { planDigest, files: read, ...others } = expectManifest(wide);
-    expect(read).toEqual(narrow.files.map((each) => ({ ...each, format: formatOf("f64") })));
+    expect(read).toEqual(narrow.files.map((each) => ({ ...each, format: formatOf("f64<i64") })));
     expect({ ...narrow, ...others }).toEqual({ ...narrow, widenings: 1 });
     expect(planDigest).not.toBe(narrow.planDigest);
     expect(planner.widen(structuredClone(narrow), found(TOKEN_CLASS.fraction))).toEqual(wide);
@@ -291,9 +291,13 @@ describe("a plan whose types do not fit all values", () => {
   test("is unchanged if its types were declared, and is refused if the query is invalid with the wider ones", async () => {
     const given = expectManifest(await plan(SUM, { format: formatOf("i64") }));
     expect(planner.widen(given, found(TOKEN_CLASS.fraction))).toBeUndefined();
-    expect(planner.widen(expectManifest(await plan(SUM)), found(TOKEN_CLASS.comma))).toMatchObject({
+    const probe = planner.widen(expectManifest(await plan(SUM)), found(TOKEN_CLASS.comma));
+    if (probe === undefined) throw new Error("expected a scan for the value with a comma");
+    const columns = ["_node", "_file", "value"].map((name) => ({ name, type: "string" }) as const);
+    const value = { columns, rows: [[null, "web:b.log", "1,5"]], counters: NO_COUNTERS };
+    expect(planner.proceed(expectManifest(probe), value)).toMatchObject({
       code: "invalid-query",
-      message: expect.stringContaining("took"),
+      message: expect.stringMatching(/took is text with commas.*took is "1,5" in web:b.log/),
     });
   });
 });

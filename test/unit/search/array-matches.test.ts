@@ -76,7 +76,11 @@ test.each(["n:9", "tags:beta-2", "items.n:5", "codes:>100", "by.id:eve"])(
 
 test("a test of elements has needles for the prefilter and the index", () => {
   const [name, search] = ['json:[["tags","string"]]', parseSearch("tags:beta")];
-  const predicate = new SearchCompiler([search], { hasNodes: true, columns: new Set(["tags"]) }).predicate(search);
+  const predicate = new SearchCompiler([search], {
+    hasNodes: true,
+    hasOneFormat: true,
+    columns: new Set(["tags"]),
+  }).predicate(search);
   const format = formatByName(name);
   const { map } = compileQuery(`SELECT count(*) FROM records() WHERE ${predicate}`, {
     nowMs: 0,

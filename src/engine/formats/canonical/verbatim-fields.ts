@@ -1,6 +1,7 @@
 /** Decides which string fields consist of text from their record, so that a substring index covers their values. */
 
 import { isPodField } from "../../../job/pods.js";
+import { columnOfOwnType } from "../../plan.js";
 import { CUSTOM_FORMAT } from "../model/computed-fields.js";
 import { inputsOf, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Derivation, Format } from "../model/format.js";
@@ -44,6 +45,7 @@ function copiesInputs(derivation: Derivation): boolean {
 }
 
 function isToken({ fields, required, optional }: Format, name: string): boolean {
+  if (columnOfOwnType({ kind: "field", type: "string", name }) !== undefined) return false;
   if (SUPPLIED.has(name) || isPodField(name) || fields.some((field) => field.name === name && field.type !== "string"))
     return false;
   return [...required, ...optional]

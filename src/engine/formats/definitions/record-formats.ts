@@ -54,7 +54,8 @@ export function recordFormat(spec: RecordSpec): Format {
   const kept = columns.filter((column) => column !== null);
   const fields = kept.map(({ field, conversion, guessed }): FieldSpec => {
     const holds = contentOfType(guessed);
-    return { name: field, type: conversion.type, description: "", ...(holds === undefined ? {} : { holds }) };
+    const content = { ...(holds && { holds }), ...(guessed === "decimals" && { hasFractions: true }) };
+    return { name: field, type: conversion.type, description: "", ...content };
   });
   const operation: RecordOperation =
     spec.kind === "csv"

@@ -4,18 +4,20 @@
  */
 
 import { Cache } from "../../../base/cache.js";
-import type { RecordKey } from "../../plan.js";
+import type { GuessedType, RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
-import { embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
+import { embeddedKeysOf, embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
 import { formatByName, innermostLines } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { Format, KeyedField } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
-import { pathsOf } from "../model/pick.js";
+import { EMBEDDED_PREFIX, pathsOf } from "../model/pick.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
 import { parseSpec } from "../model/spec-syntax.js";
-import { resolveField } from "../model/synonyms.js";
+import { resolveField, synonymsOf } from "../model/synonyms.js";
 import { inferColumns, MAX_COLUMNS, textOfKey } from "./infer-records.js";
+import { isRetyped, ownColumnOf, ownTypeOf, scannedColumnOf } from "./own-columns.js";
+import { retyped, retypedInText } from "./unify-types.js";
 
 type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
 
@@ -88,7 +90,43 @@ export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): F
   return format;
 }
 
-function buildWithKeys(text: string, keys: readonly RecordKey[]): Format {
+/** Gives the columns that vary between logs the types in which the scan reads them. */
+function withTypesOfKeys(text: string, keys: readonly RecordKey[]): string {
+  const types = new Map(
+    keys.flatMap((key) => {
+      const own = key.varies && scannedColumnOf(text, key.name);
+      return own && own.type !== key.type && isRetyped(own, key) ? [[own.name, key.type] as const] : [];
+    }),
+  );
+  const typeOf = (column: RecordColumn): GuessedType => {
+    const name = columnName(column);
+    return types.get(name) ?? synonymsOf(name).map((other) => types.get(other))[0] ?? column.type;
+  };
+  return types.size === 0 ? text : retypedInText(retyped(text, typeOf), typeOf);
+}
+
+function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format["varied"]> {
+  const format = formatByName(text);
+  const entries = keys.flatMap(({ name, varies, embedded }) => {
+    if (varies === undefined) return [];
+    const own = ownColumnOf(text, name);
+    const isLacking =
+      own === undefined || (own.sampled === "none" && embeddedKeysOf(text).every((key) => key.name !== name));
+    const isInText = varies.mayBeInText && isLacking && hasFreeText(format) && !(embedded && mayEmbed(format, name));
+    return [[name, { ownType: ownTypeOf(text, name), ...(isInText && { inText: EMBEDDED_PREFIX + name }) }] as const];
+  });
+  return new Map(entries);
+}
+
+function buildWithKeys(own: string, given: readonly RecordKey[]): Format {
+  const varied = variedIn(own, given);
+  const text = withTypesOfKeys(own, given);
+  const supplying = given.flatMap((key): RecordKey | [] => {
+    const name = varied.get(key.name)?.inText;
+    if (name === undefined || given.some((other) => other.name === name)) return [];
+    return { name, type: scannedColumnOf(text, key.name)?.type ?? key.type, embedded: "anywhere", isInferred: true };
+  });
+  const keys = [...given, ...supplying];
   const base = formatByName(text);
   const inText = keys.filter(({ name, embedded }) =>
     embedded === "anywhere" ? hasFreeText(base) : embedded === "text" && mayEmbed(base, name),
@@ -96,6 +134,7 @@ function buildWithKeys(text: string, keys: readonly RecordKey[]): Format {
   const isJournal = base.joins?.entries !== undefined;
   const inRecords = keys.filter((key) => key.embedded !== "anywhere" && !(isJournal && inText.includes(key)));
   const format = embeddingFormat(withKeyedFields(text, inRecords), inText);
+  if (varied.size > 0) return extendLike({ ...format, varied }, base);
   return format === base ? withCanonicalFields(base) : extendLike(format, base);
 }
 

@@ -27,7 +27,7 @@ export function mayWiden(text: string, names: ReadonlySet<string>): boolean {
 }
 
 /** Replaces the inferred column types in a format string. */
-function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
+export function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
   const spec = recordSpecOf(text);
   if (spec === undefined) return text;
   const columns = spec.columns.map((column) => ({ ...column, type: typeOf(column, spec.kind) }));
@@ -35,7 +35,7 @@ function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) 
 }
 
 /** Like {@link retyped}, for the fields inside text. Their values are written like those of logfmt. */
-function retypedInText(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
+export function retypedInText(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
   const keys = embeddedKeysOf(text).map(({ name, type }) => ({ name, type: typeOf({ path: [name], type }, "logfmt") }));
   return keys.length === 0 ? text : withEmbeddedKeys(text, keys);
 }

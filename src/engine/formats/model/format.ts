@@ -14,6 +14,8 @@ import type { Traits } from "./traits.js";
 import type { WordOperation } from "./word-operations.js";
 
 export interface FieldSpec {
+  /** Set for numeric strings of which some are known to have a fraction. */
+  readonly hasFractions?: boolean;
   readonly name: string;
   readonly type: ValueType;
   readonly description: string;
@@ -256,6 +258,8 @@ export interface Format extends Traits {
   /** A known name or the format string that it was built from. `formatByName` accepts both. */
   readonly name: string;
   readonly description: string;
+  /** In a scan, the columns in which other formats differ: this one's `ownTypeOf`, and a field that supplies missing values. */
+  readonly varied?: ReadonlyMap<string, { readonly ownType: string; readonly inText?: string }>;
   /** A line parses if and only if these operations and the required derivations succeed. */
   readonly required: readonly FieldOperation[];
   /** Run after the required operations. If one fails, its field and all later ones are NULL. */

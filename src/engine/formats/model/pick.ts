@@ -126,7 +126,10 @@ export const CONTAINER_TEXT = "container text";
 /** `"_fields.user"` is the field `user` inside the text of a record, even if a column has that name or no record has the field. */
 export const EMBEDDED_PREFIX = "_fields.";
 
-/** A constant column with a JSON array: the lowercase names in the query that turned out to be fields inside text. */
+/**
+ * A constant column with a JSON array: the lowercase names in the query that turned out to be fields inside text. In a query of
+ * several logs, `contains` finds a name in it for each log whose sample lacks that column. A node of any release accepts that test.
+ */
 export const EMBEDDED_NAMES = "embedded fields";
 
 /** Whether a search tries a column without knowing that it exists. No log has a key of that name. */

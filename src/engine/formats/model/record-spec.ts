@@ -11,6 +11,8 @@ export type RecordKind = "json" | "logfmt" | "csv";
 export interface RecordColumn {
   readonly path: readonly string[];
   readonly type: GuessedType;
+  /** Set if a scan of several logs has changed or added the column: its type in the sample. It is written as in `"f64<i64"`. */
+  readonly sampled?: GuessedType | "none";
 }
 
 export interface RecordSpec {
@@ -29,7 +31,7 @@ export interface RecordSpec {
 /** Returns the canonical format string. */
 export function recordFormatString({ kind, columns, roles = {}, delimiter, header, above }: RecordSpec): string {
   const listed = [
-    ...columns.map(({ path, type }) => [...path, type]),
+    ...columns.map(({ path, type, sampled }) => [...path, sampled === undefined ? type : `${type}<${sampled}`]),
     ...Object.entries(roles).map(([role, key]) => [key, `_${role}`]),
   ];
   return `${kind}:${canonicalJson(kind === "csv" ? { above, columns: listed, delimiter, header } : listed)}`;
@@ -65,10 +67,13 @@ function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
 function columnsOf(value: unknown): readonly RecordColumn[] {
   if (!Array.isArray(value)) throw new SyntaxError("its columns are not a list");
   return value.map((column: unknown) => {
-    const [type, ...path] = Array.isArray(column) ? column.toReversed() : [];
-    if (path.length === 0 || !path.every((key) => typeof key === "string") || !GUESSED_TYPES.has(type)) {
+    const [types, ...path] = Array.isArray(column) ? column.toReversed() : [];
+    const [type, sampled, extra] = isText(types) ? types.split("<") : [];
+    const isSampled =
+      extra === undefined && (sampled === undefined || sampled === "none" || GUESSED_TYPES.has(sampled));
+    if (path.length === 0 || !path.every((key) => typeof key === "string") || !GUESSED_TYPES.has(type) || !isSampled) {
       throw new SyntaxError(`the column ${JSON.stringify(column)}`);
     }
-    return { path: path.reverse(), type: type as GuessedType };
+    return { path: path.reverse(), type: type as GuessedType, ...(sampled && { sampled: sampled as GuessedType }) };
   });
 }

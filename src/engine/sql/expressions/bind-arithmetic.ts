@@ -11,6 +11,7 @@ import { formOf } from "../time-forms.js";
 import { bindMonthShift } from "./bind-months.js";
 import { bindComparison, COMPARISONS } from "./bind-predicates.js";
 import type { Binder } from "./binder.js";
+import { bindWholeDivision } from "./whole-division.js";
 
 const ARITHMETIC: ReadonlyMap<BinaryOperator, string> = new Map([
   ["+", "add"],
@@ -52,6 +53,11 @@ export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Sc
   if (node.operator === "//" && !hasDouble) {
     return binder.invoke("int_div", "i64", [converted(sql, left, "i64"), converted(sql, right, "i64")], node);
   }
+  const whole =
+    node.operator === "//"
+      ? bindWholeDivision(binder, [written[0].expression, written[1].expression], node)
+      : undefined;
+  if (whole !== undefined) return whole;
   if (node.operator === "/" || node.operator === "//") {
     const [dividend, divisor] = [converted(sql, left, "f64"), converted(sql, right, "f64")];
     // `//` by zero is NULL even for doubles, while `/` by zero is infinite.

@@ -2,6 +2,7 @@
 
 import { assert } from "../../../base/assert.js";
 import { nearestName } from "../../errors/nearest-name.js";
+import { EMBEDDED_NAMES } from "../../formats/model/pick.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
@@ -127,6 +128,8 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (node.call.orderBy !== undefined) {
     throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ORDER BY`);
   }
+  const lacking = name === "contains" ? lackingLogsOf(binder, node) : undefined;
+  if (lacking !== undefined) return lacking;
   if (name === "json_extract" || name === "json_extract_string") return bindJsonPath(binder, node, name, scope);
   if (name === "json_array_length" && node.call.arguments.length === 2)
     return binder.invoke(name, "i64", [bindJsonPath(binder, node, "json_extract", scope)], node);
@@ -135,6 +138,17 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
     return holding(isLiteral(list) ? listOf(list) : list, "text-lists");
   }
   return special === undefined ? bindScalar(binder, node, name, scope) : special(binder, node, scope);
+}
+
+/** Binds the test with which a search selects the logs whose samples lack a field. See {@link EMBEDDED_NAMES}. */
+function lackingLogsOf(
+  { context: { fields } }: Binder,
+  { call: { arguments: operands } }: CallNode,
+): Expression | undefined {
+  const [list, quoted] = operands;
+  if (list?.kind !== "name" || list.name !== EMBEDDED_NAMES || quoted?.kind !== "string") return undefined;
+  const name = quoted.value.slice(1, -1);
+  return (fields.get(name) ?? fields.synonym(name))?.isLackedBy;
 }
 
 /** Listed when an unknown function resembles no known one. */

@@ -17,7 +17,7 @@ import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } fro
 import { ELEMENT } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
-import { type BindingContext, definitionOf, type FieldName, type Scope } from "../scope.js";
+import { type BindingContext, type ColumnVariant, definitionOf, type FieldName, type Scope } from "../scope.js";
 import { formOf, withForm } from "../time-forms.js";
 import { bindBinary, bindNegation } from "./bind-arithmetic.js";
 import { bindCall } from "./bind-call.js";
@@ -29,6 +29,7 @@ import { callInZone, typedTime } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 import { bindNestedName } from "./nested-names.js";
 import { PerElement } from "./per-element.js";
+import { PerLog } from "./per-log.js";
 import { anyIsTrue, SeveralValues } from "./several-values.js";
 
 /** Limit on a string that constant folding produces. It becomes part of the plan. */
@@ -40,9 +41,14 @@ export class ExpressionBinder implements Binder {
   readonly #positions = new WeakMap<Expression, number>();
   readonly #several = new SeveralValues(this);
   readonly #perElement = new PerElement(this);
+  readonly #perLog = new PerLog(this);
 
   constructor(context: BindingContext) {
     this.context = context;
+  }
+
+  get variants(): readonly ColumnVariant[] {
+    return this.#perLog.variants;
   }
 
   failure(code: QueryErrorCode, position: number, problem: string): QueryError {
@@ -61,9 +67,10 @@ export class ExpressionBinder implements Binder {
       return elementTypes?.typed(expression) ?? expression;
     };
     const bindSeveral = (): Expression => this.#several.bind(node, scope, bindTyped);
+    const bindElements = (): Expression => this.#perElement.bind(node, scope, bindSeveral);
     return budget.spend(
       node.start,
-      budget.nested(node.start, () => this.#perElement.bind(node, scope, bindSeveral)),
+      budget.nested(node.start, () => this.#perLog.bind(node, scope, bindElements)),
     );
   }
 
@@ -230,7 +237,10 @@ export class ExpressionBinder implements Binder {
     const isAlias = item !== undefined && !isOpenField && !scope.within.includes(item);
     // In GROUP BY, an alias wins over a computed column such as `pod`, which is not part of the log.
     const yields = scope.clause === "GROUP BY" && named?.isHidden === true && named.definition !== undefined;
-    if (isAlias && (scope.aliases === "first" || named === undefined || yields)) {
+    if (
+      isAlias &&
+      (scope.aliases === "first" || named === undefined || yields || this.#perLog.prefersAlias(named, scope))
+    ) {
       if (readsRows && this.context.mayBeColumn?.(node.name)) throw this.#unknownColumn(node);
       const aliased = this.#bindAlias(node, item.expression, {
         ...scope,
@@ -246,7 +256,8 @@ export class ExpressionBinder implements Binder {
     if (field !== undefined) {
       const { name, type, holds, definition, form, problem } = field;
       if (problem !== undefined) throw problem;
-      if (definition !== undefined) return this.#withPosition(withForm({ ...definition }, form), node);
+      const value = this.#perLog.valueOf(field, scope) ?? definition;
+      if (value !== undefined) return this.#withPosition(withForm({ ...value }, form), node);
       const column = { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } as const;
       return this.#withPosition(withForm(column, form), node);
     }

@@ -147,7 +147,11 @@ export function bindAnyElement(binder: Binder, node: SyntaxNode<"call">, scope: 
   } catch (error) {
     // A column of arrays is text, which cannot be compared with a number as its elements can.
     const isMismatch = error instanceof QueryError && error.code === "type-mismatch";
-    if (!isMismatch || binder.context.elementTypes?.isFlat(column) === true) throw error;
+    const ofOwnLogs = binder.variants.reduce(
+      (value, { condition }) => call("case", "string", condition, value, literalOf("string", null)),
+      column,
+    );
+    if (!isMismatch || binder.context.elementTypes?.isFlat(ofOwnLogs) === true) throw error;
     return test(leavesOf(listOf(column)));
   }
   return connected("or", tests);

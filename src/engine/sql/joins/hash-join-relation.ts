@@ -73,6 +73,7 @@ class HashJoinBinder {
         const found = (side === "left" && known.get(column)) || {
           ...column,
           definition: this.#carryColumn(side, column),
+          variants: undefined,
         };
         if (side === "left") known.set(column, found);
         return found;

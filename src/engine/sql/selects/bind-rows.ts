@@ -10,6 +10,7 @@ import {
   type CallExpression,
   type Expression,
   type FinishPlan,
+  isPerLog,
   type MapPlan,
   type PositionExpression,
   type SortKey,
@@ -37,7 +38,8 @@ export class RowKeys {
   /** Rewrites an expression for the finish phase, turning the parts that kernels compute into key references. */
   take(expression: Expression): Expression {
     if (expression.kind === "literal") return expression;
-    if (expression.kind !== "call" || isComputedInKernels(expression)) return this.#reference(expression);
+    if (expression.kind !== "call" || isComputedInKernels(expression) || isPerLog(expression))
+      return this.#reference(expression);
     if (this.#convertsInScan && convertsText(expression)) return this.#reference(expression);
     return { ...expression, arguments: expression.arguments.map((argument) => this.take(argument)) };
   }

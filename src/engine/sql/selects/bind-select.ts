@@ -22,6 +22,7 @@ import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWi
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
 import { passedContentOf, sortedBy } from "../text-values.js";
 import { formOf } from "../time-forms.js";
+import { resolvedKeys } from "../tree/class-divisions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { collectPodFields, FinishRewriter } from "./finish-rewriter.js";
 import type { BoundQuery, Halves, Relation } from "./relation.js";
@@ -62,6 +63,7 @@ export type StatementContext = Pick<
   | "onAlias"
   | "lacking"
   | "onFallback"
+  | "perLog"
   | "elementTypes"
   | "groupsByNames"
 >;
@@ -78,7 +80,7 @@ export function bindSelect(statement: StatementContext, select: SyntaxSelect, re
 }
 
 function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
-  const binder = new ExpressionBinder(contextOf(statement, select, relation));
+  const binder = new ExpressionBinder({ ...contextOf(statement, select, relation), groupKeys: groupKeysOf(select) });
   const clauses = bindClauses(binder, select, relation);
   const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
   const { first, others } = isGrouped ? groupSteps(binder, select, clauses) : rowSteps(binder, select, clauses);
@@ -93,10 +95,16 @@ function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: R
   });
   if (canonicalJson(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
   const { plan: planOf, time } = relation;
+  const { fields } = binder.context;
+  const passed = named.map((column, index): FieldName => {
+    const node = clauses.items[index]?.item.expression;
+    const variants = fields.hasVariants && node?.kind === "name" ? fields.get(node.name)?.variants : undefined;
+    return variants === undefined ? column : { ...column, variants };
+  });
   return {
     plan: whole,
     columns,
-    view: { columns: named, areColumnsOpen: false, filter: clauses.filter, time, plan: planOf },
+    view: { columns: passed, areColumnsOpen: false, filter: clauses.filter, time, plan: planOf },
   };
 }
 
@@ -105,6 +113,9 @@ function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: R
  * bound.
  */
 const MAX_VIEW_CHARACTERS = 64 * 1024;
+
+const groupKeysOf = (select: SyntaxSelect): readonly SyntaxExpression[] =>
+  resolvedKeys(select.distinct && select.groupBy.length === 0 ? { ...select, groupBy: "all" } : select);
 
 /** Returns whether a SELECT only projects and filters. */
 const isPlain = ({ distinct, orderBy, limit, offset }: SyntaxSelect): boolean =>

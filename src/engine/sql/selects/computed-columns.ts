@@ -181,7 +181,7 @@ class SetBinder {
 
   /** Calendar functions use UTC, so that a field has the same value in every query. */
   #bind(sql: string, columns: readonly FieldName[]): Value {
-    const { lookups, lacking, onFallback } = this.#options;
+    const { lookups, lacking, onFallback, perLog } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     const text = definitionQuery(sql);
     const refuse = (): never => {
@@ -192,6 +192,7 @@ class SetBinder {
       ...{ fields: new FieldNames(columns), qualifiers: new Set(), aliases: new Map(), aggregates: [], windows: [] },
       ...{ windowNamed: refuse, subqueries: { value: refuse, list: refuse, exists: refuse } },
       ...{ countries: countries?.toString(), mayBeColumn: undefined, onAlias: undefined },
+      perLog,
     });
     const scope = {
       clause: "a computed field",

@@ -17,7 +17,7 @@ function divisorsIn(node: SyntaxExpression): readonly string[] {
 }
 
 /** Returns the keys of GROUP BY, with positions and aliases resolved. */
-function resolvedKeys(select: SyntaxSelect): readonly SyntaxExpression[] {
+export function resolvedKeys(select: SyntaxSelect): readonly SyntaxExpression[] {
   const { items, groupBy } = select;
   if (groupBy === "all") return keyItemsOf(select).map(({ expression }) => expression);
   return groupKeysOf(select).map((key) => {

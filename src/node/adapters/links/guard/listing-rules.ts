@@ -101,6 +101,8 @@ const kind = object<FileKind>({
   // The planner sets these.
   ...{ listedAs: rule.fixed("" as Digest), clauses: dropped, hasRestrictedHolder: dropped, declaredTypes: dropped },
   textColumns: dropped,
+  isUntrusted: dropped,
+  hasSeveralLogs: dropped,
 });
 
 const onDisk: rule.Rule<readonly [string, number]> = (value, path) => {

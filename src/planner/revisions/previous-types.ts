@@ -1,37 +1,19 @@
 /**
- * Keeps the formats of a restricted node from hiding the values of other machines. Among trusted logs, a declared type prevails, and
- * values of another type are NULL. Here, such a column gets a type that fits every log.
+ * How the previous release types the columns of a job with restricted nodes, which applies while the feature `ownTypes` is off.
+ * A declared type does not prevail there: such a column gets a type that fits every log.
  */
 
-import { groupBy } from "../base/group-by.js";
-import { nameOfKeeper } from "../base/ids.js";
-import { isFull, type View } from "../cluster/member.js";
-import { isInferred, resolveField, synonymsOf, TOKEN_CLASS, valueTypeOf } from "../engine/front/formats.js";
-import { call, type FieldName } from "../engine/front/sql.js";
-import { literalOf } from "../engine/front/time.js";
-import type { Expression, MapPlan, TextContent, ValueType } from "../engine/plan.js";
-import type { DeclaredTypes, Finding } from "../job/findings.js";
-import type { FileKind, Manifest } from "../job/manifest.js";
-import { fieldsOfFormats } from "../sources/model/format-fields.js";
-import { withPodColumns } from "../sources/model/pod-columns.js";
-import { withContainerColumns } from "./query-containers.js";
-import { podColumnsOf } from "./query-pods.js";
-import { distinctFormats, hasDeclaredColumns, type QueryState } from "./query-state.js";
-import type { SourceFile, SourceList } from "./source-files.js";
-
-type HeldFile = Pick<SourceList, "holders" | "keepers"> & {
-  readonly description?: SourceFile["description"] | undefined;
-};
-
-/** Whether a restricted node holds any of the files, or has kept one that a stand-in serves. */
-export function hasUntrustedFiles(files: readonly HeldFile[], { members }: View): boolean {
-  const names = new Set(members.flatMap((member) => (isFull(member) ? [] : member.name)));
-  const isRestricted = (keeper: string): boolean => names.has(keeper) || nameOfKeeper(keeper) !== keeper;
-  return files.some(
-    ({ holders, description, keepers = [description?.keptNode ?? ""] }) =>
-      !holders.every(isFull) || keepers.some(isRestricted),
-  );
-}
+import { groupBy } from "../../base/group-by.js";
+import { isInferred, resolveField, synonymsOf, TOKEN_CLASS, valueTypeOf } from "../../engine/front/formats.js";
+import { call, convertedValue, type FieldName } from "../../engine/front/sql.js";
+import type { Expression, MapPlan, TextContent, ValueType } from "../../engine/plan.js";
+import type { DeclaredTypes, Finding } from "../../job/findings.js";
+import type { FileKind, Manifest } from "../../job/manifest.js";
+import { fieldsOfFormats } from "../../sources/model/format-fields.js";
+import { withPodColumns } from "../../sources/model/pod-columns.js";
+import { withContainerColumns } from "../query-containers.js";
+import { podColumnsOf } from "../query-pods.js";
+import { distinctFormats, hasDeclaredColumns, type QueryState } from "../query-state.js";
 
 export const withDeclaredTypes = (kinds: readonly FileKind[], declaredTypes: DeclaredTypes): readonly FileKind[] =>
   kinds.map((kind) => ({ ...kind, declaredTypes }));
@@ -124,15 +106,6 @@ const CONTENTS: Readonly<Partial<Record<ValueType, TextContent>>> = {
   bool: "truths",
 };
 
-/** A timestamp is written as in a result, because a cast would omit its zone. */
-function convertedTo(type: ValueType, value: Expression): Expression {
-  if (value.type === type) return value;
-  const cast = call("cast", type, value);
-  if (value.type !== "timestamp") return cast;
-  const text = (constant: string): Expression => literalOf("string", constant);
-  return call("join", type, call("replace", type, cast, text(" "), text("T")), text("Z"));
-}
-
 /** A field is NULL in the files that give it another type. */
 function firstOf(name: string, values: readonly Expression[]): FieldName {
   const contents = values.map(({ type }) => CONTENTS[type]);
@@ -140,7 +113,7 @@ function firstOf(name: string, values: readonly Expression[]): FieldName {
   // The content determines the order, and so `min` and `max`.
   const preferred = [...(/^_?time$/.test(name) ? (["times"] as const) : []), ...Object.values(CONTENTS)];
   const holds = type === "string" ? preferred.find((content) => contents.includes(content)) : undefined;
-  const converted = values.map((value) => convertedTo(type, value));
+  const converted = values.map((value) => convertedValue(value, type));
   const content = holds && { holds };
   return { name, type, ...content, definition: { ...call("coalesce", type, ...converted), ...content } };
 }
