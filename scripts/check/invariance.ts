@@ -12,6 +12,8 @@ import { Oracle } from "../../test/differential/invariance/oracle.js";
 import { type Case, type Comparison, runRound, STAGES, stagesUpTo } from "../../test/differential/invariance/round.js";
 import { drawScenario } from "../../test/differential/invariance/scenario.js";
 import { type Shrunk, shrink, simplified } from "../../test/differential/invariance/shrink.js";
+import { compareUnions } from "../../test/differential/invariance/union/compare-unions.js";
+import { UNION_STAGES } from "../../test/differential/invariance/union/stage.js";
 import { missingJournalTools } from "../../test/support/logs/journal-writer.js";
 import { readFlags, wholeNumber } from "../command-line.js";
 
@@ -24,7 +26,8 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --restricted     put the logs on a restricted node
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
-  --stages A,…     compare only at these of ${STAGES.join(", ")}
+  --stages A,…     compare only at these of ${STAGES.join(", ")};
+                   or compare each log alone with all logs together, at ${UNION_STAGES.join(", ")}, or union for all three
   --check C        run only check C of each scenario
   --simplify A,…   apply the simplifications that shrinking found
   --end SECONDS    end the records at this Unix time (default: the current minute)
@@ -54,6 +57,14 @@ const wanted = wholeNumber("--comparisons", values.comparisons, 1);
 const only = values.only?.split(",").map((text) => wholeNumber("--only", text, 0));
 const onlyCheck = values.check === undefined ? undefined : wholeNumber("--check", values.check, 0);
 const given = values.simplify?.split(",") ?? [];
+const unionStages = UNION_STAGES.filter(
+  (stage) => values.stages === "union" || values.stages.split(",").includes(stage),
+);
+if (unionStages.length > 0) {
+  if (values.stages.split(",").length > unionStages.length) throw new Error("the union stages run without the others");
+  const options = { seed, comparisons: wanted, only, onlyCheck, build: values.build, saveIn: values.keep };
+  process.exit((await compareUnions({ ...options, stages: unionStages })) ? 0 : 1);
+}
 const stages = STAGES.filter((stage) => values.stages.split(",").includes(stage));
 if (stages.length < values.stages.split(",").length) throw new Error(`--stages takes some of ${STAGES.join()}`);
 let shrinks = wholeNumber("--shrink", values.shrink, 0);

@@ -5,13 +5,20 @@ import { dirname, join } from "node:path";
 import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 import { freePort, type NodeProcess, Processes, runClient } from "../node-process.js";
 import { eventually } from "../polling.js";
+import { nodeFile } from "../spawn-node.js";
 
 export class MixedCluster {
   readonly processes = new Processes();
   readonly nodes: Record<string, NodeProcess> = {};
   readonly #flags: Record<string, readonly string[]> = {};
+  readonly #build: string | undefined;
   /** The full node through which commands run and nodes join. */
   entry = "";
+
+  /** `build` is the built checkout whose nodes run, by default this one. */
+  constructor(build?: string) {
+    this.#build = build;
+  }
 
   get #seed(): string {
     return this.nodes[this.entry]?.listen ?? "";
@@ -65,7 +72,11 @@ export class MixedCluster {
   }
 
   async start(name: string, variables = {}): Promise<NodeProcess> {
-    this.nodes[name] = await this.processes.nodeWith(this.#flags[name] ?? [], variables);
+    this.nodes[name] = await this.processes.command(
+      process.execPath,
+      [nodeFile(this.#build), ...(this.#flags[name] ?? [])],
+      variables,
+    );
     return this.nodes[name];
   }
 
