@@ -112,7 +112,11 @@ export class VariedColumns {
     this.#isSearch = isSearch(state);
     this.#convertsAmbiguous = convertsAmbiguous;
     const names = queriesOf(state.request).flatMap(columnNamesOf);
-    this.#named = new Set(names.flatMap((name) => [name.toLowerCase(), ...synonymsOf(name)]));
+    const isColumn = (name: string): boolean => this.#formats.some((format) => scannedColumnOf(format, name));
+    // A query that names two columns that differ only in case means each exactly.
+    const spellings = groupsOf(new Set(names), (name) => name.toLowerCase());
+    const loose = spellings.filter((group) => group.length === 1 || group.filter(isColumn).length < 2);
+    this.#named = new Set(loose.flatMap(([name]) => [name.toLowerCase(), ...synonymsOf(name)]));
   }
 
   isNamed(name: string): boolean {

@@ -59,6 +59,7 @@ describe("a search", () => {
     ["status:500", json({ Status: 500 }), json({ status: 200 })],
     ["status:failed", syslog("backup status=failed"), ACCESS],
     ["took:>1s", syslog("done took=1500ms"), json({ took: "1" })],
+    ["took:1.5", syslog("done took=1.50"), json({ took: 7 })],
     ["code:5xx", json({ code: 503 }), json({ code: 0.5 })],
     ["container:web", syslog("stopped container:web"), json({ container: "db" })],
   ])("for %s finds what it finds in a log alone", async (text, log, other) => {
@@ -102,6 +103,7 @@ describe("SQL", () => {
     ["SELECT status + 1 GROUP BY status", [json({ status: 1 }), json({ status: 1.5 })], [2, 2.5]],
     ["SELECT count(*) WHERE status::text = 'failed'", [ACCESS, syslog("backup status=failed")], [1n]],
     ["SELECT status", [json({ Status: 500 }), json({ status: 200 })], [500n, 200n]],
+    ['SELECT status, "Status"', [json({ Status: 500 }), json({ status: 200 })], [null, 500n, 200n, null]],
     ["SELECT sum(pid)", [json({ pid: 4 }), syslog("started")], [75]],
     ["SELECT hour(_time) AS minute, count(*) GROUP BY minute", [ACCESS, json({ minute: 7 })], [10n, 2n]],
     ["SELECT hour(_time) AS minute WHERE minute > 8", [ACCESS, json({ minute: 7 })], [10n]],
@@ -127,7 +129,7 @@ describe("SQL", () => {
   });
 
   test("// truncates numeric strings in a computed field", async () => {
-    const format = withFieldSets("auto", [
+    const format = withFieldSets("json", [
       { name: "classes", files: ["**"], fields: [{ name: "class", sql: "status // 100", place: "formats.yaml:3" }] },
     ]);
     const { table } = await runLocalQuery({ sql: "SELECT class", files: [write([json({ status: "503" })])], format });

@@ -24,6 +24,7 @@ import {
   hasNumbers,
   holding,
   holdsList,
+  isFlexible,
   isLongInteger,
   numberOfText,
 } from "../text-values.js";
@@ -62,7 +63,24 @@ export function bindComparison(
   const [first, second] = unified;
   const decided = beyondIntegers(name, first, second) ?? beyondIntegers(SWAPPED.get(name) ?? name, second, first);
   if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, range);
-  return compared(binder, name, unified, range);
+  const result = compared(binder, name, unified, range);
+  return name === "eq" ? connected("or", [result, ...sameNumberTests(binder, written)]) : result;
+}
+
+const NUMERAL = String.raw`^-?(?:0|[1-9][0-9]{0,14})(?:\.[0-9]+)?$`;
+
+/**
+ * A search reads a field as text in all logs whose samples lack it. In such a log alone it could be a number, for which `1.5`
+ * equals `1.50` and `007` equals `7`.
+ */
+function sameNumberTests(binder: Binder, [column, constant]: readonly [Operand, Operand]): readonly Expression[] {
+  const [text, wanted] = [column.expression, constant.expression];
+  if (binder.context.perLog?.isSearch !== true || text.kind !== "field" || !isFlexible(text)) return [];
+  const isOpen = binder.variants.some((one) => one.column === text.name && (one.lacksColumn || one.isShared));
+  if (!isOpen || !isLiteral(wanted) || !/^-?(?:0\d+|\d+\.\d+)$/.test(String(wanted.value))) return [];
+  const isNumeral = call("regexp_matches", "bool", text, literalOf("string", NUMERAL));
+  const number = call("quantity", "f64", call("case", "string", isNumeral, text, literalOf("string", null)));
+  return [call("eq", "bool", number, literalOf("f64", Number(wanted.value)))];
 }
 
 /** Applies the comparison `name` to two operands, which may have different types. */
