@@ -5,10 +5,10 @@ import { Lifetime } from "../base/lifetime.js";
 import { isFull, type Member, memberIn, type View } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 
-/** A call that fails sooner was refused, as after a crash. */
+/** A call that fails sooner was refused. After a crash, the member soon becomes suspect, which ends the wait. */
 const MIN_TIMEOUT_MS = 2_000;
-/** The port check takes up to 7 s to fail, and then another member makes its own. */
-const FIND_RELAY_MS = 9_000;
+/** The port check fails as the call did, at once or after up to 7 s, and then another member makes its own. */
+const FIND_RELAY_MS = { refused: 4_000, timedOut: 9_000 };
 const POLL_MS = 250;
 
 type Done<Outcome> = (outcome: Outcome | "unreachable") => void;
@@ -16,8 +16,8 @@ type Done<Outcome> = (outcome: Outcome | "unreachable") => void;
 export class RelayWait {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #view: () => View;
-  /** The members to which a call has recently timed out. */
-  readonly #timedOut = new Set<NodeId>();
+  /** The members to which a call has recently failed. */
+  readonly #failed = new Set<NodeId>();
 
   constructor(clock: Pick<Clock, "nowMs" | "setTimer">, view: () => View) {
     this.#clock = clock;
@@ -25,13 +25,13 @@ export class RelayWait {
   }
 
   /**
-   * Makes a call, and repeats it if it fails while a relay is being found. The first call that times out does not wait, because
+   * Makes a call, and repeats it if it fails while a relay is being found. The first call that fails does not wait, because
    * the planner repeats it, and the two waits would add up.
    */
   call<Outcome>({ id }: Member, start: (done: Done<Outcome>) => Cancel | undefined, done: Done<Outcome>): Cancel {
     const lifetime = new Lifetime();
     const end = lifetime.endWith(done);
-    const [startMs, hadRelay, mayWait] = [this.#clock.nowMs(), this.#hasRelay(id), this.#timedOut.has(id)];
+    const [startMs, hadRelay, mayWait] = [this.#clock.nowMs(), this.#hasRelay(id), this.#failed.has(id)];
     const attempt = (then: Done<Outcome>): void => {
       const cancel = start(lifetime.guard(then));
       if (cancel !== undefined) lifetime.own(cancel);
@@ -43,16 +43,16 @@ export class RelayWait {
     };
     attempt((outcome) => {
       if (outcome !== "unreachable" || hadRelay) return end(outcome);
-      if (!mayWait && this.#clock.nowMs() - startMs >= MIN_TIMEOUT_MS) this.#noteTimeout(id);
+      if (!mayWait) this.#noteFailure(id, this.#clock.nowMs() - startMs < MIN_TIMEOUT_MS ? "refused" : "timedOut");
       poll();
     });
     return lifetime.end;
   }
 
-  #noteTimeout(id: NodeId): void {
-    if (this.#timedOut.has(id)) return;
-    this.#timedOut.add(id);
-    this.#clock.setTimer(FIND_RELAY_MS, () => this.#timedOut.delete(id));
+  #noteFailure(id: NodeId, kind: keyof typeof FIND_RELAY_MS): void {
+    if (this.#failed.has(id)) return;
+    this.#failed.add(id);
+    this.#clock.setTimer(FIND_RELAY_MS[kind], () => this.#failed.delete(id));
   }
 
   #hasRelay(id: NodeId): boolean {
@@ -64,7 +64,7 @@ export class RelayWait {
     const isUsable = (member: Member | undefined): boolean =>
       member?.state === "alive" && isFull(member) && !member.isUntried && !view.obstacles?.has(member.id);
     return (
-      this.#timedOut.has(id) &&
+      this.#failed.has(id) &&
       isUsable(memberIn(view, id)) &&
       view.members.some((other) => other.id !== id && other.id !== view.self && isUsable(other))
     );

@@ -27,8 +27,10 @@ test.each([
   ["uses the relay that is found", { failMs: 4000, relayMs: 10_000, others: ["c"] }, ["listing", 10_000]],
   ["gives up without a relay", { failMs: 4000, others: ["c"] }, ["unreachable", 13_000]],
   ["does not wait without a third member", { failMs: 4000, others: [] }, ["unreachable", 8000]],
-  ["does not wait for a member that refuses it", { failMs: 10, others: ["c"] }, ["unreachable", 20]],
-])("the second attempt at a listing %s", (_, { failMs, relayMs, others }, expected) => {
+  ["uses the relay that is found after a refusal", { failMs: 10, relayMs: 700, others: ["c"] }, ["listing", 770]],
+  ["gives up sooner after a refusal", { failMs: 10, others: ["c"] }, ["unreachable", 4020]],
+  ["does not wait for a member that has crashed", { failMs: 10, state: "suspect", others: ["c"] }, ["unreachable", 20]],
+])("the second attempt at a listing %s", (_, { failMs, relayMs, state, others }, expected) => {
   vi.useFakeTimers({ now: 0 });
   const obstacles = new Map();
   if (relayMs) setTimeout(() => obstacles.set(member("b").id, { relay: member("c") }), relayMs);
@@ -36,7 +38,8 @@ test.each([
     describe: (_from, _request, answer) =>
       obstacles.size > 0 ? answer("listing") : setTimeout(answer, failMs, "unreachable"),
   };
-  const view = () => ({ self: member("a").id, members: ["a", "b", ...others].map((name) => member(name)), obstacles });
+  const members = [member("b", state), ...["a", ...others].map((name) => member(name))];
+  const view = () => ({ self: member("a").id, members, obstacles });
   const clock = { ...processClock, nowMs: () => Date.now() };
   const { describe } = watchedExchange(blocked, { clock, view, onMissed: vi.fn(), onCalled: vi.fn() });
   const outcomes = [];
