@@ -59,7 +59,8 @@ export class Twins implements TwinHandler {
     this.#mayBeCopy = Buffer.from(first).toString() !== self.grpc;
     store.putState(FIRST_ADDRESS, Buffer.from(first));
     this.#hasMoved = last !== self.grpc;
-    if (last !== undefined) void this.#probe(last);
+    // A restricted node has no address.
+    if (last !== undefined && isHostPort(last)) void this.#probe(last);
     return () => clearTimeout(this.#review);
   }
 
