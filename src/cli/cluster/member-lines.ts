@@ -8,7 +8,7 @@ import { MAX_LISTED_MEMBERS, needsAttention } from "../../client/fleet-summary.j
 import type { ListedMember } from "../../wire/wire-cluster.js";
 
 /** Number of trailing id characters that distinguish members with the same name. */
-const ID_SUFFIX_LENGTH = 4;
+export const ID_SUFFIX_LENGTH = 4;
 
 export const idSuffix = ({ id }: Pick<ListedMember, "id">): string => `…${id.slice(-ID_SUFFIX_LENGTH)}`;
 

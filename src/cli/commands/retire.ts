@@ -6,7 +6,7 @@ import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { idSuffix, retirementEffects } from "../cluster/member-lines.js";
+import { ID_SUFFIX_LENGTH, idSuffix, retirementEffects } from "../cluster/member-lines.js";
 import { nodeOption } from "../options/listing.js";
 import { confirm } from "../output/confirm.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -62,22 +62,42 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
 /** A member that is restarting does not count until the wait for it is over. */
 const isDead = ({ state, awaitedMs }: ListedMember): boolean => state === "dead" && awaitedMs === undefined;
 
-/** Finds a member by name, or else by ID suffix. If a replaced machine left two members with one name, picks the absent one. */
+/**
+ * Finds a member by ID, by name, or else by ID suffix. If a replaced machine left two full members with one name, picks the absent one.
+ * A restricted node chooses its name and can choose its suffix, so neither wins over another match.
+ */
 export function findMember(members: readonly ListedMember[], name: string): ListedMember {
-  const byName = members.filter((member) => member.name === name);
-  const named = byName.length > 0 ? byName : members.filter(({ id }) => id.endsWith(name.replace("\u2026", "")));
+  const named = matchesOf(members, name);
+  const hasRestricted = named.some(({ restricted }) => restricted);
   const absent = named.filter(({ state }) => state !== "alive");
-  const [member, ...others] = absent.length === 1 ? absent : named;
+  const [member, ...others] = absent.length === 1 && !hasRestricted ? absent : named;
   if (member === undefined) {
     const known = members.map((other) => safeText(other.name)).join(", ");
     throw new CommandError(EXIT.input, `no member is named ${JSON.stringify(name)}; the members are ${known}`);
   }
   if (others.length === 0) return member;
+  if (hasRestricted) {
+    const choices = named.map(
+      (one) => `${one.id} (${safeText(one.name)}, ${one.state}, ${one.restricted ? "restricted" : one.listen})`,
+    );
+    const problem = `${safeText(name)} is the name or the ID suffix of ${named.length} members`;
+    throw new CommandError(EXIT.usage, `${problem}; use an ID instead: ${choices.join(", ")}`);
+  }
   const ids = named.map((one) => `${idSuffix(one)} (${one.state}, ${one.listen})`).join(", ");
   throw new CommandError(
     EXIT.usage,
     `${named.length} members are named ${safeText(name)}; use an ID suffix instead: ${ids}`,
   );
+}
+
+function matchesOf(members: readonly ListedMember[], text: string): readonly ListedMember[] {
+  const exact = members.filter(({ id }) => id === text);
+  if (exact.length > 0) return exact;
+  const byName = members.filter(({ name }) => name === text);
+  // One of many IDs ends in any short name.
+  const isName = byName.some(({ restricted }) => !restricted || text.length < ID_SUFFIX_LENGTH);
+  const suffix = text.replace("\u2026", "");
+  return isName ? byName : members.filter(({ id, name }) => name === text || id.endsWith(suffix));
 }
 
 function describeRemoval(member: ListedMember, remaining: readonly ListedMember[]): string {

@@ -97,3 +97,16 @@ it.each(["alive", "dead"] as const)("A name takes precedence over the ID of a me
   const members = [listed("a", { state }, "id-xyzb"), listed("b", {}, "id-xyzc")];
   expect([findMember(members, "b").name, findMember(members, "zb").name]).toEqual(["b", "a"]);
 });
+
+it("Neither the name nor the ID of a restricted node takes precedence over a full node", () => {
+  const full = listed("db", { state: "dead" }, "id-xyzb");
+  const restricted = (name: string, id = "id-other") => listed(name, { restricted: true }, id);
+  for (const [other, text] of [
+    [restricted("xyzb"), "xyzb"],
+    [restricted("db"), "db"],
+    [restricted("edge", "other-xyzb"), "…xyzb"],
+  ])
+    expect(() => findMember([full, other], text)).toThrow("use an ID instead: id-xyzb (db, dead");
+  expect(findMember([restricted("id-xyzb"), full], "id-xyzb")).toBe(full);
+  expect(findMember([full, restricted("b")], "b").name).toBe("b");
+});
