@@ -15,5 +15,8 @@ export type VertexKey = Branded<"VertexKey">;
 export const nodeId = (text: string): NodeId => text as NodeId;
 export const jobId = (text: string): JobId => text as JobId;
 
-/** Returns the name in `NAME@ID`, under which the segments of a restricted node are stored. Any other name is returned as it is. */
-export const nameOfKeeper = (keeper: string): string => keeper.replace(/@12D3KooW\w{44}$/, "");
+/**
+ * Returns the name in `NAME@ID`, under which the segments of a restricted node are stored, or in `NAME@ID~`, which stands for a second
+ * directory of that node. Any other name is returned as it is.
+ */
+export const nameOfKeeper = (keeper: string): string => keeper.replace(/@12D3KooW\w{44}~?$/, "");

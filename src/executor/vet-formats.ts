@@ -1,10 +1,10 @@
 /** Does with the formats of a restricted node what a planner will, but on a thread that may fail or stall. */
 
 import { FormatError, formatByName, shortName, unifyTypes, withJournalMessages } from "../engine/front/formats.js";
+import { DESCRIPTION_LIMITS } from "../job/description-limits.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
 
-/** Planning takes quadratic time in them. Sampling finds at most 1,000 keys. */
-const MAX_FIELDS = 2_048;
+const MAX_FIELDS = DESCRIPTION_LIMITS.formatFields;
 
 /** Throws a FormatError, or any other error that planning would. */
 export function vetFormats(formats: readonly string[]): void {

@@ -47,6 +47,7 @@ import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
 import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
+import { nestedDirectoryNotes } from "./serving/stray-directories.js";
 import { describeUnlisted, type UnlistedSegments } from "./serving/unlisted-segments.js";
 import { ClusterStore } from "./stores/cluster-store.js";
 import { openDestination } from "./stores/destination.js";
@@ -119,7 +120,8 @@ export class KeptSources {
       const owner = keeperIn(this.#settings, source);
       const own = `${source}/${nodeDirectory(node)}`;
       const local = spool.below(own);
-      const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
+      const ownStores = { local, remote: remote?.below(own), footers: footers.below(own) };
+      const archive = new SegmentArchive({ ...ownStores, isGuarded: start.clusterUrl !== undefined }, onRemoved);
       const maxBytes = given ?? defaultBytes;
       const globs = rules.map((rule) => ({
         ...rule,
@@ -348,6 +350,7 @@ function omissionsOf(
   };
   return joinListings([
     { unreadable: unreadableSegments(set, request.extent), gaps: describeKeptGaps(losses, request, paths) },
+    { notes: nestedDirectoryNotes(archive) },
     problem === undefined ? {} : describeUnlisted({ node, set, problem, hasPredecessor }, request.extent),
   ]);
 }

@@ -25,7 +25,7 @@ export {
   shortName,
 } from "../formats/definitions/formats.js";
 export { withJournalMessages } from "../formats/definitions/journal-entries.js";
-export { columnName, recordSpecOf } from "../formats/definitions/record-formats.js";
+export { columnName, recordSpecOf, withRecordSpec } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";

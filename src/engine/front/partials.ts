@@ -3,6 +3,7 @@
 export { PartialError } from "../errors/partial-error.js";
 export { coversResult, sealShortlisted, topKCandidatesIn, topKCandidatesOf, topKOrder } from "../finish/top-k.js";
 export { SMALL_FILE_BYTES } from "../operators/small-files.js";
+export { withBoundedFindings } from "../partial/bounded-findings.js";
 export { ALL_GROUPS, type GroupBucket, groupBucketOf } from "../partial/group-bucket.js";
 export { minResultBytes } from "../partial/min-result-size.js";
 export {

@@ -7,6 +7,7 @@ import { PartialError } from "../errors/partial-error.js";
 import { mayHaveRows } from "../file-filter.js";
 import { ROW } from "../kernels/layout.js";
 import { type Expression, type MapPlan, mapPlanDigest, POSITION_FILE_BYTES } from "../plan.js";
+import { FINDING_LIMITS } from "./bounded-findings.js";
 import { beginPartial, finishPartial, openPartial } from "./partial-format.js";
 import { partialSchemaOf } from "./partial-schema.js";
 import { locateKey, type RowSchema } from "./row-schema.js";
@@ -23,9 +24,6 @@ export interface PartialOwner {
 /** Counts wrap when they are merged, so a huge one would subtract from those of other nodes. */
 const MAX_COUNT = 2 ** 40;
 const MAX_BYTES = 2 ** 46;
-const MAX_FINDINGS = 1_024;
-/** Findings are part of each status of a job. */
-const MAX_FINDING_CHARACTERS = 128 * 1024;
 
 const invalid = (problem: string): PartialError => new PartialError("malformed", problem);
 
@@ -61,8 +59,8 @@ export function vetPartial(accumulator: Accumulator, map: MapPlan, partial: Uint
     throw invalid("a counter is too large");
   const characters = findings.reduce((sum, { field }) => sum + field.length, 0);
   if (
-    findings.length > MAX_FINDINGS ||
-    characters > MAX_FINDING_CHARACTERS ||
+    findings.length > FINDING_LIMITS.count ||
+    characters > FINDING_LIMITS.characters ||
     findings.some(({ position }) => !Number.isFinite(position))
   )
     throw invalid("its findings are invalid");

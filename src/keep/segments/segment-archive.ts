@@ -6,6 +6,7 @@
 import type { Clock } from "../../ports/clock.js";
 import { processClock } from "../../runtime/clock.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
+import { writeBoundedRevision } from "./bounded-footer.js";
 import { DiscardedCopies } from "./discarded-copies.js";
 import {
   encodeFooter,
@@ -22,6 +23,8 @@ import {
   type Listed,
   listSegments,
   partsOf,
+  segmentsAmong,
+  strayDirectoriesAmong,
   trailerAt,
   undefinedIfDeleted,
 } from "./stored-segments.js";
@@ -41,6 +44,8 @@ export interface ArchiveStores {
   readonly remote?: SegmentStore | undefined;
   /** Local copies of the remote footers, so that a restart needs no request. */
   readonly footers?: SegmentStore | undefined;
+  /** Whether the remote store refuses footers beyond the limits for restricted nodes. */
+  readonly isGuarded?: boolean | undefined;
 }
 
 export class SegmentArchive {
@@ -50,6 +55,8 @@ export class SegmentArchive {
   readonly stores: ArchiveStores;
   /** Whether the set is known to have all segments. */
   isListed = false;
+  /** The subdirectories of the remote store with segments that no query reads, as of the last listing. */
+  strayDirectories: readonly string[] = [];
   /** When a scan last located a segment, on the monotonic clock. */
   usedAtMs = Number.NEGATIVE_INFINITY;
   /** Returns true to delay {@link dropUploaded} for a segment. */
@@ -280,6 +287,7 @@ export class SegmentArchive {
     const local = segment?.local;
     if (segment === undefined || local === undefined || remote === undefined || this.provisional.length > 0)
       return false;
+    if (this.stores.isGuarded && (await this.#replaceIfUnbounded(segment, local))) return true;
     const object = await remote.put(segment.name, partsOf(local)).catch((error: unknown) => {
       // The local copy is deleted once it has been merged.
       if (this.set.segments.includes(segment)) throw error;
@@ -293,6 +301,19 @@ export class SegmentArchive {
     // It was merged or has expired in the meantime.
     if (!this.set.segments.includes(segment))
       this.#discard({ local: undefined, remote: segment.remote }, this.#successorOf(segment));
+    return true;
+  }
+
+  /** Returns whether the segment has been superseded. */
+  async #replaceIfUnbounded(segment: Segment, local: SegmentCopy): Promise<boolean> {
+    const written = await writeBoundedRevision(local).catch((error: unknown) => {
+      if (this.set.segments.includes(segment)) throw error;
+    });
+    const isCurrent = this.set.segments.includes(segment);
+    if (written === undefined) return !isCurrent;
+    const copies = { local: { store: local.store, object: written.object }, remote: undefined };
+    if (isCurrent) this.#add(written.footer, copies);
+    else this.#discard(copies);
     return true;
   }
 
@@ -357,7 +378,9 @@ export class SegmentArchive {
 
   async #dropMissing(side: "local" | "remote", store: SegmentStore): Promise<readonly Listed[]> {
     const before = this.set.segments.filter((segment) => segment[side] !== undefined);
-    const listed = await listSegments(store);
+    const objects = await store.list();
+    if (side === "remote") this.strayDirectories = strayDirectoriesAmong(objects);
+    const listed = segmentsAmong(objects);
     const names = new Set(listed.map(({ name }) => name));
     const missing = before.filter((segment) => !names.has(segment.name) && segment[side] !== undefined);
     const lost = missing.filter(({ local, remote }) => local === undefined || remote === undefined);

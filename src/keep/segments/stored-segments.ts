@@ -35,8 +35,12 @@ export async function footerOf(segment: Segment): Promise<Footer> {
 }
 
 /** Returns the objects that are named like segments. Each precedes those that it supersedes. */
-export async function listSegments(store: SegmentStore): Promise<readonly Listed[]> {
-  const listed = (await store.list()).flatMap((object) => {
+export const listSegments = async (store: SegmentStore): Promise<readonly Listed[]> =>
+  segmentsAmong(await store.list());
+
+/** Like {@link listSegments}, for the listing of a store. */
+export function segmentsAmong(objects: readonly StoredObject[]): readonly Listed[] {
+  const listed = objects.flatMap((object) => {
     const numbers = numbersOf(object.name);
     return numbers === undefined ? [] : [{ ...object, ...numbers }];
   });
@@ -45,14 +49,25 @@ export async function listSegments(store: SegmentStore): Promise<readonly Listed
   );
 }
 
+/** Returns the subdirectories that have segments of their own, as after one node's directory was moved into another's. */
+export const strayDirectoriesAmong = (objects: readonly StoredObject[]): readonly string[] => [
+  ...new Set(
+    objects.flatMap(({ name }) => {
+      const [, directory, rest = ""] = /^(.+)\/(\d{4}\/\d\d\/\d\d\/[^/]+)$/.exec(name) ?? [];
+      return directory === undefined || numbersOf(rest) === undefined ? [] : directory;
+    }),
+  ),
+];
+
 export function undefinedIfDeleted(error: unknown): undefined {
   if (isNotFound(error)) return undefined;
   throw error;
 }
 
-export async function* partsOf({ store, object }: SegmentCopy): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < object.bytes; start += UPLOAD_PART_BYTES) {
-    const end = Math.min(object.bytes, start + UPLOAD_PART_BYTES);
+/** Yields the first `bytes` of a segment. */
+export async function* partsOf({ store, object }: SegmentCopy, bytes = object.bytes): AsyncGenerator<Uint8Array> {
+  for (let start = 0; start < bytes; start += UPLOAD_PART_BYTES) {
+    const end = Math.min(bytes, start + UPLOAD_PART_BYTES);
     const part = await store.read(object, start, end);
     // The damage stays detectable at the destination, and does not hold up later segments.
     yield part.length === end - start ? part : Buffer.alloc(end - start);

@@ -8,6 +8,7 @@ import { storedGlobOf } from "../../job/stored-view.js";
 import type { Absences, DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { joinListings, keptFailure } from "../../sources/model/listing.js";
 import type { GlobRule } from "../glob-rules.js";
+import { keeperStore, keepersOfDirectory } from "../segments/keeper-store.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import type { KeeperState, OwnerSettings } from "../segments/segment-format.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
@@ -17,6 +18,7 @@ import { withFooterBudget } from "./footer-budget.js";
 import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
+import { misnamedDirectoryNotes, nestedDirectoryNotes } from "./stray-directories.js";
 import { checkTextSize, confined, isRestrictedKeeper } from "./untrusted-segments.js";
 
 /** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
@@ -65,8 +67,12 @@ export class StandIn {
   readonly #absent = new Map<string, AbsentNode>();
   /** The nodes at the destination. */
   #nodes: readonly string[] = [];
+  #misnamed: NonNullable<Listing["notes"]> = [];
   readonly #nodeListing = new SharedListing(async () => {
-    this.#nodes = await nodesIn(this.#options.remote);
+    const { remote } = this.#options;
+    const directories = await remote.directories();
+    this.#misnamed = await misnamedDirectoryNotes(remote, directories);
+    this.#nodes = [...new Set(directories.flatMap(keepersOfDirectory))];
   });
   /** When a query first named each departure, by its key. The times are those of the monotonic clock. */
   readonly #departures = new Map<string, number>();
@@ -113,7 +119,7 @@ export class StandIn {
       })),
       request,
     );
-    return joinListings([...described, { notes: unlisted(problem).map((text) => ({ text })) }]);
+    return joinListings([...described, { notes: [...unlisted(problem).map((text) => ({ text })), ...this.#misnamed] }]);
   }
 
   /** Lists the node's segments if this process has not done so. */
@@ -216,6 +222,7 @@ export class StandIn {
       );
     const filter = filterOf(given, set.state?.owner, isDead);
     const { request } = filter;
+    const strays = nestedDirectoryNotes(archive).map(({ text }) => text);
     const { streams, notes } = selectStreams(set, filter);
     // Another node may rewrite or delete the segments that are being read.
     if (streams.some(({ kept }) => mayBeInRange(kept, request))) void listing.refresh(LISTING_MS.gone);
@@ -231,10 +238,12 @@ export class StandIn {
       files,
       unreadable: unreadableSegments(set, request.extent).map((one) => ({ ...one, keptNode: node })),
       gaps: gaps.map((one) => ({ ...one, keptNode: node })),
-      notes: [...notes, ...(isDead ? unkeptNotes(node, set.state, filter) : []), ...unlisted(problem)].map((text) => ({
-        text,
-        keptNode: node,
-      })),
+      notes: [...notes, ...strays, ...(isDead ? unkeptNotes(node, set.state, filter) : []), ...unlisted(problem)].map(
+        (text) => ({
+          text,
+          keptNode: node,
+        }),
+      ),
       watermarks: watermarkMs === undefined ? [] : [{ keptNode: node, timeMs: watermarkMs }],
     };
   }
@@ -246,7 +255,7 @@ export class StandIn {
   #absentNode(node: string): AbsentNode {
     return getOrCreate(this.#absent, node, () => {
       const { remote, footers, onRemoved } = this.#options;
-      const stores = { remote: remote.below(nodeDirectory(node)), footers: footers.below(nodeDirectory(node)) };
+      const stores = { remote: keeperStore(remote, node), footers: footers.below(nodeDirectory(node)) };
       return new AbsentNode(this.#isUntrusted(node) ? withFooterBudget(stores) : stores, onRemoved);
     });
   }

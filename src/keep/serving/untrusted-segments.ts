@@ -4,13 +4,13 @@ import { nameOfKeeper } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
 import { safeText } from "../../base/safe-text.js";
 import { formatByName } from "../../engine/front/formats.js";
+import { LISTING_LIMITS } from "../../job/description-limits.js";
 import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
+import { boundedFiles } from "../../sources/model/bounded-files.js";
 import { mayBeInRange, type NamedStream } from "./describe-kept.js";
 
 /** A description has a digest for each MiB up to a stream's last offset. */
 const MAX_TEXT_BYTES = 2 ** 40;
-const MAX_FILES = 100_000;
-const MAX_FORMAT_CHARACTERS = 2 ** 20;
 
 const tooLarge = (): Error =>
   new Error("they exceed the limits for a restricted node; narrow the glob or the time range");
@@ -26,10 +26,10 @@ export function checkTextSize(streams: readonly NamedStream[], request: Describe
 /** Makes any failure affect only the logs of `node`. */
 export async function confined(node: string, describing: Promise<Listing>): Promise<Listing> {
   try {
-    const listing = await describing;
+    const described = await describing;
+    const listing = { ...described, files: boundedFiles(described.files) };
     const formats = [...new Set(listing.files.flatMap(({ format, problem }) => (problem === undefined ? format : [])))];
-    const characters = formats.reduce((sum, { length }) => sum + length, 0);
-    if (listing.files.length > MAX_FILES || characters > MAX_FORMAT_CHARACTERS) throw tooLarge();
+    if (listing.files.length > LISTING_LIMITS.files) throw tooLarge();
     // Directives and the owner's settings yield formats that no footer has.
     for (const format of formats) formatByName(format);
     return { ...listing, files: listing.files.map(({ hasFormatError: _, ...file }) => file) };

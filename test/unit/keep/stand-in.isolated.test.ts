@@ -50,6 +50,7 @@ async function upload(
   timeMs = START_MS,
   node = "b",
   ageMs = 1e9,
+  sinceMs = 0,
 ): Promise<void> {
   const [id, nowMs] = [String(number).repeat(16), Date.now()];
   const format = { format: "plain", sampledBytes: 2, timedFrom: 0 };
@@ -67,7 +68,7 @@ async function upload(
     watermarkMs: nowMs,
     gaps: [],
     streams: [stream],
-    state: { sinceMs: 0, retention: { ageMs }, files: [], summary: { times: [START_MS, nowMs] as const, columns: "" } },
+    state: { sinceMs, retention: { ageMs }, files: [], summary: { times: [START_MS, nowMs] as const, columns: "" } },
   };
   const frame = encodeFrame(Buffer.from("x\n"), { stream: id, offset: 0, times: [timeMs, timeMs] });
   await writeSegment(storeAt(`remote/${node}`), header, [frame]);
@@ -247,4 +248,16 @@ test.each([
   await store.delete((await store.list())[0].name);
   skip(5_000);
   expect(await describe()).toMatchObject({ files: { length: 9 }, unreadable: [] });
+});
+
+test.each([
+  ["another series with the same numbers", 5, ["1.log", "2.log", "2.log", "3.log"], ["1.log", "2.log"]],
+  ["the same series", 0, ["1.log", "2.log", "3.log"], []],
+])("A restricted node's NAME@ID is read while its NAME%%40ID has %s", async (_, sinceMs, ifAbsent, ifPresent) => {
+  const id = `12D3KooW${"x".repeat(44)}`;
+  for (const number of [1, 2]) await upload(number, {}, START_MS, `edge@${id}`);
+  for (const number of [2, 3]) await upload(number, {}, START_MS, `edge%40${id}`, 1e9, sinceMs);
+  const pathsWith = async (present: readonly string[]) =>
+    (await newStandIn().describe(REQUEST, { present, dead: [], departures: [] })).files.map(({ path }) => path).sort();
+  expect([await pathsWith([]), await pathsWith([`edge@${id}`])]).toEqual([ifAbsent, ifPresent]);
 });

@@ -1,11 +1,14 @@
 /** Finds the columns whose values have a unit such as `ms` or `MB`. In SQL, they count seconds or bytes. */
 
+import { boundedDoubt } from "../../../job/description-limits.js";
 import { type Measure, scaledMeasureOf } from "../../functions/scalar/quantity.js";
 import { formatByName } from "../definitions/formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { type FormatSample, partsOf } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
 
+/** The doubts of every file are sent with each job. */
+const MAX_COLUMNS = 128;
 const MAX_PARSED_LINES = 12;
 const MAX_VALUE_BYTES = 32;
 /** The end of a value with a unit. The lookbehind captures some of its key. */
@@ -13,7 +16,8 @@ const UNIT =
   /\d ?(?:[mnu]s|\xc2\xb5s|\xce\xbcs|m(?:illi|icro|sec|in)\w*|nano\w*|[mh]|hours?|[kKMGT]i?[bB]?)(?![\w-])(?<=([A-Za-z_]{0,8})\W*[\d.hm]+ ?[^\d\s]+)/g;
 
 /** Returns the doubt of a file in which a column has such values. */
-export const unitDoubt = (column: string, measure: Measure): string => `${measure} ${column.toLowerCase()}`;
+export const unitDoubt = (column: string, measure: Measure): string =>
+  boundedDoubt(`${measure} ${column.toLowerCase()}`);
 
 export function unitDoubts(text: string, sample: FormatSample): readonly string[] {
   const format = formatByName(text);
@@ -37,5 +41,5 @@ export function unitDoubts(text: string, sample: FormatSample): readonly string[
       return measure === undefined ? [] : unitDoubt(name, measure);
     });
   });
-  return [...new Set(doubts)].sort();
+  return [...new Set(doubts)].sort().slice(0, MAX_COLUMNS);
 }

@@ -3,13 +3,15 @@
  * files where it has text. Format strings cannot tell the two apart, so the file gets a doubt for each such column.
  */
 
+import { boundedDoubt } from "../../../job/description-limits.js";
+
 /** The doubts of every file are sent with each job. */
 const MAX_COLUMNS = 32;
 
 /** Whether every inference of the current detection has found the column blank. */
 let observed: Map<string, boolean> | undefined;
 
-export const blankDoubt = (column: string): string => `blank ${column}`;
+export const blankDoubt = (column: string): string => boundedDoubt(`blank ${column}`);
 
 export function noteColumn(name: string, isBlank: boolean): void {
   observed?.set(name, isBlank && observed.get(name) !== false);

@@ -1,0 +1,70 @@
+/** Fits the footer of a restricted node's segment to the limits of its gateways. A refused segment would hold up all later ones. */
+
+import { boundedDoubts, boundedPod, DESCRIPTION_LIMITS } from "../../job/description-limits.js";
+import { isFormatWithin } from "../../sources/model/bounded-format.js";
+import {
+  encodeFooter,
+  type Footer,
+  SKIPPABLE_HEADER_BYTES,
+  type Stream,
+  segmentName,
+  TRAILER_BYTES,
+} from "./segment-format.js";
+import type { SegmentCopy } from "./segment-set.js";
+import { footerAt, partsOf, trailerAt } from "./stored-segments.js";
+import type { WrittenSegment } from "./write-segment.js";
+
+const { timeMs: MAX_TIME_MS, formatLength } = DESCRIPTION_LIMITS;
+/** The same limit as for the other lists of a footer. */
+const MAX_DIRECTIVES = 100_000;
+
+/** A query finds the format and the directives in the text if they are absent. */
+function boundedStream(stream: Stream): Stream {
+  const { format, directives, pod } = stream;
+  const hasDirectives =
+    directives !== undefined &&
+    directives.length <= MAX_DIRECTIVES &&
+    directives.every(({ text }) => text.length <= formatLength);
+  return {
+    ...stream,
+    format:
+      format === undefined || !isFormatWithin(format.format)
+        ? undefined
+        : { ...format, ...(format.doubts && { doubts: boundedDoubts(format.doubts) }) },
+    directives: hasDirectives ? directives : undefined,
+    pod: pod && { ...pod, ...boundedPod(pod) },
+  };
+}
+
+/** The keys that have a Unix time in milliseconds, which a log or a file system has supplied. */
+const TIME_KEYS: ReadonlySet<string> = new Set(["mtimeMs", "fromMs", "toMs"]);
+
+const clamped = (ms: unknown): unknown =>
+  typeof ms === "number" && Number.isFinite(ms) ? Math.max(-MAX_TIME_MS, Math.min(MAX_TIME_MS, ms)) : ms;
+
+function withClampedTime(key: string, value: unknown): unknown {
+  if (key === "times" && Array.isArray(value)) return value.map(clamped);
+  return TIME_KEYS.has(key) ? clamped(value) : value;
+}
+
+/** Returns undefined if the footer is within the limits. */
+function boundedFooter(footer: Footer): Footer | undefined {
+  const json = JSON.stringify({ ...footer, streams: footer.streams.map(boundedStream) }, withClampedTime);
+  return json === JSON.stringify(footer) ? undefined : JSON.parse(json);
+}
+
+/** If the segment's footer exceeds the limits, writes the next revision beside it, with the same frames. Throws if the store fails. */
+export async function writeBoundedRevision(copy: SegmentCopy): Promise<WrittenSegment | undefined> {
+  const stored = await footerAt(copy);
+  const bounded = typeof stored === "string" ? undefined : boundedFooter(stored);
+  if (bounded === undefined) return undefined;
+  const footer = { ...bounded, revision: bounded.revision + 1 };
+  const footerBytes = SKIPPABLE_HEADER_BYTES + (await trailerAt(copy)).readUInt32LE(0) + TRAILER_BYTES;
+  async function* parts(): AsyncGenerator<Uint8Array> {
+    yield* partsOf(copy, copy.object.bytes - footerBytes);
+    yield encodeFooter(footer);
+  }
+  const object = await copy.store.put(segmentName(footer), parts());
+  if (object === "exists") throw new Error(`${copy.store.location}/${segmentName(footer)} already exists`);
+  return { object, footer };
+}
