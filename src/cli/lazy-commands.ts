@@ -162,6 +162,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr status 0123456789abcdef0123 --node localhost:7401 --follow",
     ],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/status.js")).statusCommand(),
   },
   {
@@ -178,6 +179,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     description: "cancel a job",
     examples: ["logmr cancel 0123456789abcdef0123 --node localhost:7401"],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/cancel.js")).cancelCommand(),
   },
   {
@@ -186,6 +188,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     description: "list recent jobs",
     examples: ["logmr jobs --node localhost:7401"],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/jobs.js")).jobsCommand(),
   },
   {
@@ -202,6 +205,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     description: "list the members of a cluster",
     examples: ["logmr members --node localhost:7401"],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/members.js")).membersCommand(),
   },
   {
@@ -210,6 +214,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     description: "list a cluster's logs, with their sizes, times and nodes",
     examples: ["logmr sources --node localhost:7401"],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/sources.js")).sourcesCommand(),
   },
   {
@@ -223,6 +228,7 @@ export const COMMANDS: readonly LazyCommand[] = [
       "logmr alerts silence server-errors --for 2h",
     ],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/alerts.js")).alertsCommand(),
   },
   {
@@ -231,6 +237,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     description: "manage dashboards and saved views",
     examples: ["logmr dashboards apply shop-api.yaml", "logmr dashboards list", "logmr dashboards show shop-api"],
     usesNode: true,
+    coversCluster: true,
     load: async () => (await import("./commands/dashboards.js")).dashboardsCommand(),
   },
   {
@@ -246,6 +253,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     usage: "COMMAND",
     description: "manage the query cache of a cluster",
     examples: ["logmr cache clear", "logmr cache clear --results"],
+    coversCluster: true,
     load: async () => (await import("./commands/cache.js")).cacheCommand(),
   },
   {

@@ -14,6 +14,7 @@ import { ownOutputs } from "../../sources/files/own-outputs.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { nodeOption } from "../options/listing.js";
 import { clientOptionsOf, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
+import { printRestrictedNotice } from "../options/restricted-notice.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { printMessage } from "../output/print-message.js";
@@ -141,6 +142,8 @@ class TailOutput implements TailEvents {
   /** Replaces the printer for records. */
   readonly #table: RecordTable | undefined;
   readonly #isQuiet: boolean;
+  /** The value of `--node`. */
+  readonly #node: string | undefined;
   /** Whether the earlier matches are limited to what fits on the screen. */
   readonly #fitsScreen: boolean;
   readonly #limit: RateLimit | undefined;
@@ -159,6 +162,7 @@ class TailOutput implements TailEvents {
     const chosen = flags.output ?? usualOutput(standardOutput().isTTY === true, fields);
     this.#printer = printerFor({ output: chosen === "csv" ? "raw" : chosen }, search, options);
     this.#isQuiet = flags.quiet === true;
+    this.#node = flags.node;
     const { output, isTTY, width } = this.#printer.options;
     const isTable = fields !== undefined || chosen === "csv";
     this.#table = isTable ? new RecordTable(chosen, fields, isTTY ? width : undefined) : undefined;
@@ -169,6 +173,7 @@ class TailOutput implements TailEvents {
   }
 
   onStart({ files, nodes }: TailStart): void {
+    if (nodes !== undefined && !this.#isQuiet) printRestrictedNotice(this.#node);
     if (this.#isQuiet || files === undefined) return;
     const where =
       nodes === undefined ? "" : ` on ${nodes.count - nodes.missing.length} of ${counted(nodes.count, "node")}`;

@@ -4,6 +4,7 @@ import { Command, Option } from "commander";
 import { packageVersion } from "../../base/package-root.js";
 import { withDataDir } from "../options/data-dir-option.js";
 import { withCustomFormats } from "../options/formats-option.js";
+import { withRestrictedNotice } from "../options/restricted-notice.js";
 import { printMessage, wrappedFor } from "../output/print-message.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { addExamples, fitHelp } from "./help-text.js";
@@ -21,6 +22,8 @@ export interface LazyCommand {
   readonly readsFormats?: boolean;
   /** Adds `--data-dir`. */
   readonly usesNode?: boolean;
+  /** It always uses a node, and its output would otherwise look the same on a restricted one. */
+  readonly coversCluster?: boolean;
   load(): Promise<Command>;
 }
 
@@ -61,6 +64,7 @@ export async function programWith(
   for (const entry of commands) {
     const command = isLoaded(entry.name) ? await entry.load() : new Command(entry.name).usage(entry.usage);
     if (entry.usesNode === true) withDataDir(command);
+    if (entry.coversCluster === true) withRestrictedNotice(command);
     if (entry.readsFormats === true) withCustomFormats(command);
     command.description(entry.description);
     addExamples(command, entry.examples);

@@ -14,7 +14,7 @@ import { type Diagnosis, type KeptSource, type Problem, problemOf, type Retentio
 import { percentText, sentenceOf } from "./findings-text.js";
 import { keeperProblems, keepingOf, unmatchedGlobs } from "./keeper-problems.js";
 import { loadProblems, silentButBusy } from "./load-problems.js";
-import { memberProblems, twinProblems, unresponsiveProblem } from "./member-problems.js";
+import { memberProblems, namesakeProblems, twinProblems, unresponsiveProblem } from "./member-problems.js";
 import { networkProblems } from "./network-problems.js";
 import { ruleProblems } from "./rule-problems.js";
 
@@ -63,6 +63,8 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
   const problems = worstFirst([
     ...memberProblems(members, probed),
     ...members.flatMap(twinProblems),
+    ...namesakeProblems(members),
+    ...members.filter(isRestrictedSelf).map(restrictedProblem),
     ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
     ...members.flatMap(problemsOf),
     ...kept.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
@@ -88,11 +90,20 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
 const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
   problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);
 
-const notJoinedProblem = ({ name: node, grpc }: ListedMember): Problem =>
-  problemOf("node-not-joined", { node }, [
-    `${node} has not joined its cluster.`,
-    // Only a restricted node has no address.
-    grpc === ""
+/** Only a restricted node has no address, and only its gateways mark its record. */
+const isRestrictedSelf = ({ grpc, restricted }: ListedMember): boolean => grpc === "" && !restricted;
+
+const restrictedProblem = ({ name }: ListedMember): Problem =>
+  problemOf("node-restricted", {}, [
+    `Only ${name} was checked.`,
+    "It is a restricted node, which cannot see the rest of its cluster.",
+    "To check the cluster, run this on a full node, or use logmr login.",
+  ]);
+
+const notJoinedProblem = (member: ListedMember): Problem =>
+  problemOf("node-not-joined", { node: member.name }, [
+    `${member.name} has not joined its cluster.`,
+    isRestrictedSelf(member)
       ? "It has no link to a full node, so the cluster's queries lack its logs."
       : "It refuses queries until it reaches a member.",
     "If this lasts, check its log, which names the addresses that it cannot reach.",

@@ -18,6 +18,8 @@ export const SEVERITIES = {
   "segment-damaged": "error",
   "logs-unreadable": "error",
   "receiver-failing": "error",
+  "node-restricted": "warning",
+  "duplicate-name": "warning",
   "node-restarting": "warning",
   "node-busy": "warning",
   "queries-refused": "warning",

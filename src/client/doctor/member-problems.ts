@@ -3,6 +3,7 @@
 import { describeSkew, shortDuration } from "../../base/duration.js";
 import { nameList } from "../../base/name-list.js";
 import { shellWord } from "../../base/shell-word.js";
+import { restrictedNamesakes } from "../../cluster/namesakes.js";
 import { LARGE_PACKETS_DROPPED, MTU_REMEDY, unreachedText } from "../../cluster/reachability/blocked-port.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { type Problem, problemOf } from "./diagnosis.js";
@@ -32,6 +33,15 @@ export function twinProblems({ name: node, grpc: address, twins = [] }: ListedMe
     ]),
   ];
 }
+
+export const namesakeProblems = (members: readonly ListedMember[]): readonly Problem[] =>
+  restrictedNamesakes(members).map(({ id, name: node }) =>
+    problemOf("duplicate-name", { node }, [
+      `Several members are named ${node}.`,
+      "One of them is a restricted node, and results cannot tell its rows from those of the others.",
+      `Give the full node another --name, or remove the restricted one: logmr members retire ${id}`,
+    ]),
+  );
 
 /** Says which logs a result lacks without a member. */
 export function lossText({ sources }: ListedMember, members: readonly ListedMember[]): string {

@@ -4,10 +4,10 @@
  */
 
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { nameList } from "../../base/name-list.js";
 import { enrollmentFile } from "../../credentials/secret-files.js";
-import { socketAddress } from "../../transport/grpc/node-address.js";
+import { connectOptions, isSocketAddress, socketAddress } from "../../transport/grpc/node-address.js";
 import { adminSocket } from "../../transport/local/admin-socket.js";
 import { defaultDataDir } from "../../transport/local/default-data-dir.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -29,6 +29,12 @@ export function defaultNode(): string | undefined {
 }
 
 const isOfFullNode = (dataDir: string): boolean => !existsSync(enrollmentFile(dataDir));
+
+/** Whether an address is the admin socket of a restricted node. */
+export function isRestrictedSocket(address: string): boolean {
+  const target = isSocketAddress(address) ? connectOptions(address) : undefined;
+  return target !== undefined && "path" in target && !isOfFullNode(dirname(dirname(target.path)));
+}
 
 /** Whether this user can reach a local node through its admin socket, which needs no certificate. */
 export const hasOwnNode = (): boolean => findAdminSocket(dataDirsToSearch()) !== undefined;

@@ -12,6 +12,7 @@ import { socketAddress } from "../../../../transport/grpc/node-address.js";
 import { ADMIN_DIRECTORY_MODE, adminDirectory, adminSocket } from "../../../../transport/local/admin-socket.js";
 import type { Audit } from "./audit-calls.js";
 import type { ServedNode } from "./cluster-service.js";
+import { refuseClusterWideCalls } from "./cluster-wide-calls.js";
 import { Gate } from "./gate.js";
 import { addReflection } from "./reflection.js";
 import { addNodeServices, bind, stopServer } from "./server.js";
@@ -28,7 +29,8 @@ export async function openAdminServer(
   audit: Audit | undefined,
 ): Promise<() => Promise<void>> {
   const gate = new Gate(undefined, audit, true);
-  const server = new GuardedServer(gate.interceptors, log);
+  const refusals = served.isUnlinked === undefined ? [] : [refuseClusterWideCalls];
+  const server = new GuardedServer([...gate.interceptors, ...refusals], log);
   addNodeServices(server, gate, served);
   server.addService(AdminService, admin);
   addReflection(server);
