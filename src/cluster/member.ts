@@ -81,6 +81,10 @@ export interface Restriction {
   readonly gateways: readonly NodeId[];
   /** The ID of the Kubernetes cluster that has proven its name. */
   readonly provenIn?: string;
+  /** Tells two processes with this identity apart. Absent before the first link, and before release 0.8. */
+  readonly process?: string;
+  /** How far its clock is ahead of the cluster's, or behind if negative, by its own measurement. Absent if that is negligible. */
+  readonly clockSkewMs?: number;
 }
 
 export const MAX_GATEWAYS = 3;

@@ -17,6 +17,9 @@ export const RESTRICTED_NAME_RULE =
 /** It appears in results and in paths, so it cannot imitate another name with spaces or other scripts. */
 export const isRestrictedName = (text: string): boolean => /^[A-Za-z0-9][\w.-]{0,199}$/.test(text);
 
+/** The zones that a restricted node may have. */
+export const RESTRICTED_ZONE = /^[\p{L}\p{N} .:/_-]{0,64}$/u;
+
 /** Returns its entry in `ClusterFile.stays`. A bare ID there would earn the issuer's key. */
 export const stayOf = ({ id, name, sources, provenIn }: RestrictedIdentity): string =>
   ["restricted", id, name, sources.join(), provenIn ?? []].flat().join(":");

@@ -6,21 +6,18 @@
 import { describeSkew } from "../base/duration.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
-import type { View } from "../cluster/member.js";
+import { MAX_ROUND_TRIP_MS, MIN_SKEW_MS, MIN_STEP_MS } from "../cluster/links/own-clock.js";
+import type { Member, View } from "../cluster/member.js";
+import { isPlaced } from "../cluster/placement/ring.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import { SIDE_CHANNEL_TAGS, SideChannel } from "./side-channel.js";
 
-/** Smaller skews are not reported to users. */
-const MIN_SKEW_MS = 5_000;
 /** One peer is probed per interval, which tracks drift. A node reports a step of its own clock immediately. */
 const PROBE_INTERVAL_MS = 30_000;
-/** How often the wall clock is compared with the monotonic clock, and the change that counts as a step. */
+/** How often the wall clock is compared with the monotonic clock. */
 const STEP_CHECK_MS = 2_000;
-const MIN_STEP_MS = 1_000;
-/** Slower replies are discarded: a sample is accurate only to half of its round-trip time. */
-const MAX_ROUND_TRIP_MS = 2_000;
 /** A disconnected peer still counts toward the cluster's time, so that a partition does not change it. */
 const RECENT_PEER_MS = 3_600_000;
 
@@ -118,12 +115,13 @@ export class ClockSkew {
   /** Returns the note to attach to query results, if any clock is skewed. */
   notes({ members }: View): readonly Note[] {
     const { skewMs } = this;
-    const skewed = members.flatMap(({ id, name }) => {
-      const ms = skewMs.get(id);
-      return ms === undefined ? [] : `${name} is ${describeSkew(ms)}`;
+    const skewed = members.flatMap((member) => {
+      const ms = skewOf(member, skewMs);
+      return ms === undefined ? [] : `${member.name} is ${describeSkew(ms)}`;
     });
     if (skewed.length === 0) return [];
     const text = `Clock skew: ${nameList(skewed)}. now() and log timestamps may be wrong; synchronize the clocks.`;
+    // The spread decides which events count as simultaneous, so the claim of a restricted node must not widen it.
     const spreadMs = Math.max(0, ...skewMs.values()) - Math.min(0, ...skewMs.values());
     return [noteOf("clock-skew", text, [], { spreadMs: String(Math.ceil(spreadMs)) })];
   }
@@ -142,6 +140,10 @@ export class ClockSkew {
     this.#offsets.set(peer, { offsetMs: wallMs + roundTripMs / 2 - this.#clock.wallMs(), atMs: this.#clock.nowMs() });
   }
 }
+
+/** `measured` is {@link ClockSkew.skewMs}. A restricted node measures its own clock, which counts while it is running. */
+export const skewOf = (member: Member, measured: ReadonlyMap<NodeId, number> | undefined): number | undefined =>
+  measured?.get(member.id) ?? (isPlaced(member) ? member.restricted?.clockSkewMs : undefined);
 
 /** Returns the lower and the upper median. */
 function middleOf(values: readonly number[]): readonly [number, number] {

@@ -8,6 +8,7 @@ import { processClock } from "../runtime/clock.js";
 import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { nodeIndexDirectory } from "../sources/index/index-directories.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
+import { boundedCatalog } from "./adapters/links/restricted/bounded-replies.js";
 import { startKubernetes } from "./kubernetes/start-kubernetes.js";
 import { LogMetrics } from "./log-metrics/log-metrics.js";
 import { readMetricsFile } from "./log-metrics/metrics-file.js";
@@ -41,7 +42,8 @@ export async function openCatalogs(
   const logMetrics = new LogMetrics(feeds, dataDir, { name, log });
   closers.push(() => logMetrics.stop());
   await logMetrics.define(metrics);
-  return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes, feeds, logMetrics };
+  const catalog = kubernetes?.withPods(kept) ?? kept;
+  return { files, kept, catalog: config.restricted ? boundedCatalog(catalog) : catalog, kubernetes, feeds, logMetrics };
 }
 
 /** Returns a function that stops it. An ephemeral node would not live to use its indexes. */

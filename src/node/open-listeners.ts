@@ -64,7 +64,7 @@ export async function openListeners(
   closers.push(() => exchange.close());
   const gateway = new Gateway(log);
   const segments = new SegmentService(gateway);
-  trust?.onRenewed(() => gateway.closeLinks("the cluster has a new issuer"));
+  trust?.onRenewed(() => gateway.take({ kind: "close-all", reason: "the cluster has a new issuer" }));
   let twins: TwinHandler | undefined;
   const who: ExchangeServer["who"] = (call, callback) => {
     exchange.server.who(call, callback);
@@ -118,7 +118,8 @@ export async function openListeners(
       return keep;
     },
     serve: async ({ driver, served, metrics }) => {
-      if (trust !== undefined) gateway.start(driver);
+      const clusterMs = (): number => processClock.wallMs() - (served.clocks?.skewMs.get(identity.id) ?? 0);
+      if (trust !== undefined) gateway.start(driver, clusterMs);
       if (pods !== undefined) pods.node = driver;
       grpc.serve(served);
       http.serve(metrics, driver);

@@ -7,15 +7,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../base/assert.js";
 import { formatHostPort, parseHostPort } from "../base/host-port.js";
 import { Lifetime } from "../base/lifetime.js";
-import { memberIn, NO_ADDRESS, type View } from "../cluster/member.js";
+import { NO_ADDRESS } from "../cluster/member.js";
 import { CLUSTER_DESTINATION } from "../keep/keep-settings.js";
 import type { ExchangeHandlers } from "../ports/exchange.js";
 import { Dialer } from "./adapters/grpc/peers/dialer.js";
 import { answerCall } from "./adapters/links/restricted/answer-call.js";
 import { SegmentProxy } from "./adapters/links/restricted/segment-proxy.js";
-import { Uplinks, type UplinksOptions } from "./adapters/links/restricted/uplinks.js";
+import { Uplinks } from "./adapters/links/restricted/uplinks.js";
 import { MemoryExchanges } from "./adapters/memory/exchange.js";
 import type { Connections } from "./connections.js";
+import { ownStatusOf } from "./driver/uplinks-driver.js";
 import type { DataDir } from "./open-data-dir.js";
 import { explainListenError } from "./open-listeners.js";
 import { checkGranted, type Enrollment } from "./security/enrollment.js";
@@ -75,7 +76,7 @@ export async function openUplinks(
       const retire = new Lifetime().endWith(onRetired);
       links = new Uplinks({
         ...{ enrollment, store, log, onRetired: retire, seeds: () => seeds.refresh() },
-        describe: () => statusOf(driver.view(), isInCluster),
+        describe: () => ownStatusOf(driver.view(), isInCluster),
         onCall: (call, reply) => {
           if (call.pseudonymKey !== "") enrollment.pseudonymKey = call.pseudonymKey;
           return answerCall(node, call, reply);
@@ -90,18 +91,6 @@ export async function openUplinks(
     },
     reportNotServing: nothing,
   };
-}
-
-function statusOf(view: View, isInCluster: boolean): ReturnType<UplinksOptions["describe"]> {
-  const self = memberIn(view, view.self);
-  assert(self !== undefined, "a view has its own node");
-  const { incarnation, threads, zone, semanticsVersion, version = "", revisions = {}, away } = self;
-  const sources = self.sources.map(({ name, isJournal = false, keptIn }) => ({
-    name,
-    isJournal,
-    isKeptInCluster: isInCluster && keptIn !== undefined,
-  }));
-  return { incarnation, threads, zone, semanticsVersion, version, revisions, sources, returnMs: away?.returnMs };
 }
 
 /** Serves only health checks, because the node cannot authenticate anyone. Resolves with the bound address. */

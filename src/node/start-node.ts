@@ -2,6 +2,7 @@
 
 import { digestOf } from "../base/digest.js";
 import type { JobId } from "../base/ids.js";
+import { nameList } from "../base/name-list.js";
 import { packageVersion } from "../base/package-root.js";
 import {
   isRetired,
@@ -14,6 +15,7 @@ import {
 } from "../cluster/member.js";
 import { hasPredecessor } from "../cluster/membership/replacements.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
+import { restrictedNamesakes } from "../cluster/namesakes.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { epochOf } from "../credentials/cluster-file.js";
 import type { QueryPlan } from "../engine/plan.js";
@@ -301,6 +303,7 @@ const clusterSettings = (
   clusterNotes: (view: View) => [
     ...clocks.notes(view),
     ...twinNotes(view),
+    ...namesakeNotes(view),
     ...(config.restricted ? [OWN_LOGS_NOTE] : []),
     ...(trust && seeds.length > 0 ? noteIfAlone(view) : []),
   ],
@@ -314,6 +317,12 @@ const OWN_LOGS_NOTE = noteOf(
   "node-alone",
   "This is a restricted node, so the result covers only its own logs. To query the cluster, use logmr login.",
 );
+
+function namesakeNotes({ members }: View): readonly Note[] {
+  const names = [...new Set(restrictedNamesakes(members).map(({ name }) => name))];
+  const text = `A restricted node and another member share the name ${nameList(names)}, so _node cannot tell their rows apart; run logmr doctor.`;
+  return names.length === 0 ? [] : [noteOf("duplicate-name", text)];
+}
 
 const noteIfAlone = ({ members }: View): readonly Note[] =>
   members.length > 1

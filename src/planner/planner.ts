@@ -44,6 +44,7 @@ import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats 
 import type { FoundInput } from "./missing-files.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { readRefusal } from "./read-refusal.js";
+import { withinOrderedFiles } from "./restricted-files.js";
 import { isPrivatePart, withPartLimits } from "./restricted-scans.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { withoutQuotedNumbers, withoutTentativeTypes, withTextColumns } from "./revisions/previous-types.js";
@@ -220,7 +221,7 @@ export class SourcePlanner implements Planner {
   }
 
   /** Calls `done` once, with the inputs in the order of `globs`. */
-  #findInputs(job: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
+  #findInputs(job: PlanJob, globs: readonly SourceGlob[], done: (inputs: readonly FoundInput[]) => void): void {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const group of requestGroupsOf(job, globs)) {
@@ -238,7 +239,7 @@ export class SourcePlanner implements Planner {
         for (const [index, one] of group.entries())
           inputs[globs.indexOf(one)] = { ...one, found: selections ? foundFor(found, index, one.glob) : found };
         pending -= group.length;
-        if (pending === 0) done(inputs);
+        if (pending === 0) done(withinOrderedFiles(inputs, job.request));
       };
       this.#finder.find(
         viewForListing(job),

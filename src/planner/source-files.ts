@@ -167,10 +167,10 @@ const INDEX_TIMEOUT_MS = 12_000;
 export class SourceFinder {
   readonly #catalog: SourceCatalog;
   readonly #exchange: Exchange;
-  readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly #clock: Clock;
   readonly #listings = new LastListings();
 
-  constructor(catalog: SourceCatalog, exchange: Exchange, clock: Pick<Clock, "nowMs" | "setTimer">) {
+  constructor(catalog: SourceCatalog, exchange: Exchange, clock: Clock) {
     this.#catalog = catalog;
     this.#exchange = exchange;
     this.#clock = clock;
@@ -269,7 +269,7 @@ export class SourceFinder {
       request,
       describe,
       (answers) => {
-        const watermarks = watermarksOf(answers);
+        const watermarks = watermarksOf(answers, view, this.#clock);
         const kept = answers.flatMap(({ holder, listing }) =>
           filesOf(listing).map((description) => ({ source, node: holder.id, holders: [holder], description })),
         );

@@ -4,8 +4,10 @@
  */
 
 import { ringHash } from "../base/ring-hash.js";
+import { MIN_SKEW_MS } from "../cluster/links/own-clock.js";
 import { isFull, isRetired, keeperName, type Member, type View } from "../cluster/member.js";
 import { type Extent, earliestTimestampMs } from "../job/extent.js";
+import type { Clock } from "../ports/clock.js";
 import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { keptFailure } from "../sources/model/listing.js";
@@ -74,9 +76,25 @@ export function askStandIns(
   }
 }
 
-/** Returns the time up to which each absent node's logs are kept, by its `keeperName`. */
-export const watermarksOf = (answers: readonly HolderListing[]): ReadonlyMap<string, number> =>
-  new Map(answers.flatMap(({ listing }) => listing.watermarks ?? []).map(({ keptNode, timeMs }) => [keptNode, timeMs]));
+/**
+ * Returns the time up to which each absent node's logs are kept, by its `keeperName`. A watermark is a reading of that node's clock. If
+ * the clock was ahead by an unknown amount, the watermark says nothing, and is 0.
+ */
+export function watermarksOf(
+  answers: readonly HolderListing[],
+  { members }: View,
+  clock: Pick<Clock, "wallMs">,
+): ReadonlyMap<string, number> {
+  const watermarks = answers.flatMap(({ listing }) => listing.watermarks ?? []);
+  const skewed = watermarks.length === 0 ? [] : members.filter(({ restricted }) => restricted?.clockSkewMs);
+  const skews = new Map(skewed.map((member) => [keeperName(member), member.restricted?.clockSkewMs ?? 0]));
+  return new Map(
+    watermarks.map(({ keptNode, timeMs }) => {
+      const correctedMs = Math.max(0, timeMs - Math.max(0, skews.get(keptNode) ?? 0));
+      return [keptNode, correctedMs < clock.wallMs() + MIN_SKEW_MS ? correctedMs : 0];
+    }),
+  );
+}
 
 /** Whether the query needs nothing from after the watermark. */
 export const endsBefore = (extent: Extent | undefined, watermarkMs: number): boolean =>

@@ -212,7 +212,8 @@ const isRestriction = (value: unknown): boolean =>
   isObject(value) &&
   areTexts(value.sources, MAX_RESTRICTED_SOURCES) &&
   areTexts(value.gateways, MAX_GATEWAYS) &&
-  (value.provenIn === undefined || isText(value.provenIn));
+  [value.provenIn, value.process].every((text) => text === undefined || isText(text)) &&
+  (value.clockSkewMs === undefined || Number.isSafeInteger(value.clockSkewMs));
 
 const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
 

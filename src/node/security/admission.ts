@@ -9,6 +9,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
+import { orElse } from "../../base/or-else.js";
 import { safeText } from "../../base/safe-text.js";
 import { issueUserCertificate } from "../../credentials/certificates.js";
 import {
@@ -121,7 +122,7 @@ async function answerOf(
   admission: Admission,
   { peer, address }: HandshakeChannel,
 ): Promise<Message | string> {
-  const { trust, redeem, sso } = admission;
+  const { trust, redeem, sso, roster } = admission;
   if (request.kind === "join-restricted") return await enrollRestricted(request, admission, { peer, address });
   if (request.kind === "join-pod") return await enrollPod(request, admission, peer);
   if (request.kind === "recertify") return await recertify(request, admission, peer);
@@ -140,8 +141,11 @@ async function answerOf(
     address,
   });
   if (typeof granted === "string") return granted;
-  if (request.kind === "join" && granted.admits === "node")
-    return { kind: "file", text: encodeClusterFile(trust.file) };
+  if (request.kind === "join" && granted.admits === "node") {
+    // A node that is still joining has no member list. Results and `doctor` report the clash then.
+    const objection = orElse(() => roster?.objectionToFullNode(request.name), undefined);
+    return objection ?? { kind: "file", text: encodeClusterFile(trust.file) };
+  }
   if (request.kind === "sign-in" && granted.admits === "user")
     return await certify(admission, granted.user, request.publicKey);
   return "this node does not accept that kind of token here; upgrade it, or use the node that created the token";

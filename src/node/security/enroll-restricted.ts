@@ -1,7 +1,6 @@
 /** A full node's side of the handshakes that certify a restricted node. They never yield a pass or the cluster file. */
 
 import type { NodeId } from "../../base/ids.js";
-import { fullView, type View } from "../../cluster/member.js";
 import { issueRestrictedCertificate } from "../../credentials/certificates.js";
 import type { HandshakeChannel } from "../../credentials/handshake.js";
 import type { Message } from "../../credentials/messages.js";
@@ -12,21 +11,14 @@ import {
   type RestrictedIdentity,
 } from "../../credentials/restricted-identity.js";
 import type { Grant, Redeemer, Redemption } from "../../credentials/tokens.js";
-import { outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
 import type { Trust } from "./trust.js";
-
-/** An outdated member may treat a restricted one as a full node. */
-export function releaseObjection(view: View): string | undefined {
-  const older = outdatedMembers(fullView(view).members);
-  return older.length === 0
-    ? undefined
-    : `restricted nodes need version ${PREVIOUS_RELEASE} or later on every member; ${remedyFor(older)}`;
-}
 
 /** The member list, as far as enrollment needs it. Its methods throw while the list may be out of date. */
 export interface Roster {
   /** Returns why this node cannot be a member, if there is a reason. */
   objectionTo(node: Pick<RestrictedIdentity, "id" | "name">): string | undefined;
+  /** Returns why a full node cannot join under this name, if there is a reason. */
+  objectionToFullNode(name: string): string | undefined;
   /** Lists a node before its first link, so that its name is taken, and an operator can see and retire it. */
   enroll(node: RestrictedIdentity, offered: readonly string[]): void;
 }

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { orElse } from "../../base/or-else.js";
+import { RESTRICTED_ZONE } from "../../credentials/restricted-identity.js";
 import { enrollmentFile, readSecret } from "../../credentials/secret-files.js";
 import { RESTRICTED_PREFIX } from "../../credentials/tokens.js";
 import { isS3Url } from "../../sources/model/object-url.js";
@@ -67,6 +68,9 @@ export const ignoredOnRestrictedNode = (given: Given): readonly string[] =>
 export function problemOnRestrictedNode(given: Given): string | undefined {
   const [refused] = namesWith(given, (verdict) => verdict.startsWith("because"));
   if (refused !== undefined) return `a restricted node cannot use --${refused}, ${ON_RESTRICTED_NODE[refused]}`;
+  const [zone = ""] = given("zone");
+  if (!RESTRICTED_ZONE.test(zone))
+    return `the zone of a restricted node can have up to 64 letters, digits, spaces and . : / _ -; replace --zone ${JSON.stringify(zone)}`;
   return given("keep-in").some(isS3Url)
     ? "a restricted node cannot write to a bucket itself, because its keys could open the logs of other nodes; use --keep-in cluster"
     : undefined;

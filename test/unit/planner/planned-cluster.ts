@@ -25,6 +25,7 @@ export interface FakeNode {
   readonly blocked?: Member["blocked"];
   readonly isUntried?: boolean;
   readonly gone?: boolean;
+  readonly restricted?: Member["restricted"];
   /** Defaults to the current version. */
   readonly semantics?: number;
   /** The revisions in which it differs from this build. */
@@ -69,6 +70,7 @@ export function memberOf(node: FakeNode): Member {
     state: node.state ?? "alive",
     ...(node.blocked === undefined ? {} : { blocked: node.blocked }),
     ...(node.isUntried === undefined ? {} : { isUntried: node.isUntried }),
+    ...(node.restricted && { restricted: node.restricted }),
     ...(node.gone === undefined ? {} : { gone: node.gone }),
   };
 }
@@ -98,7 +100,7 @@ export function clusterOf(nodes: readonly FakeNode[]) {
   }
   const [self] = nodes;
   if (self === undefined) throw new Error("expected at least one node");
-  const clock = { nowMs: () => 0, setTimer: () => () => undefined };
+  const clock = { nowMs: () => 0, wallMs: () => NOW_MS, setTimer: () => () => undefined };
   const standIn = (_: unknown, done: (listing: Listing) => void) => done(self.kept ?? { files: [] });
   const catalog = { describe: describeAt(self), standIn, open: unexpectedCall };
   const finder = new SourceFinder(catalog, exchanges.at(`${self.name}:7401`), clock);

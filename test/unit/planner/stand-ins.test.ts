@@ -29,3 +29,20 @@ test.each([
 ])("with a watermark at %d ms, a range that ends at %d ms is complete", async (watermarkMs, untilMs) => {
   expect(expectManifest(await planWith(watermarkMs, untilMs)).notes ?? []).toEqual([]);
 });
+
+const HOUR_MS = 3_600_000;
+
+test.each([
+  ["a restricted node that has reported it", { clockSkewMs: 2 * HOUR_MS }, "kept up to 2023-11-14T22:12:20Z"],
+  ["a restricted node that has not", {}, "b (restricted) is not responding"],
+  ["a full node", undefined, "b (b:7401) is not responding"],
+])("the clock of %s is ahead, and its watermark does not cover the time after its death", async (_, skew, message) => {
+  const restricted = skew && { sources: ["web"], gateways: [], ...skew };
+  const watermarks = [{ keptNode: skew ? "b@b" : "b", timeMs: SECOND_MS + 2 * HOUR_MS }];
+  const holder = { own: ["web"], keptIn: "s3://logs" };
+  const { plan } = clusterOf([
+    { ...holder, name: "a", files: { web: [file("access.log")] }, kept: { files: [], watermarks } },
+    { ...holder, name: "b", state: "dead", silent: true, restricted },
+  ]);
+  expect((await plan(COUNT, { extent: { untilMs: NOW_MS } })).message).toContain(message);
+});

@@ -49,6 +49,7 @@ export interface AttachResponse {
     { $case: "accepted"; value: boolean }
     | { $case: "call"; value: NumberedFrame }
     | { $case: "retired"; value: Retirement }
+    | { $case: "clock"; value: LinkClock }
     | undefined;
 }
 
@@ -72,6 +73,14 @@ export interface LinkChallenge {
   incarnation: number;
   /** The host of another process that has attached with the same identity, or empty. */
   twin: string;
+}
+
+/** The reply to a status that has sentMs. */
+export interface LinkClock {
+  /** The value from that status. */
+  sentMs: number;
+  /** The cluster's Unix time in milliseconds. */
+  wallMs: number;
 }
 
 /** A part of an encoded LinkCall. */
@@ -252,6 +261,9 @@ export const AttachResponse: MessageFns<AttachResponse> = {
       case "retired":
         Retirement.encode(message.event.value, writer.uint32(42).fork()).join();
         break;
+      case "clock":
+        LinkClock.encode(message.event.value, writer.uint32(50).fork()).join();
+        break;
     }
     return writer;
   },
@@ -307,6 +319,14 @@ export const AttachResponse: MessageFns<AttachResponse> = {
             }
 
             message.event = { $case: "retired", value: Retirement.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.event = { $case: "clock", value: LinkClock.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -500,6 +520,63 @@ export const LinkChallenge: MessageFns<LinkChallenge> = {
             }
 
             message.twin = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLinkClock(): LinkClock {
+  return { sentMs: 0, wallMs: 0 };
+}
+
+export const LinkClock: MessageFns<LinkClock> = {
+  encode(message: LinkClock, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sentMs !== 0) {
+      writer.uint32(9).double(message.sentMs);
+    }
+    if (message.wallMs !== 0) {
+      writer.uint32(17).double(message.wallMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LinkClock {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLinkClock();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.sentMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.wallMs = reader.double();
             continue;
           }
         }

@@ -1,10 +1,9 @@
 /** What both ends of a link agree on, beyond proto/logmr/v1/link.proto. See docs/internals/restricted-nodes.md. */
 
 import { type EventEmitter, once } from "node:events";
-import type { NodeDescription } from "../../../cluster/member.js";
+import type { GatewayMessage } from "../../../cluster/links/link-messages.js";
 import type { VertexFailure, VertexProgress } from "../../../cluster/reduction/reduction-events.js";
-import type { LinkFrame } from "../../../generated/logmr/v1/link.js";
-import type { Revisions } from "../../../job/revisions.js";
+import type { AttachResponse, LinkFrame } from "../../../generated/logmr/v1/link.js";
 import type { SkippedRange } from "../../../job/skipped.js";
 import type { OmittedBytes } from "../../../ports/holder-requests.js";
 import type { Listing } from "../../../ports/source-catalog.js";
@@ -17,25 +16,14 @@ export const CALL_HEADER = "logmr-call";
 export const MAX_REPLY_JSON_BYTES = 4 * MIB;
 /** The partial of one restricted node in a job. */
 export const MAX_PULLED_BYTES = 64 * MIB;
+/** A reply to `health`, `forget` or `clear`. The reports of all nodes share one message. */
+export const MAX_REPORT_BYTES = 64 * 1024;
+/** The ranges that one partial may lack because they crash the reader. */
+export const MAX_SKIPPED_RANGES = 1_000;
+/** The JSON of a message in the reply to `pull`. */
+export const MAX_HEAD_BYTES = 256 * 1024;
 /** A call to a restricted node, most of which is joined files. */
 export const MAX_CALL_BYTES = 64 * MIB;
-
-/** What a restricted node says about itself. Its name and the sources that it may offer come from its certificate. */
-export interface LinkStatus extends Pick<NodeDescription, "incarnation" | "threads" | "zone" | "semanticsVersion"> {
-  /** Differs between two processes with one identity. */
-  readonly process: string;
-  readonly version: string;
-  readonly revisions: Revisions;
-  readonly gateways: readonly string[];
-  readonly sources: readonly {
-    readonly name: string;
-    readonly isJournal: boolean;
-    readonly isKeptInCluster: boolean;
-  }[];
-  readonly twins: readonly string[];
-  /** Set once it is shutting down. See `Away`. */
-  readonly returnMs?: number | undefined;
-}
 
 /** The reply to `describe` and `ask`. Empty messages may precede it as heartbeats, and one message per partial follows. */
 export interface ListingReply {
@@ -61,6 +49,41 @@ export const OUTCOME = { result: 0, problem: 1 } as const;
 /** A restricted node has sent what no release of logmr sends. The message says what. */
 export class InvalidReply extends Error {
   override readonly name = "InvalidReply";
+}
+
+/** Any event of `Attach` except a call. */
+export type GatewayEvent = Exclude<NonNullable<AttachResponse["event"]>, { $case: "call" }>;
+
+export function gatewayEventOf(message: GatewayMessage): GatewayEvent {
+  switch (message.kind) {
+    case "directory": {
+      const { gateway, nodes, keptSources } = message.directory;
+      return { $case: "directory", value: { gateway, nodes: [...nodes], keptSources: [...keptSources] } };
+    }
+    case "challenge":
+      return { $case: "challenge", value: message };
+    case "accepted":
+      return { $case: "accepted", value: true };
+    case "retired":
+      return { $case: "retired", value: { by: message.retirement.by, atMs: BigInt(message.retirement.atMs) } };
+    case "clock":
+      return { $case: "clock", value: message };
+  }
+}
+
+export function gatewayMessageOf(event: GatewayEvent): GatewayMessage {
+  switch (event.$case) {
+    case "directory":
+      return { kind: "directory", directory: event.value };
+    case "challenge":
+      return { kind: "challenge", ...event.value };
+    case "accepted":
+      return { kind: "accepted" };
+    case "retired":
+      return { kind: "retired", retirement: { by: event.value.by, atMs: Number(event.value.atMs) } };
+    case "clock":
+      return { kind: "clock", ...event.value };
+  }
 }
 
 export function* linkFramesOf(message: Uint8Array): Generator<LinkFrame, void> {

@@ -3,6 +3,7 @@
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../../base/message-of.js";
 import { nameList } from "../../../../base/name-list.js";
+import { releaseObjection } from "../../../../cluster/links/restricted-records.js";
 import type { View } from "../../../../cluster/member.js";
 import { memberIn } from "../../../../cluster/member.js";
 import { renewCluster } from "../../../../credentials/cluster-file.js";
@@ -24,7 +25,6 @@ import type {
 import { sourceOfEntry } from "../../../../job/source-rights.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { releaseObjection } from "../../../security/enroll-restricted.js";
 import { grantOf, ineffectiveLimits, restrictedSourcesOf, rightsOf } from "../../../security/grants.js";
 import { reusableToken } from "../../../security/reusable-tokens.js";
 import { settingsWarnings } from "../../../security/sso/settings-warnings.js";

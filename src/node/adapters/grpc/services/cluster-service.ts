@@ -13,7 +13,7 @@ import { noteOnUnreadable, versionNotes } from "../../../../planner/missing-file
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../../planner/source-files.js";
 import { refusal } from "../../../../wire/error-details.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wire/wire-cluster.js";
-import type { ClockSkew } from "../../../clock-skew.js";
+import { type ClockSkew, skewOf } from "../../../clock-skew.js";
 import type { NodeService } from "../../../node-service.js";
 import type { Revocations } from "../../../security/revocations.js";
 import type { SmallService } from "../../../small/small-service.js";
@@ -65,13 +65,14 @@ export function clusterService(
           blocked: blockedPortsOf(view, member),
           sources: member.sources.filter(({ name }) => permit.allowsSource(name)),
         }));
-      const notesOf = ({ id, away }: Member): MemberNotes => {
+      const notesOf = (member: Member): MemberNotes => {
+        const { id, away } = member;
         const absentMs = node.absentMs(id);
         const awaitedMs = awaited?.has(id) === true && away !== undefined ? away.returnMs - absentMs : 0;
         return {
           absentMs,
           awaitedMs,
-          clockSkewMs: skewMs?.get(id) ?? 0,
+          clockSkewMs: skewOf(member, skewMs) ?? 0,
           lastSeen: (source) => finder.lastSeen(source, id, permit.sources),
         };
       };

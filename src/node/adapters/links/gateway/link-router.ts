@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChannelInterface as Channel, credentials } from "@grpc/grpc-js";
 import type { NodeId } from "../../../../base/ids.js";
-import { blockageOf, fullView, isRetired, type Member, memberIn } from "../../../../cluster/member.js";
-import { isPlaced } from "../../../../cluster/placement/ring.js";
+import { RELINK_MS, routesTo } from "../../../../cluster/links/directory.js";
+import { type Member, memberIn } from "../../../../cluster/member.js";
 import { LinkClient, type LinkFrame } from "../../../../generated/logmr/v1/link.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { framesOf } from "../../../../wire/frames.js";
@@ -12,8 +12,6 @@ import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
 import type { Gateway } from "./gateway.js";
 import { Link } from "./link.js";
 
-/** A node that has lost its links usually has a new one by then. */
-const RELINK_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 4_000;
 
 export class LinkRouter {
@@ -30,7 +28,7 @@ export class LinkRouter {
   async *send({ id }: Member, call: Buffer, signal: AbortSignal): AsyncGenerator<LinkFrame, void> {
     const startedMs = monotonicMs();
     for (const isLastRound of [false, true]) {
-      for (const route of this.#routesTo(id)) {
+      for (const route of routesTo(this.#gateway.view, id, this.#gateway.linkOf(id))) {
         const frames = route instanceof Link ? route.call(call, signal) : this.#relay(route, id, call, signal);
         const first = await frames.next().then(
           ({ value }) => value,
@@ -49,18 +47,6 @@ export class LinkRouter {
       await sleep(Math.max(0, startedMs + RELINK_MS - monotonicMs()), undefined, { signal });
     }
     throw new Error("no gateway has a working link to the node");
-  }
-
-  /** A retired node is called no more, even if a link is still open. */
-  #routesTo(id: NodeId): readonly (Link | Member)[] {
-    const { view } = this.#gateway;
-    const member = memberIn(view, id);
-    if (member?.restricted === undefined || isRetired(member)) return [];
-    const gateways = member.restricted.gateways
-      .flatMap((gateway) => memberIn(fullView(view), gateway) ?? [])
-      .filter((gateway) => gateway.id !== view.self && isPlaced(gateway) && !blockageOf(view, gateway.id))
-      .sort((left, right) => Number(left.state !== "alive") - Number(right.state !== "alive"));
-    return [this.#gateway.linkOf(id) ?? [], gateways].flat();
   }
 
   async *#relay(gateway: Member, member: NodeId, call: Buffer, signal: AbortSignal): AsyncGenerator<LinkFrame, void> {

@@ -9,10 +9,10 @@ import type { RestrictedIdentity } from "../../../../credentials/restricted-iden
 import type { LinkServer } from "../../../../generated/logmr/v1/link.js";
 import { FrameJoiner } from "../../../../wire/frames.js";
 import type { Gate } from "../../grpc/services/gate.js";
+import { linkStatusOf } from "../guard/status-rules.js";
 import { CALL_HEADER, endOf, InvalidReply, MAX_CALL_BYTES, writeTo } from "../link-protocol.js";
 import type { Gateway } from "./gateway.js";
 import { type AttachStream, Link } from "./link.js";
-import { linkStatusOf } from "./restricted-records.js";
 import type { SegmentService } from "./segment-service.js";
 
 /** Each open stream can make this node buffer a message. */
@@ -56,16 +56,19 @@ export function linkService(gateway: Gateway, segments: SegmentService, gate: Ga
 
 async function attach(gateway: Gateway, call: AttachStream, node: RestrictedIdentity): Promise<void> {
   const link = new Link(node, call);
+  link.lifetime.own(() => gateway.take({ kind: "closed", link }));
   try {
-    gateway.greet(link);
+    // A link-local address ends in the name of an interface.
+    const host = call.getPeer().replace(/(?:%.*)?:\d+$/, "");
+    if (!link.lifetime.isOver) gateway.take({ kind: "opened", link, node });
     for await (const request of call.iterator({ destroyOnReturn: false })) {
       if (link.lifetime.isOver) return;
-      gateway.receive(link, linkStatusOf(request.status), call.getPeer().replace(/:\d+$/, ""));
+      gateway.take({ kind: "status", link, status: linkStatusOf(request.status), host });
       await sleep(STATUS_PAUSE_MS);
     }
-    link.close(status.UNAVAILABLE, "the link was closed");
+    link.close("unavailable", "the link was closed");
   } catch (error) {
-    link.close(error instanceof InvalidReply ? status.INVALID_ARGUMENT : status.UNAVAILABLE, messageOf(error));
+    link.close(error instanceof InvalidReply ? "invalid" : "unavailable", messageOf(error));
   }
 }
 

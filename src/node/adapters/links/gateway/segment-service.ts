@@ -3,17 +3,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { assert } from "../../../../base/assert.js";
+import { getOrCreate } from "../../../../base/get-or-create.js";
 import { decodeJson, encodeJson } from "../../../../base/json-bytes.js";
 import { messageOf } from "../../../../base/message-of.js";
 import { orElse } from "../../../../base/or-else.js";
+import { clusterDestination } from "../../../../cluster/links/restricted-records.js";
 import { keeperName, memberIn } from "../../../../cluster/member.js";
 import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
 import type { LinkServer, SegmentsRequest } from "../../../../generated/logmr/v1/link.js";
 import type { KeepSettings } from "../../../../keep/keep-settings.js";
+import { keeperStore } from "../../../../keep/segments/keeper-store.js";
 import { numbersOf } from "../../../../keep/segments/segment-format.js";
 import type { SegmentOperation } from "../../../../keep/stores/cluster-store.js";
 import { openDestination } from "../../../../keep/stores/destination.js";
-import { nodeDirectory, type SegmentStore, type StoredObject } from "../../../../keep/stores/segment-store.js";
+import type { SegmentStore, StoredObject } from "../../../../keep/stores/segment-store.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { isNotFound } from "../../../../sources/files/walk-files.js";
 import { loadZstd } from "../../../../sources/kept/zstd-codec.js";
@@ -25,7 +28,6 @@ import * as rule from "../guard/rules.js";
 import { uploadedFooterOf } from "../guard/segment-rules.js";
 import { endOf, writeTo } from "../link-protocol.js";
 import type { Gateway } from "./gateway.js";
-import { clusterDestination } from "./restricted-records.js";
 import { SegmentQuota } from "./segment-quota.js";
 
 const MAX_OPERATION_BYTES = 4_096;
@@ -61,13 +63,20 @@ interface OpenOperation extends SegmentOperation {
   readonly ended: AbortSignal;
 }
 
+interface Destination {
+  readonly store: SegmentStore;
+  readonly minFreeShare: number;
+  /** By source and node. Each remembers which directory it uses. */
+  readonly ofNodes: Map<string, SegmentStore>;
+}
+
 export class SegmentService {
   /** Set before the gateway starts. */
   inspector: Inspector | undefined;
   readonly #gateway: Gateway;
   readonly #budget = new ByteBudget(MAX_SEGMENT_BYTES + 32 * 2 ** 20);
   readonly #quota = new SegmentQuota();
-  #destination: { readonly store: SegmentStore; readonly minFreeShare: number } | undefined;
+  #destination: Destination | undefined;
 
   constructor(gateway: Gateway) {
     this.#gateway = gateway;
@@ -75,7 +84,9 @@ export class SegmentService {
 
   configure({ destination, encryption, minFreeShare }: KeepSettings): void {
     this.#destination =
-      destination === undefined ? undefined : { store: openDestination(destination, { encryption }), minFreeShare };
+      destination === undefined
+        ? undefined
+        : { store: openDestination(destination, { encryption }), minFreeShare, ofNodes: new Map() };
   }
 
   /** Never rejects. */
@@ -112,7 +123,8 @@ export class SegmentService {
     if (this.#destination === undefined || own === undefined || own !== clusterDestination(view, source))
       throw new Error(`this gateway does not keep "${source}"`);
     const keeper = keeperName({ ...node, restricted: { ...node, gateways: [] } });
-    return this.#destination.store.below(`${source}/${nodeDirectory(keeper)}`);
+    const { store, ofNodes } = this.#destination;
+    return getOrCreate(ofNodes, `${source}/${keeper}`, () => keeperStore(store.below(source), keeper));
   }
 
   async *#run(operation: OpenOperation): AsyncGenerator<Buffer, void> {

@@ -21,14 +21,19 @@ import { monotonicMs, processClock } from "../../../../runtime/clock.js";
 import { framesOf } from "../../../../wire/frames.js";
 import { IncomingPartial } from "../../grpc/peers/incoming-partial.js";
 import { ByteBudget } from "../byte-budget.js";
-import { InvalidReply, MAX_PULLED_BYTES, type PullReply } from "../link-protocol.js";
+import {
+  InvalidReply,
+  MAX_HEAD_BYTES,
+  MAX_PULLED_BYTES,
+  MAX_SKIPPED_RANGES,
+  type PullReply,
+} from "../link-protocol.js";
 import { type Inspector, Undelivered } from "./inspector.js";
 import { excerptFor } from "./outgoing.js";
 import * as rule from "./rules.js";
 
 /** A larger partial is announced, and pulled again when there is room for it. */
 const SMALL_BYTES = 256 * 1024;
-const MAX_HEAD_BYTES = 256 * 1024;
 /** Progress may be repeated without end, so it must be cheap to parse. */
 const MAX_PROGRESS_BYTES = 4_096;
 const HEARTBEAT_MS = 500;
@@ -65,7 +70,7 @@ const replyRule = (first: number, end: number): rule.Rule<PullReply> =>
             }),
             (range) => range.start <= range.end,
           ),
-          1_000,
+          MAX_SKIPPED_RANGES,
         ),
       }),
     ),

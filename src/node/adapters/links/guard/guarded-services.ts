@@ -18,14 +18,12 @@ import { NO_RESPONSE } from "../../../../tail/cluster-tail.js";
 import { FeedError } from "../../../../tail/node-feeds.js";
 import { MAX_MESSAGE_BYTES } from "../../../../transport/grpc/channel.js";
 import type { RestrictedCalls } from "../../grpc/peers/dialer.js";
-import { InvalidReply, OUTCOME } from "../link-protocol.js";
+import { InvalidReply, MAX_REPORT_BYTES, OUTCOME } from "../link-protocol.js";
 import { type Inspector, type ReplyReader, Undelivered } from "./inspector.js";
 import { grantedTo } from "./outgoing.js";
 import { type Rule, sentence } from "./rules.js";
 import { batchRule, forgetRule, healthRule, MAX_BATCH_FIELDS } from "./service-rules.js";
 
-/** The reports of all nodes share one message. */
-const MAX_REPORT_BYTES = 64 * 1024;
 /** Leaves room for the name of the feed in the message to the client. */
 const MAX_BATCH_BYTES = MAX_MESSAGE_BYTES - 1_024;
 /** A tail keeps the positions of a feed, and sends them in one message to resume it. */

@@ -2,6 +2,8 @@
 
 import { inflateJson } from "../../../../base/deflated-json.js";
 import type { Digest } from "../../../../base/ids.js";
+import { messageOf } from "../../../../base/message-of.js";
+import { DESCRIPTION_LIMITS, LISTING_LIMITS } from "../../../../job/description-limits.js";
 import type { GapSummary } from "../../../../job/gap-summaries.js";
 import type { FileKind, ListedSizes } from "../../../../job/manifest.js";
 import { type Encoding, isEncoding } from "../../../../job/manifest-entry.js";
@@ -21,23 +23,18 @@ import { EMPTY_LISTING } from "../../../../sources/model/listing.js";
 import { InvalidReply, type ListingReply, MAX_REPLY_JSON_BYTES } from "../link-protocol.js";
 import * as rule from "./rules.js";
 
-/** A position has 19 bits for the files of all nodes. */
-const MAX_FILES = 100_000;
 /** The planner divides files that are not in a list into spans. */
 const MAX_EXPLICIT_BYTES = 2 ** 40;
-const MAX_FORMATS = 1_024;
-/** The planner compiles the distinct formats on the event loop, and sends them to every holder. */
-const MAX_FORMAT_CHARACTERS = 2 ** 20;
-const MAX_ITEMS = 4_096;
+const { files: MAX_FILES, formats: MAX_FORMATS, items: MAX_ITEMS } = LISTING_LIMITS;
 
 const { dropped, flag, list, object, optional, sentence, size, text, time } = rule;
-export const format = text(256 * 1024);
-export const words = list(text(512), 256);
+export const format = text(DESCRIPTION_LIMITS.formatLength);
+export const words = list(text(DESCRIPTION_LIMITS.doubtLength), DESCRIPTION_LIMITS.doubts);
 export const encoding = optional(rule.refined(rule.matching<Encoding>(/^.{1,100}$/), isEncoding));
 export const offsetMinutes = optional(rule.count(1_440, -1_440));
 export const metadata = object<PodMetadata>({
   workload: text(),
-  labels: rule.dictionary(text(1 << 16), 1_024),
+  labels: rule.dictionary(text(DESCRIPTION_LIMITS.labelValueLength), DESCRIPTION_LIMITS.labels),
   container: optional(object({ name: text(), project: text(), image: text() })),
 });
 export const podScope = object<PodScope>({ namespace: text(), workload: optional(text()), pod: optional(text()) });
@@ -134,7 +131,7 @@ const listing = object<Listing>({
     list(object<Item<"unreadable">>({ part: sentence, problem: sentence, keptNode: dropped }), MAX_ITEMS),
   ),
   gaps: optional(list(gaps, MAX_ITEMS)),
-  notes: optional(list(object<Item<"notes">>({ text: sentence, keptNode: dropped }), 100)),
+  notes: optional(list(object<Item<"notes">>({ text: sentence, keptNode: dropped }), LISTING_LIMITS.notes)),
   narrowed: optional(list(narrowed, MAX_ITEMS)),
   watermarks: dropped,
   duplicates: dropped,
@@ -163,17 +160,33 @@ function problemWith(listed: Listing, question: CatalogRequest, granted: readonl
     [...files, ...lists].some(({ linkedSource }) => linkedSource !== undefined && !mayLink(linkedSource));
   if (isForeign) return "it names another source";
   if (lists.length > 0 && question.summary === undefined) return "it has a list that was not requested";
-  if (lists.reduce((sum, { fileCount }) => sum + fileCount, files.length) > MAX_FILES)
-    return `it has more than ${MAX_FILES} files`;
-  if (question.detail !== "names" && files.reduce((sum, { scanSize }) => sum + scanSize, 0) > MAX_EXPLICIT_BYTES)
-    return "its files are too large";
   // A vertex could otherwise have the key of its only child, and wait for itself.
   const lacksDigests = ({ problem, scanSize, leafDigests }: FileDescription): boolean =>
     problem === undefined && scanSize > Math.max(1, leafDigests.length) * LEAF_BYTES;
   if (question.detail === "versions" && files.some(lacksDigests)) return "a file lacks digests";
+  return excessOf(listed, question);
+}
+
+/** Returns the limit that a listing exceeds as a whole, if any. */
+function excessOf(listed: Listing, question: CatalogRequest): string | undefined {
+  const { files, lists = [] } = listed;
+  if (lists.reduce((sum, { fileCount }) => sum + fileCount, files.length) > MAX_FILES)
+    return `it has more than ${MAX_FILES} files`;
+  if (question.detail !== "names" && files.reduce((sum, { scanSize }) => sum + scanSize, 0) > MAX_EXPLICIT_BYTES)
+    return "its files are too large";
   const formats = formatsIn(listed);
-  if (formats.reduce((sum, { length }) => sum + length, 0) > MAX_FORMAT_CHARACTERS) return "its formats are too long";
+  if (formats.reduce((sum, { length }) => sum + length, 0) > LISTING_LIMITS.formatLength)
+    return "its formats are too long";
   return formats.length > MAX_FORMATS ? `it has more than ${MAX_FORMATS} formats` : undefined;
+}
+
+/** For the node that lists: returns why the guard would reject the size of its listing, if it would. */
+export function limitExceededBy(listed: Listing, question: CatalogRequest): string | undefined {
+  try {
+    return excessOf(listed, question) ?? void listing(listed, "listing");
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 /** `granted` are the sources in the node's certificate. Throws an {@link InvalidReply}. */

@@ -1,6 +1,8 @@
 /** Rules that rebuild untrusted values. Only the fields that have a rule are copied, and the compiler requires one for each field. */
 
 import { safeText } from "../../../../base/safe-text.js";
+import { RESTRICTED_ZONE } from "../../../../credentials/restricted-identity.js";
+import { DESCRIPTION_LIMITS, isTextWithin, textWithin } from "../../../../job/description-limits.js";
 import { InvalidReply } from "../link-protocol.js";
 
 /** Returns the checked value, or throws an {@link InvalidReply} that names `path`. */
@@ -45,27 +47,22 @@ export const bigCount = (max: bigint, min = 0n): Rule<bigint> =>
 /** A position in a row has 44 bits for the offset. */
 export const size = count(2 ** 44);
 
-/** Unix milliseconds that a Date can hold, with room for time zones. */
-export const time = between(-8e15, 8e15);
+/** Unix milliseconds. */
+export const time = between(-DESCRIPTION_LIMITS.timeMs, DESCRIPTION_LIMITS.timeMs);
 
-/** A lone surrogate would make `encodeURIComponent` throw. */
-export const text = (maxLength = 4_096): Rule<string> =>
-  where((value) => typeof value === "string" && value.length <= maxLength && !/\p{Cs}/u.test(value));
+export const text = (maxLength: number = DESCRIPTION_LIMITS.nameLength): Rule<string> =>
+  where((value) => typeof value === "string" && isTextWithin(value, maxLength));
 
 export const matching = <Text extends string = string>(pattern: RegExp): Rule<Text> =>
   where((value) => typeof value === "string" && pattern.test(value));
 
-export const zone = matching(/^[\p{L}\p{N} .:/_-]{0,64}$/u);
+export const zone = matching(RESTRICTED_ZONE);
 
-const MAX_SENTENCE_LENGTH = 2_000;
+export const MAX_SENTENCE_LENGTH = 2_000;
 
 /** Text for a message. It is shortened, and cannot control a terminal. */
 export const sentence: Rule<string> = (value, path) =>
-  safeText(
-    matching(/^/)(value, path)
-      .slice(0, MAX_SENTENCE_LENGTH)
-      .replace(/\p{Cs}/gu, "\ufffd"),
-  );
+  safeText(textWithin(matching(/^/)(value, path), MAX_SENTENCE_LENGTH));
 
 export const list =
   <Item>(rule: Rule<Item>, maxCount: number): Rule<Item[]> =>
@@ -81,7 +78,10 @@ export const dictionary =
   (value, path) => {
     const given = anyObject(value, path);
     return Object.fromEntries(
-      list(text(512), maxCount)(Object.keys(given), path).map((key) => [key, rule(given[key], path)]),
+      list(text(DESCRIPTION_LIMITS.labelNameLength), maxCount)(Object.keys(given), path).map((key) => [
+        key,
+        rule(given[key], path),
+      ]),
     );
   };
 

@@ -22,6 +22,7 @@ import type {
   TailRecord,
   TailValue,
 } from "../../../../generated/logmr/v1/tail.js";
+import { DESCRIPTION_LIMITS } from "../../../../job/description-limits.js";
 import { grantedTo } from "./outgoing.js";
 import * as rule from "./rules.js";
 
@@ -29,6 +30,7 @@ const { fixed, flag, list, object, optional, sentence, text, time } = rule;
 const MAX_ITEMS = 1_000;
 /** The most that one batch of a tail has, of records and of anything else. */
 export const MAX_BATCH_FIELDS = 2 ** 18;
+export const MAX_TAIL_MICROS = 1_000n * BigInt(DESCRIPTION_LIMITS.timeMs);
 
 /** Decoding has already given these their types. */
 const anyText = rule.where<string>((value) => typeof value === "string");
@@ -38,7 +40,7 @@ const amount = rule.between(0, 2 ** 63);
 const offset = rule.bigCount(2n ** 53n);
 
 const record = object<TailRecord>({
-  time: optional(rule.bigCount(8n * 10n ** 18n, -8n * 10n ** 18n)),
+  time: optional(rule.bigCount(MAX_TAIL_MICROS, -MAX_TAIL_MICROS)),
   ...{ offset, raw: anyText, message: optional(anyText), isContext: flag },
   level: optional(rule.oneOf(["trace", "debug", "info", "warn", "error", "fatal"])),
   values: list(object<TailValue>({ kind: anyValue }), MAX_ITEMS),

@@ -1,28 +1,24 @@
 /** Answers the calls that reach a restricted node over its links, with the handlers that a full node has for its peers. */
 
-import { deflateRawSync } from "node:zlib";
 import { assert } from "../../../../base/assert.js";
-import { formatByteSize } from "../../../../base/byte-size.js";
 import { deflateJson, inflateJson } from "../../../../base/deflated-json.js";
 import { encodeJson } from "../../../../base/json-bytes.js";
 import { messageOf } from "../../../../base/message-of.js";
-import { ForgetResponse, NodeHealth } from "../../../../generated/logmr/v1/cluster.js";
+import { withBoundedFindings } from "../../../../engine/front/partials.js";
+import { ForgetResponse } from "../../../../generated/logmr/v1/cluster.js";
 import type { LinkCall } from "../../../../generated/logmr/v1/link.js";
 import { FeedBatch } from "../../../../generated/logmr/v1/tail.js";
-import { limitSummaries } from "../../../../job/gap-summaries.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../../../ports/exchange.js";
 import type { HolderReply } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest } from "../../../../ports/source-catalog.js";
 import { lengthOf, type StoredPartial } from "../../../../ports/stored-partial.js";
 import { SealedFileReader } from "../../../../runtime/sealed-file.js";
-import { unreadableFile } from "../../../../sources/model/unreadable-file.js";
 import { holderRequestFromBytes } from "../../../../wire/holder-messages.js";
 import { submitterFromWire } from "../../../../wire/wire-submitter.js";
 import { Permit } from "../../../security/rights.js";
 import type { ServedNode } from "../../grpc/services/cluster-service.js";
-import { type ListingReply, MAX_REPLY_JSON_BYTES, OUTCOME, type PullReply } from "../link-protocol.js";
-
-const MAX_GAP_ITEMS = 400;
+import { MAX_HEAD_BYTES, MAX_SKIPPED_RANGES, OUTCOME, type PullReply } from "../link-protocol.js";
+import { boundedBatches, boundedSentence, encodeHealth, encodeListings } from "./bounded-replies.js";
 
 export interface Answering extends Pick<ServedNode, "tails" | "health" | "forget" | "clearCache"> {
   readonly exchange: ExchangeHandlers;
@@ -44,7 +40,7 @@ export async function answerCall(
   if (request?.$case === "describe") {
     const question = inflateJson(request.value) as CatalogRequest;
     node.exchange.onDescribe(question, (listing) =>
-      reply.send(encodeListings(listing === "forbidden" ? {} : { listings: [listing] })),
+      reply.send(encodeListings(listing === "forbidden" ? {} : { listings: [listing] }, [question]).message),
     );
   } else if (request?.$case === "ask") ask(node, request.value, maxPartialBytes, reply);
   else if (request?.$case === "pull") pull(node, request.value, maxPartialBytes, reply);
@@ -53,7 +49,7 @@ export async function answerCall(
       for await (const result of resultsOf(node, request, reply.signal))
         await reply.send(Buffer.concat([Uint8Array.of(OUTCOME.result), result]));
     } catch (error) {
-      await reply.send(Buffer.concat([Uint8Array.of(OUTCOME.problem), Buffer.from(messageOf(error))]));
+      await reply.send(Buffer.concat([Uint8Array.of(OUTCOME.problem), Buffer.from(boundedSentence(messageOf(error)))]));
     }
   }
 }
@@ -68,11 +64,11 @@ async function* resultsOf(
     assert(query !== undefined, "a feed has a query");
     const sources = submitterFromWire(submitter).submitter?.sources ?? "all";
     for await (const batch of node.tails.feeds.follow({ ...rest, query }, sources, signal))
-      yield FeedBatch.encode(batch).finish();
+      for (const part of boundedBatches(batch)) yield FeedBatch.encode(part).finish();
   } else if (request?.$case === "health") {
     const [own] = (await node.health(request.value, new Permit({ kind: "local" }, new Set(["all"])))).nodes;
     if (own === undefined) throw new Error("cannot read its data directory");
-    yield NodeHealth.encode(own).finish();
+    yield encodeHealth(own);
   } else if (request?.$case === "forget") yield ForgetResponse.encode(await node.forget(request.value)).finish();
   else if (request?.$case === "clear") {
     const [failure] = (await node.clearCache(request.value)).uncleared;
@@ -81,32 +77,15 @@ async function* resultsOf(
   } else throw new Error("does not know this call; upgrade it");
 }
 
-/** Listings that the guard would reject for their size are replaced with the reason. */
-function encodeListings(reply: ListingReply): Uint8Array {
-  const listings = reply.listings?.map(({ gaps, duplicates: _, ...listing }) => ({
-    ...listing,
-    gaps: gaps && limitSummaries(gaps, MAX_GAP_ITEMS),
-  }));
-  const json = encodeJson({ ...reply, listings });
-  if (json.length <= MAX_REPLY_JSON_BYTES) return deflateRawSync(json);
-  const problem = `a restricted node can describe at most ${formatByteSize(MAX_REPLY_JSON_BYTES)} of file names; use a narrower glob`;
-  return deflateJson({
-    listings: listings?.map(() => ({ files: [unreadableFile("**", problem)] })),
-  } satisfies ListingReply);
-}
-
 function ask({ exchange }: Answering, bytes: Uint8Array, maxBytes: number, { signal, send }: Replying): void {
   const request = holderRequestFromBytes(bytes);
   assert(request !== undefined, "the request is well formed");
   const reply = ({ holders: [own], scan }: HolderReply): void => {
-    const partials = typeof scan === "string" ? [] : scan.partials;
+    const partials = typeof scan === "string" ? [] : scan.partials.map(withBoundedFindings);
     const isTooLarge = scan === "too-large" || partials.reduce((sum, { length }) => sum + length, 0) > maxBytes;
     const scanned = typeof scan === "string" || isTooLarge ? undefined : { ...scan, partials: partials.length };
-    for (const message of [
-      encodeListings({ listings: own?.listings, scanned, isTooLarge }),
-      ...(scanned ? partials : []),
-    ])
-      void send(message);
+    const { message, hasScan } = encodeListings({ listings: own?.listings, scanned, isTooLarge }, request.questions);
+    for (const part of [message, ...(hasScan ? partials : [])]) void send(part);
   };
   signal.addEventListener("abort", exchange.onAsk(request, { heartbeat: () => void send(new Uint8Array()), reply }));
 }
@@ -116,18 +95,21 @@ function pull({ exchange }: Answering, bytes: Uint8Array, maxBytes: number, { si
   const tell = (reply: PullReply): void => void send(deflateJson(reply));
   const responder: PullResponder = {
     progress: ({ doneBytes, activity, isWaiting }) => tell({ progress: { doneBytes, activity, isWaiting } }),
-    fail: (kind, detail) => tell({ failure: { kind, detail } }),
+    fail: (kind, detail) => tell({ failure: { kind, detail: boundedSentence(detail) } }),
     places: () => responder.fail("failed", "the partial is in pieces"),
     partial: (source, { coveredBytes = 0, skipped = [] }, onLost) => {
       const value = { bytes: lengthOf(source), coveredBytes, skipped };
+      if (skipped.length > MAX_SKIPPED_RANGES || encodeJson({ value }).length > MAX_HEAD_BYTES)
+        return responder.fail("failed", `${skipped.length} ranges of its logs crash the reader`);
       if (value.bytes > maxBytes) return tell({ value });
       const partial = source instanceof Uint8Array ? source : load(source);
       if (partial === undefined) {
         onLost?.();
         return responder.fail("failed", "the partial's file is missing or damaged");
       }
-      tell({ value });
-      void send(partial);
+      const bounded = withBoundedFindings(partial);
+      tell({ value: { ...value, bytes: bounded.length } });
+      void send(bounded);
     },
   };
   signal.addEventListener("abort", exchange.onPull({ ...request, excerpt: Buffer.from(excerpt, "base64") }, responder));

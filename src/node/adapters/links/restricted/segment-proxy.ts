@@ -14,7 +14,7 @@ import { SEGMENT_ETAG, type SegmentOperation } from "../../../../keep/stores/clu
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { framesOf } from "../../../../wire/frames.js";
-import type { Uplink } from "./uplink.js";
+import type { Uplinks } from "./uplinks.js";
 
 /** The keepers start before the links do. */
 const STARTUP_MS = 10_000;
@@ -23,13 +23,13 @@ const MAX_OPERATIONS = 8;
 const POLL_MS = 20;
 
 export class SegmentProxy {
-  readonly #links: () => readonly Uplink[];
+  readonly #links: () => Uplinks["open"];
   readonly #password = randomUUID();
   readonly #server = createServer((request, response) => void this.#serve(request, response));
   readonly #startedAtMs = monotonicMs();
   #operations = 0;
 
-  constructor(links: () => readonly Uplink[]) {
+  constructor(links: () => Uplinks["open"]) {
     this.#links = links;
   }
 
@@ -71,14 +71,13 @@ export class SegmentProxy {
 
   async #forward(operation: SegmentOperation, content: Buffer): Promise<Buffer> {
     const { source } = operation;
-    const able = (): readonly Uplink[] =>
-      this.#links().filter(({ directory }) => directory?.keptSources.includes(source));
+    const able = (): Uplinks["open"] => this.#links().filter(({ directory }) => directory.keptSources.includes(source));
     while (able().length === 0 && monotonicMs() - this.#startedAtMs < STARTUP_MS) await sleep(POLL_MS);
     const unkept = `no gateway keeps "${source}"; start full nodes with --logs ${source}=DIR, --keep ${source}=AGE and --keep-in`;
     let failure: unknown = new Error(this.#links().length === 0 ? "the node has no link to a full node" : unkept);
-    for (const { client } of able()) {
+    for (const { link } of able()) {
       try {
-        const call = client.segments();
+        const call = link.client.segments();
         call.write({ operation: Buffer.from(encodeJson(operation)), data: Buffer.alloc(0) });
         if (content.length > 0) for (const data of framesOf(content)) call.write({ operation: Buffer.alloc(0), data });
         call.end();

@@ -4,20 +4,20 @@ import { once } from "node:events";
 import { type ClientDuplexStream, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { encodeJson } from "../../../../base/json-bytes.js";
 import { Lifetime } from "../../../../base/lifetime.js";
+import type { LinkStatus } from "../../../../cluster/links/link-messages.js";
 import type { Credential } from "../../../../credentials/certificates.js";
 import {
   type AttachRequest,
   type AttachResponse,
   LinkCall,
   LinkClient,
-  type LinkDirectory,
   type NumberedFrame,
 } from "../../../../generated/logmr/v1/link.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
-import { CALL_HEADER, type LinkStatus, linkFramesOf } from "../link-protocol.js";
+import { CALL_HEADER, type GatewayEvent, linkFramesOf } from "../link-protocol.js";
 import type { Replying } from "./answer-call.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -31,7 +31,7 @@ const OPTIONS = {
 };
 
 export interface UplinkEvents {
-  onEvent(event: Exclude<NonNullable<AttachResponse["event"]>, { $case: "call" }>): void;
+  onEvent(event: GatewayEvent): void;
   onCall(call: LinkCall, reply: Replying): Promise<void>;
   /** Called once, unless the link is closed from this end. */
   onLost(error: ServiceError | null): void;
@@ -39,8 +39,6 @@ export interface UplinkEvents {
 
 export class Uplink {
   readonly client: LinkClient;
-  /** The gateway's latest directory. Undefined while connecting. */
-  directory: LinkDirectory | undefined;
   readonly #stream: ClientDuplexStream<AttachRequest, AttachResponse>;
   readonly #lifetime = new Lifetime();
   readonly #replies = new Set<{ cancel(): void }>();

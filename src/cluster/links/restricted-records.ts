@@ -1,57 +1,40 @@
 /** Decides whether a restricted node may be a member, and writes its record from its certificate and its status. */
 
-import { definedOnly } from "../../../../base/defined-only.js";
-import { nodeId } from "../../../../base/ids.js";
-import { decodeJson } from "../../../../base/json-bytes.js";
-import { orElse } from "../../../../base/or-else.js";
+import { definedOnly } from "../../base/defined-only.js";
+import { digestOf } from "../../base/digest.js";
+import { nodeId } from "../../base/ids.js";
+import { outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
+import { computes, type Semantics, USER_CODE } from "../../job/revisions.js";
 import {
   fullView,
   isFull,
   isRestrictedIn,
   isRetired,
   MAX_GATEWAYS,
-  MAX_RESTRICTED_SOURCES,
   type Member,
   memberIn,
   NO_ADDRESS,
   type View,
-} from "../../../../cluster/member.js";
-import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
-import { computes, MAX_REVISIONS, type Semantics, USER_CODE } from "../../../../job/revisions.js";
-import { offersOf } from "../../../../planner/source-files.js";
-import * as rule from "../guard/rules.js";
-import type { LinkStatus } from "../link-protocol.js";
+} from "../member.js";
+import { isPlaced } from "../placement/ring.js";
+import type { CertifiedNode, LinkStatus } from "./link-messages.js";
 
-const MAX_STATUS_BYTES = 32 * 1024;
 /** Queries wait for a node that has announced a restart. */
 const MAX_RETURN_MS = 60_000;
 
-const statusRule = rule.object<LinkStatus>({
-  incarnation: rule.count(2 ** 52, 1),
-  threads: rule.count(1_024, 1),
-  zone: rule.zone,
-  semanticsVersion: rule.count(2 ** 31),
-  process: rule.text(64),
-  version: rule.matching(/^[\w.+-]{1,32}$/),
-  revisions: rule.dictionary(rule.count(2 ** 31), MAX_REVISIONS),
-  gateways: rule.list(rule.matching(/^\w{1,64}$/), MAX_GATEWAYS),
-  sources: rule.list(
-    rule.object({ name: rule.text(64), isJournal: rule.flag, isKeptInCluster: rule.flag }),
-    MAX_RESTRICTED_SOURCES,
-  ),
-  twins: rule.list(rule.matching(/^[\da-f.:]{1,45}$/), 2),
-  returnMs: rule.optional(rule.between(0, Infinity)),
-});
+/** An outdated member may treat a restricted one as a full node. */
+export function releaseObjection(view: View): string | undefined {
+  const older = outdatedMembers(fullView(view).members);
+  return older.length === 0
+    ? undefined
+    : `restricted nodes need version ${PREVIOUS_RELEASE} or later on every member; ${remedyFor(older)}`;
+}
 
-/** Throws an `InvalidReply`. */
-export const linkStatusOf = (bytes: Uint8Array): LinkStatus =>
-  statusRule(bytes.length > MAX_STATUS_BYTES ? undefined : orElse(() => decodeJson(bytes), undefined), "status");
+/** Returns why a node cannot be a member, if there is a reason. */
+export const memberObjection = (view: View, node: Pick<CertifiedNode, "id" | "name">): string | undefined =>
+  releaseObjection(view) ?? identityObjection(view, node);
 
-/** Returns why a node cannot be a member under this name, if there is a reason. */
-export function identityObjection(
-  view: View,
-  { id, name }: Pick<RestrictedIdentity, "id" | "name">,
-): string | undefined {
+function identityObjection(view: View, { id, name }: Pick<CertifiedNode, "id" | "name">): string | undefined {
   const known = memberIn(view, id);
   if (known !== undefined) {
     const isSame = !isRetired(known) && !isFull(known) && known.name === name;
@@ -63,6 +46,15 @@ export function identityObjection(
   return (
     other &&
     `a member is already named ${other.name}; choose another --name, or run: logmr members retire ${other.name}`
+  );
+}
+
+/** Returns why a full node cannot join under this name. It may replace a restricted node that is down, as with `--replace-dead`. */
+export function fullNameObjection({ members }: View, name: string): string | undefined {
+  const other = members.find((one) => !isFull(one) && isPlaced(one) && one.name.toLowerCase() === name.toLowerCase());
+  return (
+    other &&
+    `a restricted node is already named ${other.name}; choose another --name, or run: logmr members retire ${other.name}. Then use a new token`
   );
 }
 
@@ -84,22 +76,28 @@ export const versionObjection = (status: LinkStatus, self: Member): string | und
 
 /** Returns the digest of the `--keep-in` that has the segments of restricted nodes. All gateways choose the same one. */
 export const clusterDestination = (view: View, source: string): string | undefined =>
-  offersOf(fullView(view), source)
-    .private.flatMap(({ sources }) => sources.find(({ name }) => name === source)?.keptIn ?? [])
+  fullView(view)
+    .members.filter(({ state }) => state !== "left")
+    .flatMap(({ sources }) => sources.find(({ name, shared }) => name === source && !shared)?.keptIn ?? [])
     .sort()[0];
 
 /** The record of a node that has a certificate, but has never had a link. */
 export const enrolledRecord = (
-  { id, name, sources, provenIn }: RestrictedIdentity,
+  { id, name, sources, provenIn }: CertifiedNode,
   offered: readonly string[],
   self: Member,
 ): Member => ({
-  ...{ id, name, incarnation: 0, listen: NO_ADDRESS, grpc: NO_ADDRESS, http: NO_ADDRESS, threads: 1, zone: self.zone },
-  ...{
-    ...semanticsOf(self),
-    protocolVersion: self.protocolVersion,
-    ...definedOnly({ cluster: self.cluster, version: self.version }),
-  },
+  id,
+  name,
+  incarnation: 0,
+  listen: NO_ADDRESS,
+  grpc: NO_ADDRESS,
+  http: NO_ADDRESS,
+  threads: 1,
+  zone: self.zone,
+  ...semanticsOf(self),
+  protocolVersion: self.protocolVersion,
+  ...definedOnly({ cluster: self.cluster, version: self.version }),
   sources: sources.filter((source) => offered.includes(source)).map((source) => ({ name: source, shared: false })),
   restricted: { sources, gateways: [], ...definedOnly({ provenIn }) },
   ...(provenIn && { kubernetes: { cluster: provenIn, node: name } }),
@@ -107,8 +105,11 @@ export const enrolledRecord = (
   isUntried: true,
 });
 
-export function linkedRecord(node: RestrictedIdentity, status: LinkStatus, self: Member, view: View): Member {
-  const { incarnation, threads, zone, version, twins, returnMs } = status;
+/** See `Restriction.process`. */
+export const processTagOf = ({ process }: LinkStatus): string => digestOf(process).slice(0, 8);
+
+export function linkedRecord(node: CertifiedNode, status: LinkStatus, self: Member, view: View): Member {
+  const { incarnation, threads, zone, version, twins, returnMs, clockSkewMs } = status;
   const { isUntried: _, ...base } = enrolledRecord(node, [], self);
   const sources = node.sources.flatMap((name) => {
     const offer = status.sources.find((one) => one.name === name);
@@ -118,14 +119,18 @@ export function linkedRecord(node: RestrictedIdentity, status: LinkStatus, self:
   const others = status.gateways.map(nodeId).filter((id) => !isRestrictedIn(view, id));
   const gateways = [...new Set([self.id, ...others])].slice(0, MAX_GATEWAYS).sort();
   return {
-    ...{
-      ...base,
-      incarnation,
-      threads,
-      zone,
-      version,
-      sources,
-      restricted: { ...base.restricted, sources: node.sources, gateways },
+    ...base,
+    incarnation,
+    threads,
+    zone,
+    version,
+    sources,
+    restricted: {
+      ...base.restricted,
+      sources: node.sources,
+      gateways,
+      process: processTagOf(status),
+      ...definedOnly({ clockSkewMs }),
     },
     ...(twins.length > 0 && { twins }),
     ...(returnMs === undefined

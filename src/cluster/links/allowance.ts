@@ -1,7 +1,5 @@
 /** A token bucket. */
 
-import { monotonicMs } from "../../../../runtime/clock.js";
-
 export class Allowance {
   readonly #burst: number;
   readonly #refillMs: number;
@@ -14,8 +12,7 @@ export class Allowance {
   }
 
   /** Returns false if no token is left. */
-  take(): boolean {
-    const nowMs = monotonicMs();
+  take(nowMs: number): boolean {
     const fullAtMs = Math.max(nowMs, this.#fullAtMs) + this.#refillMs;
     if (fullAtMs - nowMs > this.#burst * this.#refillMs) return false;
     this.#fullAtMs = fullAtMs;

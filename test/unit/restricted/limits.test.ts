@@ -1,0 +1,105 @@
+/** An honest node keeps to the guard's limits, or says which one it exceeds. e2e/restricted/odd-logs.test.ts has real logs. */
+
+import { expect, test } from "vitest";
+import { NodeHealth } from "../../../src/generated/logmr/v1/cluster.js";
+import { boundedDoubt } from "../../../src/job/description-limits.js";
+import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
+import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { listingReplyOf } from "../../../src/node/adapters/links/guard/listing-rules.js";
+import { uploadedFooterOf } from "../../../src/node/adapters/links/guard/segment-rules.js";
+import { MAX_REPORT_BYTES } from "../../../src/node/adapters/links/link-protocol.js";
+import { encodeHealth, encodeListings } from "../../../src/node/adapters/links/restricted/bounded-replies.js";
+import { withinOrderedFiles } from "../../../src/planner/restricted-files.js";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { boundedFiles } from "../../../src/sources/model/bounded-files.js";
+import { fileDescription, listDescription, replaced, segmentWith } from "../../support/clusters/link-replies.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { memberOf } from "../planner/planned-cluster.js";
+
+const QUESTIONS = [{ source: "app", glob: "**", detail: "versions" }];
+const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
+const formatOf = (keys: readonly string[]): string => `json:${JSON.stringify(keys.map((key) => [key, "i64"]))}`;
+
+function throughGuard(listing) {
+  const { message } = encodeListings({ listings: [{ ...listing, files: boundedFiles(listing.files) }] }, QUESTIONS);
+  return listingReplyOf(message, QUESTIONS, ["app"]).listings[0];
+}
+
+test.each([
+  [{ path: "x".repeat(5_000) }, "its name is too long"],
+  [{ mtimeMs: 9e15 }, "its modification time is out of range"],
+  [{ format: `w3c:${"field ".repeat(50_000)}` }, "its columns are too many"],
+])("A file that cannot be described is named, and hides no other", (change, problem) => {
+  const { files } = throughGuard({ files: [{ ...fileDescription(), ...change }, fileDescription()] });
+  expect(files.map((file) => file.problem)).toEqual([expect.stringContaining(problem), undefined]);
+});
+
+test("Formats that are too long together lose their longest keys", () => {
+  const long = (index: number): string => formatOf(["id", `${index}`.padEnd(120_000, "k")]);
+  const files = times(12, (index) => ({ ...fileDescription(), format: long(index), isFullySampled: true }));
+  expect(throughGuard({ files }).files).toMatchObject(
+    times(12, () => ({ format: formatOf(["id"]), isFullySampled: false })),
+  );
+});
+
+test("A listing beyond a limit has that limit as its problem, and long lists are cut", () => {
+  const files = times(1_025, (index) => ({ ...fileDescription(), format: formatOf([`key${index}`]) }));
+  expect(throughGuard({ files }).files).toMatchObject([{ problem: expect.stringContaining("more than 1024 formats") }]);
+  const narrowed = times(5_000, (index) => ({ generation: `${index}`, ruledOutBytes: 1 }));
+  const listing = throughGuard({ files: [], narrowed, notes: times(150, () => ({ text: "note" })) });
+  expect([listing.narrowed.length, listing.notes.at(-1).text]).toEqual([4_096, expect.stringMatching(/^51 more/)]);
+});
+
+test("The health report of sixteen sources with long names fits", () => {
+  const largest = times(20, (index) => ({ name: `${index}`.repeat(200), storedBytes: 1 }));
+  const empty = NodeHealth.decode(Buffer.of(0x1a, 0));
+  const keepers = times(16, () => ({ ...empty.keepers[0], largest, largestWithoutQuota: largest }));
+  const encoded = encodeHealth({ ...empty, keepers });
+  expect(encoded.length).toBeLessThan(MAX_REPORT_BYTES);
+  expect(NodeHealth.decode(encoded).keepers.map((keeper) => keeper.largest.length > 0)).toEqual(times(16, () => true));
+});
+
+test("A segment that an earlier release wrote beyond the limits is uploaded as its next revision", async () => {
+  await loadZstd();
+  const directory = temporaryDirectory("stuck");
+  const [local, remote] = ["local", "remote"].map((name) => new DirectoryStore(directory).below(name));
+  const doubt = `blank ${"k".repeat(600)}`;
+  const { name, bytes } = segmentWith((footer) => replaced(footer, ["streams", "0", "format", "doubts"], [doubt]));
+  await expect(uploadedFooterOf(name, bytes)).rejects.toThrow("doubts is invalid");
+  await local.put(name, [bytes]);
+  const archive = new SegmentArchive({ local, remote, isGuarded: true }, () => undefined);
+  await archive.load();
+  await archive.flush();
+  const [object, ...others] = await remote.list();
+  const footer = await uploadedFooterOf(object.name, await remote.read(object, 0, object.bytes));
+  expect([others, footer.revision, footer.streams[0].format.doubts]).toEqual([[], 1, [boundedDoubt(doubt)]]);
+  removeDirectory(directory);
+});
+
+test.each([
+  ["one node with many sources", 1, 16, {}, ["full"]],
+  [
+    "several nodes within their limit, in a search",
+    6,
+    1,
+    { dropsHolders: true },
+    ["full", "r1", "r2", "r3", "r4", "r5"],
+  ],
+  ["several nodes within their limit, in a query", 6, 1, {}, ["full", "r0", "r1", "r2", "r3", "r4", "r5"]],
+  ["one node while all files can be ordered", 1, 5, {}, ["full", "r0"]],
+])("The files of restricted nodes leave room for an order: %s", (_, nodes, sources, request, read) => {
+  const listOf = (name: string, fileCount: number, restricted?) => ({
+    node: name,
+    holders: [memberOf({ name, restricted })],
+    list: { ...listDescription(), fileCount },
+  });
+  const inputs = times(sources, (source) => {
+    const lists = [listOf("full", 1), ...times(nodes, (node) => listOf(`r${node}`, 100_000, { sources: [] }))];
+    return { source: `s${source}`, glob: "**", found: { files: [], lists, notes: [] } };
+  });
+  for (const { found } of withinOrderedFiles(inputs, request)) {
+    expect(found.lists.map(({ node }) => node)).toEqual(read);
+    const omitted = read.includes("r0") ? [] : [expect.stringContaining("logs of r0 were skipped")];
+    expect([found.notes.map(({ text }) => text), found.files.length]).toEqual([omitted, omitted.length]);
+  }
+});
