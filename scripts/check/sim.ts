@@ -10,7 +10,7 @@ import { setImmediate } from "node:timers/promises";
 import type { SimReport } from "../../test/sim/cluster-simulation.js";
 import type { NamedMutation } from "../../test/sim/mutation.js";
 import { MUTATIONS } from "../../test/sim/mutations.js";
-import { simulate, WITH_SEARCHES } from "../../test/sim/search-simulation.js";
+import { simulate, WITH_RESTRICTED, WITH_SEARCHES } from "../../test/sim/search-simulation.js";
 import { shrink } from "../../test/sim/shrink.js";
 import { optionsOf, type SimOptions } from "../../test/sim/sim-options.js";
 import { Tally } from "../../test/sim/tally.js";
@@ -18,7 +18,7 @@ import { readFlags, refuse, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run sim -- [options]
 
-  --seeds N         number of seeds; each runs jobs, and then searches (default 1)
+  --seeds N         number of seeds; each runs jobs, searches, and searches with restricted nodes (default 1)
   --seed S          seed of the first run (default 1)
   --set JSON        override the options drawn from the seed (test/sim/sim-options.ts)
   --mutation NAME   inject a bug: ${Object.keys(MUTATIONS).join(", ")}
@@ -47,6 +47,12 @@ const count = wholeNumber("--seeds", values.seeds, 1);
 const mutation = mutationNamed(values.mutation);
 const set = optionsIn(values.set);
 const changes = { ...mutation?.options, ...set };
+/** A mutation or `--set` may select one of them. */
+const workloads = changes.restrictedNodes
+  ? [WITH_RESTRICTED]
+  : changes.searches === undefined && mutation === undefined
+    ? [{}, WITH_SEARCHES, WITH_RESTRICTED]
+    : [{}];
 const trace = values.trace ? (line: string): void => console.log(line) : undefined;
 const tally = new Tally();
 const finishMs: number[] = [];
@@ -95,9 +101,10 @@ function report(run: SimReport): void {
   distinctLeaves += run.distinctLeaves;
   if (run.failure === undefined) return;
   failures += 1;
+  const { searches, restrictedNodes } = run.options;
   console.log(`seed ${run.seed} failed at commit ${commit}: ${run.failure}`);
   console.log(
-    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; replay with: ${replayOf(run.seed, { ...set, searches: run.options.searches })}`,
+    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; replay with: ${replayOf(run.seed, { ...set, searches, restrictedNodes })}`,
   );
   if (!values.shrink) return;
   const { options, runs } = shrink(run.seed, run.options, mutation ?? {});
@@ -105,7 +112,7 @@ function report(run: SimReport): void {
 }
 
 for (let seed = first; seed < first + count; seed += 1) {
-  for (const workload of changes.searches === undefined && mutation === undefined ? [{}, WITH_SEARCHES] : [{}]) {
+  for (const workload of workloads) {
     const run = simulate(seed, mutation, { ...workload, ...changes }, trace);
     report(run);
     if (seed % REPEAT_EVERY !== 0) continue;

@@ -6,6 +6,7 @@
 import type { RandomStream } from "../support/random-stream.js";
 import { bitFlips, brokenDisks, fullDisks } from "./disk-faults.js";
 import { appends, rewrites, rotations, truncations } from "./input-faults.js";
+import { clones, gatewayCrashes, linkCuts, restrictedOutages } from "./link-faults.js";
 import { grayLinks, oneWayCuts, partialCuts, partitions } from "./network-faults.js";
 import { crashes, diskLosses, gone, leaves, newIssuers, pauses, slowNodes, zoneOutages } from "./process-faults.js";
 import { FAULT_KINDS, type FaultKind } from "./sim-options.js";
@@ -36,6 +37,10 @@ const BEGIN: { readonly [kind in FaultKind]: Begin } = {
   truncations,
   rewrites,
   zoneOutages,
+  gatewayCrashes,
+  linkCuts,
+  restrictedOutages,
+  clones,
 };
 
 /** Returns the names of all individual faults that the options request. */

@@ -4,6 +4,7 @@
  */
 
 import { ENGINE_MUTATIONS } from "./engine-mutations.js";
+import { LINK_MUTATIONS } from "./link-mutations.js";
 import { MEMBERSHIP_MUTATIONS } from "./membership-mutations.js";
 import type { NamedMutation } from "./mutation.js";
 import { RECORD_MUTATIONS } from "./record-mutations.js";
@@ -15,5 +16,6 @@ export const MUTATIONS: { readonly [name: string]: NamedMutation } = {
   ...MEMBERSHIP_MUTATIONS,
   ...ENGINE_MUTATIONS,
   ...SEARCH_MUTATIONS,
+  ...LINK_MUTATIONS,
   ...SCENARIOS,
 };

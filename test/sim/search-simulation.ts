@@ -11,6 +11,7 @@ import { Failpoints } from "./failpoints.js";
 import { planFaults } from "./fault-plan.js";
 import { raiseFirewall } from "./firewalls.js";
 import { InvariantError } from "./invariants.js";
+import { linkProblemOf } from "./link-oracle.js";
 import { type Mutation, replacing } from "./mutation.js";
 import { COMMANDS, type Command, REPORT_DEADLINE_MS, SearchClient } from "./search-client.js";
 import { type Failpoint, type Firewall, optionsOf, type SimOptions } from "./sim-options.js";
@@ -23,6 +24,8 @@ import { Trace } from "./trace.js";
 
 /** The options of the second run of each seed. */
 export const WITH_SEARCHES = { searches: 5 } as const;
+/** Those of the third. */
+export const WITH_RESTRICTED = { ...WITH_SEARCHES, restrictedNodes: 2 } as const;
 
 /** After the last fault, a query may still wait a minute for a member that is expected back, and then run. */
 const QUERY_GRACE_MS = 100_000;
@@ -32,6 +35,10 @@ const BLOCKED_LIMIT_MS = { search: 30_000, report: REPORT_DEADLINE_MS + 15_000 }
 /** Time for a node that has missed a call to find a relay, or to conclude that there is none. */
 const REROUTE_MS = 15_000;
 const REOPEN_MS = 15_000;
+/** A silent link is closed after 20 s, and a node waits up to 15 s before it tries a gateway again. */
+const LINK_GRACE_MS = 90_000;
+/** Twins that take turns must not pass for settled. */
+const STABLE_MS = 5_000;
 const STEP_MS = 250;
 
 /** Runs the workload that the options select. */
@@ -99,11 +106,28 @@ class SearchSimulation {
     this.#awaitClients();
     this.#run(VIEW_GRACE_MS, () => cluster.viewsAgree());
     this.#run(options.faultsEndMs + REOPEN_MS - time.nowMs);
+    this.#settleLinks();
     this.#checkRecovery();
     if (options.firewall !== "none") this.#playFirewall(options.firewall);
-    const serving = () => cluster.nodes.filter(({ isUp, small }) => isUp && small?.isServing).map(({ id }) => id);
+    const serving = () =>
+      [...cluster.nodes, ...cluster.restricted]
+        .filter(({ isUp, small }) => isUp && small?.isServing)
+        .map(({ id }) => id);
     this.#run(QUERY_GRACE_MS, () => serving().length === 0);
     if (serving().length > 0) throw new InvariantError(`all clients have ended, but ${serving()} still serve a query`);
+  }
+
+  #settleLinks(): void {
+    const cluster = this.#cluster;
+    if (cluster.links === undefined) return;
+    let last = { problem: "", atMs: cluster.time.nowMs };
+    const isSettled = (): boolean => {
+      const problem = linkProblemOf(cluster);
+      if (problem !== undefined) last = { problem, atMs: cluster.time.nowMs };
+      return cluster.time.nowMs - last.atMs >= STABLE_MS;
+    };
+    this.#run(LINK_GRACE_MS, isSettled);
+    if (!isSettled()) throw new InvariantError(`the links have not settled: ${last.problem}`);
   }
 
   /** The ports close while commands run, and stay closed until those have ended. */
@@ -118,7 +142,7 @@ class SearchSimulation {
     for (const command of ["search", "report"] as const)
       this.#clients.push(new SearchClient(cluster, `early ${command}`, command));
     this.#run(1000);
-    const { node } = this.#runCommand("first blocked search", "search");
+    const { node, end: first } = this.#runCommand("first blocked search", "search");
     this.#run(REROUTE_MS);
     const { end } = this.#runCommand("blocked report", "report", node);
     const isOpen = (from: NodeId, to: NodeId | null): boolean =>
@@ -126,10 +150,15 @@ class SearchSimulation {
     const hasRoutes = sources.files.every((file) =>
       cluster.remaining.some(({ id }) => isOpen(node.id, id) && isOpen(id, file.node)),
     );
-    if (kind === "one-direction" && hasRoutes && end?.code !== "COMPLETED" && cluster.tally.of("grayLinks") === 0)
-      throw new InvariantError(
-        `another member reaches each holder, but a report ended as ${end?.code}: ${end?.message}`,
-      );
+    const mustComplete = kind === "one-direction" && hasRoutes && !this.#hasLastingFault;
+    for (const [name, outcome] of [
+      ["the first search", first],
+      ["a report", end],
+    ] as const)
+      if (mustComplete && outcome?.code !== "COMPLETED")
+        throw new InvariantError(
+          `another member reaches each holder, but ${name} ended as ${outcome?.code}: ${outcome?.message}`,
+        );
     this.#runCommand("blocked job", "lenient report", node);
     network.unblockAll();
     this.#run(REOPEN_MS);
@@ -145,12 +174,18 @@ class SearchSimulation {
 
   /** Once the faults are over, a search may lack only what is lost for good. */
   #checkRecovery(via?: SimulatedNode): void {
-    const cluster = this.#cluster;
     const { name, end } = this.#runCommand(`the search after the ${via ? "firewall" : "faults"}`, "search", via);
-    const isLasting =
-      cluster.tally.of("grayLinks") > 0 || cluster.nodes.some((node) => node.isGone && cluster.holdsPrivateFiles(node));
-    if (end?.code !== "COMPLETED" && !isLasting)
+    if (end?.code !== "COMPLETED" && !this.#hasLastingFault)
       throw new InvariantError(`${name} ended as ${end?.code}: ${end?.message}`);
+  }
+
+  get #hasLastingFault(): boolean {
+    const cluster = this.#cluster;
+    return (
+      cluster.tally.of("grayLinks") > 0 ||
+      cluster.nodes.some((node) => node.isGone && cluster.holdsPrivateFiles(node)) ||
+      cluster.restricted.some(({ identity }) => !cluster.machinesOf(identity).some(({ isUp }) => isUp))
+    );
   }
 
   #awaitClients(): void {

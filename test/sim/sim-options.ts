@@ -26,6 +26,10 @@ export const FAULT_KINDS = [
   "truncations",
   "rewrites",
   "zoneOutages",
+  "gatewayCrashes",
+  "linkCuts",
+  "restrictedOutages",
+  "clones",
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -71,8 +75,12 @@ export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: 
   readonly jobs: number;
   /** If not 0, clients run this many snapshots over private files instead of the jobs. See `search-simulation.ts`. */
   readonly searches: number;
+  /** The restricted members in those searches, in addition to `nodes`. They hold about half of the files. */
+  readonly restrictedNodes: number;
   /** The ports that are blocked in the last phase of those searches. */
   readonly firewall: Firewall | "none";
+  /** Whether the firewall rejects connections to gRPC ports, instead of dropping them. */
+  readonly rejects: boolean;
   /** Jobs that a client cancels. */
   readonly cancels: number;
   /** Some files are private to one node. */
@@ -118,7 +126,9 @@ export function optionsOf(seed: number): SimOptions {
     hasRuns: stream("runs").chance(0.5),
     jobs: random.integer(1, 3),
     searches: 0,
+    restrictedNodes: 0,
     firewall: stream("firewall").pick(FIREWALLS),
+    rejects: stream("rejects").chance(0.3),
     cancels: random.chance(0.1) ? 1 : 0,
     hasPrivateFiles: otherVersions === 0 && (gone > 0 || random.chance(0.5)),
     inlineBytes: sometimes("inlineBytes", (drawn) => drawn.pick([1, 1, 170])),
@@ -141,6 +151,10 @@ export function optionsOf(seed: number): SimOptions {
     oneWayCuts: upTo("oneWayCuts", 2),
     partialCuts: upTo("partialCuts", 2),
     grayLinks: upTo("grayLinks", 1),
+    gatewayCrashes: upTo("gatewayCrashes", 2),
+    linkCuts: upTo("linkCuts", 2),
+    restrictedOutages: upTo("restrictedOutages", 3),
+    clones: upTo("clones", 1),
     fullDisks: upTo("fullDisks", 2),
     brokenDisks: upTo("brokenDisks", 2),
     bitFlips: upTo("bitFlips", 3),

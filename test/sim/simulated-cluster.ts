@@ -1,17 +1,19 @@
 /** A simulated cluster: nodes, network, disks, files and faults, derived from one seed and its options. */
 
+import { assert } from "../../src/base/assert.js";
 import { type JobId, type NodeId, nodeId } from "../../src/base/ids.js";
-import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
+import { fullView, INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { PROTOCOL_SETTINGS, type Protocol, protocolWith } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { RandomStream } from "../support/random-stream.js";
+import { gatewayHooks, restrictedHooks } from "./link-hooks.js";
 import type { Mutation } from "./mutation.js";
 import type { SimOptions } from "./sim-options.js";
-import type { ExchangeServers } from "./simulated-exchange.js";
+import { SimulatedLinks } from "./simulated-links.js";
 import { SimulatedNetwork } from "./simulated-network.js";
-import { addressOf, SimulatedNode } from "./simulated-node.js";
+import { addressOf, type NodeSetup, SimulatedNode } from "./simulated-node.js";
 import { SimulatedDisk } from "./simulated-store.js";
 import type { SimulatedTime } from "./simulated-time.js";
 import type { Tally } from "./tally.js";
@@ -31,10 +33,16 @@ export class SimulatedCluster {
   readonly mutation: Mutation;
   readonly time: SimulatedTime;
   readonly network: SimulatedNetwork;
+  /** The full nodes. */
   readonly nodes: readonly SimulatedNode[];
+  readonly restricted: readonly SimulatedNode[];
+  /** Undefined without restricted nodes. */
+  readonly links: SimulatedLinks | undefined;
   readonly sources: ToySources;
   readonly tally: Tally;
   readonly trace: Trace;
+  readonly #clones: SimulatedNode[] = [];
+  readonly #common: Pick<NodeSetup, "time" | "network" | "servers" | "protocol" | "toy">;
 
   constructor(
     seed: number,
@@ -53,8 +61,30 @@ export class SimulatedCluster {
     this.tally = tally;
     this.network = new SimulatedNetwork(time, seed, options, trace, tally);
     this.network.zoneDelayMs = options.zoneDelayMs;
+    this.network.rejects = options.rejects;
     this.sources = new ToySources(this.#makeFiles());
-    this.nodes = this.#makeNodes(watcher);
+    const [random, { network, protocol }] = [this.stream("nodes"), this];
+    this.#common = { time, network, servers: new Map(), protocol, toy: this.#toyOptions(watcher, random) };
+    const world = { time, network, random: this.stream("links") };
+    this.links = options.restrictedNodes === 0 ? undefined : new SimulatedLinks(world, this.#common.servers, trace);
+    this.nodes = this.#makeNodes(watcher, random);
+    this.restricted = this.#restrictedIds.map((id) => this.#makeRestricted(id, id, 0));
+  }
+
+  /** Returns a stopped copy of a restricted node, whose first start has this generation. */
+  addClone({ identity }: SimulatedNode, generation: number): SimulatedNode {
+    const clone = this.#makeRestricted(nodeId(`copy${this.#clones.length}`), identity, Math.max(0, generation - 1));
+    this.#clones.push(clone);
+    return clone;
+  }
+
+  /** Returns a restricted node and its copies. */
+  machinesOf(id: NodeId): readonly SimulatedNode[] {
+    return [...this.restricted, ...this.#clones].filter(({ identity }) => identity === id);
+  }
+
+  get #restrictedIds(): readonly NodeId[] {
+    return Array.from({ length: this.options.restrictedNodes }, (_, index) => nodeId(`r${index}`));
   }
 
   stream(concern: string): RandomStream {
@@ -74,6 +104,7 @@ export class SimulatedCluster {
       if (isLate) this.tally.add("lateNodes");
       this.time.schedule(isLate ? random.between(3000, 6000) : index * 20, () => node.start());
     });
+    for (const node of this.restricted) this.time.schedule(random.pick([10, 200, 2000]), () => node.start());
   }
 
   /** Stops the continuous faults. Faults that are scheduled to last longer continue. */
@@ -81,7 +112,7 @@ export class SimulatedCluster {
     this.trace.event("end of faults");
     const { slowTailMs, duplication, reordering } = this.network.options;
     this.network.options = { loss: 0, slowTailMs, duplication, reordering };
-    for (const node of this.nodes) {
+    for (const node of [...this.nodes, ...this.restricted]) {
       if (node.process.isFrozen) node.process.thaw();
       node.start();
       this.tally.add("tornWrites", node.disk.tornWrites);
@@ -112,7 +143,7 @@ export class SimulatedCluster {
   viewsAgree(): boolean {
     const there = this.remaining;
     return there.every((node) => {
-      const members = node.driver?.view().members ?? [];
+      const members = node.driver === undefined ? [] : fullView(node.driver.view()).members;
       const alive = members.filter((member) => member.state === "alive").map((member) => member.id);
       return alive.length === there.length && there.every(({ id }) => alive.includes(id));
     });
@@ -138,11 +169,14 @@ export class SimulatedCluster {
   #makeFiles(): readonly ToyFile[] {
     const random = this.stream("files");
     const { nodes, files, gone, hasPrivateFiles, maxFileLeaves, otherVersions } = this.options;
+    const [restricted, owners] = [this.#restrictedIds, this.stream("restricted files")];
+    const ownerOf = (index: number, full: NodeId): NodeId =>
+      restricted.length > 0 && (index === 0 || owners.chance(0.4)) ? owners.pick(restricted) : full;
     if (this.options.searches > 0)
       return Array.from({ length: 2 * files }, (_, index) => ({
         source: "web",
         path: `access-${index}.log`,
-        node: nodeId(`n${random.integer(otherVersions, nodes - 1)}`),
+        node: ownerOf(index, nodeId(`n${random.integer(otherVersions, nodes - 1)}`)),
         sizeBytes: random.integer(1, Math.ceil(maxFileLeaves / 2)) * LEAF_BYTES - random.integer(0, 1000),
       }));
     // The node that fails permanently is usually the last one, so its files are the ones that go missing.
@@ -156,9 +190,7 @@ export class SimulatedCluster {
     }));
   }
 
-  #makeNodes(watcher: Watcher): readonly SimulatedNode[] {
-    const servers: ExchangeServers = new Map();
-    const random = this.stream("nodes");
+  #toyOptions(watcher: Watcher, random: RandomStream): NodeSetup["toy"] {
     const work = this.stream("work");
     const spanLevel = random.pick([
       { kind: "range", level: 0 },
@@ -166,8 +198,8 @@ export class SimulatedCluster {
       { kind: "files", level: 1 },
     ] as const);
     const leafMs = random.pick([1, 20, this.options.searches > 0 ? 50 : 200]);
-    const { sources, protocol } = this;
-    const toy = {
+    const { sources } = this;
+    return {
       files: sources.files,
       sources,
       spanLevel:
@@ -178,20 +210,37 @@ export class SimulatedCluster {
       ...(watcher.onWidened && { onWidened: watcher.onWidened }),
       ...(watcher.onScanned && { onScanned: watcher.onScanned }),
     };
+  }
+
+  #makeRestricted(id: NodeId, identity: NodeId, earlierLives: number): SimulatedNode {
+    const { description, ...machine } = this.#machine(this.network.hostCount);
+    assert(this.links !== undefined, "a cluster with restricted nodes has links");
+    return new SimulatedNode({
+      ...this.#common,
+      ...machine,
+      id,
+      identity,
+      description: { ...description, sources: [{ name: "web", shared: false }], listen: "", grpc: "", http: "" },
+      links: restrictedHooks(this.links, nodeId("n0")),
+      seeds: [],
+      threads: 1,
+      incarnationOf: (generation) => (earlierLives + generation) * INCARNATIONS_PER_GENERATION,
+      plansSources: true,
+    });
+  }
+
+  #makeNodes(watcher: Watcher, random: RandomStream): readonly SimulatedNode[] {
     const { decorate } = this.mutation;
     const all = Array.from({ length: this.options.nodes }, (_, index) => nodeId(`n${index}`));
     return all.map((id, index) => {
       const ports = (made: DriverPorts): DriverPorts => watcher.watch(decorate?.(made, id) ?? made, id);
       return new SimulatedNode({
+        ...this.#common,
         id,
-        all,
+        all: [...all, ...this.#restrictedIds],
+        ...(this.links && { links: gatewayHooks(this.links) }),
         ...this.#machine(index),
         seeds: index === 0 ? [] : [addressOf(nodeId(`n${random.integer(0, index - 1)}`))],
-        time: this.time,
-        network: this.network,
-        servers,
-        protocol,
-        toy,
         threads: random.integer(1, 4),
         incarnationOf: this.mutation.incarnationOf ?? ((generation) => generation * INCARNATIONS_PER_GENERATION),
         decorate: ports,

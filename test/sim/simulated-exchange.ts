@@ -57,7 +57,9 @@ export class SimulatedExchange implements Exchange, MemberCheck {
       isClosed("gRPC") || !this.#network.isUp(id)
         ? ({ port: "gRPC", address: grpc } as const)
         : ({ port: "peer-to-peer", address: listen } as const);
-    if (isClosed("gRPC") || isClosed("gossip"))
+    if (this.#network.isRejected(this.#self, id, "gRPC"))
+      this.#time.schedule(REFUSED_MS, () => reply({ ...port, why: "refused" }));
+    else if (isClosed("gRPC") || isClosed("gossip"))
       this.#time.schedule(CONNECT_TIMEOUT_MS, () => reply({ ...port, why: "timeout" }));
     else this.#time.schedule(REFUSED_MS, () => reply(port.port === "gRPC" ? { ...port, why: "refused" } : undefined));
   }
@@ -225,7 +227,7 @@ export class SimulatedExchange implements Exchange, MemberCheck {
   /** A reachable host without the process refuses immediately. Otherwise, the call is delivered or silently lost. */
   #call(to: NodeId, serve: (server: ExchangeHandlers) => void, onRefused: () => void): void {
     if (this.#network.isBlocked(this.#self, to, "gRPC") && !this.#obstacles.has(to))
-      this.#time.schedule(CHANNEL_KEEPALIVE_MS, this.#process.guard(onRefused));
+      this.#time.schedule(this.#network.rejects ? REFUSED_MS : CHANNEL_KEEPALIVE_MS, this.#process.guard(onRefused));
     else if (this.#network.isReachable(this.#self, to) && !this.#network.isUp(to)) {
       this.#time.schedule(REFUSED_MS, this.#process.guard(onRefused));
       return;

@@ -74,6 +74,8 @@ export class SimulatedNetwork {
   options: NetworkOptions;
   /** Whether messages from an older issuer are delivered. This is an injected bug for mutation tests. */
   deliversOldIssuers = false;
+  /** Whether the firewall rejects connections to gRPC ports, instead of dropping them. */
+  rejects = false;
   /** One-way delay between zones, in addition to the usual delay. */
   zoneDelayMs = 0;
   /** Control messages delivered over any route, and their bytes. */
@@ -109,6 +111,10 @@ export class SimulatedNetwork {
     this.#hosts.push(host);
     this.#byId.set(id, host);
     this.#byAddress.set(address, host);
+  }
+
+  get hostCount(): number {
+    return this.#hosts.length;
   }
 
   numberOf(id: NodeId): number {
@@ -156,6 +162,15 @@ export class SimulatedNetwork {
 
   isBlocked(from: NodeId, to: NodeId, port: Port): boolean {
     return this.#blocks.size > 0 && this.#blocks.has(`${from} ${to} ${port}`);
+  }
+
+  isRejected(from: NodeId, to: NodeId, port: Port): boolean {
+    return this.rejects && port === "gRPC" && this.isBlocked(from, to, port);
+  }
+
+  /** Draws the delay of one message. */
+  delayBetween(from: NodeId, to: NodeId): number {
+    return this.#delayMs(this.#hostOf(from), this.#hostOf(to));
   }
 
   canConnect(from: NodeId, to: NodeId, port: Port): boolean {

@@ -11,8 +11,10 @@ import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
 import { SmallQueries } from "../../src/node/small/small-queries.js";
 import { watchedExchange } from "../../src/node/watched-exchange.js";
+import type { SourcePlanner } from "../../src/planner/planner.js";
 import { planningPorts } from "../../src/planner/planning-ports.js";
 import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
+import type { Exchange } from "../../src/ports/exchange.js";
 import type { Planner } from "../../src/ports/planner.js";
 import type { RandomStream } from "../support/random-stream.js";
 import { type CpuCosts, SimulatedCpu } from "./simulated-cpu.js";
@@ -23,8 +25,20 @@ import type { SimulatedDisk } from "./simulated-store.js";
 import type { SimulatedTime } from "./simulated-time.js";
 import { ToyCatalog, ToyExecutor, type ToyOptions, ToyPlanner } from "./toy-engine.js";
 
+/** Connects a node to the links of restricted nodes, as a gateway or as such a node. */
+export interface LinkHooks {
+  /** Replaces some ports of a generation. */
+  portsOf(node: SimulatedNode, direct: Exchange): Partial<Pick<DriverPorts, "exchange" | "peerNetwork">>;
+  started(node: SimulatedNode, ports: DriverPorts): void;
+  renewed(node: SimulatedNode): void;
+  crashed(node: SimulatedNode): void;
+}
+
 export interface NodeSetup {
   readonly id: NodeId;
+  /** Its ID as a member, if it is a copy of that node. `id` then names only the machine. */
+  readonly identity?: NodeId;
+  readonly links?: LinkHooks;
   /** All nodes of the cluster, if it is secured. */
   readonly all?: readonly NodeId[];
   readonly seeds: readonly string[];
@@ -60,6 +74,9 @@ export interface NodeSetup {
 /** The name in its credentials. */
 const CLUSTER = "5d81c2715872da5c76de";
 
+/** The Unix time at which a simulation starts. */
+export const EPOCH_MS = 1.7e12;
+
 export const addressOf = (id: NodeId): string => `${id}:7400`;
 
 function chargePlans(planner: Planner, cpu: SimulatedCpu): void {
@@ -69,10 +86,12 @@ function chargePlans(planner: Planner, cpu: SimulatedCpu): void {
 
 export class SimulatedNode {
   readonly id: NodeId;
+  readonly identity: NodeId;
   readonly process: SimulatedProcess;
   readonly cpu: SimulatedCpu | undefined;
   driver: NodeDriver | undefined;
   small: SmallQueries | undefined;
+  planner: SourcePlanner | undefined;
   /** The number of starts. */
   lives = 0;
   /** It crashed and is never restarted. */
@@ -88,9 +107,10 @@ export class SimulatedNode {
 
   constructor(setup: NodeSetup) {
     this.id = setup.id;
+    this.identity = setup.identity ?? setup.id;
     this.#setup = setup;
     this.stays = setup.all ?? [];
-    this.process = new SimulatedProcess(setup.time, 1.7e12 + setup.skewMs, setup.lateness);
+    this.process = new SimulatedProcess(setup.time, EPOCH_MS + setup.skewMs, setup.lateness);
     this.cpu = setup.cpu && new SimulatedCpu(setup.time, this.process, setup.cpu);
     setup.network.addHost(setup.id, addressOf(setup.id), this);
   }
@@ -100,6 +120,7 @@ export class SimulatedNode {
     this.#setup.network.closeAll(this.id);
     this.issuer = issuer;
     this.stays = stays;
+    this.#setup.links?.renewed(this);
     this.driver?.begin(this.#epoch);
   }
 
@@ -143,12 +164,14 @@ export class SimulatedNode {
     this.lives += 1;
     const toy = this.#toyOptions();
     this.#exchange = new SimulatedExchange(id, this.#setup.time, network, this.process, this.#setup.servers);
+    const linked = this.#setup.links?.portsOf(this, this.#exchange);
     const made: DriverPorts = {
       clock: toy.clock,
       random,
       peerNetwork: network.peerNetwork(id),
       exchange: this.#exchange,
-      ...(this.#setup.checksPorts && this.#portChecks(this.#exchange)),
+      ...linked,
+      ...(this.#setup.checksPorts && this.#portChecks(this.#exchange, linked?.exchange)),
       store: disk.open(this.process),
       executor: new ToyExecutor(toy),
       catalog: new ToyCatalog(toy),
@@ -156,15 +179,16 @@ export class SimulatedNode {
     };
     const ports = this.#setup.decorate?.(made, id) ?? made;
     const planning = this.#setup.plansSources
-      ? planningPorts({ id, zone: this.zone, threads }, { ...ports, sources: ports.catalog })
+      ? planningPorts({ id: this.identity, zone: this.zone, threads }, { ...ports, sources: ports.catalog })
       : undefined;
+    this.planner = planning?.planner;
     if (planning !== undefined && this.cpu !== undefined) chargePlans(planning.planner, this.cpu);
     this.driver = new NodeDriver(
       { ...ports, ...planning },
       {
         self: {
-          id,
-          name: id,
+          id: this.identity,
+          name: this.identity,
           incarnation: incarnationOf(this.lives),
           listen: addressOf(id),
           grpc: `${id}:7401`,
@@ -192,6 +216,7 @@ export class SimulatedNode {
       planning &&
       this.driver.withSmallQueries((driver) => new SmallQueries({ ...ports, ...planning, driver, secret: () => "" }));
     this.driver.start();
+    this.#setup.links?.started(this, ports);
   }
 
   /** Whether it would still know the other node after a crash and a restart. */
@@ -207,6 +232,7 @@ export class SimulatedNode {
     this.#exchange = undefined;
     this.#setup.servers.delete(this.id);
     this.#setup.disk.crash();
+    this.#setup.links?.crashed(this);
     this.#setup.network.closeAll(this.id);
   }
 
@@ -218,19 +244,26 @@ export class SimulatedNode {
     });
   }
 
-  #portChecks(exchange: SimulatedExchange): Pick<DriverPorts, "exchange" | "memberCheck"> {
+  #portChecks(direct: SimulatedExchange, exchange: Exchange = direct): Pick<DriverPorts, "exchange" | "memberCheck"> {
     const watched = watchedExchange(exchange, {
       clock: this.process.clock(),
       view: () => this.driver?.view() ?? { self: this.id, members: [] },
       onMissed: ({ id }) => this.driver?.reach.take({ kind: "missed", member: id }),
       onCalled: () => undefined,
     });
-    return { exchange: watched, memberCheck: exchange };
+    return { exchange: watched, memberCheck: direct };
   }
 
   #toyOptions(): ToyOptions {
-    const { toy, id } = this.#setup;
+    const { toy } = this.#setup;
     const slowness = (): number => this.process.slowness;
-    return { ...toy, slowness, cpu: this.cpu, clock: this.process.clock(), self: id, semantics: this.semantics };
+    return {
+      ...toy,
+      slowness,
+      cpu: this.cpu,
+      clock: this.process.clock(),
+      self: this.identity,
+      semantics: this.semantics,
+    };
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterSimulation } from "./cluster-simulation.js";
-import { simulate, WITH_SEARCHES } from "./search-simulation.js";
+import { simulate, WITH_RESTRICTED, WITH_SEARCHES } from "./search-simulation.js";
 import { Tally } from "./tally.js";
 
 const SEEDS = 300;
@@ -19,9 +19,12 @@ describe("A simulated cluster", () => {
     }
   });
 
-  it("answers searches exactly, or names what they lack", () => {
+  it.each([
+    ["full nodes", WITH_SEARCHES],
+    ["restricted nodes", WITH_RESTRICTED],
+  ])("answers searches over %s exactly, or names what they lack", (_, workload) => {
     for (let seed = 1; seed <= BATCH; seed += 1) {
-      const run = simulate(seed, {}, WITH_SEARCHES);
+      const run = simulate(seed, {}, workload);
       expect(run.failure, `npm run sim -- --seed ${seed}`).toBeUndefined();
       tally.addAll(run.tally);
     }
@@ -34,6 +37,10 @@ describe("A simulated cluster", () => {
     ["a job returns after its snapshot was listed again", 120000236],
   ])("ends every search if %s", (_, seed) => {
     expect(simulate(seed, {}, WITH_SEARCHES).failure).toBeUndefined();
+  });
+
+  it("links a restricted node to three gateways, after one that had lost its disk listed only itself", () => {
+    expect(simulate(163, {}, WITH_RESTRICTED).failure).toBeUndefined();
   });
 
   it("hit every kind of fault and every failpoint, and checked results", () => {
