@@ -65,6 +65,26 @@ export function countsFailures({ filter, withUnparsed }: MapPlan, format: Format
 
 /** Returns needles of which `_raw` must contain one for the condition to be true. */
 function needlesOf(condition: Expression, format: Format): Needles {
+  const needles = needlesOfValues(condition, format);
+  const word = needles === undefined && format.varied !== undefined ? requiredKey(condition, format) : undefined;
+  return word === undefined ? needles : needlesOfText(word, true)?.map((needle) => ({ ...needle, mayBeEscaped: true }));
+}
+
+/** The functions of a search that are NULL or false if their first argument is NULL. */
+const NEEDS_VALUE = /^(?:eq|lt|le|gt|ge|i?like|regexp_matches|cast|quantity|has_element|json_leaves|json_list)$/;
+
+/** Returns the word of a column that the sample lacks, if an expression is NULL or false without a value of that column. */
+function requiredKey(expression: Expression | undefined, format: Format): string | undefined {
+  if (expression?.kind === "field") return format.varied?.get(expression.name)?.word;
+  if (expression?.kind !== "call") return undefined;
+  const [first, second, third, more] = expression.arguments;
+  const isGuard =
+    expression.function === "case" && more === undefined && third?.kind === "literal" && third.value === null;
+  if (isGuard) return requiredKey(second, format);
+  return NEEDS_VALUE.test(expression.function) ? requiredKey(first, format) : undefined;
+}
+
+function needlesOfValues(condition: Expression, format: Format): Needles {
   if (condition.kind !== "call") return undefined;
   if (condition.function === "and") return allOf(condition.arguments.map((part) => needlesOf(part, format)));
   if (condition.function === "or") return anyOf(condition.arguments.map((part) => needlesOf(part, format)));

@@ -113,7 +113,11 @@ function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format[
     const isLacking =
       own === undefined || (own.sampled === "none" && embeddedKeysOf(text).every((key) => key.name !== name));
     const isInText = varies.mayBeInText && isLacking && hasFreeText(format) && !(embedded && mayEmbed(format, name));
-    return [[name, { ownType: ownTypeOf(text, name), ...(isInText && { inText: EMBEDDED_PREFIX + name }) }] as const];
+    // Another format of a mixed file may have the column by position, and a custom format may rename a key.
+    const isSpelled = own === undefined && !format.others && !synonymsOf(name).length && !sourceKeysOf(text).has(name);
+    const [word] = (isSpelled && /[A-Za-z\d]+$/.exec(name)) || [];
+    const column = { ownType: ownTypeOf(text, name), ...(isInText && { inText: EMBEDDED_PREFIX + name }) };
+    return [[name, { ...column, ...(word && { word }) }] as const];
   });
   return new Map(entries);
 }

@@ -13,6 +13,15 @@ import type { TextDerivation } from "./text-derivation.js";
 import type { Traits } from "./traits.js";
 import type { WordOperation } from "./word-operations.js";
 
+export interface VariedColumn {
+  /** See `ownTypeOf`. */
+  readonly ownType: string;
+  /** The field inside text that supplies the missing values. */
+  readonly inText?: string;
+  /** For a column that the sample lacks, a word of its name. Every record with a value contains that word, in any case. */
+  readonly word?: string;
+}
+
 export interface FieldSpec {
   /** Set for numeric strings of which some are known to have a fraction. */
   readonly hasFractions?: boolean;
@@ -258,8 +267,8 @@ export interface Format extends Traits {
   /** A known name or the format string that it was built from. `formatByName` accepts both. */
   readonly name: string;
   readonly description: string;
-  /** In a scan, the columns in which other formats differ: this one's `ownTypeOf`, and a field that supplies missing values. */
-  readonly varied?: ReadonlyMap<string, { readonly ownType: string; readonly inText?: string }>;
+  /** In a scan, the columns in which other formats differ. */
+  readonly varied?: ReadonlyMap<string, VariedColumn>;
   /** A line parses if and only if these operations and the required derivations succeed. */
   readonly required: readonly FieldOperation[];
   /** Run after the required operations. If one fails, its field and all later ones are NULL. */
