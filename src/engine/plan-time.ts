@@ -3,6 +3,7 @@
  * counters.
  */
 
+import type { DroppedValues } from "../job/dropped-values.js";
 import { isTimeCanonical, RECORD_TIME } from "./formats/canonical/canonical-fields.js";
 import { formatByName } from "./formats/definitions/formats.js";
 import { conjunctsOf, mayFail } from "./operators/conditions.js";
@@ -38,6 +39,8 @@ export interface RangeStats {
   readonly unparsed: number;
   /** Malformed values in the fields that the plan reads. Failures in functions are not included. */
   readonly malformedFields: number;
+  /** Likewise only those of the parser. Absent if there are none. */
+  readonly dropped?: readonly DroppedValues[];
   /** The range's contribution to the partial's coverage. */
   readonly coverageBytes: number;
   /** The range of the rows' timestamps, or null if no row has one. */

@@ -4,6 +4,7 @@
  * kernels.
  */
 
+import { droppedField } from "../job/dropped-values.js";
 import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import type { Digest } from "../base/ids.js";
@@ -151,7 +152,9 @@ export class VertexAccumulator implements Accumulator {
   }
 
   feed(columns: readonly RowColumn[], rows: FedRows): number {
-    return this.#groups.feed(columns, rows);
+    const { malformedFields, dropped } = this.#groups.feed(columns, rows);
+    this.addCounters({ ...NO_COUNTERS, ...droppedField(dropped) });
+    return malformedFields;
   }
 
   absorb(partial: Uint8Array, share = ALL_GROUPS): void {

@@ -4,6 +4,7 @@
  */
 
 import { nameList } from "../base/name-list.js";
+import { type DroppedValues, droppedNotes } from "./dropped-values.js";
 import { type Note, noteOf } from "./note.js";
 
 export interface Finding {
@@ -59,11 +60,21 @@ export function mismatchedColumns(findings: readonly Finding[] = [], malformedFi
     : [...new Set(findings.filter((one) => !isContradiction(one)).map(columnOf))].sort();
 }
 
-/** Notes values that became NULL. Formats with fixed types get no note: malformed requests are routine in access logs. */
+interface FailureCounters {
+  readonly malformedFields: number;
+  readonly findings?: readonly Finding[];
+  readonly dropped?: readonly DroppedValues[];
+}
+
+/**
+ * Notes values that became NULL. Failures that are not in `dropped` are placeholders and malformed requests, or come from a job
+ * with older nodes. They get a note only where types are inferred, because they are routine in access logs.
+ */
 export function malformedNotes(
-  { findings, malformedFields: count }: { readonly findings?: readonly Finding[]; readonly malformedFields: number },
+  { findings, malformedFields: count, dropped }: FailureCounters,
   hasInferredTypes: boolean,
 ): readonly Note[] {
+  if (dropped !== undefined) return droppedNotes(dropped);
   const columns = mismatchedColumns(findings, count);
   if (count === 0 || (columns.length === 0 && !hasInferredTypes)) return [];
   const where = columns.length === 0 ? "" : ` of ${nameList(columns)}`;

@@ -1,5 +1,6 @@
 /** The result table of a job, as it is stored, replicated and printed. */
 
+import { type DroppedValues, droppedField, mergeDropped } from "./dropped-values.js";
 import { type Finding, mergeFindings } from "./findings.js";
 
 /** An i64 is a bigint, a timestamp is a bigint of Unix microseconds, and NULL is null. */
@@ -23,6 +24,8 @@ export interface ScanCounters {
   readonly malformedFields: number;
   /** Absent if every value fit its column's inferred type. */
   readonly findings?: readonly Finding[];
+  /** Absent if no value was dropped. Unlike `malformedFields`, this ignores placeholders and text that is no request. */
+  readonly dropped?: readonly DroppedValues[];
 }
 
 /** A job's result. Rows may be produced lazily, and are then valid only until their producer is closed. */
@@ -67,6 +70,7 @@ export const maxCounters = (left: ScanCounters, right: ScanCounters): ScanCounte
   bytes: Math.max(left.bytes, right.bytes),
   unparsed: Math.max(left.unparsed, right.unparsed),
   malformedFields: Math.max(left.malformedFields, right.malformedFields),
+  ...droppedField(mergeDropped(left.dropped, right.dropped, Math.max)),
 });
 
 export function addCounters(left: ScanCounters, right: ScanCounters): ScanCounters {
@@ -77,5 +81,6 @@ export function addCounters(left: ScanCounters, right: ScanCounters): ScanCounte
     unparsed: left.unparsed + right.unparsed,
     malformedFields: left.malformedFields + right.malformedFields,
     ...(findings.length === 0 ? {} : { findings }),
+    ...droppedField(mergeDropped(left.dropped, right.dropped)),
   };
 }

@@ -1,6 +1,7 @@
 /** Runs all stages of a plan on the groups of its scan, including the stages that join the rows of two queries. */
 
 import { assert } from "../../base/assert.js";
+import { droppedField, mergeDropped } from "../../job/dropped-values.js";
 import type { FoundGroups, SealAccumulator } from "../accumulator.js";
 import { HashJoin } from "../join/hash-join.js";
 import type { Kernels } from "../kernels/kernels.js";
@@ -19,7 +20,7 @@ export interface QueryWorkspaces extends StageWorkspaces {
 /** The result rows are valid until the accumulator changes. Throws a SpillError, or any error from the plan's functions. */
 export function runQuery(plan: QueryPlan, scan: SealAccumulator, workspaces: () => QueryWorkspaces): Answer {
   if (!hasJoin(plan)) return runStages(plan, answerOf(plan, scan), workspaces);
-  let { malformedFields } = scan.counters;
+  let { malformedFields, dropped } = scan.counters;
 
   /** Returns the groups of a query's last stage, given those of its first. */
   const lastGroups = ({ steps = [], ...first }: QueryPlan, scanned: FoundGroups): FoundGroups =>
@@ -39,11 +40,12 @@ export function runQuery(plan: QueryPlan, scan: SealAccumulator, workspaces: () 
           columns,
           joined.rows(() => workspaces().step()),
         );
+        dropped = mergeDropped(dropped, accumulator.counters.dropped);
         return accumulator;
       });
     }, scanned);
 
   const { map, finish } = lastStageOf(plan);
   const answer = answerOf({ map, finish, from: null }, lastGroups(plan, scan));
-  return { ...answer, table: { ...answer.table, counters: { ...scan.counters, malformedFields } } };
+  return { ...answer, table: { ...answer.table, counters: { ...scan.counters, malformedFields, ...droppedField(dropped) } } };
 }

@@ -1,5 +1,6 @@
 /** Collects the parser's output while the text of a block is scanned. */
 
+import { mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { Batch } from "../batches/batch.js";
 import type { ScanFailures, Step } from "../operators/step.js";
@@ -28,7 +29,7 @@ export class BlockRecorder {
     });
   }
 
-  /** Parses a batch, and adds it to the current leaf. */
+  /** Parses a batch, and adds it to the current leaf. `failures` must have no dropped values yet. */
   record(parse: Step, rows: number, failures: ScanFailures): void {
     const { kernels, live } = this.#batch;
     const { unparsed, malformedFields } = failures;
@@ -39,6 +40,7 @@ export class BlockRecorder {
     leaf.unparsed += failures.unparsed - unparsed;
     leaf.malformedFields += failures.malformedFields - malformedFields;
     leaf.findings = mergeFindings(leaf.findings, found);
+    leaf.dropped = mergeDropped(leaf.dropped, failures.dropped);
     this.areAllParsed &&= !kernels.memory.texts.subarray(live, live + rows).includes(0);
     for (const { encoder } of this.#encoders) encoder.add(rows);
   }

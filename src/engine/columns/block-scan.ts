@@ -3,6 +3,7 @@
  * match, or read as text. Stored values are loaded into the parser's own buffers, so the same operators run in every case.
  */
 
+import { mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Batch } from "../batches/batch.js";
@@ -221,13 +222,14 @@ export class BlockScan {
     return false;
   }
 
-  #count({ lines, bytes, unparsed }: LeafCounters, { malformedFields, findings }: LeafFailures): void {
+  #count({ lines, bytes, unparsed }: LeafCounters, { malformedFields, findings, dropped = [] }: LeafFailures): void {
     const { tally, program } = this.#context;
     tally.lines += lines;
     tally.bytes += bytes;
     if (!this.#readsAll) tally.failures.unparsed += unparsed;
     tally.failures.malformedFields += malformedFields;
     tally.failures.findings = mergeFindings(tally.failures.findings, findings);
-    if (program.zoneMap !== undefined) program.zoneMap.malformedFields += malformedFields;
+    tally.failures.dropped = mergeDropped(tally.failures.dropped, dropped);
+    program.zoneMap?.addFailures(malformedFields, dropped);
   }
 }

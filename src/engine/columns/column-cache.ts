@@ -3,6 +3,7 @@
  * the same partial with or without them. See "Stored columns" in docs/internals/architecture.md.
  */
 
+import type { DroppedValues } from "../../job/dropped-values.js";
 import type { Finding } from "../../job/findings.js";
 
 export const BLOCK_LEAVES = 4;
@@ -44,6 +45,8 @@ export interface LeafCounters {
 export interface LeafFailures {
   readonly malformedFields: number;
   readonly findings: readonly Finding[];
+  /** Absent in the blocks of earlier releases. */
+  readonly dropped?: readonly DroppedValues[];
 }
 
 export interface BlockHead {

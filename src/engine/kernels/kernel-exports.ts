@@ -54,6 +54,11 @@ export interface KernelExports {
   compareBools(operator: number, left: number, right: number, out: number, rows: number): void;
   compareStrings(operator: number, left: number, right: number, out: number, rows: number): void;
   testNull(column: number, out: number, rows: number): void;
+  listDropped(tokens: number, kinds: number, out: number, mask: number, list: number, rows: number): number;
+  keepUnseenRows(list: number, count: number, seen: number): number;
+  leastToken(tokens: number, list: number, count: number, maxBytes: number): bigint;
+  keepOutcomes(column: number, outcomes: number, mask: number, rows: number): void;
+  takeUnreadText(before: number, lines: number, out: number, rows: number): void;
   takeCsv(lines: number, rows: number, delimiter: number, columns: number, slots: number, program: number): number;
   splitLast(text: number, delimiter: number, wholeIsAfter: number, before: number, after: number, rows: number): void;
   splitPriority(priority: number, severities: number, facilities: number, severity: number, facility: number, rows: number): void;
@@ -262,7 +267,7 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
-  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, isPrevious: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, out: number, rows: number): void;

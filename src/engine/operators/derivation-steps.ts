@@ -13,6 +13,9 @@ import type { Step } from "./step.js";
 import { textDerivationStep } from "./text-derivation-steps.js";
 import { typeCheckStep } from "./type-checks.js";
 
+/** Other malformed requests, such as a TLS handshake on a plain port, have no method or URL to drop. */
+const METHOD_AND_URL = /^[A-Z]+ (?:\/|https?:)/;
+
 /** Compiles a required derivation. A line on which it fails is unparsed. */
 export function requireStep(
   context: FieldContext,
@@ -51,9 +54,11 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const method = context.outOf(derivation.method, "string");
       const url = context.outOf(derivation.url, "string");
       const protocol = context.outOf(derivation.protocol, "string");
-      return (rows, failures) => {
-        failures.malformedFields += call.splitRequests(from.vector, batch.live, method, url, protocol, rows);
-      };
+      const countMalformed = context.dropped.watch([url === 0 ? derivation.method : derivation.url], () => [
+        { tokens: from, kinds: 0, cause: "layout", start: METHOD_AND_URL },
+      ]);
+      return (rows, failures) =>
+        countMalformed(call.splitRequests(from.vector, batch.live, method, url, protocol, rows), failures);
     }
     case "url": {
       const path = context.outOf(derivation.path, "string");
@@ -123,9 +128,10 @@ function convertStep(context: FieldContext, derivation: Extract<Derivation, { ki
   const source = { tokens: context.columnOf(from), kinds, isCsv: false };
   const convert = conversionStep(context, source, conversion, context.newColumn(field, conversion.type));
   const checkType = guessed && typeCheckStep(batch, field, guessed, source);
+  const countMalformed = context.dropped.watch([field], () => [{ tokens: source.tokens, kinds: 0, cause: "type" }]);
   return (rows, failures) => {
     if (kinds !== 0) batch.kernels.call.markBare(source.tokens.vector, kinds, rows);
-    failures.malformedFields += convert(rows, batch.live);
+    countMalformed(convert(rows, batch.live), failures);
     checkType?.(rows, failures);
   };
 }

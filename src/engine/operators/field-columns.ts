@@ -24,6 +24,7 @@ import { derivationStep, requireStep } from "./derivation-steps.js";
 import { FieldContext, type KeySlot } from "./field-context.js";
 import { fuseOperations } from "./fused-operations.js";
 import { emptyStep, operationSteps } from "./operation-steps.js";
+import { optionalStep } from "./optional-step.js";
 import { expressionForFormat } from "./plan-for-format.js";
 import type { ScanFailures, Step } from "./step.js";
 import { type StoredZone, storeZone } from "./stored-zone.js";
@@ -97,6 +98,7 @@ export class FieldColumns {
     this.#steps.push(...lateSteps);
     this.#addOptional();
     this.#addDerivations();
+    this.#steps.push((rows, failures) => this.#context.dropped.report(format, this.#context.columns, rows, failures));
   }
 
   /** Returns a field's column. It is all NULL if the format lacks the field or gives it another type. */
@@ -234,12 +236,16 @@ export class FieldColumns {
 
   #addOptional(): void {
     const neededCount = neededOptional(this.#format, this.#context.needed);
+    const { columns } = this.#context;
+    /** For each operation, the values that it and the later ones fill. */
+    const outputs: string[][] = [];
     for (const operation of fuseOperations(this.#format.optional.slice(0, neededCount), true)) {
+      const known = columns.size;
       const { take, late } = operationSteps(this.#context, operation, this.#typeOf, true);
-      this.#steps.push((rows, failures) => {
-        failures.malformedFields += take(rows);
-      });
-      this.#steps.push(...late);
+      const own: string[] = [];
+      outputs.push(own);
+      for (const names of outputs) names.push(...[...columns.keys()].slice(known));
+      this.#steps.push(optionalStep(this.#context, take, own), ...late);
       if (operation.kind === "rest") this.#extendToRecords(operation.field);
     }
   }

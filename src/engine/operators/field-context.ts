@@ -7,6 +7,7 @@ import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, TIME_LAYOUT } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import { patternBytes } from "../time/strptime.js";
+import { DroppedFields } from "./dropped-fields.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 
 const NOT_NEEDED = 0;
@@ -40,6 +41,7 @@ export class FieldContext {
   /** One byte per row, set to 1 for ignored lines. The address is 0 if they are not tracked. */
   readonly ignored: Address;
   readonly picked: PickedKeys;
+  readonly dropped: DroppedFields;
   readonly keySlots = new Map<string, KeySlot>();
   /** By normalized name, the slots of all spellings. */
   readonly spellingSlots = new Map<string, readonly KeySlot[]>();
@@ -49,6 +51,7 @@ export class FieldContext {
     this.batch = batch;
     this.needed = needed;
     this.ignored = ignored;
+    this.dropped = new DroppedFields(batch);
   }
 
   /** Allocates an operation's output column, or returns 0 if the field is not needed. */

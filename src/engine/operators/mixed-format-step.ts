@@ -3,6 +3,7 @@
  * then parses the rows that are still pending, and its values are copied into the main format's columns.
  */
 
+import { mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
@@ -50,7 +51,10 @@ export function mixedFormatStep(
       if (from === undefined || from.type !== to?.type || to.isConstant === true) return [];
       return to.type !== "bool" || others.typed?.includes(name) === true ? liveCopy(batch, from, to) : [];
     });
-    return { columns, copies };
+    // A main format that has parsed a row has also looked for its canonical and embedded columns.
+    const isOwn = (name: string): boolean =>
+      others.supply !== "details" && supplied.has(name) && supplies(others, other, name);
+    return { columns, copies, isOwn };
   });
   const [text, ownLevel] = [others.within?.text, others.within?.level].map(
     (name) => (name && main.find(name)) || undefined,
@@ -77,13 +81,14 @@ export function mixedFormatStep(
     if (!hasPending(rows)) return;
     call.copyMemory(parsed, live, rows);
     clearUnparsed(rows);
-    for (const { columns, copies } of parsers) {
+    for (const { columns, copies, isOwn } of parsers) {
       restore(rows);
       if (text !== undefined) call.enterStrings(lines, rows, text.vector);
       call.keepPendingLines(lines, records, pending, rows);
       const own = noFailures();
       columns.run(rows, own);
       failures.mismatches.push(...own.mismatches.filter(({ field }) => embedded.has(field)));
+      failures.dropped = mergeDropped(failures.dropped, own.dropped.filter(({ column }) => isOwn(column)));
       const taken = call.takePendingRows(live, pending, parsed, lineCounts, rows);
       if (others.supply !== "details") failures.unparsed -= taken;
       for (const copy of copies) copy(rows);

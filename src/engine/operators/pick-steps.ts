@@ -69,7 +69,7 @@ export function pickStep(context: FieldContext, { as, sources, field }: PickDeri
       attempt(rows);
     };
   });
-  const finish = finishStep(context, as, target);
+  const finish = as === "time" ? countTimesStep(context, field, sources, target) : finishStep(context, as, target);
   return (rows, failures) => {
     call.clearPicks(out.vector, target.marks, rows);
     for (const attempt of attempts) attempt(rows);
@@ -168,15 +168,29 @@ function attemptOf(
   };
 }
 
+/** Returns the step that counts the rows whose candidates for the time are all invalid. */
+function countTimesStep(context: FieldContext, field: string, sources: readonly Source[], { out, marks }: Target): Step {
+  const { call, memory } = context.batch.kernels;
+  const textOf = (source: Source): readonly Pick<Tokens, "tokens" | "kinds">[] => {
+    if ("field" in source) return [{ tokens: context.columnOf(source.field), kinds: 0 }];
+    const slots = source.inAnySpelling
+      ? context.spellingSlots.get(normalizedName(source.key))
+      : [context.keySlots.get(source.key)];
+    return (slots ?? []).flatMap((slot) => (slot !== undefined && memory.bytes[slot.usedFlag] !== 0 ? slot : []));
+  };
+  const countMalformed = context.dropped.watch([field], () =>
+    sources
+      .flatMap(textOf)
+      .filter(({ tokens }) => tokens.type === "string")
+      .map(({ tokens, kinds }) => ({ tokens, kinds, cause: "type", mask: marks })),
+  );
+  return (rows, failures) => countMalformed(call.countUnpicked(out.vector, marks, rows), failures);
+}
+
 /** Returns the step that runs after all sources. */
 function finishStep(context: FieldContext, as: PickDerivation["as"], { out, marks, templateRows }: Target): Step {
   const { call } = context.batch.kernels;
   if (as === "level") return () => undefined;
-  if (as === "time") {
-    return (rows, failures) => {
-      failures.malformedFields += call.countUnpicked(out.vector, marks, rows);
-    };
-  }
   const [slot] = context.keySlots.values();
   const tokens = { tokens: out, kinds: marks, isCsv: slot?.isCsv ?? false };
   const decode = conversionStep(context, tokens, { type: "string", hasByteArrays: as === "message" }, out);

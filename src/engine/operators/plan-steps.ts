@@ -13,6 +13,8 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
 import type { SharedKeys } from "./dictionaries/shared-keys.js";
+import { conversionsIn, droppedConversionSteps, whereTrue } from "./dropped-conversions.js";
+import { DroppedRows } from "./dropped-rows.js";
 import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
 import { LocationColumns } from "./location-columns.js";
@@ -45,6 +47,8 @@ interface PlanContext {
   readonly common?: readonly { readonly expression: Expression; readonly column: Column }[];
   /** Group lookups shared with the other plans. */
   readonly sharedKeys?: SharedKeys | undefined;
+  /** Shared with the other plans. Its owner begins each batch. */
+  readonly dropped?: DroppedRows | undefined;
 }
 
 /** Returns the fields that a plan reads. */
@@ -61,6 +65,10 @@ export class PlanSteps {
   readonly #batch: Batch;
   readonly #filterSteps: readonly Step[];
   readonly #filter: Column | undefined;
+  /** Undefined if it is shared. */
+  readonly #dropped: DroppedRows | undefined;
+  /** These run before the top N are selected, so that they report the values of all rows that pass the filter. */
+  readonly #conversionSteps: readonly Step[];
   readonly #firstRows: TopNFilter | undefined;
   readonly #valueSteps: readonly Step[];
   readonly #lookup: GroupLookup;
@@ -82,7 +90,7 @@ export class PlanSteps {
     schema: PartialSchema,
     plan: MapPlan,
     fields: FieldSource,
-    { rowLimit, common = [], sharedKeys }: PlanContext = {},
+    { rowLimit, common = [], sharedKeys, dropped: shared }: PlanContext = {},
   ) {
     const [groups, ...sides] = tables;
     assert(groups !== undefined, "a partial has a group table");
@@ -92,7 +100,10 @@ export class PlanSteps {
     this.position = readsPositions(plan, schema) ? batch.newColumn(POSITION.type) : undefined;
     if (this.position !== undefined) compiler.define(POSITION, this.position);
     this.#filter = plan.filter === null ? undefined : compiler.compile(plan.filter);
-    this.#filterSteps = compiler.takeSteps();
+    const dropped = shared ?? new DroppedRows(batch);
+    this.#dropped = shared === undefined ? dropped : undefined;
+    this.#filterSteps = [...compiler.takeSteps(), ...droppedConversionSteps(compiler, dropped, conversionsIn(plan.filter))];
+    this.#conversionSteps = conversionSteps(compiler, dropped, plan);
     this.#firstRows = TopNFilter.of(compiler, plan, rowLimit);
     const keys = plan.keys.map((key) => compiler.compile(key));
     this.#lookup =
@@ -137,12 +148,14 @@ export class PlanSteps {
   run(rows: number, failures: ScanFailures): number {
     const { kernels, live, selection, groups } = this.#batch;
     const { call } = kernels;
+    this.#dropped?.begin();
     if (this.#filter !== undefined) {
       for (const step of this.#filterSteps) step(rows, failures);
       call.keepTrue(this.#filter.vector, live, rows);
     }
     const found = call.selectLive(live, rows, selection);
     if (found === 0) return 0;
+    for (const step of this.#conversionSteps) step(rows, failures);
     const count = this.#firstRows?.select(rows, failures) ?? found;
     if (count === 0) return found;
     for (const step of this.#valueSteps) step(rows, failures);
@@ -156,6 +169,20 @@ export class PlanSteps {
     for (const steps of this.#sideSteps) steps.fill(count);
     return found;
   }
+}
+
+/** Compiles the keys and aggregate inputs that convert text, followed by the report of the values that they drop. */
+function conversionSteps(compiler: ExpressionCompiler, dropped: DroppedRows, { keys, aggregates }: MapPlan): readonly Step[] {
+  const conversions = [
+    ...keys.flatMap((key) => conversionsIn(key)),
+    ...aggregates.flatMap(({ argument, filter, order = null }) => [
+      ...conversionsIn(filter),
+      ...[argument, order].flatMap((input) => conversionsIn(input, filter === null ? [] : [whereTrue(filter)])),
+    ]),
+  ];
+  for (const { call, guards } of conversions)
+    for (const expression of [call, ...guards.map((guard) => guard.expression)]) compiler.compile(expression);
+  return [...compiler.takeSteps(), ...droppedConversionSteps(compiler, dropped, conversions)];
 }
 
 /** Compiles an aggregate's input: converted for its kernels, and NULL wherever FILTER is not true. */

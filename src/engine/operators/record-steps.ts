@@ -36,8 +36,9 @@ export function recordSteps(context: FieldContext, operation: RecordOperation): 
     const convert = conversionStep(context, source, field.conversion, out);
     if (field.isRequired !== true) {
       const checkType = typeCheckStep(batch, field.field, field.guessed, source);
+      const countMalformed = context.dropped.watch([field.field], () => [{ tokens, kinds, cause: "type" }]);
       late.push((rows, failures) => {
-        failures.malformedFields += convert(rows, batch.live);
+        countMalformed(convert(rows, batch.live), failures);
         checkType(rows, failures);
       });
       continue;

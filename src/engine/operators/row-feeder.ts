@@ -13,7 +13,7 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { MapPlan, RowColumn, ValueType } from "../plan.js";
 import type { FieldSource } from "./expressions.js";
 import { fieldsRead, PlanSteps } from "./plan-steps.js";
-import { noFailures } from "./step.js";
+import { noFailures, type ScanFailures } from "./step.js";
 import { type MapSteps, unnestSteps } from "./unnest-steps.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */
@@ -78,10 +78,10 @@ export class RowFeeder implements FieldSource {
   }
 
   /**
-   * Processes all rows, calling `onBatch` after each batch. Returns the number of values that failed to convert. Throws a
+   * Processes all rows, calling `onBatch` after each batch. Returns the values that failed to convert. Throws a
    * {@link ScalarError} for an integer that exceeds 64 bits.
    */
-  feed(rows: Iterable<readonly Value[]>, onBatch: () => void): number {
+  feed(rows: Iterable<readonly Value[]>, onBatch: () => void): ScanFailures {
     const { live, kernels } = this.#batch;
     const failures = noFailures();
     let count = 0;
@@ -104,18 +104,18 @@ export class RowFeeder implements FieldSource {
       count += 1;
     }
     flush();
-    return failures.malformedFields;
+    return failures;
   }
 
   /** Like {@link feed}, for columnar input. */
-  feedBatches(batches: RowBatches, onBatch: () => void): number {
+  feedBatches(batches: RowBatches, onBatch: () => void): ScanFailures {
     const { live, kernels } = this.#batch;
     const indexes = this.#fed.map(({ index }) => index);
     const failures = noFailures();
     let before = 0n;
     while (true) {
       const { rows, textBytes } = batches.advance(indexes, this.#texts.sizeBytes);
-      if (rows === 0) return failures.malformedFields;
+      if (rows === 0) return failures;
       this.#ensureCapacity(textBytes);
       for (const { index, values, nulls, name } of this.#fed) {
         const column = batches.column(index, this.#texts.address);

@@ -1,5 +1,6 @@
 /** The steps of a program. Each makes the kernel calls for one batch. */
 
+import type { DroppedValues } from "../../job/dropped-values.js";
 import type { Finding } from "../../job/findings.js";
 
 /** A value that contradicts the inferred type of its column. */
@@ -17,9 +18,10 @@ export interface ScanFailures {
   readonly mismatches: TypeMismatch[];
   /** Type mismatches collected from earlier batches. */
   findings: readonly Finding[];
+  dropped: readonly DroppedValues[];
 }
 
-export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0, mismatches: [], findings: [] });
+export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0, mismatches: [], findings: [], dropped: [] });
 
 /** Computes columns for the first `rows` rows of the batch. */
 export type Step = (rows: number, failures: ScanFailures) => void;

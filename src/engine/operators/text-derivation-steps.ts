@@ -9,6 +9,9 @@ import type { FieldContext } from "./field-context.js";
 import { storeTokenPattern } from "./pattern-step.js";
 import type { Step } from "./step.js";
 
+/** A list such as `-, -` has no values. */
+const NOT_ONLY_DASHES = /^[-,: ]*[^-,: ]/;
+
 export function textDerivationStep(context: FieldContext, derivation: TextDerivation): Step {
   const { batch } = context;
   const { call } = batch.kernels;
@@ -68,16 +71,16 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     case "date-time": {
       const clock = context.columnOf(derivation.clock).vector;
       const out = context.newColumn(derivation.field, "timestamp").vector;
-      return (rows, failures) => {
-        failures.malformedFields += call.joinTimes(from, clock, batch.live, out, rows);
-      };
+      const countMalformed = context.dropped.watch([derivation.field], () => [{ tokens: source, kinds: 0, cause: "type" }]);
+      return (rows, failures) => countMalformed(call.joinTimes(from, clock, batch.live, out, rows), failures);
     }
     case "total": {
       const out = context.newColumn(derivation.field, derivation.type).vector;
       const isInteger = derivation.type === "i64" ? 1 : 0;
-      return (rows, failures) => {
-        failures.malformedFields += call.sumLists(from, isInteger, batch.live, out, rows);
-      };
+      const countMalformed = context.dropped.watch([derivation.field], () => [
+        { tokens: source, kinds: 0, cause: "type", start: NOT_ONLY_DASHES },
+      ]);
+      return (rows, failures) => countMalformed(call.sumLists(from, isInteger, batch.live, out, rows), failures);
     }
     case "labelled": {
       const out = context.newColumn(derivation.field, "string").vector;
@@ -95,7 +98,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs" }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs", isPrevious }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -114,6 +117,7 @@ function embeddedStep(
       kinds,
       rows,
       FIELD_SYNTAXES.indexOf(syntax),
+      Number(isPrevious === true),
     );
     if (encodedBytes > 0) call.decodeFieldValues(out.vector, kinds, buffer.take(encodedBytes), rows);
     decode(rows, 0);

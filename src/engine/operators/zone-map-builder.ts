@@ -4,6 +4,7 @@
  * A plan that does not read the time builds none, because parsing it just in case would slow down all such queries.
  */
 
+import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { TimeSpan } from "../plan-time.js";
@@ -19,6 +20,8 @@ export class ZoneMapBuilder {
   #isEnabled = false;
   /** Number of malformed fields since {@link begin}. */
   malformedFields = 0;
+  /** The values that the parser has dropped since {@link begin}. */
+  dropped: readonly DroppedValues[] = [];
 
   constructor(batch: Batch, time: Column) {
     this.#batch = batch;
@@ -33,6 +36,13 @@ export class ZoneMapBuilder {
     view.setBigInt64(this.#bounds, INITIAL_MIN, true);
     view.setBigInt64(this.#bounds + MAX_OFFSET, INITIAL_MAX, true);
     this.malformedFields = 0;
+    this.dropped = [];
+  }
+
+  /** Adds the failures of the parser. Those of a plan's functions do not belong in a zone map. */
+  addFailures(malformedFields: number, dropped: readonly DroppedValues[]): void {
+    this.malformedFields += malformedFields;
+    this.dropped = mergeDropped(this.dropped, dropped);
   }
 
   /** Adds the first `rows` rows of the batch. Call it before any filter. */

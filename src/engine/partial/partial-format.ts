@@ -87,7 +87,7 @@ export function partialBytes(
   tables: readonly Pick<TableSize, "rowsBytes">[],
   { counters }: Pick<PartialContents, "counters">,
 ): number {
-  const others = partialHeaderBytes(tables.length) + encodeFindings(counters.findings).length + TRAILER_BYTES;
+  const others = partialHeaderBytes(tables.length) + encodeFindings(counters).length + TRAILER_BYTES;
   return tables.reduce((sum, { rowsBytes }) => sum + rowsBytes, others);
 }
 
@@ -125,14 +125,14 @@ function setContents(view: DataView, { counters, coverageBytes }: PartialContent
 
 /** Writes the findings and the trailer. The header and rows must already be written. */
 export function finishPartial(partial: Uint8Array, { counters }: Pick<PartialContents, "counters">): void {
-  const findings = encodeFindings(counters.findings);
+  const findings = encodeFindings(counters);
   const rowsEnd = partial.length - TRAILER_BYTES - findings.length;
   partial.set(endWith(crc32(partial.subarray(0, rowsEnd)), findings), rowsEnd);
 }
 
 /** Returns the findings and the trailer. `sum` is the CRC-32 of the header and rows. */
 export const endOfPartial = (sum: number, { counters }: Pick<PartialContents, "counters">): Uint8Array =>
-  endWith(sum, encodeFindings(counters.findings));
+  endWith(sum, encodeFindings(counters));
 
 function endWith(sum: number, findings: Uint8Array): Uint8Array {
   const end = new Uint8Array(findings.length + TRAILER_BYTES);
@@ -281,7 +281,7 @@ function readEnds(
       bytes: getCount(view, HEADER.bytes),
       unparsed: getCount(view, HEADER.unparsed),
       malformedFields: getCount(view, HEADER.malformedFields),
-      ...(findings.length === 0 ? {} : { findings }),
+      ...findings,
     },
     coverageBytes: getCount(view, HEADER.coverageBytes),
     tables,
@@ -348,4 +348,4 @@ function getCount(view: DataView, at: number): number {
 
 /** Reads only the end of a partial that has been validated. */
 export const findingsIn = (partial: Uint8Array): NonNullable<ScanCounters["findings"]> =>
-  decodeFindings(partialEndsOf(partial).end.subarray(0, -TRAILER_BYTES));
+  decodeFindings(partialEndsOf(partial).end.subarray(0, -TRAILER_BYTES)).findings ?? [];

@@ -1,6 +1,7 @@
 /** Checks the partial of an untrusted node, so that merging it can only add that node's own rows. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
+import { areDroppedValid } from "../../job/dropped-values.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { Accumulator, FoundGroups } from "../accumulator.js";
 import { PartialError } from "../errors/partial-error.js";
@@ -54,7 +55,7 @@ export function vetPartial(accumulator: Accumulator, map: MapPlan, partial: Uint
     mapPlanDigest(map),
     layouts.map(({ schema }) => schema),
   );
-  const { lines, unparsed, malformedFields, bytes, findings = [] } = counters;
+  const { lines, unparsed, malformedFields, bytes, findings = [], dropped = [] } = counters;
   if (Math.max(lines, unparsed, malformedFields) >= MAX_COUNT || Math.max(bytes, coverageBytes) >= MAX_BYTES)
     throw invalid("a counter is too large");
   const characters = findings.reduce((sum, { field }) => sum + field.length, 0);
@@ -64,6 +65,7 @@ export function vetPartial(accumulator: Accumulator, map: MapPlan, partial: Uint
     findings.some(({ position }) => !Number.isFinite(position))
   )
     throw invalid("its findings are invalid");
+  if (!areDroppedValid(dropped, MAX_COUNT)) throw invalid("its dropped values are invalid");
   // This validates the structure of the rows, on which the other checks rely.
   accumulator.absorb(partial);
   for (const [index, { plan, schema }] of layouts.entries())

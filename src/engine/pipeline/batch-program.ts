@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { mergeDropped } from "../../job/dropped-values.js";
 import type { FilePod } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
@@ -186,14 +187,16 @@ export class BatchProgram {
         offset.vector,
       );
     }
-    const malformedBefore = failures.malformedFields;
+    const { malformedFields: malformedBefore, dropped: droppedBefore } = failures;
+    failures.dropped = [];
     this.inheritedTimes?.saveLines(rows);
     if (mayHaveNuls && this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin, linesBefore);
     this.inheritedTimes?.fill(rows, origin);
     if (failures.mismatches.length > 0)
       collectFindings(kernels, failures, this.isLimitedByPosition ? positions[0] : undefined);
-    if (this.zoneMap !== undefined) this.zoneMap.malformedFields += failures.malformedFields - malformedBefore;
+    this.zoneMap?.addFailures(failures.malformedFields - malformedBefore, failures.dropped);
+    failures.dropped = mergeDropped(droppedBefore, failures.dropped);
     if (this.#selectsUnparsed) call.invertLive(live, this.#ignored, rows);
     return this.runParsed(rows, failures);
   }

@@ -3,6 +3,7 @@
  * share a scan each have their own instance, in the same kernels.
  */
 
+import type { ScanFailures } from "../operators/step.js";
 import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
 import { CodeOperator } from "../code/code-operator.js";
@@ -125,7 +126,7 @@ export class PlanGroups {
   }
 
   /** See `VertexAccumulator.feed`. */
-  feed(columns: readonly RowColumn[], rows: FedRows): number {
+  feed(columns: readonly RowColumn[], rows: FedRows): ScanFailures {
     const onBatch = (): void => this.keepBounded();
     const feeder = new RowFeeder(this.#batch, this.tables, this.schema, this.plan, columns, onBatch);
     return "advance" in rows ? feeder.feedBatches(rows, onBatch) : feeder.feed(rows, onBatch);

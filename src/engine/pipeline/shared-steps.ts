@@ -11,6 +11,7 @@ import { conjunctsOf, countsMalformed, isInfallible, mayFail, mayOverflow } from
 import { Dictionary } from "../operators/dictionaries/dictionary.js";
 import { SharedKeys } from "../operators/dictionaries/shared-keys.js";
 import { expressionsOf, stringUses } from "../operators/dictionaries/string-uses.js";
+import { DroppedRows } from "../operators/dropped-rows.js";
 import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
 import { planForFormat } from "../operators/plan-for-format.js";
@@ -47,6 +48,7 @@ export class SharedSteps {
   readonly #common: readonly Step[];
   readonly #plans: readonly MapSteps[];
   readonly #sharedKeys: SharedKeys | undefined;
+  readonly #dropped: DroppedRows;
   /** Columns that the caller must fill with the rows' positions. */
   readonly positions: readonly Column[];
 
@@ -75,7 +77,8 @@ export class SharedSteps {
     );
     this.#sharedKeys = plans.length < 2 ? undefined : new SharedKeys(compiler, plans, owners);
     this.#common = compiler.takeSteps();
-    const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys };
+    this.#dropped = new DroppedRows(batch);
+    const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys, dropped: this.#dropped };
     this.#plans = groupings.map((grouping) => {
       const { tables, schema, plan, rowLimit, code } = grouping;
       // The shared columns have a value per row, not per element.
@@ -100,6 +103,7 @@ export class SharedSteps {
     const { kernels, live } = this.#batch;
     const { call } = kernels;
     const [first, ...others] = this.#plans;
+    this.#dropped.begin();
     if (others.length === 0) return first?.run(rows, failures) ?? 0;
     for (const step of this.#commonFilter) step(rows, failures);
     if (!this.#batch.hasLiveRow(rows)) return 0;

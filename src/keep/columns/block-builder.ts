@@ -49,7 +49,8 @@ export class BlockBuilder {
       if (plan === undefined) return false;
       const accumulator = this.#accumulators.begin(plan);
       accumulator.scan(reader, { start, end, scanSize, format: this.#format, fileName: "", nodeName: null });
-      return accumulator.counters.malformedFields === 0 && accumulator.counters.findings === undefined;
+      const { malformedFields, findings, dropped } = accumulator.counters;
+      return malformedFields === 0 && findings === undefined && dropped === undefined;
     };
     // A count of failures holds only for the fields that were read together, so the failing ones are scanned separately.
     const bisect = (fields: readonly string[]): void => {

@@ -4,6 +4,7 @@
  * depend on the file's generation, which is saved only once per leaf, so they are held in memory.
  */
 
+import { droppedField, mergeDropped } from "../../job/dropped-values.js";
 import { Cache } from "../../base/cache.js";
 import { isKeptGeneration, type ManifestFile } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -140,6 +141,7 @@ function joined(left: Zone, right: Zone): Zone {
     bytes: left.bytes + right.bytes,
     unparsed: left.unparsed + right.unparsed,
     malformedFields: left.malformedFields + right.malformedFields,
+    ...droppedField(mergeDropped(left.dropped, right.dropped)),
     coverageBytes: left.coverageBytes + right.coverageBytes,
     times: min === undefined ? null : { min, max: later.at(-1) ?? min },
   };

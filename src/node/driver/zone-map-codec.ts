@@ -2,6 +2,7 @@
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { RangeStats, TimeSpan } from "../../engine/plan-time.js";
+import { type DroppedValues, droppedField } from "../../job/dropped-values.js";
 
 export interface Zone extends RangeStats {
   readonly start: number;
@@ -16,13 +17,14 @@ export interface ZoneMap {
 }
 
 /** One zone, in the field order of {@link encodeZoneMap}. Timestamps are decimal strings, empty if there are none. */
-type Row = readonly [number, number, number, number, number, number, number, string, string];
+type Row = readonly [number, number, number, number, number, number, number, string, string, (readonly DroppedValues[])?];
 
 export function encodeZoneMap({ fields, pieces }: ZoneMap): Uint8Array {
   const rows = pieces.map((zone): Row => {
     const { start, end, lines, bytes, unparsed, malformedFields, coverageBytes, times } = zone;
     const [min, max] = times === null ? ["", ""] : [`${times.min}`, `${times.max}`];
-    return [start, end, lines, bytes, unparsed, malformedFields, coverageBytes, min, max];
+    const row = [start, end, lines, bytes, unparsed, malformedFields, coverageBytes, min, max] as const;
+    return zone.dropped === undefined ? row : [...row, zone.dropped];
   });
   return encodeJson({ fields, pieces: rows });
 }
@@ -41,7 +43,7 @@ export function decodeZoneMap(encoded: Uint8Array): ZoneMap | undefined {
 }
 
 function zoneOf(row: Row): Zone {
-  const [start, end, lines, bytes, unparsed, malformedFields, coverageBytes, min, max] = row;
+  const [start, end, lines, bytes, unparsed, malformedFields, coverageBytes, min, max, dropped] = row;
   const times: TimeSpan | null = min === "" ? null : { min: BigInt(min), max: BigInt(max) };
-  return { start, end, lines, bytes, unparsed, malformedFields, coverageBytes, times };
+  return { start, end, lines, bytes, unparsed, malformedFields, coverageBytes, times, ...droppedField(dropped) };
 }

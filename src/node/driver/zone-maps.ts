@@ -24,6 +24,7 @@ import {
   timeLimitsOf,
   timeSourceOf,
 } from "../../engine/plan-time.js";
+import { droppedField } from "../../job/dropped-values.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { onlyMasks } from "../../job/masks.js";
 import { isCurrent } from "../../job/releases.js";
@@ -120,7 +121,7 @@ export class ZoneMaps {
       const ownKey = zoneMapKey(
         key,
         fields,
-        pieces.every(({ malformedFields }) => malformedFields === 0),
+        pieces.every(({ malformedFields, dropped }) => malformedFields === 0 && dropped === undefined),
       );
       const known = this.#read(ownKey)?.fields ?? [];
       if (fields.every((name) => known.includes(name))) continue;
@@ -216,7 +217,7 @@ function isTiledBy(start: number, end: number, pieces: ZoneMap["pieces"]): boole
 function withZone(before: PrunedCounters | undefined, zone: ZoneMap["pieces"][number]): PrunedCounters {
   const { lines, bytes, unparsed, malformedFields, coverageBytes } = zone;
   return {
-    counters: addCounters(before?.counters ?? NO_COUNTERS, { lines, bytes, unparsed, malformedFields }),
+    counters: addCounters(before?.counters ?? NO_COUNTERS, { lines, bytes, unparsed, malformedFields, ...droppedField(zone.dropped) }),
     coverageBytes: (before?.coverageBytes ?? 0) + coverageBytes,
   };
 }

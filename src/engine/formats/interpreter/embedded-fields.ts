@@ -21,7 +21,7 @@
 
 import { asciiLowerCase } from "../model/latin1.js";
 import type { FieldSyntax } from "../model/text-derivation.js";
-import { labeledValue, startsClause } from "./labeled-values.js";
+import { labeledValue, precedesStatement, startsClause } from "./labeled-values.js";
 import type { RecordToken } from "./records.js";
 import { findXmlField, xmlFieldsOf } from "./xml-fields.js";
 
@@ -63,7 +63,7 @@ const isOpener = (character = ""): boolean => /[([{]/.test(character);
 const isCloser = (character = ""): boolean => /[)\]}]/.test(character);
 
 interface ScannedField extends EmbeddedField {
-  /** The number of brackets around it. */
+  /** The number of brackets around it, or -1 if it takes precedence over all others. */
   readonly depth: number;
   /** Set for a label that follows no comma. Any other field of the same name and depth takes precedence. */
   readonly isLabel: boolean;
@@ -78,12 +78,14 @@ class FieldScanner {
   #depthCursor = 0;
   #openBrackets = 0;
   readonly #readsClauses: boolean;
+  readonly #isPrevious: boolean;
   #labelCount = 0;
   readonly #text: string;
   #isCef = false;
   #pairs = 0;
 
-  constructor(text: string, syntax: FieldSyntax, wanted = "") {
+  constructor(text: string, syntax: FieldSyntax, wanted = "", isPrevious = false) {
+    this.#isPrevious = isPrevious;
     this.#readsClauses = syntax !== "pairs";
     this.#words = this.#readsClauses && wanted.includes(" ") ? wanted : undefined;
     this.#text = text;
@@ -164,8 +166,15 @@ class FieldScanner {
       this.#add(name, { kind: "escaped", text: text.slice(value + 1, this.#closingQuote(value)) }, !followsComma);
       return;
     }
-    const found = this.#readsClauses ? labeledValue(text, value) : text.slice(value, this.#after(LABELED_VALUE, value));
-    if (found !== "") this.#add(name, { kind: "text", text: found }, !followsComma);
+    const label = { start, end: keyEnd, value };
+    const found = this.#readsClauses
+      ? labeledValue(text, label, this.#isPrevious)
+      : text.slice(value, this.#after(LABELED_VALUE, value));
+    if (found === "") return;
+    const token = { kind: "text", text: found } as const;
+    if (this.#readsClauses && !this.#isPrevious && precedesStatement(text, label))
+      this.#fields.push({ name, token, depth: -1, isLabel: false });
+    else this.#add(name, token, !followsComma);
   }
 
   #scanPair(start: number, keyEnd: number, value: number): number {
@@ -299,11 +308,11 @@ export function embeddedFieldsOf(text: string): readonly EmbeddedField[] {
 }
 
 /** Returns the value of a field that takes precedence, ignoring the case of ASCII letters. */
-export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs"): RecordToken | undefined {
+export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs", isPrevious = false): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
   if (!text.toLowerCase().includes(wanted.slice(wanted.lastIndexOf(".") + 1).toLowerCase())) return undefined;
   const pair = (): RecordToken | undefined =>
-    new FieldScanner(text, syntax, wanted).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+    new FieldScanner(text, syntax, wanted, isPrevious).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
   const element = (): RecordToken | undefined => findXmlField(text, wanted, syntax === "own-xml")?.token;
   if (syntax === "pairs") return pair();
   return syntax === "clauses" ? (pair() ?? element()) : (element() ?? pair());

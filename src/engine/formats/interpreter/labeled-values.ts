@@ -14,6 +14,16 @@ const AFTER_NUMBER = /(?<=: \d[\d.]{0,23})/y;
 const PAIR = /[A-Za-z_@][\w@.-]*=/y;
 /** As in `John Q. Public` and `St. Louis`. */
 const INITIAL = /(?<![A-Za-z\d])[A-Z][a-z]?$/;
+/** PostgreSQL's `8250.000 ms  execute <unnamed>: …`. */
+const NUMBER_BEFORE_GAP = /\d[\d.]{0,23}(?: ?[A-Za-z]{1,3})?(?= {2})/y;
+const STATEMENT_START = / {2}(?:statement|execute|parse|bind)(?![A-Za-z\d])/iy;
+const SQL_LABEL = /^(?:statement|stmt|query|sql)$/i;
+const SQL_VERB = /(?:select|insert|update|delete|with|create|alter|drop|merge|replace|call|explain|grant|copy) /iy;
+/** These statements have lists of assignments, as in `SET a=1, b=2`. */
+const ASSIGNING_VERB = /(?:insert|update|merge|with) /iy;
+const AFTER_KEYWORD = /(?<=(?<![A-Za-z\d])(?:where|and|or|not|on|set|when|select|having|by))/iy;
+/** How far a bracket or an apostrophe may close after the place where its value would otherwise end. */
+const MAX_LOOKAHEAD = 512;
 
 const before = (text: string, at: number): string => text.slice(Math.max(0, at - 4), at);
 
@@ -48,13 +58,78 @@ function endsClause(text: string, at: number): boolean {
   }
 }
 
-/** Returns the text from `start` to the end of its clause, without enclosing apostrophes. */
-export function labeledValue(text: string, start: number): string {
-  let [end, depth] = [start, 0];
-  for (; end < text.length && text[end] !== "\n" && !text.startsWith(", ", end); end += 1) {
-    depth += Number("([{".includes(text.charAt(end))) - Number(")]}".includes(text.charAt(end)));
-    if (depth < 0 || (depth === 0 && endsClause(text, end))) break;
+/** Commas and comparisons are part of a SQL statement. */
+function endsStatement(text: string, start: number, at: number): boolean {
+  if (!endsClause(text, at)) return false;
+  if (text[at] === " ") return text[at - 1] !== "," && !matchesAt(AFTER_KEYWORD, text, at);
+  if (text[at] !== "," && text[at] !== "|") return true;
+  const next = at + 1 + Number(text[at + 1] === " ");
+  return matchesAt(LABEL, text, next) || (matchesAt(PAIR, text, next) && !matchesAt(ASSIGNING_VERB, text, start));
+}
+
+const depthChange = (character: string): number => Number("([{".includes(character)) - Number(")]}".includes(character));
+
+function endOfClause(text: string, start: number, isSql: boolean): number {
+  const ends = (at: number): boolean => (isSql ? endsStatement(text, start, at) : endsClause(text, at));
+  let [at, depth, isQuoted] = [start, 0, false];
+  /** Where the value ends if the open bracket or apostrophe does not close. */
+  let fallback: number | undefined;
+  for (; at < text.length && text[at] !== "\n" && at - (fallback ?? at) <= MAX_LOOKAHEAD; at += 1) {
+    if (text[at] === "'" && (isSql || at === start || (isQuoted && !/[A-Za-z\d]/.test(text.charAt(at + 1)))))
+      isQuoted = !isQuoted;
+    if (!isQuoted) depth += depthChange(text.charAt(at));
+    if (depth < 0) break;
+    if (depth === 0 && !isQuoted) {
+      fallback = undefined;
+      if (ends(at)) break;
+    } else if ((isQuoted || text[at] === ",") && ends(at)) fallback ??= at;
   }
-  while (end > start && text.charAt(end - 1) <= " ") end -= 1;
-  return text.slice(start, end).replace(/^'([^']*)'$/, "$1");
+  return fallback ?? at;
+}
+
+/** The previous release ends a value at any comma before a space. */
+function previousEndOfClause(text: string, start: number): number {
+  let [at, depth] = [start, 0];
+  for (; at < text.length && text[at] !== "\n" && !text.startsWith(", ", at); at += 1) {
+    depth += depthChange(text.charAt(at));
+    if (depth < 0 || (depth === 0 && endsClause(text, at))) break;
+  }
+  return at;
+}
+
+/** A label, from `start` to the colon at `end`, and the offset of its value. */
+export interface Label {
+  readonly start: number;
+  readonly end: number;
+  readonly value: number;
+}
+
+/** PostgreSQL sets a statement and its parameters off with two spaces, and writes nothing after them. */
+function takesRest(text: string, { start, end, value }: Label): boolean {
+  const name = text.slice(start, end).toLowerCase();
+  const followsGap = start === 0 || text.endsWith("  ", start);
+  if (name === "parameters") return followsGap && text[value] === "$";
+  return name === "statement" && (followsGap || value > end + 2);
+}
+
+const endOfNumberBeforeGap = (text: string, value: number): number | undefined =>
+  matchesAt(NUMBER_BEFORE_GAP, text, value) ? NUMBER_BEFORE_GAP.lastIndex : undefined;
+
+/** Whether this is the duration of one of PostgreSQL's statements, which takes precedence over a `duration=5` in that statement. */
+export function precedesStatement(text: string, { value }: Label): boolean {
+  const end = endOfNumberBeforeGap(text, value);
+  return end !== undefined && matchesAt(STATEMENT_START, text, end);
+}
+
+function endOfValue(text: string, label: Label): number {
+  if (takesRest(text, label)) return text.length;
+  const isSql = SQL_LABEL.test(text.slice(label.start, label.end)) && matchesAt(SQL_VERB, text, label.value);
+  return endOfNumberBeforeGap(text, label.value) ?? endOfClause(text, label.value, isSql);
+}
+
+/** Returns the value of a label, without enclosing apostrophes. With `isPrevious`, it ends as in the previous release. */
+export function labeledValue(text: string, label: Label, isPrevious: boolean): string {
+  let end = isPrevious ? previousEndOfClause(text, label.value) : endOfValue(text, label);
+  while (end > label.value && text.charAt(end - 1) <= " ") end -= 1;
+  return text.slice(label.value, end).replace(/^'([^']*)'$/, "$1");
 }

@@ -30,6 +30,8 @@ export type TextDerivation =
       readonly isDecoded: boolean;
       /** Defaults to `pairs`. */
       readonly syntax?: FieldSyntax;
+      /** Labeled values end as in the previous release. */
+      readonly isPrevious?: true;
       readonly field: string;
     }
   /** The client or the user that the first line of a message names. See interpreter/find-client.ts and find-user.ts. */

@@ -7,7 +7,7 @@ import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE
 import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
 import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
 import { findName, setFound } from "./field-text";
-import { keepLabeledValue, startsClause } from "./labeled-values";
+import { keepLabeledValue, precedesStatement, startsClause } from "./labeled-values";
 import { endOfString } from "./record-values";
 import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
 import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
@@ -27,6 +27,8 @@ const IN_CEF: u32 = 0xff;
 const BACKSLASH: u32 = 0x5c;
 
 let readsClauses: bool = false;
+/** Whether labeled values end as in the previous release. */
+let hasPreviousLabels: bool = false;
 /** Whether the name is a label of several words. */
 let hasSpaces: bool = false;
 /** What the scan has seen of the text so far. */
@@ -40,6 +42,9 @@ let bestField: usize = 0;
 let isBestLabel: bool = false;
 /** Whether the value that was just found is that of such a label. */
 let isLabel: bool = false;
+/** Whether the best value, and the one that was just found, take precedence at any depth. */
+let isBestFirm: bool = false;
+let isFirm: bool = false;
 /** The number of open brackets at `depthCursor`, and at `bestField` once that has a rival. */
 let depthCursor: usize = 0;
 let openBrackets: u32 = 0;
@@ -49,7 +54,8 @@ let bestDepth: u32 = 0;
  * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
  * Returns the size of the values that need `decodeFieldValues`.
  */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32, isPrevious: u32): u32 {
+  hasPreviousLabels = isPrevious != 0;
   let encodedBytes: u32 = 0;
   readsClauses = syntax >= CLAUSES;
   useName(load<u64>(name));
@@ -110,6 +116,8 @@ function scanText(): void {
   bestKind = ABSENT;
   bestSpan = 0;
   isLabel = false;
+  isBestFirm = false;
+  isFirm = false;
   depthCursor = textStart;
   openBrackets = 0;
   let hasQuotes = true;
@@ -138,8 +146,8 @@ function scanText(): void {
 
 /** Moves the found value, of the field at this address, to `bestSpan` unless the earlier one takes precedence. */
 function keepBest(field: usize): void {
-  let isBetter = true;
-  if (bestKind != ABSENT) {
+  let isBetter = isFirm || !isBestFirm;
+  if (bestKind != ABSENT && !isFirm && !isBestFirm) {
     if (bestField >= depthCursor) bestDepth = depthAt(bestField);
     const depth = depthAt(field);
     isBetter = depth == bestDepth ? isBestLabel || !isLabel : depth < bestDepth;
@@ -150,7 +158,9 @@ function keepBest(field: usize): void {
     bestSpan = foundSpan;
     bestField = field;
     isBestLabel = isLabel;
+    isBestFirm = isFirm;
   }
+  isFirm = false;
   isLabel = false;
   setFound(ABSENT, 0);
 }
@@ -198,7 +208,8 @@ function scanLabel(key: usize, keyEnd: usize): void {
   if (byteAt(value) == QUOTE) {
     keep(ESCAPED, value + 1, closingQuote(value));
   } else if (readsClauses) {
-    keepLabeledValue(value);
+    keepLabeledValue(key, keyEnd, value, hasPreviousLabels);
+    isFirm = !hasPreviousLabels && precedesStatement(value);
   } else {
     let end = value;
     while (isInLine(end) && !(byteAt(end) == COMMA && byteAt(end + 1) == SPACE)) end++;

@@ -28,6 +28,7 @@ export { checkRows } from "./check-rows";
 export { cleanLines, cleanSpans, lineBytes } from "./clean-text";
 export * from "./clf-time";
 export * from "./compare";
+export * from "./dropped-values";
 export * from "./csv";
 export * from "./derive";
 export * from "./side-row-memo";

@@ -2,12 +2,20 @@
 
 import { isDigit } from "./ascii";
 import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textStart, trimEnd } from "./field-text";
+import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
+import { isListed } from "./token-classes";
 import { isWordByte } from "./vector";
 
 const EXCLAMATION: u32 = 0x21;
 const DASH: u32 = 0x2d;
+const DOLLAR: u32 = 0x24;
+const BAR: u32 = 0x7c;
+const MAX_LOOKAHEAD: usize = 512;
+const MAX_UNIT_BYTES: usize = 3;
+/** No word of the lists below is longer. */
+const MAX_WORD_BYTES: usize = 10;
+const SQL_VERBS = "select insert update delete with create alter drop merge replace call explain grant copy ";
 const MAX_WORDS = 4;
 const MAX_NUMBER_BYTES: usize = 24;
 
@@ -79,16 +87,118 @@ function endsClause(at: usize): bool {
   return (isKeyStart(byteAt(next)) && startsPair(next)) || (isBetweenClauses(next) && startsLabel(next));
 }
 
-/** Keeps the text from `start` to the end of its clause, without enclosing apostrophes. */
-export function keepLabeledValue(start: usize): void {
-  let end = start;
-  let apostrophes = 0;
-  for (let depth = 0; isInLine(end) && !(byteAt(end) == COMMA && byteAt(end + 1) == SPACE); end++) {
-    depth += i32(isOpener(byteAt(end))) - i32(isCloser(byteAt(end)));
-    if (depth < 0 || (depth == 0 && endsClause(end))) break;
-    apostrophes += i32(byteAt(end) == APOSTROPHE);
+@inline
+function isLetterAt(at: usize): bool {
+  return (byteAt(at) | 0x20) - 0x61 < 26;
+}
+
+/** Whether the text from `start` to `end` is one of `words`, in any case. */
+function isWord(start: usize, end: usize, words: string): bool {
+  if (end - start > MAX_WORD_BYTES) return false;
+  for (let at = start; at < end; at++) if (!isLetterAt(at)) return false;
+  return isListed(start, end, words, 0x20);
+}
+
+function endOfLetters(start: usize): usize {
+  let at = start;
+  while (at - start <= MAX_WORD_BYTES && isWordByte(byteAt(at))) at++;
+  return at;
+}
+
+function startsWithVerb(start: usize, verbs: string): bool {
+  const end = endOfLetters(start);
+  return byteAt(end) == SPACE && isWord(start, end, verbs);
+}
+
+function followsKeyword(end: usize): bool {
+  let start = end;
+  while (end - start <= MAX_WORD_BYTES && isWordByte(byteAt(start - 1))) start--;
+  return isWord(start, end, "where and or not on set when select having by ");
+}
+
+function endsStatement(start: usize, at: usize): bool {
+  if (!endsClause(at)) return false;
+  const byte = byteAt(at);
+  if (byte == SPACE) return byteAt(at - 1) != COMMA && !followsKeyword(at);
+  if (byte != COMMA && byte != BAR) return true;
+  const next = at + 1 + usize(byteAt(at + 1) == SPACE);
+  return startsLabel(next) || (isKeyStart(byteAt(next)) && startsPair(next) && !startsWithVerb(start, "insert update merge with "));
+}
+
+@inline
+function depthChange(at: usize): i32 {
+  return i32(isOpener(byteAt(at))) - i32(isCloser(byteAt(at)));
+}
+
+function endOfClause(start: usize, isSql: bool): usize {
+  let at = start;
+  let depth = 0;
+  let isQuoted = false;
+  let fallback: usize = 0;
+  for (; isInLine(at) && (fallback == 0 || at - fallback <= MAX_LOOKAHEAD); at++) {
+    const byte = byteAt(at);
+    if (isWordByte(byte)) continue;
+    if (byte == APOSTROPHE && (isSql || at == start || (isQuoted && !isWordByte(byteAt(at + 1))))) isQuoted = !isQuoted;
+    if (!isQuoted) depth += depthChange(at);
+    if (depth < 0) break;
+    const isOutside = depth == 0 && !isQuoted;
+    if (isOutside) fallback = 0;
+    else if (fallback != 0 || !(isQuoted || byte == COMMA)) continue;
+    if (!(isSql ? endsStatement(start, at) : endsClause(at))) continue;
+    if (isOutside) break;
+    fallback = at;
   }
-  end = trimEnd(start, end);
-  const quote = usize(apostrophes == 2 && byteAt(start) == APOSTROPHE && byteAt(end - 1) == APOSTROPHE);
+  return fallback == 0 ? at : fallback;
+}
+
+function previousEndOfClause(start: usize): usize {
+  let at = start;
+  for (let depth = 0; isInLine(at) && !(byteAt(at) == COMMA && byteAt(at + 1) == SPACE); at++) {
+    depth += depthChange(at);
+    if (depth < 0 || (depth == 0 && endsClause(at))) break;
+  }
+  return at;
+}
+
+@inline
+function isGapAt(at: usize): bool {
+  return byteAt(at) == SPACE && byteAt(at + 1) == SPACE;
+}
+
+function takesRest(key: usize, keyEnd: usize, value: usize): bool {
+  const followsGap = key == textStart || isGapAt(key - 2);
+  if (byteAt(value) == DOLLAR && followsGap && isWord(key, keyEnd, "parameters ")) return true;
+  return (followsGap || value > keyEnd + 2) && isWord(key, keyEnd, "statement ");
+}
+
+/** Returns 0 unless the value is a number, with an optional unit, that two spaces follow. */
+function endOfNumberBeforeGap(value: usize): usize {
+  if (!isDigit(byteAt(value))) return 0;
+  let end = value;
+  while (end - value < MAX_NUMBER_BYTES && (isDigit(byteAt(end)) || byteAt(end) == DOT)) end++;
+  if (isGapAt(end)) return end;
+  const unit = end + usize(byteAt(end) == SPACE);
+  for (end = unit; end - unit < MAX_UNIT_BYTES && isLetterAt(end); ) end++;
+  return end > unit && isGapAt(end) ? end : 0;
+}
+
+export function precedesStatement(value: usize): bool {
+  const end = endOfNumberBeforeGap(value);
+  return end != 0 && isWord(end + 2, endOfLetters(end + 2), "statement execute parse bind ");
+}
+
+function endOfValue(key: usize, keyEnd: usize, value: usize): usize {
+  if (takesRest(key, keyEnd, value)) return textEnd;
+  const end = endOfNumberBeforeGap(value);
+  if (end != 0) return end;
+  return endOfClause(value, isLetterAt(value) && isWord(key, keyEnd, "statement stmt query sql ") && startsWithVerb(value, SQL_VERBS));
+}
+
+/** Keeps the value at `start` of the label from `key` to `keyEnd`, without enclosing apostrophes. */
+export function keepLabeledValue(key: usize, keyEnd: usize, start: usize, isPrevious: bool): void {
+  const end = trimEnd(start, isPrevious ? previousEndOfClause(start) : endOfValue(key, keyEnd, start));
+  let close = start + 1;
+  if (byteAt(start) == APOSTROPHE) while (close < end && byteAt(close) != APOSTROPHE) close++;
+  const quote = usize(byteAt(start) == APOSTROPHE && close == end - 1);
   keep(TEXT, start + quote, end - quote);
 }

@@ -112,7 +112,7 @@ function isBoolean(start: usize, end: usize): bool {
 }
 
 /** Whether a token is empty, only dashes, or one of `n/a`, `na`, `nan`, `nil`, `null` and `none` in any case. */
-function isPlaceholder(start: usize, end: usize): bool {
+export function isPlaceholder(start: usize, end: usize): bool {
   const length = end - start;
   let at = start;
   while (at < end && load<u8>(at) == 0x2d) at++;
@@ -181,7 +181,7 @@ function hasNamedUnit(start: usize, end: usize): bool {
 }
 
 /** Whether a word is in a list, after `caseBit` is set in each of its letters. */
-function isListed(start: usize, end: usize, words: string, caseBit: i32): bool {
+export function isListed(start: usize, end: usize, words: string, caseBit: i32): bool {
   let at = start;
   let isEqual = true;
   for (let index = 0; index < words.length; index++) {

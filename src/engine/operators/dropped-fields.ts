@@ -1,0 +1,70 @@
+/**
+ * Attributes the parser's failures to the fields of a format. This runs after the whole field program, because another step may
+ * still supply the value, and only for a batch with failures.
+ */
+
+import type { Batch, Column } from "../batches/batch.js";
+import { inputsOf, outputsOf } from "../formats/model/field-dependencies.js";
+import type { Format } from "../formats/model/format.js";
+import { DroppedRows, type DropSource } from "./dropped-rows.js";
+import type { ScanFailures } from "./step.js";
+
+/** Adds the number of values that a step failed to read in the current batch. */
+export type CountMalformed = (count: number, failures: ScanFailures) => void;
+
+interface WatchedStep {
+  readonly outputs: readonly string[];
+  readonly sources: () => readonly DropSource[];
+  /** The fields that depend on `outputs`. They are resolved at the first failure. */
+  fields?: readonly string[];
+}
+
+export class DroppedFields {
+  readonly #batch: Batch;
+  readonly #rows: DroppedRows;
+  /** The steps that failed in the current batch, in order. */
+  readonly #failed: WatchedStep[] = [];
+
+  constructor(batch: Batch) {
+    this.#batch = batch;
+    this.#rows = new DroppedRows(batch);
+  }
+
+  /**
+   * Registers a step that fills `outputs`, which are fields or intermediate values. `sources` returns the text that the step has
+   * read, which must stay valid until {@link report}.
+   */
+  watch(outputs: readonly string[], sources: () => readonly DropSource[]): CountMalformed {
+    const step: WatchedStep = { outputs, sources };
+    return (count, failures) => {
+      failures.malformedFields += count;
+      if (count > 0) this.#failed.push(step);
+    };
+  }
+
+  /** Adds the values that are still NULL in the parsed rows. `columns` has the values that the program extracts. */
+  report(format: Format, columns: ReadonlyMap<string, Column>, rows: number, failures: ScanFailures): void {
+    if (this.#failed.length === 0) return;
+    this.#rows.begin();
+    for (const step of this.#failed.splice(0)) {
+      step.fields ??= nearestFields(format, step.outputs);
+      for (const name of step.fields) {
+        const out = columns.get(name);
+        if (out === undefined || out.isConstant === true) continue;
+        for (const source of step.sources())
+          this.#rows.add(name, source, this.#rows.find(source, out, source.mask ?? this.#batch.live, rows), failures);
+      }
+    }
+  }
+}
+
+/** Returns the fields among `values`, and the first fields that are derived from the others. */
+function nearestFields({ fields, derivations }: Format, values: readonly string[]): readonly string[] {
+  const names = new Set(fields.map(({ name }) => name));
+  const reached = new Set(values);
+  for (const derivation of derivations) {
+    if (inputsOf(derivation).some((input) => reached.has(input) && !names.has(input)))
+      for (const output of outputsOf(derivation)) reached.add(output);
+  }
+  return [...reached].filter((name) => names.has(name));
+}
