@@ -27,7 +27,7 @@ export async function withComputedExamples(
     const example = [...table.rows].find((row) => row[index] !== null)?.[index] ?? null;
     return { name, type, description: "a computed field", example };
   });
-  const origins = (["_level", "_message"] as const).filter((name) => names.includes(name));
+  const origins = (["_level", "_message", "_client", "_user"] as const).filter((name) => names.includes(name));
   return {
     columns: [...detected.columns.filter(({ name }) => !names.includes(name)), ...computed],
     canonical: { ...detected.canonical, ...Object.fromEntries(origins.map((name) => [name, ["a computed field"]])) },

@@ -5,7 +5,7 @@
 
 import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
-import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
+import type { ActorOrigins, CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
 import type { SearchScope } from "../engine/front/search.js";
 import type { FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
 import type { AbsentMember } from "../job/absent-member.js";
@@ -72,6 +72,8 @@ export interface ClientOptions {
   readonly format?: string | undefined;
   /** If some of the inputs are access logs, skips the others. */
   readonly accessLogsOnly?: boolean | undefined;
+  /** Whether the user wrote a date without a zone for the time range. A log that has another offset than UTC then gets a note. */
+  readonly rangeLacksZone?: boolean | undefined;
   /** False to read the files that a substring index rules out too. */
   readonly usesIndexes?: boolean | undefined;
   readonly allowIncomplete?: boolean | undefined;
@@ -222,7 +224,7 @@ export interface DetectedFile {
   /** The notes that a query of the canonical columns would have. */
   readonly notes: readonly Note[];
   readonly columns: readonly Pick<FieldExample, "name" | "type" | "holds" | "example">[];
-  readonly canonical: CanonicalOrigins;
+  readonly canonical: CanonicalOrigins & ActorOrigins;
   readonly leftOut: UnparsedLines | undefined;
 }
 

@@ -81,6 +81,10 @@ function recentTime(
   return times[(times[latest] ?? 0) > afterMs ? latest : latest + 1];
 }
 
+/** Whether the range has a date that is read as UTC, and {@link noteOnRecentTimes} does not say so. */
+export const rangeLacksZone = ({ since, until, tz, logTz }: TimeFlags): boolean =>
+  tz === undefined && logTz === undefined && [since, until].some((text = "") => isIsoWithoutZone(text));
+
 /** Returns a note if a time such as `21:32` may be read in another zone than that of the user's clock or log. */
 export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() }: TimeFlags): readonly string[] {
   const iso = [since, until].find((text = "") => isIsoWithoutZone(text) && (tz !== undefined || !isLoggedIso(text)));

@@ -201,7 +201,10 @@ export class RangeScanner {
     const { unparsed, malformedFields: malformed } = failures;
     const findings = this.#attributed(failures.findings, range);
     const dropped = droppedIn(range, failures.dropped);
-    this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings, ...dropped }, coverageBytes);
+    this.#totals.addCounters(
+      { lines, bytes, unparsed, malformedFields: malformed, findings, ...dropped },
+      coverageBytes,
+    );
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
     if (program.zoneMap !== undefined && !tally.isPartial && failures.findings.length === 0) {
       const { times, malformedFields } = program.zoneMap;

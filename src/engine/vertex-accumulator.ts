@@ -4,10 +4,10 @@
  * kernels.
  */
 
-import { droppedField } from "../job/dropped-values.js";
 import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import type { Digest } from "../base/ids.js";
+import { droppedField } from "../job/dropped-values.js";
 import { addCounters, NO_COUNTERS, type ScanCounters } from "../job/result.js";
 import type { Accumulator, FoundGroups, PlanFamily } from "./accumulator.js";
 import { Batch } from "./batches/batch.js";

@@ -19,7 +19,7 @@ export interface DroppedValues {
 }
 
 /** A result lists the columns whose names sort first. */
-export const MAX_DROPPED_COLUMNS = 20;
+const MAX_DROPPED_COLUMNS = 20;
 export const MAX_COLUMN_LENGTH = 100;
 export const MAX_EXAMPLE_BYTES = 60;
 
@@ -52,8 +52,9 @@ export function mergeDropped(
 }
 
 /** Returns an object to spread into counters, which omit an empty list. */
-export const droppedField = (dropped: readonly DroppedValues[] = []): { readonly dropped?: readonly DroppedValues[] } =>
-  dropped.length === 0 ? {} : { dropped };
+export const droppedField = (
+  dropped: readonly DroppedValues[] = [],
+): { readonly dropped?: readonly DroppedValues[] } => (dropped.length === 0 ? {} : { dropped });
 
 /** Whether a list from an untrusted node is within the limits that every scan observes. */
 export const areDroppedValid = (dropped: readonly DroppedValues[], maxCount: number): boolean =>
@@ -93,9 +94,12 @@ function textOf({ cause, count }: DroppedValues, column: string, example: string
   return `${values} '${example}'. Use --explain to see the types, or --format to set them.`;
 }
 
-/** Returns one note for each entry, with the parameters `column`, `count` and `example`. */
-export const droppedNotes = (dropped: readonly DroppedValues[]): readonly Note[] =>
-  dropped.map((entry) => {
+/** Returns one note for each entry, with the parameters `column`, `count` and `example`, and another if the list is full. */
+export function droppedNotes(dropped: readonly DroppedValues[]): readonly Note[] {
+  const notes = dropped.map((entry) => {
     const [column, example] = [printable(entry.column), exampleText(entry.example)];
     return noteOf("malformed-values", textOf(entry, column, example), [], { column, count: `${entry.count}`, example });
   });
+  const full = `More columns may have such values, because only ${MAX_DROPPED_COLUMNS} are listed. Query fewer columns.`;
+  return dropped.length < MAX_DROPPED_COLUMNS ? notes : [...notes, noteOf("malformed-values", full)];
+}

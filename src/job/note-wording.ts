@@ -123,7 +123,7 @@ const WORDINGS = {
     "To see the lines together, run logmr search with -C.",
   ],
   "column-guessed": (names, { column }) => [
-    `Several values in the lines of ${names} could be ${column ?? "the same column"}, and the first was chosen.`,
+    `Several values in the lines of ${names} could be ${column ?? "the same column"}, and ${column === "request_time" ? "one" : "the first"} was chosen.`,
     "Check it with logmr detect, or pass the server's log format to --format.",
   ],
   "message-cut": (names) => [

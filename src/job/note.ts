@@ -72,6 +72,7 @@ export const NOTE_IMPORTANCE = {
   "empty-range": "warning",
   "no-chart": "warning",
   "several-offsets": "warning",
+  "range-in-utc": "warning",
   "suspect-condition": "warning",
   "array-as-text": "warning",
   "zone-reversed": "warning",

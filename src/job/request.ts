@@ -43,6 +43,8 @@ export interface JobRequest {
   readonly extent?: Extent;
   /** Reads the files that a substring index rules out too. Absent otherwise. */
   readonly ignoresIndexes?: true;
+  /** The user wrote the time range as a date without a zone. Only a note depends on this. */
+  readonly rangeLacksZone?: true;
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */
   readonly repeats?: true;
   readonly allowIncomplete: boolean;

@@ -50,7 +50,14 @@ const ROW_DOUBTS: typeof TIME_DOUBTS = [
 ];
 
 /** The columns of an inferred access log that can be a guess, each with those that derive from it. */
-const GUESSED_COLUMNS = { status: ["_level"], remote_addr: ["client_addr", "_client"] };
+const GUESSED_COLUMNS: Readonly<Record<string, readonly string[]>> = {
+  status: ["_level"],
+  remote_addr: ["client_addr", "_client"],
+  request_time: [],
+  bytes: [],
+  referer: [],
+  user_agent: [],
+};
 
 /** Returns a note on the files, or none if there are no files. */
 export function wordedNote(code: WordedCode, files: readonly string[], parameters: Note["parameters"] = {}): Note[] {

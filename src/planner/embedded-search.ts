@@ -10,16 +10,18 @@ import {
   hasFreeText,
   isOptionalColumn,
   typeOfValues,
+  unlabeledStatusOf,
   withEmbeddedKeys,
 } from "../engine/front/formats.js";
 import { columnNamesOf, compileQuery, type FieldName, queryFactsOf, scaledMeasureOf } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan } from "../engine/plan.js";
+import { hasFeature } from "../job/features.js";
 import type { Note } from "../job/note.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
 import type { Lookup } from "./probe-results.js";
-import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
+import { distinctFormats, filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
 import { unitNotes } from "./unit-notes.js";
 
 const SAMPLED_VALUES = 50;
@@ -52,13 +54,20 @@ function emptyFieldPattern(name: string): string {
   return `(?im)${spellings.join("|")}`;
 }
 
+/** Whether a record can have the field without its name. */
+const mayLackLabel = ({ state, from, name }: Lookup): boolean =>
+  name.toLowerCase() === "status" &&
+  distinctFormats(state, from).some((format) => unlabeledStatusOf(formatByName(format)) !== undefined) &&
+  hasFeature(state, "revisedFormats");
+
 /** The test of `_raw` lets the prefilter and the index skip most records. With `findsEmpty`, an empty field yields an empty string. */
-export function valueSearch({ name }: Lookup, findsEmpty = false): QueryPlan {
+export function valueSearch(lookup: Lookup, findsEmpty = false): QueryPlan {
+  const { name } = lookup;
   const field = { name, type: "string" } as const;
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(name) ?? [];
   const [value, hasValue] = [`left(${sqlName(name)}, 100)`, `${sqlName(name)} IS NOT NULL`];
   const test = findsEmpty ? `(${hasValue} OR _raw ~ ${sqlString(emptyFieldPattern(name))})` : hasValue;
-  const condition = `_raw ILIKE '%${word}%' AND ${test}`;
+  const condition = mayLackLabel(lookup) ? test : `_raw ILIKE '%${word}%' AND ${test}`;
   const sql = `SELECT ${findsEmpty ? `coalesce(${value}, '')` : value} FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
   return {

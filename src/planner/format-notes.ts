@@ -1,7 +1,7 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { logList } from "../base/log-names.js";
-import { arrayDoubt, isDetected, NO_ROWS, shortName, unitDoubt } from "../engine/front/formats.js";
+import { arrayDoubt, isDetected, NO_ROWS, shortName, unitDoubt, writtenOffsetIn } from "../engine/front/formats.js";
 import {
   columnNamesOf,
   namesPassedTo,
@@ -78,6 +78,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
         (format, file) => !tables.has(file) && !traitsOf(file).doubts?.includes(NO_ROWS) && applies(format, file),
       ),
     ),
+    ...utcRangeNotes(state, facts, nameOf),
     ...dialectNotes(state, facts, nameOf),
     ...skippedArrayNotes(state, nameOf),
     ...unitNotes(facts, (column) =>
@@ -108,6 +109,18 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
         `SELECT * may omit columns: it shows only the keys sampled from ${names}. Name other keys to read them.`,
     ),
   ];
+}
+
+/** People copy the hours that a log shows, but a time without a zone is in UTC. */
+function utcRangeNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["nameOf"]): readonly Note[] {
+  const { request, formats, traitsOf } = state;
+  if (request.timeZone !== undefined || !(request.rangeLacksZone === true || facts.hasBoundWithoutZone)) return [];
+  const offsetOf = (file: number): string | undefined => writtenOffsetIn(traitsOf(file).doubts);
+  const files = namesWhere(state, nameOf, (_, file) => offsetOf(file) !== undefined);
+  if (files.length === 0) return [];
+  const offset = [...new Set(formats.flatMap((_, file) => offsetOf(file) ?? []))].sort().join(" and ");
+  const text = `Times without a zone are read as UTC, but the timestamps in ${logList(files)} are at ${offset}. For the zone of the log, pass --tz log. For UTC, append Z.`;
+  return [noteOf("range-in-utc", text, files, { offset })];
 }
 
 /** Machines may be in different zones, which only the setting of each node can express. */

@@ -58,9 +58,15 @@ export const fieldSetOf = ({ name, labels, value }: MetricQuery, id: number): Fi
 /** A search for text alone also finds the lines that do not parse, such as a panic in a JSON log. */
 const includesUnparsed = ({ text, root }: Search): boolean => text !== "" && fieldTestsOf(root).length === 0;
 
+/** A whole number has the same label after a fraction has widened its column. */
+function labelSql(column: string): string {
+  const text = `CAST(${column} AS VARCHAR)`;
+  return `CASE WHEN typeof(${column}) = 'DOUBLE' THEN regexp_replace(${text}, '[.]0$', '') ELSE ${text} END`;
+}
+
 /** Returns a query for the labels, the number of matches and, given a value, its sum, its count and the buckets. */
 export function metricSql(metric: MetricQuery, id: number, search: Search, predicate: string): string {
-  const keys = metric.labels.map((_, index) => `CAST(${sqlName(fieldName(id, index))} AS VARCHAR)`);
+  const keys = metric.labels.map((_, index) => labelSql(sqlName(fieldName(id, index))));
   const value = `TRY_CAST(${sqlName(fieldName(id, "value"))} AS DOUBLE)`;
   const upTo = (bound: number): string => `${value} >= 0 AND ${value} <= ${bound.toExponential()}`;
   const counts = [Number.MAX_VALUE, ...(metric.buckets ?? [])].map((bound) => `count_if(${upTo(bound)})`);

@@ -22,6 +22,7 @@ import {
   verboseOption,
 } from "../options/query-options.js";
 import { readNamedFile } from "../options/read-named-file.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteInputs, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -60,7 +61,7 @@ async function runTest(path: string, named: readonly string[], flags: Flags): Pr
   const onWarning = (message: string): void => printNotes([message], flags);
   const { rules } = parseRules(path, yaml, { hasInputs: inputs.length > 0, onWarning });
   if (rules.length === 0) throw new CommandError(EXIT.usage, `${path} has no rules to test`);
-  const range = timesOf(flags);
+  const range = timesOf(await withLogZone(inputs, flags));
   const { backtests, notes, unparsed } = await backtestLogs(clientOptionsOf(inputs, flags, 0), rules, range);
   const output = standardOutput();
   if ((flags.output ?? (output.isTTY ? "table" : "json")) === "json") {

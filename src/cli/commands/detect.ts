@@ -101,11 +101,17 @@ const filesTable = (detected: readonly DetectedFile[]): ResultTable => ({
   counters: NO_COUNTERS,
 });
 
-const WITHOUT_SOURCE = { _time: "none found", _level: "none found", _message: "the whole record" } as const;
+const WITHOUT_SOURCE = {
+  _time: "none found",
+  _level: "none found",
+  _message: "the whole record",
+  _client: "none found",
+  _user: "none found",
+} as const;
 
 const canonicalTable = ({ canonical }: DetectedFile): ResultTable => ({
   columns: ["canonical", "source"].map((name) => ({ name, type: "string" })),
-  rows: (["_time", "_level", "_message"] as const).map((name) => [
+  rows: (["_time", "_level", "_message", "_client", "_user"] as const).map((name) => [
     name,
     canonical[name].join(", else ") || WITHOUT_SOURCE[name],
   ]),

@@ -19,6 +19,7 @@ import {
   verboseOption,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
@@ -82,7 +83,7 @@ async function textAndInputs(args: readonly string[], flags: Flags): ReturnType<
 
 async function runPatterns(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
   const { texts, inputs } = await textAndInputs(first === undefined ? [] : [first, ...others], flags);
-  const times = timesOf({ ...flags, seek: false });
+  const times = timesOf({ ...(await withLogZone(inputs, flags)), seek: false });
   const search = texts.length === 0 ? undefined : searchOf(texts, flags);
   const result = await logPatterns(clientOptionsOf(inputs, flags, 0), { ...times, search, seeks: flags.seek });
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;

@@ -25,6 +25,7 @@ import {
   OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
@@ -115,7 +116,7 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   if (flags.follow === true) return await followSearch(texts, inputs, flags);
   const search = searchOf(texts, flags);
   const layout = layoutOf(flags, highlightedOf(texts, flags));
-  const request = requestOf(search, flags, layout);
+  const request = requestOf(search, await withLogZone(inputs, flags), layout);
   const options = clientOptionsOf(inputs, flags, 0);
   if (flags.explain) {
     standardOutput().write(`${safeLines(await explainSearch(options, request))}\n`);

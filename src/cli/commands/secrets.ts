@@ -21,6 +21,7 @@ import {
   type QueryFlags,
   verboseOption,
 } from "../options/query-options.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -48,7 +49,7 @@ export function secretsCommand(): Command {
 
 async function runSecrets(named: readonly string[], flags: Flags): Promise<void> {
   const options = clientOptionsOf(await inputsOrPipe(named, flags), flags, 0);
-  const result = await findSensitive(options, timesOf({ ...flags, seek: false }));
+  const result = await findSensitive(options, timesOf({ ...(await withLogZone(options.inputs, flags)), seek: false }));
   const [findings, stream] = [result.value, standardOutput()];
   const columns = findings.some(({ node }) => node !== null) ? COLUMNS : COLUMNS.slice(1);
   const isClean = findings.length === 0 && listingFormat(flags.output, stream) === "table";

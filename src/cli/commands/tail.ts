@@ -16,6 +16,7 @@ import { nodeOption } from "../options/listing.js";
 import { clientOptionsOf, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
 import { printRestrictedNotice } from "../options/restricted-notice.js";
 import { wholeNumber } from "../options/value-parsers.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { printMessage } from "../output/print-message.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
@@ -98,7 +99,7 @@ export async function follow(texts: readonly string[], inputs: readonly string[]
   const { isTTY } = standardOutput();
   const screenful = Math.max(1, Math.floor(screenRows() / (before + after + 1)));
   const limit = flags.lines ?? (isTTY === true && !listsFiles ? screenful : undefined);
-  const times = timesOf({ ...flags, seek: false });
+  const times = timesOf({ ...(await withLogZone(inputs, flags)), seek: false });
   const isLocalJournal = flags.node === undefined && inputs.every(isJournalName);
   const showsOrigin = inputs.length !== 1 || !(inputs[0] === "-" || isFile(inputs[0] ?? "") || isLocalJournal);
   const fields = flags.fields === undefined ? undefined : parseFields(flags.fields);

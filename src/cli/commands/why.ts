@@ -16,6 +16,7 @@ import {
 } from "../options/query-options.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { oneOf, outputOf } from "../options/value-parsers.js";
+import { withLogZone } from "../options/with-log-zone.js";
 import { reportTerminal } from "../output/report-terminal.js";
 import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -76,8 +77,9 @@ export function whyCommand(): Command {
     .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
 }
 
-async function runWhy(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
-  const { texts, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
+async function runWhy(first: string | undefined, others: readonly string[], given: Flags): Promise<void> {
+  const { texts, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], given);
+  const flags = await withLogZone(inputs, given);
   const request: WhyLogsRequest = {
     ...timesOf({ ...flags, seek: false }),
     slow: flags.duration ?? flags.slow,

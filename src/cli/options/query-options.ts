@@ -6,7 +6,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
 import type { ClientOptions } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
-import { noteOnRecentTimes, reversedRangeWarning } from "../../client/time-range.js";
+import { noteOnRecentTimes, rangeLacksZone, reversedRangeWarning } from "../../client/time-range.js";
 import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
 import { checkOutputFile, isParquetName } from "../output/output-file.js";
@@ -69,6 +69,7 @@ export function clientOptionsOf(
     waitMs,
     accessLogsOnly: flags.accessLogs,
     usesIndexes: flags.index,
+    ...(rangeLacksZone(flags) && { rangeLacksZone: true }),
     maxResultBytes: flags.maxResult,
     memoryBytes: flags.memory,
     clientKey: flags.id,

@@ -1,5 +1,6 @@
 import { definedOnly } from "../../base/defined-only.js";
 import {
+  actorOrigins,
   canonicalOrigins,
   type FormatSample,
   fieldExamples,
@@ -36,7 +37,7 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const { columns, canonical } = await withComputedExamples(
       {
         columns: fieldExamples(formatByName(format), sampleLines(sample)),
-        canonical: canonicalOrigins(formatByName(format)),
+        canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
       },
       // Standard input cannot be read again for the examples.
       { name: input.path, format, requested: input.head === undefined ? given : undefined },

@@ -46,7 +46,10 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const defersDetection = screen !== undefined;
   const all = await inspectInputs(files, { format, threads, extent, findsDoubts, defersDetection, onUnreadable });
   missing.check(all);
-  const common = { files, ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }) };
+  const common = {
+    files,
+    ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes, rangeLacksZone: options.rangeLacksZone }),
+  };
   const overAll: BufferedQuery = (request) => runLocalQuery({ ...request, ...common, inputs: all, threads });
   const {
     inputs: found,

@@ -1,15 +1,20 @@
 import { compileGlob, preferExactMatch } from "../../base/glob.js";
+import { lazy } from "../../base/lazy.js";
 import { nameList } from "../../base/name-list.js";
 import {
+  actorOrigins,
   canonicalOrigins,
   fieldExamples,
   formatByName,
   PREFER_CANONICAL,
   shortName,
 } from "../../engine/front/formats.js";
+import { NO_COUNTERS } from "../../job/result.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import { withComputedExamples } from "../computed-examples.js";
+import { EXIT, exitCodeOf } from "../exit-codes.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
+import { lineCountsByFile, onlyInFile, parentsOf } from "./archive-members.js";
 import { sourceOfInput } from "./bind-inputs.js";
 import { runJob } from "./jobs.js";
 import type { RoamingClient } from "./roaming-client.js";
@@ -28,18 +33,31 @@ export async function detectSources(client: RoamingClient, options: ClientOption
     await run(source, "SELECT _file LIMIT 1");
     const [name, glob] = [source.slice(0, source.indexOf(":")), source.slice(source.indexOf(":") + 1)];
     const { matches } = compileGlob(glob);
-    const matching = files.filter((file) => file.name === name && file.format !== "" && matches(file.path));
+    const listed = files.filter((file) => file.name === name && file.format !== "");
+    const countsByFile = lazy(() => lineCountsByFile((sql) => run(source, sql)));
+    // An input that matches an archive reads its members.
+    const inside = listed.filter(({ path }) => !matches(path) && parentsOf(path).some(matches));
+    const counted = inside.length === 0 ? undefined : await countsByFile();
+    const matching = listed.filter(({ path }) => matches(path) || counted?.has(`${name}:${path}`) === true);
     for (const path of new Set(preferExactMatch(glob, matching, (file) => file.path).map((file) => file.path))) {
       const file = `${name}:${path}`;
       const copies = matching.filter((copy) => copy.path === path);
-      const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;
-      const { table, status } = await run(file, `${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
+      const own = await run(file, "SELECT count(*)").catch((error: unknown) => {
+        if (path.includes("/") && exitCodeOf(error) === EXIT.input) return undefined;
+        throw error;
+      });
+      const { lines, unparsed } = own?.table.counters ?? (await countsByFile()).get(file) ?? NO_COUNTERS;
+      const query = (sql: string) => (own === undefined ? run(source, onlyInFile(sql, file)) : run(file, sql));
+      const { table, status } = await query(`${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
       const sample = table.rows.map(([line]) => Buffer.from(String(line)));
       const format = copies[0]?.format ?? "plain";
       const columns = await withComputedExamples(
-        { columns: fieldExamples(formatByName(format), sample), canonical: canonicalOrigins(formatByName(format)) },
+        {
+          columns: fieldExamples(formatByName(format), sample),
+          canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
+        },
         { name: file, format, requested: options.format },
-        (sql) => run(file, sql),
+        query,
       );
       detected.push({
         file,
@@ -50,7 +68,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
         ...columns,
         leftOut: undefined,
         hasOtherSampleCounts: false,
-        notes: status.typedNotes,
+        notes: status.typedNotes.filter((note) => own !== undefined || note.files.some((one) => one.endsWith(path))),
       });
     }
   }

@@ -47,5 +47,8 @@ export function runQuery(plan: QueryPlan, scan: SealAccumulator, workspaces: () 
 
   const { map, finish } = lastStageOf(plan);
   const answer = answerOf({ map, finish, from: null }, lastGroups(plan, scan));
-  return { ...answer, table: { ...answer.table, counters: { ...scan.counters, malformedFields, ...droppedField(dropped) } } };
+  return {
+    ...answer,
+    table: { ...answer.table, counters: { ...scan.counters, malformedFields, ...droppedField(dropped) } },
+  };
 }

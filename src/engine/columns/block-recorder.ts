@@ -3,7 +3,7 @@
 import { mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { Batch } from "../batches/batch.js";
-import type { ScanFailures, Step } from "../operators/step.js";
+import type { ScanFailures } from "../operators/step.js";
 import { NO_FAILURES } from "./block-failures.js";
 import { type LeafCounters, type LeafFailures, OFFSETS, PARSED, type RecordedColumn } from "./column-cache.js";
 import { ColumnEncoder } from "./column-encoder.js";
@@ -15,7 +15,7 @@ export class BlockRecorder {
   areAllParsed = true;
   readonly #batch: Batch;
   readonly #encoders: readonly (PlanColumn & { readonly encoder: ColumnEncoder })[];
-  #leaf = { rows: 0, unparsed: 0, ...NO_FAILURES };
+  #leaf = { rows: 0, unparsed: 0, hasStrays: false, ...NO_FAILURES };
 
   constructor(batch: Batch, columns: readonly PlanColumn[]) {
     const live = batch.shared("live rows", () => batch.newColumnOver("bool", batch.live));
@@ -30,11 +30,12 @@ export class BlockRecorder {
   }
 
   /** Parses a batch, and adds it to the current leaf. `failures` must have no dropped values yet. */
-  record(parse: Step, rows: number, failures: ScanFailures): void {
+  record(parse: () => boolean, rows: number, failures: ScanFailures): void {
     const { kernels, live } = this.#batch;
     const { unparsed, malformedFields } = failures;
-    parse(rows, failures);
+    const hasStrays = parse();
     const leaf = this.#leaf;
+    leaf.hasStrays ||= hasStrays;
     const found = failures.mismatches.map(({ field, tokenClass }) => ({ field, tokenClass, position: 0 }));
     leaf.rows += rows;
     leaf.unparsed += failures.unparsed - unparsed;
@@ -46,10 +47,10 @@ export class BlockRecorder {
   }
 
   endLeaf(lines: number, bytes: number): void {
-    const { rows, unparsed, ...failures } = this.#leaf;
-    this.leaves.push({ rows, lines, bytes, unparsed });
+    const { rows, unparsed, hasStrays, ...failures } = this.#leaf;
+    this.leaves.push({ rows, lines, bytes, unparsed, hasStrays });
     this.failures.push(failures);
-    this.#leaf = { rows: 0, unparsed: 0, ...NO_FAILURES };
+    this.#leaf = { rows: 0, unparsed: 0, hasStrays: false, ...NO_FAILURES };
   }
 
   finish(filePosition: bigint): readonly RecordedColumn[] {

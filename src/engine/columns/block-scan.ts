@@ -158,6 +158,8 @@ export class BlockScan {
       const [rows, own] = [{ start: firstRow, end: firstRow + leaf.rows }, failures[index] ?? NO_FAILURES];
       firstRow = rows.end;
       if (start < part.start || start >= end || end > part.end || !this.#canReplay(own)) continue;
+      // A block has no values for lines that do not parse.
+      if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
       if (filter !== undefined && this.#mayMatch(filter, load, rows)) continue;
       if (textStart < start) this.#context.scanText({ start: textStart, end: start });
       textStart = end;

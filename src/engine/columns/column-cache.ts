@@ -39,6 +39,8 @@ export interface LeafCounters {
   readonly lines: number;
   readonly bytes: number;
   readonly unparsed: number;
+  /** See operators/stray-records.ts. Absent in the blocks of earlier releases. */
+  readonly hasStrays?: boolean;
 }
 
 /** What the parser reported for the fields that were read together. */

@@ -3,8 +3,8 @@
 import type { ResultColumn, Value } from "../../job/result.js";
 import { jsonText, plainText } from "./cell-text.js";
 
-/** Matches text that a spreadsheet may treat as a formula. A leading tab or line break does not prevent that. */
-const FORMULA = /^[=+\-@\t\r\n]/;
+/** Matches text that a spreadsheet may treat as a formula. A leading tab or line break does not prevent that. A lone dash is text. */
+const FORMULA = /^(?!-$)[=+\-@\t\r\n]/;
 
 /** Quotes a field per RFC 4180. Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
 function csvText(text: string): string {

@@ -1,6 +1,7 @@
 /** Log formats: detection, type inference and the reference parser. */
 
 export { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
+export { type ActorOrigins, actorOrigins } from "../formats/canonical/actor-origins.js";
 export {
   CANONICAL_FIELDS,
   PREFER_CANONICAL,
@@ -9,6 +10,7 @@ export {
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
+export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
@@ -41,6 +43,7 @@ export {
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { SlidingCensus } from "../formats/doubts/sliding-census.js";
+export { offsetDoubts, writtenOffsetIn } from "../formats/doubts/written-offset.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";

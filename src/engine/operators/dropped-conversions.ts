@@ -65,7 +65,10 @@ function guardsOf(call: CallExpression, index: number): readonly Guard[] {
 }
 
 /** Returns the conversions in an expression. One that is tested for NULL is meant to fail, and is omitted. */
-export function conversionsIn(expression: Expression | null, guards: readonly Guard[] = []): readonly GuardedConversion[] {
+export function conversionsIn(
+  expression: Expression | null,
+  guards: readonly Guard[] = [],
+): readonly GuardedConversion[] {
   if (expression?.kind !== "call" || expression.function === "is_null") return [];
   const text = convertedText(expression);
   const inner = expression.arguments.flatMap((argument, index) =>
@@ -85,8 +88,22 @@ export function droppedConversionSteps(
 ): readonly Step[] {
   const reports = conversions.map((conversion) => reportStep(compiler, dropped, conversion));
   // These steps exist only if a dictionary has computed an expression without its parts. They must not change the counters.
-  const parts = compiler.takeSteps().map((step): Step => (rows) => step(rows, noFailures()));
+  const parts = compiler.takeSteps().map(
+    (step): Step =>
+      (rows) =>
+        step(rows, noFailures()),
+  );
   return [...parts, ...reports];
+}
+
+const readsLookup = (expression: Expression): boolean =>
+  expression.kind === "call" && (expression.function === "lookup_value" || expression.arguments.some(readsLookup));
+
+/** Returns the column that a text comes from. A plan does not have the names of the columns that a join supplies. */
+function nameOf(text: Expression): string {
+  const name = fieldsOf(text)[0]?.name ?? "";
+  if (readsLookup(text) || name.startsWith("\0join")) return "a joined table";
+  return name.startsWith("\0") ? "a subquery" : name;
 }
 
 function reportStep(compiler: ExpressionCompiler, dropped: DroppedRows, conversion: GuardedConversion): Step {
@@ -97,7 +114,7 @@ function reportStep(compiler: ExpressionCompiler, dropped: DroppedRows, conversi
     compiler.compile(expression),
     outcomes,
   ]);
-  const name = fieldsOf(conversion.text)[0]?.name ?? "";
+  const name = nameOf(conversion.text);
   const guardedRows = (rows: number): Address => {
     const { call, memory } = batch.kernels;
     const mask = batch.shared("guarded rows", () => memory.allocate(BATCH_ROWS).address);

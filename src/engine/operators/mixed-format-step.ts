@@ -88,7 +88,10 @@ export function mixedFormatStep(
       const own = noFailures();
       columns.run(rows, own);
       failures.mismatches.push(...own.mismatches.filter(({ field }) => embedded.has(field)));
-      failures.dropped = mergeDropped(failures.dropped, own.dropped.filter(({ column }) => isOwn(column)));
+      failures.dropped = mergeDropped(
+        failures.dropped,
+        own.dropped.filter(({ column }) => isOwn(column)),
+      );
       const taken = call.takePendingRows(live, pending, parsed, lineCounts, rows);
       if (others.supply !== "details") failures.unparsed -= taken;
       for (const copy of copies) copy(rows);

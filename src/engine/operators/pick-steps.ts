@@ -169,7 +169,12 @@ function attemptOf(
 }
 
 /** Returns the step that counts the rows whose candidates for the time are all invalid. */
-function countTimesStep(context: FieldContext, field: string, sources: readonly Source[], { out, marks }: Target): Step {
+function countTimesStep(
+  context: FieldContext,
+  field: string,
+  sources: readonly Source[],
+  { out, marks }: Target,
+): Step {
   const { call, memory } = context.batch.kernels;
   const textOf = (source: Source): readonly Pick<Tokens, "tokens" | "kinds">[] => {
     if ("field" in source) return [{ tokens: context.columnOf(source.field), kinds: 0 }];

@@ -102,7 +102,10 @@ export class PlanSteps {
     this.#filter = plan.filter === null ? undefined : compiler.compile(plan.filter);
     const dropped = shared ?? new DroppedRows(batch);
     this.#dropped = shared === undefined ? dropped : undefined;
-    this.#filterSteps = [...compiler.takeSteps(), ...droppedConversionSteps(compiler, dropped, conversionsIn(plan.filter))];
+    this.#filterSteps = [
+      ...compiler.takeSteps(),
+      ...droppedConversionSteps(compiler, dropped, conversionsIn(plan.filter)),
+    ];
     this.#conversionSteps = conversionSteps(compiler, dropped, plan);
     this.#firstRows = TopNFilter.of(compiler, plan, rowLimit);
     const keys = plan.keys.map((key) => compiler.compile(key));
@@ -172,7 +175,11 @@ export class PlanSteps {
 }
 
 /** Compiles the keys and aggregate inputs that convert text, followed by the report of the values that they drop. */
-function conversionSteps(compiler: ExpressionCompiler, dropped: DroppedRows, { keys, aggregates }: MapPlan): readonly Step[] {
+function conversionSteps(
+  compiler: ExpressionCompiler,
+  dropped: DroppedRows,
+  { keys, aggregates }: MapPlan,
+): readonly Step[] {
   const conversions = [
     ...keys.flatMap((key) => conversionsIn(key)),
     ...aggregates.flatMap(({ argument, filter, order = null }) => [

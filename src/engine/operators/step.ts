@@ -21,7 +21,13 @@ export interface ScanFailures {
   dropped: readonly DroppedValues[];
 }
 
-export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0, mismatches: [], findings: [], dropped: [] });
+export const noFailures = (): ScanFailures => ({
+  unparsed: 0,
+  malformedFields: 0,
+  mismatches: [],
+  findings: [],
+  dropped: [],
+});
 
 /** Computes columns for the first `rows` rows of the batch. */
 export type Step = (rows: number, failures: ScanFailures) => void;

@@ -71,7 +71,9 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     case "date-time": {
       const clock = context.columnOf(derivation.clock).vector;
       const out = context.newColumn(derivation.field, "timestamp").vector;
-      const countMalformed = context.dropped.watch([derivation.field], () => [{ tokens: source, kinds: 0, cause: "type" }]);
+      const countMalformed = context.dropped.watch([derivation.field], () => [
+        { tokens: source, kinds: 0, cause: "type" },
+      ]);
       return (rows, failures) => countMalformed(call.joinTimes(from, clock, batch.live, out, rows), failures);
     }
     case "total": {

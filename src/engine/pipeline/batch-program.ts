@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { lazy } from "../../base/lazy.js";
 import { mergeDropped } from "../../job/dropped-values.js";
 import type { FilePod } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
@@ -12,6 +13,7 @@ import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
+import { RECORD_TEXT } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import { FieldColumns } from "../operators/field-columns.js";
@@ -27,6 +29,7 @@ import { recordRule } from "../operators/record-rule.js";
 import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js";
 import type { ScanFailures, Step } from "../operators/step.js";
 import { storeNeedles } from "../operators/stored-needles.js";
+import { strayDetector, strayFieldsOf, strayRecordsStep } from "../operators/stray-records.js";
 import { TextJoiner } from "../operators/text-joiner.js";
 import { collectFindings } from "../operators/type-checks.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
@@ -50,8 +53,8 @@ interface ProgramParts {
 
 export class BatchProgram {
   readonly parts: ProgramParts;
-  /** While this is set, it runs the parser, in order to store its output. */
-  recorder: { record(parse: Step, rows: number, failures: ScanFailures): void } | undefined;
+  /** While this is set, it runs the parser, in order to store its output. `parse` returns whether the batch has stray records. */
+  recorder: { record(parse: () => boolean, rows: number, failures: ScanFailures): void } | undefined;
   readonly #batch: Batch;
   readonly #fields: FieldColumns;
   /** One byte per line, set to 1 for ignored lines such as comments and headers. */
@@ -93,6 +96,9 @@ export class BatchProgram {
   /** Whether the result is the first rows in input order, so that findings need their positions. */
   readonly isLimitedByPosition: boolean;
 
+  /** Whether lines that do not parse can have values. See operators/stray-records.ts. */
+  readonly readsStrays: boolean;
+
   /** Whether the scan looks for text in another encoding. It cannot if zone maps may skip some, which must not change its findings. */
   readonly checksEncoding: boolean;
 
@@ -117,7 +123,14 @@ export class BatchProgram {
     this.#splitsAtNuls = splitsAtNuls(format);
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
-    this.#fields = new FieldColumns(batch, format, names, this.#ignored);
+    const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
+    this.readsStrays = strayFields.length > 0;
+    this.#fields = new FieldColumns(
+      batch,
+      format,
+      this.readsStrays ? new Set([...names, RECORD_TEXT]) : names,
+      this.#ignored,
+    );
     const parseFields: Step =
       mixedFormatStep(batch, format, this.#fields, {
         names,
@@ -125,8 +138,11 @@ export class BatchProgram {
         readsAll: plan.withUnparsed === true,
       }) ?? ((rows, failures) => this.#fields.run(rows, failures));
     const parse = withSampleChecks(batch, withCanonicalFields(format), this.#fields, parseFields);
+    const withStrays = lazy(() => strayDetector(batch, format));
     this.#parse = (rows, failures) =>
-      this.recorder ? this.recorder.record(parse, rows, failures) : parse(rows, failures);
+      this.recorder
+        ? this.recorder.record(() => withStrays()(rows, () => parse(rows, failures)), rows, failures)
+        : parse(rows, failures);
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
     this.inheritedTimes = times && new InheritedTimes(batch, format, times);
     const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
@@ -151,7 +167,9 @@ export class BatchProgram {
       plans.some(hasNonAsciiText) &&
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
-    this.#keepUnparsed = plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns) : undefined;
+    const strays = this.readsStrays ? strayRecordsStep(batch, format, this.#fields, strayFields) : undefined;
+    this.#keepUnparsed =
+      plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns, strays) : undefined;
     const hasRecords = (this.records ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;

@@ -4,7 +4,14 @@ import { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 import { TRUNCATION_UNITS } from "../functions/scalar/time.js";
 
 /** The columns that `SELECT *` omits, but that the error about an unknown column lists and suggests. */
-export const LISTED_HIDDEN_COLUMNS: readonly string[] = ["_time", "_level", "_message", "client_addr"];
+export const LISTED_HIDDEN_COLUMNS: readonly string[] = [
+  "_time",
+  "_level",
+  "_message",
+  "_client",
+  "_user",
+  "client_addr",
+];
 
 /**
  * Equivalent names in nginx, Apache, GoAccess, Elastic, Loki and application logs. The first in each list is logmr's.

@@ -4,8 +4,8 @@
  * depend on the file's generation, which is saved only once per leaf, so they are held in memory.
  */
 
-import { droppedField, mergeDropped } from "../../job/dropped-values.js";
 import { Cache } from "../../base/cache.js";
+import { droppedField, mergeDropped } from "../../job/dropped-values.js";
 import { isKeptGeneration, type ManifestFile } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Zone } from "./zone-map-codec.js";

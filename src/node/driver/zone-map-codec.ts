@@ -17,7 +17,18 @@ export interface ZoneMap {
 }
 
 /** One zone, in the field order of {@link encodeZoneMap}. Timestamps are decimal strings, empty if there are none. */
-type Row = readonly [number, number, number, number, number, number, number, string, string, (readonly DroppedValues[])?];
+type Row = readonly [
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+  number,
+  string,
+  string,
+  (readonly DroppedValues[])?,
+];
 
 export function encodeZoneMap({ fields, pieces }: ZoneMap): Uint8Array {
   const rows = pieces.map((zone): Row => {

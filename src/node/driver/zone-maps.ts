@@ -217,7 +217,13 @@ function isTiledBy(start: number, end: number, pieces: ZoneMap["pieces"]): boole
 function withZone(before: PrunedCounters | undefined, zone: ZoneMap["pieces"][number]): PrunedCounters {
   const { lines, bytes, unparsed, malformedFields, coverageBytes } = zone;
   return {
-    counters: addCounters(before?.counters ?? NO_COUNTERS, { lines, bytes, unparsed, malformedFields, ...droppedField(zone.dropped) }),
+    counters: addCounters(before?.counters ?? NO_COUNTERS, {
+      lines,
+      bytes,
+      unparsed,
+      malformedFields,
+      ...droppedField(zone.dropped),
+    }),
     coverageBytes: (before?.coverageBytes ?? 0) + coverageBytes,
   };
 }

@@ -76,6 +76,7 @@ const query = message<jobs.JobRequest>({
   title: option,
   accessLogsOnly: option,
   ignoresIndexes: option,
+  rangeLacksZone: option,
   repeats: option,
 });
 

@@ -58,6 +58,7 @@ export type LookupTables = ReadonlyMap<string, LazyResultTable>;
 
 type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
   readonly code?: UserCode | undefined;
+  readonly rangeLacksZone?: boolean | undefined;
 };
 
 interface PlannerOptions {
@@ -145,7 +146,7 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({ sql, sinceMs, untilMs, timeZone, code }: LocalRequest): Stage {
+  stageOf({ sql, sinceMs, untilMs, timeZone, code, rangeLacksZone }: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
     const request = {
       ...this.#state.request,
@@ -153,6 +154,7 @@ export class LocalPlanner implements Planner {
       ...(sinceMs !== undefined && { sinceMs }),
       ...(untilMs !== undefined && { untilMs }),
       ...(timeZone !== undefined && { timeZone }),
+      ...(rangeLacksZone === true && ({ rangeLacksZone } as const)),
       ...(code !== undefined && { code: { bundle: code.bundle, showsLog: true } as const }),
     };
     this.#state = { ...this.#state, request };

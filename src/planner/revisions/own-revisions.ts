@@ -64,7 +64,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
 const IN_RELEASE = [
   ...["normal_list", "distinct_elements", "map_elements", "without_port"].map((name) => FUNCTION_PREFIX + name),
   ...["sum_quantities", "count_quantities", "min_element", "max_element"].map((name) => FUNCTION_PREFIX + name),
-  ...["xml", "pid-level", "level-thread", "comma-level"].map((name) => FORMAT_PREFIX + name),
+  ...["xml", "pid-level", "level-thread", "comma-level", "django-verbose"].map((name) => FORMAT_PREFIX + name),
 ];
 
 /** Any other name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

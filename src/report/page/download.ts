@@ -25,8 +25,8 @@ function rowsOf({ sums, view, cube, periods }: ReportPage, id: string): readonly
   }));
 }
 
-/** Spreadsheets evaluate cells that start with these characters. */
-const FORMULA = /^[=+\-@\t\r\n]/;
+/** Spreadsheets evaluate cells that start with these characters, except for a lone dash. */
+const FORMULA = /^(?!-$)[=+\-@\t\r\n]/;
 
 function csvOf(rows: readonly Cells[]): string {
   const cell = (value: string | number | null): string => {

@@ -18,7 +18,7 @@ import { exactFstat } from "./file-identity.js";
 import { currentWalk } from "./known-walks.js";
 import { linkChain } from "./link-chain.js";
 import { snapshotOf } from "./snapshot.js";
-import { codeOf, isNotFound, isWithin, skippedLink } from "./walk-files.js";
+import { codeOf, hasUndecodableName, isNotFound, isWithin, NOT_UTF8, skippedLink } from "./walk-files.js";
 
 /** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;
@@ -101,6 +101,9 @@ export class ConfinedDirectory {
       return failed(unreadable(glob, `matches ${paths.length} files; the limit is ${MAX_FILES}`));
     }
     const problems = [
+      ...paths
+        .filter((path) => path.includes("\ufffd") && hasUndecodableName(this.locate(path)))
+        .map((path) => unreadable(path, `cannot be opened: ${NOT_UTF8}`)),
       ...walk.problems
         .filter(({ path }) => isIncluded(path, "directory"))
         .map(({ path, problem }) => unreadable(isNamed(path) ? directory + path : glob, problem)),

@@ -15,6 +15,13 @@ const MAX_LABELS_LENGTH = 16 * 1024;
 /** A symlink could lead out of the source, and a FIFO would wait for a writer. */
 const OPEN_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
+/** Compose and podman-compose put these only on containers. An image has the project and the service too, and passes them on to `docker run`. */
+const CONTAINER_LABELS = [
+  "com.docker.compose.config-hash",
+  "com.docker.compose.container-number",
+  "com.docker.compose.oneoff",
+];
+
 /** It also supplies the names while a container is being removed. */
 const known = new Cache<string, { readonly version: string; readonly pod: PodMetadata }>({
   name: "container-names",
@@ -60,7 +67,8 @@ const textOf = (value: unknown): string => (typeof value === "string" ? value : 
 function parseConfig(text: string, id: string): PodMetadata | undefined {
   const { ID: ownId = id, Name: path, Config: config } = JSON.parse(text);
   const labels = labelsOf(config?.Labels ?? {});
-  const { "com.docker.compose.project": project = "", "com.docker.compose.service": service } = labels;
+  const ofCompose: PodMetadata["labels"] = CONTAINER_LABELS.some((label) => label in labels) ? labels : {};
+  const { "com.docker.compose.project": project = "", "com.docker.compose.service": service } = ofCompose;
   // While Compose replaces a container, the name has a short ID as a prefix.
   const name = textOf(path).replace(service === undefined ? /^\// : /^\/(?:[0-9a-f]{12}_)?/, "");
   if (ownId !== id || name === "") return undefined;

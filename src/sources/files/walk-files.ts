@@ -1,8 +1,10 @@
 /** Expands a glob below a directory. */
 
+import { lstatSync } from "node:fs";
 import { realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { compileGlob } from "../../base/glob.js";
+import { orElse } from "../../base/or-else.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
 import { InputError } from "../model/input-error.js";
 import type { IsQuiet } from "../model/source.js";
@@ -48,7 +50,7 @@ export async function walkFiles(
     linkTargets.set(join(root, path), targetOf(join(root, path)));
     const target = await targetKindOf(join(root, path));
     if (matches(path) && target !== "directory") {
-      if (target !== "other") paths.push(path);
+      if (target !== "other" || hasUndecodableName(join(root, path))) paths.push(path);
     } else if ((target === "directory" || target === "inaccessible") && reachesInto(path)) {
       hasLinkedDirectory = true;
       const isNamed = reachesInto(path, "link");
@@ -62,7 +64,8 @@ export async function walkFiles(
     const directory = directoryState(location);
     directories.push({ ...directory, path: location });
     const entries = await entriesOf(location, directory).catch((error: unknown) => {
-      if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
+      if (hasUndecodableName(location)) problems.push({ path: relative, problem: `cannot be listed: ${NOT_UTF8}` });
+      else if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
       return [];
     });
     for (const entry of entries) {
@@ -81,6 +84,15 @@ export async function walkFiles(
   const logs = glob.endsWith(".tmp") ? paths : paths.filter((path) => originalOfLeftover(path) === undefined);
   const isDirect = !hasLinkedDirectory && problems.length === 0 && directories.every(({ isLocal }) => isLocal);
   return { paths: logs.sort(), problems, skippedLinks, isDirect, isCurrent };
+}
+
+export const NOT_UTF8 = "its name is not UTF-8, so rename it";
+
+/** Whether a listed path cannot be opened, because decoding has replaced the bytes of its name that are not UTF-8. */
+export function hasUndecodableName(location: string): boolean {
+  return (
+    location.includes("\ufffd") && orElse(() => lstatSync(location, { throwIfNoEntry: false }) === undefined, false)
+  );
 }
 
 /** Identifies what a symlink leads to, or why it leads nowhere. */

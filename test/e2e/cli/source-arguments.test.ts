@@ -1,5 +1,6 @@
 /** Every command that reads logs accepts a cluster's sources as arguments, and treats them like local files. */
 
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -31,10 +32,12 @@ const web = directoryOf("web", {
   syslog: "Mar  2 10:00:00 web-1 sshd[7]: session opened\n".repeat(10),
 });
 const api = directoryOf("api", { "access.log": REQUEST.repeat(4) });
+const old = directoryOf("old", { "tokyo.log": REQUEST.replace("+0000", "+0900") });
+execFileSync("tar", ["czf", join(old, "all.tgz"), "-C", web, "access.log", "syslog"]);
 let node: string;
 
 beforeAll(async () => {
-  node = (await processes.node(["--logs", `web=${web}`, "--logs", `api=${api}`])).grpc;
+  node = (await processes.node(["--logs", `web=${web}`, "--logs", `api=${api}`, "--logs", `old=${old}`])).grpc;
 });
 
 const onCluster = (...flags: readonly string[]) => runClient([...flags, "--node", node]);
@@ -68,6 +71,24 @@ test("submit, detect and a command line without a command take sources", async (
   const report = await runClient(["api:", "web:access.log", "--output", "json"], { LOGMR_NODE: node });
   expect(JSON.parse(report.stdout).summary.requests).toBe(34);
 });
+
+test.each(["old:", "old:all.tgz"])("detect lists the members of an archive in %s", async (input) => {
+  const { stdout } = await onCluster("detect", input, "--output", "json");
+  expect(JSON.parse(stdout).slice(0, 2)).toMatchObject([
+    { file: "old:all.tgz/access.log", format: "combined", lines: 30, parsed: 30 },
+    { file: "old:all.tgz/syslog", format: "syslog", lines: 10, parsed: 10 },
+  ]);
+});
+
+test.each([["old:tokyo.log"], [join(old, "tokyo.log")]])(
+  "a search of %s names the zone of its range, or takes the log's",
+  async (input) => {
+    const search = (...flags: readonly string[]) =>
+      runClient(["search", "-c", "GET", input, "--since", "2026-03-02 09:30", ...flags], { LOGMR_NODE: node });
+    expect(await search()).toMatchObject({ stdout: "0\n", stderr: expect.stringContaining("pass --tz log") });
+    expect(await search("--tz", "log")).toMatchObject({ code: 0, stdout: "1\n", stderr: "" });
+  },
+);
 
 test.each([
   ["local and cluster inputs", ["query", COUNT, "web:", api], 2, /cannot read the local input .* together/],

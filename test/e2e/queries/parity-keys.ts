@@ -116,7 +116,7 @@ export const KEYS_IN_NO_SAMPLE: readonly Scenario[] = [
     files: { "a.json": late({ user: { id: 1 } }, { id: { part: 2 } }, { id: 4 }) },
     sql: "SELECT sum(id) AS total FROM '@/*'",
     rows: [{ total: 4 }],
-    stderr: /1 value does not fit its type/,
+    stderr: /1 value of id does not fit its type/,
   },
   {
     name: "a late key is found in another case, or with only null values",

@@ -40,6 +40,35 @@ const NOTES: readonly Scenario[] = [
   },
 ];
 
+const backups = (...sizes: readonly string[]): string =>
+  sizes.map((size) => `Dec  3 02:00:01 db1 backup[811]: table done size=${size}\n`).join("");
+const IN_TOKYO = request(200).replace("+0000", "+0900");
+
+const VALUES_AND_RANGES: readonly Scenario[] = [
+  {
+    name: "the values that several text logs drop are counted together, with one example",
+    files: { "a.log": backups("1", "2", "1,250,000"), "b.log": backups("4", "8", "some") },
+    sql: "SELECT sum(size) AS total FROM '@/*'",
+    rows: [{ total: 15 }],
+    stderr: /2 values of size do not fit their type and are NULL, such as 'some'/,
+  },
+  {
+    name: "a date without a zone gets a note if the log has another offset",
+    files: { "a.log": IN_TOKYO },
+    sql: "SELECT count(*) AS n FROM '@/*'",
+    flags: ["--since", "2026-03-01 10:00"],
+    rows: [{ n: 0 }],
+    stderr: /read as UTC, but the timestamps in .*a\.log are at \+09:00/,
+  },
+  {
+    name: "a date with a zone gets none",
+    files: { "a.log": IN_TOKYO },
+    sql: "SELECT count(*) AS n FROM '@/*'",
+    flags: ["--since", "2026-03-01T01:00Z"],
+    rows: [{ n: 1 }],
+  },
+];
+
 const SEVERAL_INPUTS: readonly Scenario[] = [
   {
     name: "a JOIN reads a small file and a subquery over other logs",
@@ -110,7 +139,7 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
     files: { "a.json": events(1, 2), "b.json": events(1, 1) },
     sql: "SELECT count(CAST(a.level || b.level AS INTEGER)) AS n FROM '@/a.json' AS a JOIN '@/b.json' AS b USING (id)",
     rows: [{ n: 0 }],
-    stderr: /2 values do not fit their type and are NULL/,
+    stderr: /2 values of a joined table do not fit their type and are NULL/,
   },
   {
     name: "each FROM clause reads its own files",
@@ -217,6 +246,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...KEYS_IN_NO_SAMPLE,
   ...VALUES_IN_NO_SAMPLE,
   ...NOTES,
+  ...VALUES_AND_RANGES,
   ...NESTED_VALUES,
   ...LEADING_NULS,
   ...SAMPLED_BY_THE_HOLDER,

@@ -147,7 +147,7 @@ test("A joined file has the types and notes that it has alone, locally and on a 
     const query = (value: string) =>
       runClient(["query", `SELECT ${value} AS n FROM logs JOIN '${table}' USING (status)`, ...input]);
     expect(await query("sum(weight)")).toEqual({ code: 0, stdout: '{"n":12.75}\n', stderr: "" });
-    expect((await query("count(since::date)")).stderr).toContain("3 values do not fit their type");
+    expect((await query("count(since::date)")).stderr).toContain("3 values of a joined table do not fit their type");
   }
 });
 

@@ -72,6 +72,23 @@ test("the kernel finds the same labeled values", () => {
   expectReferenceValues(linesOf(MONOLOG, pieces), 'embedded([["a","string"]]):monolog', ["a"]);
 });
 
+test("the kernel finds the same statements and durations", () => {
+  const labels = [
+    "sql: ",
+    "sql: select ",
+    "sql: UPDATE ",
+    "statement: ",
+    "STATEMENT:  ",
+    "parameters: $",
+    "a: 1.5",
+    "b: ",
+  ];
+  const pieces = [...labels, " ms", "  ", "  ", "bind", ", ", " a=", " and", "b=", "\n ", ..."x1 .;,|()''"];
+  const names = ["a", "sql", "statement", "parameters"];
+  const format = `embedded(${JSON.stringify(names.map((name) => [name, "string"]))}):monolog`;
+  expectReferenceValues(linesOf(MONOLOG, pieces), format, names);
+});
+
 test("the kernel finds the same labels of several words", () => {
   const pieces = [
     "A B: ",

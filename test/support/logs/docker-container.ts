@@ -35,6 +35,7 @@ export class DockerContainer {
     const labels = service && {
       "com.docker.compose.project": "shop",
       "com.docker.compose.service": service,
+      "com.docker.compose.config-hash": "1f",
       tier: `${service}-tier`,
       "backup.url": `postgres://ann:${CONTAINER_SECRET}@db`,
       "traefik.http.middlewares.a.basicauth.users": `ann:${CONTAINER_SECRET}`,

@@ -61,6 +61,10 @@ describe("output", () => {
     );
   });
 
+  it("writes a lone dash to CSV as it is", () => {
+    expect(written(strings(["-"]), "csv")).toMatch(/\n-\r\n$/);
+  });
+
   it.each(["=1", "+1", "-1", "@x", "\t=1", "\r=1"])("prefixes the CSV text %j", (text) => {
     expect(written(strings([text]), "csv")).toContain(`'${text}`);
   });

@@ -51,7 +51,7 @@ test("names files without timestamps among others", async () => {
   expect(noteTexts(notes)).toEqual([
     `--since and --until exclude lines without a time: dates in ${ambiguous} have an ambiguous order of day and month. Describe them with --formats FILE.`,
     `--since and --until exclude lines without a time: no time column was detected in ${timeless}. If there is one, describe it with --formats FILE.`,
-    expect.stringMatching(/^3 values do not fit/),
+    expect.stringMatching(/^3 values of _time do not fit/),
   ]);
 });
 

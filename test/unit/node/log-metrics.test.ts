@@ -164,3 +164,11 @@ test("A node has at most 20,000 series, and each total stays exact", () => {
   expect(Object.keys(samplesOf(textOf(table), "m"))).toHaveLength(20_000);
   for (const { name } of metrics) expect(totalOf(samplesOf(textOf(table), `${name}_count`))).toBe(1_500);
 });
+
+test("A whole number keeps its label after a fraction has widened its column", () => {
+  const metrics = define({ labels: { version: "version", text: "text" } });
+  const record = (version: number) => ({ version, text: "1.0" });
+  const { table } = count(metrics, [record(2)], [record(1.1), record(2)]);
+  expect(textOf(table)).toContain('m0{version="2",text="1.0"} 2\n');
+  expect(textOf(table)).toContain('m0{version="1.1",text="1.0"} 1\n');
+});

@@ -4,7 +4,7 @@ import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import type { EmbeddedColumn } from "../model/format-spec.js";
 import { contentOfType, valueTypeOf } from "../model/guessed-types.js";
-import { EMBEDDED_PREFIX, RECORD_TEXT } from "../model/pick.js";
+import { EMBEDDED_PREFIX, RECORD_TEXT, STATUS_BESIDE_LEVEL, STATUS_IN_MESSAGE } from "../model/pick.js";
 import { recordOperationOf } from "./sampled-keys.js";
 
 const WHOLE_TEXT = "text with fields";
@@ -29,6 +29,12 @@ export function withEmbeddedColumns(format: Format, message: string): Format {
 /** Whether the records of a format are XML elements. */
 export const isXml = ({ derivations }: Format): boolean =>
   derivations.some((step) => step.kind === "embedded" && step.syntax === "own-xml");
+
+/** Returns the value in which a format finds the status of a request without a label, as in Rails' `Completed 500`. */
+export const unlabeledStatusOf = ({ derivations }: Format): string | undefined =>
+  [STATUS_IN_MESSAGE, STATUS_BESIDE_LEVEL].find((name) =>
+    derivations.some((step) => "field" in step && step.field === name),
+  );
 
 function fieldOf({ name, type }: EmbeddedColumn): FieldSpec {
   const holds = contentOfType(type);
@@ -71,7 +77,13 @@ function derivationsOf(format: Format, { name, type, isInferred }: EmbeddedColum
     const isParsed = column !== undefined && !["_raw", "_file", "_node"].includes(column.name);
     return find(isParsed ? column.name : findInTexts(outer), key.slice(index + 1));
   });
-  const from = firstOf([findInTexts(key), ...nested]);
+  let from = firstOf([findInTexts(key), ...nested]);
+  const other = key.toLowerCase() === "status" ? unlabeledStatusOf(format) : undefined;
+  if (other !== undefined) {
+    const field = nextField();
+    derivations.push(corrected<Derivation>({ kind: "either", from, other, field }, [{ kind: "same", from, field }]));
+    from = field;
+  }
   const valueType = valueTypeOf(type);
   if (valueType === "string") return [...derivations, { kind: "same", from, field: name }];
   const conversion = valueType === "timestamp" ? ({ type: valueType, layout: "iso" } as const) : { type: valueType };

@@ -14,7 +14,7 @@ import { parseSpec, withPrefix } from "../model/spec-syntax.js";
 import { messageWrapper, wrapFormat } from "./wrappers.js";
 
 /** The canonical columns under both of their names. `_offset` does not depend on the format. */
-const CANONICAL = /^(?:_|record )(?:time|level|message|pattern|client|user)$|^filled message$/;
+export const CANONICAL = /^(?:_|record )(?:time|level|message|pattern|client|user)$|^filled message$/;
 /** Adds the fields of a message log and of its wrappers. */
 const COMMON = new RegExp(
   `${CANONICAL.source}|^(?:time|level|severity|message|container[_ ]\\w+|stream|service|pod|container|host|app|pid|facility|prefix\\d)$`,

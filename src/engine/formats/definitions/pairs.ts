@@ -1,9 +1,11 @@
 /**
  * Labeled values as columns: `key=value` pairs after an access log line, as in `pairs(rt#,upstream):combined`, and LTSV
  * (ltsv.org), as in `ltsv:time,host,status#`. `#` marks a key whose sampled values are numbers. Among pairs, `#` alone is
- * a request time without a key.
+ * a request time without a key, and `#2` is one that follows two other values.
  */
 
+import { isResponseTimeKey } from "../canonical/response-times.js";
+import { corrected } from "../model/corrected-steps.js";
 import {
   COMMON_FIELDS,
   type Conversion,
@@ -16,17 +18,15 @@ import {
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
 import { withPrefix } from "../model/spec-syntax.js";
+import { bareSecondsOf, PREVIOUS_SECONDS, QUOTED, secondsPattern } from "./bare-seconds.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
 /** nginx separates the values of several upstream servers with a comma and a space. */
 const VALUE = String.raw`${QUOTED}|(?:, \d|[^ ])*`;
 const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
 const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
-/** nginx writes `$request_time` with three decimals. By convention, it precedes the times of upstream servers. */
-const BARE_SECONDS = String.raw`(?: ${QUOTED})* "?(\d+\.\d\d\d)(?:[ "].*)?$`;
-const AFTER_AGENT = new RegExp(String.raw`" \d{3} (?:\d+|-) ${QUOTED} ${QUOTED}${BARE_SECONDS}`);
+const BARE_ITEM = /(?:^|,)#(\d?)$/;
 const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
 const SIZE = /^"?\d+(?:\.\d+)? ?[kKMGT]?i?B[",]?$/;
 const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
@@ -68,14 +68,22 @@ function keyList(pairs: readonly (readonly [key: string, value: string])[]): str
 }
 
 /** Returns the format string for access log lines: `base`, with the pairs that follow the fields of any of the lines. */
-export function withPairs(base: string, lines: readonly Uint8Array[]): string {
+export function withPairs(base: Format, lines: readonly Uint8Array[]): string {
   const tails = lines.map((line) => AFTER_BYTES.exec(latin1Of(line))?.[1] ?? "");
   const pairs = tails.flatMap((tail) =>
     [...tail.matchAll(PAIR)].flatMap(([, key, value = ""]) => (key === undefined ? [] : [[key, value] as const])),
   );
-  const hasSeconds = lines.filter((line) => AFTER_AGENT.test(latin1Of(line))).length * 2 > lines.length;
-  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(hasSeconds ? ["#"] : [])];
-  return items.length === 0 ? base : withPrefix({ kind: "pairs", keys: items.join(",") }, base);
+  const seconds = bareSecondsOf(base, lines);
+  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(seconds ? [`#${seconds.position ?? ""}`] : [])];
+  return items.length === 0 ? base.name : withPrefix({ kind: "pairs", keys: items.join(",") }, base.name);
+}
+
+/** Whether `request_time` comes from a position, although another value or label in the lines could be that time. */
+export function isRequestTimeGuessed(list: string, base: Format, lines: readonly Uint8Array[]): boolean {
+  const keys = list.replaceAll("#", "").split(",");
+  if (!BARE_ITEM.test(list) || keys.some((key) => key === "request_time" || PAIR_NAMES[key] === "request_time"))
+    return false;
+  return keys.some(isResponseTimeKey) || bareSecondsOf(base, lines)?.hasRival === true;
 }
 
 /** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
@@ -129,8 +137,8 @@ export function pairsFormat(list: string, base: Format): Format {
     fields.set(column.field.name, column.field);
     derivations.push(...column.derivations);
   };
-  const keys = list.replace(/(?:^|,)#$/, "");
-  for (const { key, field } of list === "#" ? [] : keysOf(keys)) {
+  const [bare, position] = BARE_ITEM.exec(list) ?? [];
+  for (const { key, field } of list === bare ? [] : keysOf(list.replace(BARE_ITEM, ""))) {
     const [token, value] = [`${key} token`, `${key} value`];
     derivations.push(
       { kind: "match", from: TAIL, pattern: `(?:(?:[^ "]|${QUOTED})* )*?${literal(key)}=(${VALUE})`, field: token },
@@ -141,8 +149,10 @@ export function pairsFormat(list: string, base: Format): Format {
     const standard = Object.hasOwn(PAIR_NAMES, key) ? PAIR_NAMES[key] : undefined;
     if (standard !== undefined) add(standardColumn(standard, value));
   }
-  if (keys !== list) {
-    derivations.push({ kind: "match", from: TAIL, pattern: BARE_SECONDS, field: "bare seconds" });
+  if (bare !== undefined) {
+    const pattern = secondsPattern(position ? Number(position) : undefined);
+    const step: Derivation = { kind: "match", from: TAIL, pattern, field: "bare seconds" };
+    derivations.push(corrected(step, [{ ...step, pattern: PREVIOUS_SECONDS }]));
     add(standardColumn("request_time", "bare seconds"));
   }
   const hidden = base.fields.filter(

@@ -85,7 +85,9 @@ function hasUnambiguousWrapper(format: string): boolean {
 /** Adds what some of the lines have beyond the format. */
 function refined(format: string, lines: readonly Uint8Array[]): string {
   const { refine, takesPairs } = formatByName(format);
-  return refine?.(lines) ?? (takesPairs === true ? withPairs(format, lines) : withCheckedName(format, lines));
+  return (
+    refine?.(lines) ?? (takesPairs === true ? withPairs(formatByName(format), lines) : withCheckedName(format, lines))
+  );
 }
 
 /** The stack trace of a crash does not count against an application log that cannot join it, such as JSON or klog. */

@@ -6,9 +6,11 @@ export const CLF_TIME = String.raw`\d\d/[A-Z][a-z]{2}/\d{4}:\d\d:\d\d:\d\d [+-]\
 export const ISO_TIME = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?`;
 export const REQUEST = String.raw`[A-Z]{3,8} [^ "]+ HTTP/[\d.]+`;
 const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
+/** The values of several upstream servers, as in `urt=0.004, 2.000`. */
+const LABELED_LIST = String.raw`(?<==)[\d.:-]+(?:(?:, | : )[\d.:-]+(?=[ ,]|$))+`;
 /** The values of a line. What is between them, such as spaces, brackets and labels, is literal text. */
 const VALUE = new RegExp(
-  String.raw`(?:(?<=^|[ \t|[])[A-Za-z_]+=)?(${QUOTED}|${CLF_TIME}|${ISO_TIME}|${REQUEST}|[^ \t|[\]"]+)`,
+  String.raw`(?:(?<=^|[ \t|[])[A-Za-z_][\w.-]*=)?(${QUOTED}|${CLF_TIME}|${ISO_TIME}|${REQUEST}|${LABELED_LIST}|[^ \t|[\]"]+)`,
   "g",
 );
 const SEPARATORS = ["\t", " | ", "|", " - ", " ; ", "; ", ";", " :: ", ", "];

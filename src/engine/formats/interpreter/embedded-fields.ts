@@ -21,7 +21,7 @@
 
 import { asciiLowerCase } from "../model/latin1.js";
 import type { FieldSyntax } from "../model/text-derivation.js";
-import { labeledValue, precedesStatement, startsClause } from "./labeled-values.js";
+import { isFailedStatement, labeledValue, precedesStatement, startsClause } from "./labeled-values.js";
 import type { RecordToken } from "./records.js";
 import { findXmlField, xmlFieldsOf } from "./xml-fields.js";
 
@@ -157,7 +157,8 @@ class FieldScanner {
     const text = this.#text;
     const followsComma = text.endsWith(", ", start);
     if (!followsComma) {
-      if (!this.#readsClauses || this.#labelCount === MAX_LABELS || !startsClause(text, start)) return;
+      const isLabel = startsClause(text, start) || (!this.#isPrevious && isFailedStatement(text, start));
+      if (!this.#readsClauses || this.#labelCount === MAX_LABELS || !isLabel) return;
       this.#labelCount += 1;
     }
     const name = text.slice(start, keyEnd);
@@ -308,11 +309,17 @@ export function embeddedFieldsOf(text: string): readonly EmbeddedField[] {
 }
 
 /** Returns the value of a field that takes precedence, ignoring the case of ASCII letters. */
-export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs", isPrevious = false): RecordToken | undefined {
+export function findEmbeddedField(
+  text: string,
+  name: string,
+  syntax: FieldSyntax = "pairs",
+  isPrevious = false,
+): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
   if (!text.toLowerCase().includes(wanted.slice(wanted.lastIndexOf(".") + 1).toLowerCase())) return undefined;
   const pair = (): RecordToken | undefined =>
-    new FieldScanner(text, syntax, wanted, isPrevious).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+    new FieldScanner(text, syntax, wanted, isPrevious).fields.findLast((field) => asciiLowerCase(field.name) === wanted)
+      ?.token;
   const element = (): RecordToken | undefined => findXmlField(text, wanted, syntax === "own-xml")?.token;
   if (syntax === "pairs") return pair();
   return syntax === "clauses" ? (pair() ?? element()) : (element() ?? pair());

@@ -14,7 +14,9 @@ export interface FieldExample extends FieldSpec {
 
 /** Returns the format's own fields in order, as `SELECT *` does. `lines` must be views into one buffer. */
 export function fieldExamples(format: Format, lines: readonly Uint8Array[]): readonly FieldExample[] {
-  const fields = format.fields.filter(({ name }) => !COMMON_FIELDS.some((common) => common.name === name));
+  const fields = format.fields.filter(
+    ({ name, isAlias }) => isAlias !== true && !COMMON_FIELDS.some((common) => common.name === name),
+  );
   const names = new Set(fields.map(({ name }) => name));
   const examples = new Map<string, Value>();
   for (const record of recordsOfLines(format, lines)) {

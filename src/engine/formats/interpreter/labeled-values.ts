@@ -67,7 +67,8 @@ function endsStatement(text: string, start: number, at: number): boolean {
   return matchesAt(LABEL, text, next) || (matchesAt(PAIR, text, next) && !matchesAt(ASSIGNING_VERB, text, start));
 }
 
-const depthChange = (character: string): number => Number("([{".includes(character)) - Number(")]}".includes(character));
+const depthChange = (character: string): number =>
+  Number("([{".includes(character)) - Number(")]}".includes(character));
 
 function endOfClause(text: string, start: number, isSql: boolean): number {
   const ends = (at: number): boolean => (isSql ? endsStatement(text, start, at) : endsClause(text, at));
@@ -96,6 +97,9 @@ function previousEndOfClause(text: string, start: number): number {
   }
   return at;
 }
+
+/** PostgreSQL writes this label after any prefix, for the statement that caused an error. */
+export const isFailedStatement = (text: string, start: number): boolean => text.startsWith("STATEMENT:  ", start);
 
 /** A label, from `start` to the colon at `end`, and the offset of its value. */
 export interface Label {

@@ -36,7 +36,12 @@ export function deriveText(derivation: TextDerivation, values: ReadonlyMap<strin
       return fromText(start >= end || text.slice(start, end) === "-" ? null : text.slice(start, end));
     }
     case "embedded": {
-      const token = findEmbeddedField(text, Buffer.from(derivation.key).toString("latin1"), derivation.syntax, derivation.isPrevious);
+      const token = findEmbeddedField(
+        text,
+        Buffer.from(derivation.key).toString("latin1"),
+        derivation.syntax,
+        derivation.isPrevious,
+      );
       return convertToken(token, { type: "string" }, false);
     }
     case "client":

@@ -109,6 +109,9 @@ export const NESTED_LEVEL_KEYS = ["levelname", "level", "severity", "lvl", "log.
 /** An intermediate value of a plain file that has requests. */
 export const STATUS_IN_MESSAGE = "a status in the message";
 
+/** The same for a log whose records all have a level of their own. */
+export const STATUS_BESIDE_LEVEL = "a status beside the level";
+
 /** An intermediate value of a format whose `message` omits a tag or a time of day that belongs in `_message`. */
 export const WHOLE_MESSAGE = "the whole message";
 

@@ -7,7 +7,7 @@ import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE
 import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
 import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
 import { findName, setFound } from "./field-text";
-import { keepLabeledValue, precedesStatement, startsClause } from "./labeled-values";
+import { isFailedStatement, keepLabeledValue, precedesStatement, startsClause } from "./labeled-values";
 import { endOfString } from "./record-values";
 import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
 import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
@@ -201,7 +201,7 @@ function scanWords(key: usize): void {
 
 function scanLabel(key: usize, keyEnd: usize): void {
   const followsComma = byteAt(key - 1) == SPACE && byteAt(key - 2) == COMMA;
-  if (!followsComma && (!readsClauses || !startsClause(key) || ++labels > MAX_LABELS)) return;
+  if (!followsComma && (!readsClauses || !(startsClause(key) || (!hasPreviousLabels && isFailedStatement(key))) || ++labels > MAX_LABELS)) return;
   if (!isName(nameStart, key, keyEnd)) return;
   let value = keyEnd + 2;
   while (readsClauses && byteAt(value) == SPACE) value++;

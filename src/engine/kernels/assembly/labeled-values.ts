@@ -2,7 +2,7 @@
 
 import { isDigit } from "./ascii";
 import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
+import { byteAt, endOfKey, has, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
 import { isListed } from "./token-classes";
 import { isWordByte } from "./vector";
@@ -163,6 +163,10 @@ function previousEndOfClause(start: usize): usize {
 @inline
 function isGapAt(at: usize): bool {
   return byteAt(at) == SPACE && byteAt(at + 1) == SPACE;
+}
+
+export function isFailedStatement(key: usize): bool {
+  return has(key, 0x4d4554415453, 6) && has(key + 6, 0x20203a544e45, 6); // STATEM, and ENT with a colon and two spaces
 }
 
 function takesRest(key: usize, keyEnd: usize, value: usize): bool {

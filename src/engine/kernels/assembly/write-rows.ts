@@ -272,7 +272,8 @@ function writeCsv(top: usize, text: usize, length: u32): usize {
   }
   let out = top;
   if (isQuoted) store<u8>(out++, QUOTE);
-  if (length > 0 && beginsFormula(load<u8>(text))) store<u8>(out++, 0x27);
+  const isDash = length == 1 && load<u8>(text) == 0x2d;
+  if (length > 0 && !isDash && beginsFormula(load<u8>(text))) store<u8>(out++, 0x27);
   if (quotes == 0) {
     copyBytes(out, text, length);
     out += length;

@@ -194,6 +194,10 @@ export interface JobRequest {
   series?:
     | string
     | undefined;
+  /** The user wrote the time range as a date without a zone. The result then has a note if a log has another offset than UTC. */
+  rangeLacksZone?:
+    | boolean
+    | undefined;
   /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
@@ -649,6 +653,7 @@ function createBaseJobRequest(): JobRequest {
     repeats: undefined,
     dropsHolders: undefined,
     series: undefined,
+    rangeLacksZone: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -737,6 +742,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.series !== undefined) {
       writer.uint32(578).string(message.series);
+    }
+    if (message.rangeLacksZone !== undefined) {
+      writer.uint32(720).bool(message.rangeLacksZone);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -958,6 +966,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.series = reader.string();
+            continue;
+          }
+          case 90: {
+            if (tag !== 720) {
+              break;
+            }
+
+            message.rangeLacksZone = reader.bool();
             continue;
           }
           case 17: {

@@ -2,7 +2,8 @@
 
 import { literal } from "../../lines/record-shapes.js";
 import type { FieldOperation, Format } from "../../model/format.js";
-import { WHOLE_MESSAGE } from "../../model/pick.js";
+import { STATUS_BESIDE_LEVEL, WHOLE_MESSAGE } from "../../model/pick.js";
+import { FIND_STATUS, STATUS_OF_RAILS } from "../plain.js";
 import { REQUEST_PARTS } from "./access-log.js";
 import {
   bracketed,
@@ -212,6 +213,21 @@ const PYTHON: readonly Format[] = [
     rejections: { logger: /[ [\]]/ },
   }),
   messageLog({
+    name: "django-verbose",
+    description:
+      "the verbose format of Django's manual: {levelname} {asctime} {module} {process:d} {thread:d} {message}",
+    sample: "WARNING 2026-03-02 10:15:30,123 log 4711 140234567890 Not Found: /cart",
+    sampleFields: { level: "WARNING", logger: "log", pid: "4711", thread: "140234567890", message: "Not Found: /cart" },
+    startShapes: ["^^^^ dddd-dd-dd ", "^^^^^ dddd-dd-dd", "^^^^^^^ dddd-dd-", "^^^^^^^^ dddd-dd"],
+    required: [
+      ...[LEVEL, text(" "), TIME, text(" "), word(" ", "logger")],
+      ...[text(" "), word(" ", "pid"), text(" "), word(" ", "thread"), skip(" ")],
+    ],
+    derivations: [{ ...FIND_STATUS, field: STATUS_BESIDE_LEVEL }],
+    parts: [STATUS_BESIDE_LEVEL],
+    rejections: { pid: /\D/, thread: /\D/ },
+  }),
+  messageLog({
     name: "python-brackets",
     description: "Python's logging, [%(asctime)s] [%(levelname)s] [%(name)s] %(message)s",
     sample: "[2026-03-02 10:15:30,123] [INFO] [shop.stock] 17 items loaded",
@@ -348,6 +364,8 @@ const OTHERS: readonly Format[] = [
       ...[until(", [", null), TIME, text(" #"), until("]", "pid"), SPACES, LEVEL, text(" -- ")],
     ],
     optional: [until(": ", "logger"), MESSAGE],
+    derivations: [{ ...FIND_STATUS, pattern: `.*?${STATUS_OF_RAILS}`, field: STATUS_BESIDE_LEVEL }],
+    parts: [STATUS_BESIDE_LEVEL],
   }),
   messageLog({
     name: "monolog",

@@ -120,8 +120,8 @@ export const OTHER_NGINX_LOGS: readonly Format[] = [
 
 export const NGINX_LOGS: readonly Format[] = [NGINX_MAIN, NGINX_INGRESS];
 
-/** Matches the status, bytes, referer and user agent, followed by either extension. */
-const LONGER = /" \d{3} (?:\d+|-) "[^"]*" "(?:[^"\\]|\\.)*" (?:"[^"]*"(?:$| [\w.-]+=)|\d+ [\d.]+ \[)/;
+/** Matches the status, bytes, referer and user agent, followed by either extension. A quoted time is no list of clients. */
+const LONGER = /" \d{3} (?:\d+|-) "[^"]*" "(?:[^"\\]|\\.)*" (?:"(?!\d+\.\d{3}")[^"]*"(?:$| [\w.-]+=)|\d+ [\d.]+ \[)/;
 
 /** Proposes these formats only if a line continues after the user agent. */
 export const NGINX_VARIANTS: Detector = {

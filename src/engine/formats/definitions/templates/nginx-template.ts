@@ -57,6 +57,14 @@ const KNOWN: Readonly<Record<string, Variable>> = {
   sent_http_content_type: { field: "mime_type" },
 };
 
+/** Whether a variable of this name yields a field of the same name, and can read these values. */
+export function fitsNginxVariable(name: string, values: readonly string[]): boolean {
+  if (!Object.hasOwn(KNOWN, name)) return !(name in KNOWN);
+  const { field, conversion, total } = KNOWN[name] ?? {};
+  const number = (conversion?.type ?? total) === "i64" ? /^\d+$/ : /^\d+(?:\.\d+)?$/;
+  return field === name && ((conversion ?? total) === undefined || values.every((value) => number.test(value)));
+}
+
 /** An unknown variable becomes a field of the same name. Throws a {@link FormatError} for a `$` without a name. */
 export function parseNginxTemplate(template: string): TemplateParts {
   requireAscii(template);

@@ -4,6 +4,7 @@
  */
 
 import type { ValueType } from "../../../plan.js";
+import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   type Derivation,
@@ -44,6 +45,8 @@ class ProgramBuilder {
   readonly #operations: FieldOperation[] = [];
   readonly #derivations: Derivation[] = [];
   readonly #names: string[] = [];
+  /** The tokens of labeled variables, by the names that their positions gave them in earlier releases, such as `field3`. */
+  readonly #positional = new Map<string, string>();
   /** Types of the non-string fields. */
   readonly #types = new Map<string, ValueType>();
 
@@ -66,6 +69,9 @@ class ProgramBuilder {
     this.#addLiteral(this.#texts.at(-1) ?? "");
     this.#addRequestParts();
     this.#addForwardedClient();
+    const aliases = [...this.#positional].filter(([name]) => !this.#names.includes(name));
+    for (const [field, from] of aliases) this.#derivations.push(corrected<Derivation>({ kind: "same", from, field }));
+    const hidden = aliases.map(([name]) => corrected({ ...fieldNamed(name), isHidden: true, isAlias: true }));
     return {
       name: this.#template,
       description: "a template",
@@ -73,7 +79,7 @@ class ProgramBuilder {
       required: this.#operations.slice(0, requiredCount),
       optional: this.#operations.slice(requiredCount),
       derivations: this.#derivations,
-      fields: [...this.#names.map((name) => fieldNamed(name, this.#types.get(name))), ...fieldsNamed()],
+      fields: [...this.#names.map((name) => fieldNamed(name, this.#types.get(name))), ...hidden, ...fieldsNamed()],
     };
   }
 
@@ -95,6 +101,8 @@ class ProgramBuilder {
       throw templateError(this.#template, at, "no delimiter separates this field from the previous one");
     }
     const token = this.#tokenOf(index, index <= lastRequired);
+    const isLabeled = /\w="?$/.test(this.#template.slice(0, variable.at)) && !/^field\d/.test(variable.field ?? "");
+    if (isLabeled && token !== null && variable.time === undefined) this.#positional.set(`field${index + 1}`, token);
     const afterPath = AFTER_PATH[this.#variables[index + 1]?.field ?? ""];
     if (variable.time !== undefined) {
       this.#addLiteral(before);

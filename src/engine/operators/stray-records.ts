@@ -1,0 +1,111 @@
+/**
+ * Gives `FROM records()` the canonical columns of lines that do not parse, but have a timestamp and a level. They come from a
+ * program that the sample of the file did not show, as gunicorn writes to Flask's log only when a worker starts or fails.
+ */
+
+import { lazy } from "../../base/lazy.js";
+import type { Batch } from "../batches/batch.js";
+import { canonicalValue, isTimeCanonical } from "../formats/canonical/canonical-fields.js";
+import { CANONICAL, supplyOf } from "../formats/definitions/mixed-formats.js";
+import { plainFormat } from "../formats/definitions/plain.js";
+import type { Format } from "../formats/model/format.js";
+import { RECORD_TEXT } from "../formats/model/pick.js";
+import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
+import { FieldColumns } from "./field-columns.js";
+import { noFailures } from "./step.js";
+
+const LEVEL = canonicalValue("_level");
+/** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, those other than NULL. */
+const HAS_VALUE = 3;
+
+/** A timestamp that starts later is not in a header. A line that starts with a brace is a damaged record. */
+function strayFormat({ zone }: Format): Format {
+  const timed = plainFormat({ time: "iso", reach: 32, level: "marked", needsTime: true });
+  return { ...timed, required: [{ kind: "not", text: "{" }, ...timed.required], ...(zone && { zone }) };
+}
+
+/** Returns those of a plan's fields that stray records can supply. The parser must then extract {@link RECORD_TEXT} too. */
+export function strayFieldsOf(format: Format, names: ReadonlySet<string>): readonly string[] {
+  const isTable = format.elements !== undefined || format.required.some(({ kind }) => kind === "csv");
+  if (format.isPrevious === true || format.isPlain === true || isTable || supplyOf(format) === "records") return [];
+  const isOwn = (name: string): boolean =>
+    format.fields.some((field) => field.name === name && field.isHidden !== true);
+  return [...names].filter((name) =>
+    name === "time" ? isTimeCanonical(format) : CANONICAL.test(name) && !isOwn(name),
+  );
+}
+
+/** Returns a step for a batch in which some rows are not live, and have been set to NULL. It overwrites `live` and the lines. */
+export function strayRecordsStep(
+  batch: Batch,
+  format: Format,
+  main: FieldColumns,
+  names: readonly string[],
+): (rows: number) => void {
+  const { lines, records, live, kernels } = batch;
+  const { call, memory } = kernels;
+  const text = main.find(RECORD_TEXT);
+  const compile = (texts: number): ((rows: number) => void) => {
+    const stray = new FieldColumns(batch, strayFormat(format), new Set([...names, LEVEL]));
+    const level = stray.column(LEVEL, "string");
+    const copies = names.flatMap((name) => {
+      const [from, to] = [stray.find(name), main.find(name)];
+      return from === undefined || from.type !== to?.type || to.isConstant === true ? [] : { from, to };
+    });
+    const [pending = 0, noneIgnored = 0] = [0, 1].map(() => batch.storeBytes(new Uint8Array(BATCH_ROWS)));
+    return (rows) => {
+      call.copyMemory(pending, live, rows);
+      call.invertLive(pending, noneIgnored, rows);
+      memory.bytes.fill(0, lines, lines + rows * LINE_BYTES);
+      call.enterStrings(lines, rows, texts);
+      call.keepPendingLines(lines, records, pending, rows);
+      stray.run(rows, noFailures());
+      call.keepOutcomes(level.vector, HAS_VALUE, live, rows);
+      for (const { from, to } of copies) call.copyLiveValues(from.vector, live, to.vector, rows);
+    };
+  };
+  // Most logs have no line that needs it.
+  let step: ((rows: number) => void) | undefined;
+  return (rows) => {
+    if (text === undefined) return;
+    step ??= compile(text.vector);
+    step(rows);
+  };
+}
+
+/**
+ * Returns a function that runs `parse` on a batch, and reports whether it has a stray record. It leaves the batch as `parse` does,
+ * whichever fields that extracts.
+ */
+export function strayDetector(batch: Batch, format: Format): (rows: number, parse: () => void) => boolean {
+  const { memory } = batch.kernels;
+  const save = (rows: number): (() => void) => {
+    const sizes = [
+      [batch.lines, rows * LINE_BYTES],
+      [batch.records, rows * LINE_BYTES],
+      [batch.live, rows],
+    ] as const;
+    const copies = sizes.map(([at, length]) => [memory.bytes.slice(at, at + length), at] as const);
+    return () => {
+      for (const [bytes, at] of copies) memory.bytes.set(bytes, at);
+    };
+  };
+  const probe = lazy(() => {
+    const texts = new FieldColumns(batch, format, new Set([RECORD_TEXT]));
+    return { texts, findStrays: strayRecordsStep(batch, format, texts, []) };
+  });
+  const mayHaveStrays = strayFieldsOf(format, new Set([LEVEL])).length > 0;
+  return (rows, parse) => {
+    const rewind = mayHaveStrays ? save(rows) : undefined;
+    parse();
+    if (rewind === undefined || !memory.bytes.subarray(batch.live, batch.live + rows).includes(0)) return false;
+    const restore = save(rows);
+    rewind();
+    probe().texts.run(rows, noFailures());
+    restore();
+    probe().findStrays(rows);
+    const hasStrays = batch.hasLiveRow(rows);
+    restore();
+    return hasStrays;
+  };
+}
