@@ -38,6 +38,10 @@ export const isTextWithin = (text: string, maxLength: number): boolean =>
 export const textWithin = (text: string, maxLength: number): string =>
   text.slice(0, maxLength).replace(/\p{Cs}/gu, "\ufffd");
 
+/** Moves a Unix time in milliseconds into the permitted range. */
+export const boundedTime = (ms: number): number =>
+  Math.max(-DESCRIPTION_LIMITS.timeMs, Math.min(DESCRIPTION_LIMITS.timeMs, ms));
+
 /** A key of a log can have any length. The digest keeps two long ones apart. */
 export const boundedDoubt = (doubt: string): string =>
   isTextWithin(doubt, DESCRIPTION_LIMITS.doubtLength)

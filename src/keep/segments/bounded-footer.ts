@@ -1,6 +1,6 @@
 /** Fits the footer of a restricted node's segment to the limits of its gateways. A refused segment would hold up all later ones. */
 
-import { boundedDoubts, boundedPod, DESCRIPTION_LIMITS } from "../../job/description-limits.js";
+import { boundedDoubts, boundedPod, boundedTime, DESCRIPTION_LIMITS } from "../../job/description-limits.js";
 import { isFormatWithin } from "../../sources/model/bounded-format.js";
 import {
   encodeFooter,
@@ -14,7 +14,7 @@ import type { SegmentCopy } from "./segment-set.js";
 import { footerAt, partsOf, trailerAt } from "./stored-segments.js";
 import type { WrittenSegment } from "./write-segment.js";
 
-const { timeMs: MAX_TIME_MS, formatLength } = DESCRIPTION_LIMITS;
+const { formatLength } = DESCRIPTION_LIMITS;
 /** The same limit as for the other lists of a footer. */
 const MAX_DIRECTIVES = 100_000;
 
@@ -39,8 +39,7 @@ function boundedStream(stream: Stream): Stream {
 /** The keys that have a Unix time in milliseconds, which a log or a file system has supplied. */
 const TIME_KEYS: ReadonlySet<string> = new Set(["mtimeMs", "fromMs", "toMs"]);
 
-const clamped = (ms: unknown): unknown =>
-  typeof ms === "number" && Number.isFinite(ms) ? Math.max(-MAX_TIME_MS, Math.min(MAX_TIME_MS, ms)) : ms;
+const clamped = (ms: unknown): unknown => (typeof ms === "number" && Number.isFinite(ms) ? boundedTime(ms) : ms);
 
 function withClampedTime(key: string, value: unknown): unknown {
   if (key === "times" && Array.isArray(value)) return value.map(clamped);

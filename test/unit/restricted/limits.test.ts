@@ -1,6 +1,13 @@
 /** An honest node keeps to the guard's limits, or says which one it exceeds. e2e/restricted/odd-logs.test.ts has real logs. */
 
+import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
+import { Kernels } from "../../../src/engine/kernels/kernels.js";
+import { withBoundedFindings } from "../../../src/engine/partial/bounded-findings.js";
+import { endOfPartial, findingsIn } from "../../../src/engine/partial/partial-format.js";
+import { emptyPartial, vetPartial } from "../../../src/engine/partial/vet-partial.js";
+import { compileQuery } from "../../../src/engine/sql/compile-query.js";
+import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { NodeHealth } from "../../../src/generated/logmr/v1/cluster.js";
 import { boundedDoubt } from "../../../src/job/description-limits.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
@@ -12,6 +19,7 @@ import { encodeHealth, encodeListings } from "../../../src/node/adapters/links/r
 import { withinOrderedFiles } from "../../../src/planner/restricted-files.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { boundedFiles } from "../../../src/sources/model/bounded-files.js";
+import { fieldsOfFiles } from "../../../src/sources/model/format-fields.js";
 import { fileDescription, listDescription, replaced, segmentWith } from "../../support/clusters/link-replies.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { memberOf } from "../planner/planned-cluster.js";
@@ -48,6 +56,25 @@ test("A listing beyond a limit has that limit as its problem, and long lists are
   const narrowed = times(5_000, (index) => ({ generation: `${index}`, ruledOutBytes: 1 }));
   const listing = throughGuard({ files: [], narrowed, notes: times(150, () => ({ text: "note" })) });
   expect([listing.narrowed.length, listing.notes.at(-1).text]).toEqual([4_096, expect.stringMatching(/^51 more/)]);
+});
+
+test("A gap without bounds stays a gap", () => {
+  const gaps = [{ count: 1, kinds: ["evicted"], fromMs: -Infinity, latest: [{ fromMs: -Infinity, toMs: 9e15 }] }];
+  expect(throughGuard({ files: [], gaps }).gaps).toMatchObject([{ latest: [{ fromMs: -8e15, toMs: 8e15 }] }]);
+});
+
+test.each([
+  [2_000, 10, 1_024],
+  [100, 4_096, 32],
+])("Of %d findings with names of %d characters, the guard accepts the first %d", (count, length, kept) => {
+  const { map } = compileQuery("SELECT count(*)", { nowMs: 0, ...fieldsOfFiles(["plain"]) });
+  const findings = times(count, (index) => ({ field: `${index}`.padStart(length, "0"), tokenClass: 1, position: 0 }));
+  const rows = emptyPartial(map).subarray(0, -8);
+  const partial = Buffer.concat([rows, endOfPartial(crc32(rows), { counters: { findings } })]);
+  const vet = (bytes) => vetPartial(new VertexAccumulator(Kernels.instantiate(), map), map, bytes, { node: "edge" });
+  expect(() => vet(partial)).toThrow("its findings are invalid");
+  vet(withBoundedFindings(partial));
+  expect(findingsIn(withBoundedFindings(partial))).toEqual(findings.slice(0, kept));
 });
 
 test("The health report of sixteen sources with long names fits", () => {

@@ -6,8 +6,8 @@ import { deflateJson } from "../../../../base/deflated-json.js";
 import { encodeJson } from "../../../../base/json-bytes.js";
 import { NodeHealth } from "../../../../generated/logmr/v1/cluster.js";
 import type { FeedBatch, TailRecord } from "../../../../generated/logmr/v1/tail.js";
-import { DESCRIPTION_LIMITS, LISTING_LIMITS, textWithin } from "../../../../job/description-limits.js";
-import { limitSummaries } from "../../../../job/gap-summaries.js";
+import { boundedTime, DESCRIPTION_LIMITS, LISTING_LIMITS, textWithin } from "../../../../job/description-limits.js";
+import { type GapSummary, limitSummaries } from "../../../../job/gap-summaries.js";
 import type { CatalogRequest, Listing, SourceCatalog } from "../../../../ports/source-catalog.js";
 import { boundedFiles } from "../../../../sources/model/bounded-files.js";
 import { callCatalog } from "../../../../sources/model/listing.js";
@@ -32,13 +32,20 @@ export function boundedCatalog(catalog: SourceCatalog): SourceCatalog {
   return { describe: call, prune: call, standIn: call, open: (...given) => catalog.open(...given) };
 }
 
+/** The times of evicted lines come from the log. */
+const withBoundedTimes = (summary: GapSummary): GapSummary => ({
+  ...summary,
+  fromMs: boundedTime(summary.fromMs),
+  latest: summary.latest.map((gap) => ({ ...gap, fromMs: boundedTime(gap.fromMs), toMs: boundedTime(gap.toMs) })),
+});
+
 /** A file that is missing from `narrowed` is read in full. */
 function withShortLists({ gaps, notes, unreadable, narrowed, duplicates: _, ...listing }: Listing): Listing {
   const omitted = (notes?.length ?? 0) - (LISTING_LIMITS.notes - 1);
   const rest = omitted > 1 ? [{ text: `${omitted} more notes about these logs were omitted.` }] : [];
   return {
     ...listing,
-    ...(gaps && { gaps: limitSummaries(gaps, MAX_GAP_ITEMS) }),
+    ...(gaps && { gaps: limitSummaries(gaps, MAX_GAP_ITEMS).map(withBoundedTimes) }),
     ...(notes && { notes: [...notes.slice(0, LISTING_LIMITS.notes - rest.length), ...rest] }),
     ...(unreadable && { unreadable: unreadable.slice(0, LISTING_LIMITS.items) }),
     ...(narrowed && { narrowed: narrowed.slice(0, LISTING_LIMITS.items) }),
