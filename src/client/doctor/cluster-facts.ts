@@ -69,5 +69,12 @@ async function currentFacts(client: RoamingClient, within?: readonly string[]): 
     ...member,
     sources: member.sources.filter(({ name }) => includesPartOf(within ?? "all", name)),
   });
-  return { ...(await collect()), members: members.map(confined), joining: isJoining ? self : undefined };
+  // Only a restricted node has no address.
+  const restrictedSelf = members.find(({ id, grpc }) => id === self && grpc === "")?.id;
+  return {
+    ...(await collect()),
+    members: members.map(confined),
+    joining: isJoining ? self : undefined,
+    restrictedSelf,
+  };
 }

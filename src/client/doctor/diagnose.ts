@@ -25,6 +25,8 @@ export interface ClusterFacts extends GetHealthResponse {
   readonly rules: readonly ListedRule[];
   /** The ID of the responding node, if it has yet to reach its cluster. */
   readonly joining?: string | undefined;
+  /** The ID of the responding node, if it is restricted. */
+  readonly restrictedSelf?: string | undefined;
 }
 
 type NodeKeeper = KeeperHealth & { readonly node: string };
@@ -64,7 +66,7 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     ...memberProblems(members, probed),
     ...members.flatMap(twinProblems),
     ...namesakeProblems(members),
-    ...members.filter(isRestrictedSelf).map(restrictedProblem),
+    ...members.filter(({ id }) => id === facts.restrictedSelf).map(restrictedProblem),
     ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
     ...members.flatMap(problemsOf),
     ...kept.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
@@ -90,9 +92,6 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
 const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
   problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);
 
-/** Only a restricted node has no address, and only its gateways mark its record. */
-const isRestrictedSelf = ({ grpc, restricted }: ListedMember): boolean => grpc === "" && !restricted;
-
 const restrictedProblem = ({ name }: ListedMember): Problem =>
   problemOf("node-restricted", {}, [
     `Only ${name} was checked.`,
@@ -103,7 +102,8 @@ const restrictedProblem = ({ name }: ListedMember): Problem =>
 const notJoinedProblem = (member: ListedMember): Problem =>
   problemOf("node-not-joined", { node: member.name }, [
     `${member.name} has not joined its cluster.`,
-    isRestrictedSelf(member)
+    // Only a restricted node has no address.
+    member.grpc === ""
       ? "It has no link to a full node, so the cluster's queries lack its logs."
       : "It refuses queries until it reaches a member.",
     "If this lasts, check its log, which names the addresses that it cannot reach.",
