@@ -3,7 +3,7 @@
 import { crc32 } from "node:zlib";
 import { type Finding, isContradiction } from "../../job/findings.js";
 import { NO_COUNTERS } from "../../job/result.js";
-import { endOfPartial, findingsIn, partialEndsOf } from "./partial-format.js";
+import { endOfPartial, partialEndsOf, remarksIn } from "./partial-format.js";
 
 /** Findings are part of each status of a job. `characters` is the sum over their fields. */
 export const FINDING_LIMITS = { count: 1_024, characters: 128 * 1024 } as const;
@@ -22,10 +22,10 @@ function withinLimits(findings: readonly Finding[]): ReadonlySet<Finding> {
 
 /** Returns the same partial if its findings are within the limits. */
 export function withBoundedFindings(partial: Uint8Array): Uint8Array {
-  const all = findingsIn(partial);
+  const { findings: all = [], ...others } = remarksIn(partial);
   const kept = withinLimits(all);
   if (kept.size === all.length) return partial;
   const start = partial.subarray(0, partial.length - partialEndsOf(partial).end.length);
-  const counters = { ...NO_COUNTERS, findings: all.filter((finding) => kept.has(finding)) };
+  const counters = { ...NO_COUNTERS, ...others, findings: all.filter((finding) => kept.has(finding)) };
   return Buffer.concat([start, endOfPartial(crc32(start), { counters })]);
 }

@@ -347,5 +347,8 @@ function getCount(view: DataView, at: number): number {
 }
 
 /** Reads only the end of a partial that has been validated. */
+export const remarksIn = (partial: Uint8Array): Pick<ScanCounters, "findings" | "dropped"> =>
+  decodeFindings(partialEndsOf(partial).end.subarray(0, -TRAILER_BYTES));
+
 export const findingsIn = (partial: Uint8Array): NonNullable<ScanCounters["findings"]> =>
-  decodeFindings(partialEndsOf(partial).end.subarray(0, -TRAILER_BYTES)).findings ?? [];
+  remarksIn(partial).findings ?? [];

@@ -4,12 +4,13 @@ import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { withBoundedFindings } from "../../../src/engine/partial/bounded-findings.js";
-import { endOfPartial, findingsIn } from "../../../src/engine/partial/partial-format.js";
+import { endOfPartial, remarksIn } from "../../../src/engine/partial/partial-format.js";
 import { emptyPartial, vetPartial } from "../../../src/engine/partial/vet-partial.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { NodeHealth } from "../../../src/generated/logmr/v1/cluster.js";
 import { boundedDoubt } from "../../../src/job/description-limits.js";
+import { DROP_CAUSES } from "../../../src/job/dropped-values.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { listingReplyOf } from "../../../src/node/adapters/links/guard/listing-rules.js";
@@ -69,12 +70,13 @@ test.each([
 ])("Of %d findings with names of %d characters, the guard accepts the first %d", (count, length, kept) => {
   const { map } = compileQuery("SELECT count(*)", { nowMs: 0, ...fieldsOfFiles(["plain"]) });
   const findings = times(count, (index) => ({ field: `${index}`.padStart(length, "0"), tokenClass: 1, position: 0 }));
+  const dropped = [{ column: "rows", cause: DROP_CAUSES[0], count: 2, example: "1,250" }];
   const rows = emptyPartial(map).subarray(0, -8);
-  const partial = Buffer.concat([rows, endOfPartial(crc32(rows), { counters: { findings } })]);
+  const partial = Buffer.concat([rows, endOfPartial(crc32(rows), { counters: { findings, dropped } })]);
   const vet = (bytes) => vetPartial(new VertexAccumulator(Kernels.instantiate(), map), map, bytes, { node: "edge" });
   expect(() => vet(partial)).toThrow("its findings are invalid");
   vet(withBoundedFindings(partial));
-  expect(findingsIn(withBoundedFindings(partial))).toEqual(findings.slice(0, kept));
+  expect(remarksIn(withBoundedFindings(partial))).toEqual({ findings: findings.slice(0, kept), dropped });
 });
 
 test("The health report of sixteen sources with long names fits", () => {
