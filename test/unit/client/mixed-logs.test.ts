@@ -104,6 +104,7 @@ describe("SQL", () => {
     ["SELECT count(*) WHERE status::text = 'failed'", [ACCESS, syslog("backup status=failed")], [1n]],
     ["SELECT status", [json({ Status: 500 }), json({ status: 200 })], [500n, 200n]],
     ['SELECT status, "Status"', [json({ Status: 500 }), json({ status: 200 })], [null, 500n, 200n, null]],
+    ["SELECT max(status)", [withLate({ Status: 200 }, { status: 503 }), json({ status: 404 })], [503n]],
     ["SELECT sum(pid)", [json({ pid: 4 }), syslog("started")], [75]],
     ["SELECT hour(_time) AS minute, count(*) GROUP BY minute", [ACCESS, json({ minute: 7 })], [10n, 2n]],
     ["SELECT hour(_time) AS minute WHERE minute > 8", [ACCESS, json({ minute: 7 })], [10n]],

@@ -122,6 +122,17 @@ function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format[
   return new Map(entries);
 }
 
+/** If a format spells a name differently, the query's spelling is an alias of that column, as it is for such a log alone. */
+function withOwnSpellings(text: string, keys: readonly RecordKey[]): readonly RecordKey[] {
+  const ownNameOf = ({ name, varies }: RecordKey): string =>
+    (varies?.marksFindings === true && ownColumnOf(text, name)?.name) || name;
+  return keys.flatMap((key) => {
+    if (ownNameOf(key) !== key.name) return [];
+    const others = keys.flatMap((other) => (other !== key && ownNameOf(other) === key.name ? other.name : []));
+    return others.length === 0 ? key : { ...key, aliases: [...(key.aliases ?? []), ...others] };
+  });
+}
+
 function buildWithKeys(own: string, given: readonly RecordKey[]): Format {
   const varied = variedIn(own, given);
   const text = withTypesOfKeys(own, given);
@@ -130,7 +141,7 @@ function buildWithKeys(own: string, given: readonly RecordKey[]): Format {
     if (name === undefined || given.some((other) => other.name === name)) return [];
     return { name, type: scannedColumnOf(text, key.name)?.type ?? key.type, embedded: "anywhere", isInferred: true };
   });
-  const keys = [...given, ...supplying];
+  const keys = [...withOwnSpellings(own, given), ...supplying];
   const base = formatByName(text);
   const inText = keys.filter(({ name, embedded }) =>
     embedded === "anywhere" ? hasFreeText(base) : embedded === "text" && mayEmbed(base, name),
