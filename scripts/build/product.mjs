@@ -23,6 +23,9 @@ import {
   REDEEMING,
 } from "./split-bundles.mjs";
 
+/** `--readable` keeps all names, and marks each source file with a comment, so that a profile can be read. */
+const isReadable = process.argv.includes("--readable");
+
 const shared = {
   absWorkingDir: root,
   bundle: true,
@@ -39,7 +42,7 @@ const commonJs = {
   ...shared,
   format: "cjs",
   plugins: [lazyBuiltins, loadSplitBundles],
-  minify: true,
+  minify: !isReadable,
   // See src/cli/launch/code-cache.ts.
   supported: { "dynamic-import": false },
   define: { "import.meta.url": "__moduleUrl" },
@@ -106,7 +109,7 @@ async function buildNode() {
   });
   const [{ path, text }] = result.outputFiles;
   const { code } = await transform(text, { minify: true, target: node.target, lineLimit: 120, banner: nodeBanner });
-  writeFileSync(path, code);
+  writeFileSync(path, isReadable ? `${nodeBanner}\n${text.replace(/^#!.*/, "")}` : code);
   return result;
 }
 
@@ -182,7 +185,8 @@ for (const name of [...Object.keys(cached.entryPoints), "query"]) {
   const text = readFileSync(join(root, `dist/bin/${name}.js`), "utf8");
   // The launchers read the bundle as Latin-1.
   const [nonAscii] = /[^\0-\x7f]+/.exec(text) ?? [];
-  if (nonAscii !== undefined) throw new Error(`dist/bin/${name}.js contains "${nonAscii}": write it as an escape`);
+  if (nonAscii !== undefined && !isReadable)
+    throw new Error(`dist/bin/${name}.js contains "${nonAscii}": write it as an escape`);
   digest.update(text);
 }
 const BUNDLE_DIGEST = JSON.stringify(digest.digest("hex").slice(0, 12));

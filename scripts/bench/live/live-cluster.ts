@@ -24,7 +24,7 @@ export class LiveCluster {
   }
 
   /** Starts a node through its launcher, which has the flags of the packages. */
-  async add(name: string, logs: LiveLogs, flags: readonly string[]): Promise<void> {
+  async add(name: string, logs: LiveLogs, flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
     const all = [
       ...freeListeners(),
       ...["--name", name, "--data-dir", join(this.processes.directory, name), "--keep-min-free", "0"],
@@ -38,7 +38,7 @@ export class LiveCluster {
       ...flags,
     ];
     const PATH = dirname(process.execPath) + delimiter + process.env.PATH;
-    this.#nodes.push(await this.processes.command(nodeFile(this.#build), all, { PATH }));
+    this.#nodes.push(await this.processes.command(nodeFile(this.#build), all, { ...variables, PATH }));
     this.machines.push(logs);
   }
 

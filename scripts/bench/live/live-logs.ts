@@ -20,6 +20,15 @@ export interface LiveRecord {
   readonly took: number;
 }
 
+export interface LogSize {
+  /** In lines per second. */
+  readonly rate: number;
+  readonly historyMs: number;
+  readonly idleFiles: number;
+  /** The files that grow. The default is 50. */
+  readonly busyFiles?: number;
+}
+
 const sourceOf = (log: number): LiveRecord["source"] => (log % 5 === 3 ? "system" : "pods");
 
 function lineOf({ timeMs, source, level, action, id, took }: LiveRecord, log: number): string {
@@ -38,10 +47,13 @@ export class LiveLogs {
   readonly #rate: number;
   readonly #random: RandomStream;
   readonly #timers: NodeJS.Timeout[] = [];
-  #nextLog = BUSY_LOGS;
+  readonly #busyFiles: number;
+  #nextLog: number;
 
-  /** Writes the lines of the last `historyMs`. `rate` is in lines per second. */
-  constructor(directory: string, seed: number, size: Readonly<Record<"rate" | "idleFiles" | "historyMs", number>>) {
+  /** Writes the lines of the last `historyMs`. */
+  constructor(directory: string, seed: number, size: LogSize) {
+    this.#busyFiles = size.busyFiles ?? BUSY_LOGS;
+    this.#nextLog = this.#busyFiles;
     [this.directory, this.#rate, this.#random] = [directory, size.rate, new RandomStream(seed, "lines")];
     const startMs = Date.now() - size.historyMs;
     for (let count = 0; count < size.idleFiles; count += 1) this.#write(100, startMs, this.#nextLog++);
@@ -72,7 +84,7 @@ export class LiveLogs {
     const random = this.#random;
     const texts = new Map<number, string>();
     for (let line = 0; line < count; line += 1) {
-      const target = log ?? Math.floor(BUSY_LOGS * random.next() ** 2);
+      const target = log ?? Math.floor(this.#busyFiles * random.next() ** 2);
       const record: LiveRecord = {
         timeMs,
         source: sourceOf(target),

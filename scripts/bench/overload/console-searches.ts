@@ -10,6 +10,7 @@ import type { LiveCluster } from "../live/live-cluster.js";
 
 /** How long a client waits for its answer. */
 const TIMEOUT_MS = 20_000;
+const ERROR_RANGE_MS = 120_000;
 
 export const OUTCOMES = ["complete", "incomplete", "refused", "timed out", "failed"] as const;
 
@@ -38,17 +39,19 @@ async function startConsole(cluster: LiveCluster, build: string, turn: number): 
 export class ConsoleSearches {
   readonly #cluster: LiveCluster;
   readonly #consoles: readonly Post[];
+  readonly #since: string;
   #turn = 0;
 
-  private constructor(cluster: LiveCluster, consoles: readonly Post[]) {
+  private constructor(cluster: LiveCluster, consoles: readonly Post[], since: string) {
+    this.#since = since;
     this.#cluster = cluster;
     this.#consoles = consoles;
   }
 
-  /** `build` is a built checkout. The consoles end with the cluster. */
-  static async start(cluster: LiveCluster, build: string): Promise<ConsoleSearches> {
+  /** `build` is a built checkout. The consoles end with the cluster. `since` is the range of a search for an ID. */
+  static async start(cluster: LiveCluster, build: string, since = "5m"): Promise<ConsoleSearches> {
     const consoles = await Promise.all(cluster.machines.map((_, turn) => startConsole(cluster, build, turn)));
-    return new ConsoleSearches(cluster, consoles);
+    return new ConsoleSearches(cluster, consoles, since);
   }
 
   /** Searches for the newest line of a service. By default, the consoles take turns. Throws if the answer is wrong. */
@@ -59,7 +62,7 @@ export class ConsoleSearches {
     const startMs = performance.now();
     const ended = (outcome: Search["outcome"]): Search => ({ startMs, endMs: performance.now(), outcome });
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const answer = await this.#post(via, "search", { text: id, since: "5m", limit: 50 }, signal)
+    const answer = await this.#post(via, "search", { text: id, since: this.#since, limit: 50 }, signal)
       .then(async (response) => ({ response, text: await response.text() }))
       .catch(() => undefined);
     if (answer === undefined) return ended(signal.aborted ? "timed out" : "failed");
@@ -71,6 +74,23 @@ export class ConsoleSearches {
       lines.length === 1 ? lines[0]?.raw.includes(id) : lines.length === 0 && missing?.includes(`node${holder + 1}`);
     if (isRight !== true) throw new ScriptError(`a search for ${id} found ${lines.length} lines, and lacks ${missing}`);
     return ended(missing === null ? "complete" : "incomplete");
+  }
+
+  /** Searches for the errors of an action in the last minutes. Throws if the answer is wrong or incomplete. */
+  async searchErrors(action: string): Promise<void> {
+    const untilMs = Date.now() - 1000;
+    const sinceMs = untilMs - ERROR_RANGE_MS;
+    const [since, until] = [sinceMs, untilMs].map((ms) => new Date(ms).toISOString());
+    const request = { text: `${action} level:error`, since, until };
+    const response = await this.#post(this.#turn++, "search", request, AbortSignal.timeout(TIMEOUT_MS));
+    const lines: readonly unknown[] = JSON.parse(await response.text());
+    const { length } = this.#cluster.machines.flatMap(({ records }) =>
+      records.filter(
+        (one) => one.action === action && one.level === "error" && one.timeMs >= sinceMs && one.timeMs < untilMs,
+      ),
+    );
+    if (lines.length !== length)
+      throw new ScriptError(`a search for ${action} found ${lines.length} of ${length} errors`);
   }
 
   /** Returns the longest time from a tick to its result, or 0 if the node does not say. */

@@ -1,0 +1,180 @@
+/**
+ * Measures the CPU time of a search on a node, by thread and by stage. The nodes keep logs that grow, and that cost is subtracted.
+ * Each build has a cluster of its own, and they take turns. Exits with code 1 if an answer is wrong. Needs Linux.
+ */
+
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { packageRoot } from "../../src/base/package-root.js";
+import { MINUTE_MS } from "../../src/base/time-units.js";
+import { cpuSecondsOf, memoryBytesOf } from "../../test/support/process-usage.js";
+import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { LiveCluster } from "./live/live-cluster.js";
+import { ACTIONS, LiveLogs } from "./live/live-logs.js";
+import { ConsoleSearches } from "./overload/console-searches.js";
+import { stacksOf, stageOf } from "./search-cost/stages.js";
+import { type ThreadCost, ThreadProbe } from "./search-cost/thread-probe.js";
+
+const HELP = `Usage: npm run tool -- bench-search-cost [options]
+
+  --baseline DIR  another built checkout to measure in turns with this one
+  --nodes N       the size of each cluster (default 3)
+  --files N       the growing files of each node (default 50)
+  --searches N    the number of searches (default 30)
+  --every N       the seconds between them (default 1)
+  --word          search for a common word and a level, instead of an ID
+  --command       search with logmr search, instead of through a console
+  --stages        repeat the searches with a profiler; first run: node scripts/build/product.mjs --readable
+  --functions N   with --stages, also list the N most expensive functions of each thread, with their callees
+`;
+
+/** As on a busy Kubernetes node. */
+const LOGS = { rate: 200, idleFiles: 0, historyMs: 20 * MINUTE_MS };
+/** These searches are not measured. The first ones start threads, and compile code. */
+const WARM_UP_SEARCHES = 3;
+/** The first lines that are written after the history cost the keeper more than later ones. */
+const START_MS = 15_000;
+/** The keeper samples each short file once per minute, and commits several times. */
+const QUIET_MS = MINUTE_MS;
+
+interface Subject {
+  readonly build: string;
+  readonly cluster: LiveCluster;
+  readonly probe: ThreadProbe;
+}
+
+interface Phase {
+  readonly ms: number;
+  /** Of all nodes together, including the threads that have exited. */
+  readonly cpuMs: number;
+  readonly threads: readonly ThreadCost[];
+}
+
+const flags = readFlags(HELP, {
+  baseline: { type: "string" },
+  nodes: { type: "string", default: "3" },
+  files: { type: "string", default: "50" },
+  searches: { type: "string", default: "30" },
+  every: { type: "string", default: "1" },
+  word: { type: "boolean", default: false },
+  command: { type: "boolean", default: false },
+  stages: { type: "boolean", default: false },
+  functions: { type: "string", default: "0" },
+});
+const nodes = wholeNumber("--nodes", flags.nodes, 1);
+const busyFiles = wholeNumber("--files", flags.files, 5);
+const searches = wholeNumber("--searches", flags.searches, 1);
+const everyMs = 1000 * wholeNumber("--every", flags.every, 1);
+const functions = wholeNumber("--functions", flags.functions, 0);
+
+async function searchByCommand(cluster: LiveCluster, turn: number): Promise<void> {
+  const id = cluster.machines[(turn + 1) % nodes]?.records.findLast(({ source }) => source === "system")?.id ?? "";
+  const lines = (await cluster.logmr(["search", id, "--since", "15m", "--lines", "50"], turn)).trim().split("\n");
+  if (lines.length !== 1 || !lines[0]?.includes(id)) throw new ScriptError(`a search for ${id} found: ${lines}`);
+}
+
+async function start({ build, cluster, probe }: Subject): Promise<(turn: number) => Promise<void>> {
+  for (let index = 1; index <= nodes; index += 1) {
+    const logs = new LiveLogs(join(cluster.processes.directory, `logs${index}`), index, { ...LOGS, busyFiles });
+    await cluster.add(`node${index}`, logs, [], probe.variables);
+  }
+  await cluster.settle();
+  for (const logs of cluster.machines) logs.start();
+  const consoles = await ConsoleSearches.start(cluster, build, "15m");
+  return async (turn) => {
+    const action = ACTIONS[turn % ACTIONS.length] ?? "";
+    if (flags.word) return await consoles.searchErrors(action);
+    if (flags.command) return await searchByCommand(cluster, turn);
+    const { outcome } = await consoles.search();
+    if (outcome !== "complete") throw new ScriptError(`a search on the nodes of ${build} was ${outcome}`);
+  };
+}
+
+async function measure(
+  subjects: readonly Subject[],
+  work: () => Promise<void>,
+  takesProfiles = false,
+): Promise<readonly Phase[]> {
+  const cpuMsOf = ({ pids }: LiveCluster): number => pids.reduce((sum, pid) => sum + 1000 * cpuSecondsOf(pid).own, 0);
+  const startMs = performance.now();
+  const begun = subjects.map(({ cluster, probe }) => ({
+    cluster,
+    beforeMs: cpuMsOf(cluster),
+    end: probe.begin(cluster.pids, takesProfiles),
+  }));
+  await work();
+  const ms = performance.now() - startMs;
+  return await Promise.all(
+    begun.map(async ({ cluster, beforeMs, end }) => ({ ms, cpuMs: cpuMsOf(cluster) - beforeMs, threads: await end() })),
+  );
+}
+
+/** Adds up the costs of each key, and returns them per search and node, the largest first. */
+function totalsOf(costs: readonly (readonly [string, number])[]): readonly (readonly [string, number])[] {
+  const totals = new Map<string, number>();
+  for (const [key, ms] of costs) totals.set(key, (totals.get(key) ?? 0) + ms / searches / nodes);
+  return [...totals].sort(([, left], [, right]) => right - left);
+}
+
+const printRow = (indent: number, [name, ms]: readonly [string, number]): void =>
+  console.log(`${ms.toFixed(1).padStart(8)}${" ".repeat(indent)}${name}`);
+
+/** Divides the time that a thread took in the `busy` phase, including keeping, in the proportions of its profiles. */
+function printStages(thread: string, busy: Phase, profiled: Phase): void {
+  const [own, sampled] = [busy, profiled].map(({ threads }) => threads.filter(({ name }) => name === thread));
+  const cpuMs = own?.reduce((sum, one) => sum + one.cpuMs, 0) ?? 0;
+  const stacks = stacksOf(sampled?.flatMap(({ profile }) => profile ?? []) ?? [], cpuMs);
+  for (const stage of totalsOf(stacks.map(([stack, ms]) => [stageOf(stack), ms]))) printRow(4, stage);
+  const calls = stacks.flatMap(([stack, ms]) => Array.from(new Set(stack.slice(1)), (place) => [place, ms] as const));
+  for (const call of totalsOf(calls).slice(0, functions)) printRow(6, call);
+}
+
+/** Returns the milliseconds per search and node. */
+function report({ build, cluster }: Subject, quiet: Phase, busy: Phase, profiled: Phase | undefined): number {
+  const share = busy.ms / quiet.ms;
+  const totalMs = (busy.cpuMs - share * quiet.cpuMs) / searches / nodes;
+  const mebibytes = cluster.pids.reduce((sum, pid) => sum + memoryBytesOf(pid, "RssAnon"), 0) / 2 ** 20 / nodes;
+  const keeping = `${((100 * quiet.cpuMs) / quiet.ms / nodes).toFixed(1)}% of a core`;
+  console.log(
+    `${build}: ${totalMs.toFixed(0)} ms per search and node; keeping: ${keeping}; ${mebibytes.toFixed(0)} MiB`,
+  );
+  const costs = [
+    ...busy.threads.map(({ name, cpuMs }) => [name, cpuMs] as const),
+    ...quiet.threads.map(({ name, cpuMs }) => [name, -share * cpuMs] as const),
+  ];
+  for (const thread of totalsOf(costs)) {
+    printRow(2, thread);
+    if (profiled !== undefined) printStages(thread[0], busy, profiled);
+  }
+  return totalMs;
+}
+
+await run("bench-search-cost", async () => {
+  const subjects = [packageRoot(), ...(flags.baseline === undefined ? [] : [flags.baseline])].map((build): Subject => {
+    const cluster = new LiveCluster(build);
+    return { build, cluster, probe: new ThreadProbe(cluster.processes.directory) };
+  });
+  const close = (): Promise<unknown> => Promise.all(subjects.map(({ cluster }) => cluster.close()));
+  onSignals((code) => void close().then(() => process.exit(code)));
+  try {
+    const searchers = await Promise.all(subjects.map(start));
+    const searchInTurns = async (count: number, pauseMs: number): Promise<void> => {
+      for (let turn = 0; turn < count; turn += 1)
+        for (const search of searchers) await Promise.all([search(turn), sleep(pauseMs / searchers.length)]);
+    };
+    await sleep(START_MS);
+    const quiet = await measure(subjects, () => sleep(QUIET_MS));
+    // The first search detects all formats, which may take longer than a client of the console waits.
+    for (const { cluster } of subjects) await searchByCommand(cluster, 0);
+    await searchInTurns(WARM_UP_SEARCHES, 2_000);
+    await searchInTurns(1, everyMs);
+    const busy = await measure(subjects, () => searchInTurns(searches, everyMs));
+    const profiled = flags.stages ? await measure(subjects, () => searchInTurns(searches, everyMs), true) : [];
+    const [own, baseline] = subjects.map(
+      (subject, at) => quiet[at] && busy[at] && report(subject, quiet[at], busy[at], profiled[at]),
+    );
+    if (own !== undefined && baseline !== undefined) console.log(`ratio: ${(own / baseline).toFixed(2)}`);
+  } finally {
+    await close();
+  }
+});
