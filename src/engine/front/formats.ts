@@ -42,6 +42,7 @@ export {
 } from "../formats/doubts/missed-columns.js";
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
+export { ShortCensus } from "../formats/doubts/short-census.js";
 export { SlidingCensus } from "../formats/doubts/sliding-census.js";
 export { offsetDoubts, writtenOffsetIn } from "../formats/doubts/written-offset.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";

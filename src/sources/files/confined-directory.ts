@@ -157,6 +157,22 @@ export class ConfinedDirectory {
     return problem === undefined ? undefined : unreadable(path, problem);
   }
 
+  /**
+   * Like {@link open}, for a path that had no symlink when it was listed. Resolving a path takes a system call for each directory.
+   * The kernel's name of the open file shows just as well that it has none.
+   */
+  openListed(path: string): ReturnType<ConfinedDirectory["open"]> {
+    const location = this.locate(path);
+    const mayBeDirect = process.platform === "linux" && isRelative(path) && this.#exists(path, "file");
+    const descriptor = mayBeDirect ? orElse(() => openSync(location, OPEN_FLAGS), undefined) : undefined;
+    if (descriptor === undefined) return this.open(path);
+    const isDirect = (): boolean => readlinkSync(`/proc/self/fd/${descriptor}`) === location;
+    const stats = orElse(() => (isDirect() ? exactFstat(descriptor) : undefined), undefined);
+    if (stats?.isFile() === true) return { descriptor, stats, linkedSource: undefined };
+    closeSync(descriptor);
+    return this.open(path);
+  }
+
   /** Splits a path that leads through a regular file into the archive and the name of its member. */
   archiveOf(path: string): { readonly archive: string; readonly member: string } | undefined {
     if (!isRelative(path)) return undefined;

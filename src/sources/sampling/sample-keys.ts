@@ -51,8 +51,8 @@ interface SearchedBlock {
   readonly format: string;
   readonly start: number;
   readonly end: number;
-  /** Reveals an edit in place. */
-  readonly crc32: number;
+  /** Reveals an edit in place. Undefined if only the new lines were read. */
+  readonly crc32: number | undefined;
 }
 
 /** A file that was read whole. `extended` is `format` plus the keys before offset `end`, which is a record boundary. */
@@ -63,15 +63,31 @@ interface SearchedFile {
   readonly crc32: number;
 }
 
+/** A plain file that has been sampled before. */
+export interface KnownText {
+  readonly lines: SearchedLines;
+  /** Whether to trust that the searched lines have not been edited, instead of reading them again. */
+  readonly isPresumed: boolean;
+  readonly read: ReadAt;
+}
+
 /** Adds the keys found in about `maxBytes` of a JSON or logfmt file to its current `format`. Throws an InputError. */
-export function sampleKeys(input: InputFile, format: string, maxBytes: number, searched?: SearchedLines): KeySample {
+export function sampleKeys(input: InputFile, format: string, maxBytes: number, known?: KnownText): KeySample {
   const { isFullySampled, size, encoding } = input;
   if (isFullySampled || isOneShot(input) || keyedSpecOf(format) === undefined) return { format, isFullySampled };
   // Another request would find little that the first sample did not.
   if (input.locator.object !== undefined && maxBytes <= SAMPLE_BYTES) return { format, isFullySampled };
-  return withReader(input, (read) =>
-    readKeys(masking(read, input.mask), encoding === undefined ? size : undefined, format, maxBytes, searched),
-  );
+  // A mask depends on the text around a line.
+  const isPresumed = known?.isPresumed === true && input.mask === undefined;
+  const sample = (read: ReadAt): KeySample =>
+    readKeys(
+      masking(read, input.mask),
+      encoding === undefined ? size : undefined,
+      format,
+      maxBytes,
+      known && { ...known, isPresumed },
+    );
+  return known === undefined ? withReader(input, sample) : sample(known.read);
 }
 
 /** Each read is one block of the sample. */
@@ -86,9 +102,12 @@ function readKeys(
   size: number | undefined,
   format: string,
   maxBytes: number,
-  searched: SearchedLines | undefined,
+  earlier: Omit<KnownText, "read"> | undefined,
 ): KeySample {
+  const { lines: searched, isPresumed = false } = earlier ?? {};
   const isSequential = size === undefined || size <= maxBytes;
+  const extended = isPresumed && isSequential && searched && withAppendedKeys(read, size ?? 0, format, searched);
+  if (extended) return { format: extended, isFullySampled: true };
   const blocks = isSequential ? 1 : Math.max(2, Math.floor(maxBytes / BLOCK_BYTES));
   const length = isSequential ? (size ?? Math.floor(maxBytes)) : BLOCK_BYTES;
   let sampled = format;
@@ -99,6 +118,14 @@ function readKeys(
     blockBuffer ??= Buffer.allocUnsafeSlow(2 * BLOCK_BYTES);
     const known = isSequential ? undefined : searched?.blocks.get(block);
     if (known?.format === sampled && known.start <= start && start < known.end && known.end <= start + length) {
+      if (isPresumed) {
+        const added = readInto(read, known.end, blockBuffer.subarray(0, start + length - known.end));
+        const lines = added.subarray(0, added.lastIndexOf(NEWLINE) + 1);
+        if (withKeysIn(lines, sampled) === sampled) {
+          searched?.blocks.set(block, { format: sampled, start, end: known.end + lines.length, crc32: undefined });
+          continue;
+        }
+      }
       const both = readInto(read, known.start, blockBuffer.subarray(0, start + length - known.start));
       const [knownBytes, end] = [known.end - known.start, both.lastIndexOf(NEWLINE) + 1];
       const isIntact = crc32(both.subarray(0, knownBytes)) === known.crc32;
@@ -122,6 +149,19 @@ function readKeys(
 function searchedBlock(format: string, start: number, text: Buffer): SearchedBlock {
   const lines = text.subarray(0, text.lastIndexOf(NEWLINE) + 1);
   return { format, start, end: start + lines.length, crc32: crc32(lines) };
+}
+
+/** Like {@link withKeysOfFile}, without reading the lines that have been searched. Returns undefined if that needs all lines. */
+function withAppendedKeys(read: ReadAt, size: number, format: string, searched: SearchedLines): string | undefined {
+  const known = searched.whole;
+  if (known?.format !== format || size < known.end) return undefined;
+  const text = readRange(read, known.end, size - known.end);
+  const lines = splitLines(text);
+  const added = mayChangeTypes(format, known.extended, lines) ? undefined : withAllKeys(format, lines);
+  if (added?.extended !== format) return undefined;
+  if (!added.hasPartialLine && text.at(-1) === NEWLINE)
+    searched.whole = { ...known, end: known.end + text.length, crc32: crc32(text, known.crc32) };
+  return known.extended;
 }
 
 /** Searches only the new lines, unless they may have a key that `format` lacks. The type of such a key depends on all of its values. */

@@ -13,7 +13,7 @@ import { type Fingerprint, fingerprintAt, pagesOf } from "../files/fingerprint.j
 import { readerAt } from "../files/read-at.js";
 import type { FileStat } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
-import { isBeingWritten } from "../model/quiet-time.js";
+import { isBeingWritten, MAX_PRESUMED_MS } from "../model/quiet-time.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
@@ -29,8 +29,6 @@ const BYTES = { row: 900, census: 8_000, description: 300, digest: 60 };
 /** The sample of keys depends on the number of files, so a file can have any number of descriptions. */
 const MAX_DESCRIPTIONS = 4;
 const SWEEP_BATCH = 256;
-/** The longest time for which a file that has grown is presumed to have no edit in its sample. */
-const MAX_PRESUMED_MS = 60_000;
 
 type Version = Pick<FileStat, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
 export type RowRequest = Omit<FileRequest, "descriptor" | "excludesPartialLine">;
@@ -69,7 +67,7 @@ const keyOf = (file: Version, { format }: RowRequest): string => `${identityOf(f
 const variantOf = ({ detail, keySampleBytes, path }: RowRequest): string => `${detail} ${keySampleBytes} ${path}`;
 
 function bytesOf({ location, text, described }: Row): number {
-  let bytes = BYTES.row + location.length + (text?.census === undefined ? 0 : BYTES.census);
+  let bytes = BYTES.row + location.length + ((text?.census ?? text?.shortCensus) === undefined ? 0 : BYTES.census);
   for (const [variant, { files }] of described) {
     const [file] = files;
     if (file === undefined || file instanceof InputError) continue;
@@ -112,7 +110,7 @@ export class FileRows {
   }
 
   /**
-   * Brings the row of an open file up to date. `statAtMs` is a Unix time before `file` was taken. For `mayCheckSample`, see
+   * Brings the row of an open file up to date. `statAtMs` is a Unix time before `file` was taken. For `needsSample`, see
    * `TextRequest.checksSample`. Throws if the file cannot be read.
    */
   async refresh(
@@ -120,7 +118,7 @@ export class FileRows {
     file: Version,
     statAtMs: number,
     asked: RowRequest,
-    mayCheckSample: () => boolean,
+    needsSample: boolean,
   ): Promise<DescribedRow> {
     const known = this.known(file, asked, descriptor);
     if (known !== undefined) return known;
@@ -132,7 +130,7 @@ export class FileRows {
     const before = this.#rows.get(key);
     // Without a description, nothing shows whether the file is padded.
     const same = before?.described.length && isCurrent(before, file, request.wallMs, descriptor) ? before : undefined;
-    const checksSample = (): boolean => (before !== undefined && isOverdue(before, request.wallMs)) || mayCheckSample();
+    const checksSample = needsSample || (before !== undefined && isOverdue(before, request.wallMs));
     // The census of the old row moves on, so that row must not outlive a failure.
     this.#rows.delete(key);
     const staysSlow = before !== undefined && size > before.version.size && size < 2 * before.slowBytes;
@@ -172,7 +170,14 @@ export class FileRows {
     const locator = fileLocator(pathOfOpen(descriptor, location));
     const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
     const { format, isFullySampled } =
-      keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
+      keySampleBytes > 0
+        ? sampleKeys(
+            input,
+            input.format,
+            keySampleBytes,
+            text.searched && { lines: text.searched, isPresumed: text.isPresumed, read: readerAt(descriptor) },
+          )
+        : input;
     const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
     const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
     const end = { offset: size, headBytes, headCrc32, lastCrc32, mtimeMs };

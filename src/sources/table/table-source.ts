@@ -45,8 +45,8 @@ type Additions = Partial<FileDescription>;
 /** Returns what to add to the description of a file, or a function that finds it while the file is open. */
 type Examiner = (file: FileDescription, row: DescribedRow) => Additions | ((locator: Locator) => Additions);
 
-/** A listing reads the whole sample of this many grown files. The others are checked once per minute. */
-const MAX_CHECKED_SAMPLES = 4;
+/** A listing of up to this many files reads the whole sample of those that have grown. That costs little, and shows an edit at once. */
+const MAX_CHECKED_FILES = 4;
 
 export class TableSource implements Source<DirectoryFile> {
   /** Descriptors of the most recently modified files that the caller does not hold yet, by identity. Those get rotated. */
@@ -58,7 +58,7 @@ export class TableSource implements Source<DirectoryFile> {
   #newestPaths: ReadonlySet<string> = new Set();
   readonly #rotatedLogs = new Set<string>();
   #isDirect = false;
-  #checkedSamples = 0;
+  #checksSamples = false;
 
   constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations) {
     this.#directory = new ConfinedDirectory(request);
@@ -70,6 +70,7 @@ export class TableSource implements Source<DirectoryFile> {
   async list(glob: string): Promise<Listing> {
     const listing = await this.#directory.list(glob);
     this.#isDirect = listing.isDirect === true;
+    this.#checksSamples = listing.files.size <= MAX_CHECKED_FILES;
     if (this.#request.detail !== "names" && canReopen) this.#newestPaths = newestOf(listing.files);
     for (const path of this.#request.seekMs === undefined ? [] : listing.files.keys()) {
       const { log } = rotationOf(path);
@@ -104,7 +105,7 @@ export class TableSource implements Source<DirectoryFile> {
   async #read(request: RowRequest, examiner: Examiner): Promise<Described> {
     const { path, location } = request;
     const openedAtMs = Date.now();
-    const file = this.#directory.open(path);
+    const file = this.#isDirect ? this.#directory.openListed(path) : this.#directory.open(path);
     if (file === undefined || file instanceof InputError) return file === undefined ? [] : [file];
     const { descriptor, linkedSource, stats } = file;
     const isPinned = this.#needsPin(path, identityOf(stats));
@@ -113,7 +114,7 @@ export class TableSource implements Source<DirectoryFile> {
       const generation = this.#needsGeneration
         ? this.#generations.generationOf(location, descriptor, stats)
         : undefined;
-      const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request, this.#mayCheckSample);
+      const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request, this.#checksSamples);
       return this.#filesOf(path, stats, row, generation, (found) => {
         const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
         const additions = found.path === path ? examiner(found, row) : {};
@@ -129,12 +130,6 @@ export class TableSource implements Source<DirectoryFile> {
       if (!isPinned) closeSync(descriptor);
     }
   }
-
-  /** A sample of keys decides the columns of the result, and reads more than the check does. */
-  readonly #mayCheckSample = (): boolean => {
-    this.#checkedSamples += 1;
-    return this.#checkedSamples <= MAX_CHECKED_SAMPLES || this.#request.samplesKeys === true;
-  };
 
   #filesOf(
     path: string,

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { directiveOf, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
+import { directiveOf, type ShortCensus, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
 import { CHECKED_BYTES, type Fingerprint, hasHead, headSampleOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
@@ -12,6 +12,7 @@ import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sam
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
 import { SearchedLines } from "../sampling/sample-keys.js";
 import { KnownSeeks } from "./known-seeks.js";
+import { keepsShortFormat, shortCensusOf } from "./short-text.js";
 
 /** The search for the last newline goes back this far. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -33,6 +34,8 @@ export interface TextState extends Omit<Fingerprint, "offset"> {
   readonly searched?: SearchedLines;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
+  /** Absent until a short file has grown without a check of its sample. */
+  readonly shortCensus?: ShortCensus | undefined;
   /** Whether the file has grown since its whole sample was read, so that an edit in place may have gone unnoticed. */
   readonly isPresumed: boolean;
 }
@@ -44,8 +47,8 @@ export interface TextRequest {
   /** The value of `--format`. */
   readonly format: string | undefined;
   readonly excludesPartialLine: boolean;
-  /** Called for a file that seems to have only grown. Returns whether to read its whole sample regardless. */
-  readonly checksSample: () => boolean;
+  /** Whether to read the whole sample of a file that seems to have only grown. */
+  readonly checksSample: boolean;
 }
 
 /** Allocating a buffer costs more than filling it. */
@@ -97,7 +100,11 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const { path, descriptor, stats, format, excludesPartialLine } = request;
   const { size, mtimeMs, birthtimeMs: createdMs } = stats;
   const hasGrown = before !== undefined && before.scanSize > SAMPLE_BYTES && size > before.size;
-  const tailStart = Math.max(0, size - MAX_TAIL_BYTES, hasGrown ? before.size - CHECKED_BYTES : 0);
+  const tailStart = Math.max(
+    0,
+    size - MAX_TAIL_BYTES,
+    size > (before?.size ?? size) ? (before?.size ?? 0) - CHECKED_BYTES : 0,
+  );
   const text = new Text(descriptor, tailStart, size);
   const searchStart = Math.max(0, size - MAX_LINE_BYTES);
   const lineEnd = endOfLastLine((target, position) => text.read(target, searchStart + position), size - searchStart);
@@ -105,10 +112,12 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const sealedSize = searchStart + lineEnd;
   const scanSize = excludesPartialLine ? sealedSize : size;
   const sizes = { size, scanSize, sealedSize, lastCrc32: crc32(text.pageBefore(size)) };
+  const short = before && size > before.size && size <= SAMPLE_BYTES && grownShortText(request, before, text, sizes);
+  if (short) return short;
   const page = hasGrown && scanSize >= before.scanSize ? text.range(0, CHECKED_BYTES) : undefined;
   let census: SlidingCensus | undefined;
   if (before && page && hasHead(page, before) && crc32(text.pageBefore(before.size)) === before.lastCrc32) {
-    const isPresumed = !request.checksSample();
+    const isPresumed = !request.checksSample;
     census = (isPresumed && before.census) || new SlidingCensus(before.sampled.format);
     const hasSameHead = isPresumed || crc32(text.range(0, SAMPLE_BYTES)) === before.known.headCrc32;
     const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs };
@@ -137,9 +146,29 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   };
 }
 
+/** Returns the state of a short file, if its new lines show that it keeps its format. Each time that it doubles, it is sampled anew. */
+function grownShortText(
+  { stats: { mtimeMs, birthtimeMs }, checksSample }: TextRequest,
+  before: TextState,
+  text: Text,
+  sizes: Pick<TextState, "size" | "scanSize" | "sealedSize" | "lastCrc32">,
+): TextState | undefined {
+  const [{ size, scanSize, sealedSize }, { known }] = [sizes, before];
+  const hasWholeLines = before.scanSize === before.sealedSize && scanSize === sealedSize && scanSize >= before.scanSize;
+  if (!hasWholeLines || known.headBytes < KEY_BYTES || scanSize >= 2 * known.headBytes || checksSample)
+    return undefined;
+  const page = text.range(0, Math.min(size, CHECKED_BYTES));
+  if (!hasHead(page, before) || crc32(text.pageBefore(before.size)) !== before.lastCrc32) return undefined;
+  const shortCensus = before.shortCensus ?? shortCensusOf(text.range(0, before.scanSize), known);
+  const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs: birthtimeMs };
+  const appended = text.range(before.scanSize, scanSize);
+  const isSame = shortCensus && (appended.length === 0 || keepsShortFormat(known, shortCensus, appended, edges));
+  return isSame ? { ...before, ...sizes, ...headSampleOf(page, size), shortCensus, isPresumed: true } : undefined;
+}
+
 /** Whether `knownAfter` would keep the format for the current sample. */
 function hasSameFormat(
-  { sampled, known: { bounds } }: TextState,
+  { sampled, known: { bounds }, isPresumed: wasWithinBounds }: TextState,
   census: SlidingCensus,
   text: Text,
   edges: Parameters<SlidingCensus["take"]>[0]["edges"],
@@ -147,8 +176,9 @@ function hasSameFormat(
 ): boolean {
   const [middle, end] = laterSamplesOf(scanSize);
   if (bounds === undefined || middle === undefined || end === undefined) return false;
-  const counts = census.take({ read: text.range, parts: [middle, end], edges, isUtf8 });
-  return (
-    counts !== undefined && isWithin(counts, bounds) && suggestedOffset(sampled.format, edges) === sampled.offsetMinutes
-  );
+  if (suggestedOffset(sampled.format, edges) !== sampled.offsetMinutes) return false;
+  const input = { read: text.range, parts: [middle, end], edges, isUtf8 } as const;
+  if (wasWithinBounds && census.staysUniform(input)) return true;
+  const counts = census.take(input);
+  return counts !== undefined && isWithin(counts, bounds);
 }

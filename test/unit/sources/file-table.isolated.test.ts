@@ -147,6 +147,56 @@ test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => index + 1)
   60_000,
 );
 
+test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  "Among many files, only the new lines are read, and they give the formats and keys that whole samples give (seed %d)",
+  async (seed) => {
+    const random = new SeededRandom(seed);
+    const writers = [25, 80, 300, 600, 1100, 2500].map((lines, n) => {
+      const write = logWriter(random);
+      fs.writeFileSync(join(logs, `app${n}x.log`), write(lines, true));
+      return write;
+    });
+    const checking = new FileTable(root, "other.json", slow);
+    samplesKeys = seed % 2 === 0;
+    for (let step = 0; step < 16; step += 1) {
+      for (const [n, write] of writers.entries()) {
+        const text = write(pick(random, [1, 1, 3, 8, 60]), random.next() % 8 > 0);
+        fs.appendFileSync(join(logs, `app${n}x.log`), random.next() % 20 === 0 ? text.subarray(0, -7) : text);
+      }
+      const wallMs = Date.now() + 2000;
+      const files = (await list("sizes", wallMs)).map(({ identity: _, listedVersion: __, ...file }) => file);
+      const fresh = await describeAfresh("sizes", wallMs);
+      for (const [n, file] of files.entries()) {
+        // A table reuses a format for counts between those that it has seen, although detection may differ there.
+        const scope = { directory: logs, linkTargets: [], pinned: new Set<string>(), wallMs, samplesKeys };
+        const { files: alone, loan } = await checking.describe({ ...scope, glob: file.path, detail: "sizes" });
+        checking.release(loan?.id ?? "");
+        const { identity: _, listedVersion: __, ...checked } = alone[0] ?? file;
+        expect([fresh[n], checked], `step ${step}`).toContainEqual(file);
+      }
+    }
+  },
+  60_000,
+);
+
+test("A short file that has grown costs its new lines and two pages", async () => {
+  const paths = [0, 1, 2, 3, 4].map((n) => join(logs, `app${n}x.log`));
+  for (const [first, count] of [
+    [0, 500],
+    [500, 3],
+    [503, 3],
+  ] as const) {
+    for (const [n, path] of paths.entries())
+      fs.appendFileSync(
+        path,
+        Array.from({ length: count }, (_, at) => `${LINES.pod(1000 * n + first + at)}\n`).join(""),
+      );
+    counts.readBytes = 0;
+    await list("sizes", Date.now());
+  }
+  expect(counts.readBytes).toBeLessThan(paths.length * 16 * 1024);
+});
+
 describe.runIf(process.platform === "linux")("Listing the logs of pods", () => {
   const PODS = 8;
   /** The root, and two for each pod. Each is checked before and after the listing. */
@@ -185,21 +235,21 @@ describe.runIf(process.platform === "linux")("Listing the logs of pods", () => {
     expect(await costOfListing("versions")).toEqual({ stats: DIRECTORY_STATS + PODS, opens: 0, readBytes: 0 });
   });
 
-  test("reads two pages and the new lines of each file that has grown, and the samples of four", async () => {
+  test("reads two pages and the new lines of each file that has grown", async () => {
     append(5);
     const { stats, opens, readBytes } = await costOfListing();
     expect({ stats, opens }).toEqual({ stats: DIRECTORY_STATS + 2 * PODS, opens: PODS });
-    expect(readBytes).toBeLessThan((PODS * 11 + 4 * (128 + 3 * 16)) * 1024);
+    expect(readBytes).toBeLessThan(PODS * 24 * 1024);
   });
 
-  test("finds an edit in place that an append has followed, in each file after a minute", async () => {
+  test("finds an edit in place that an append has followed, in each file after five minutes", async () => {
     for (const n of writers.keys()) {
       const text = fs.readFileSync(pathOf(n)).fill("\xff", 50_000, 50_003, "latin1");
       fs.writeFileSync(pathOf(n), text, { flag: "r+" });
     }
     append(5);
     await costOfListing();
-    const wallMs = Date.now() + 10_000;
+    const wallMs = Date.now() + 250_000;
     const watched = await list("sizes", wallMs, pinned);
     table = new FileTable(root, "other.json", slow);
     expect(watched).toEqual(await list("sizes", wallMs, pinned));
@@ -263,7 +313,7 @@ test.each([
     written += fs.writeSync(descriptor, records(written, length), written);
     const request = { path: "app.log", location: path, detail: "sizes", format: undefined, keySampleBytes: 0 } as const;
     expect(rows.known(stats, { ...request, wallMs: nowMs })).toBeUndefined();
-    const { files } = await rows.refresh(descriptor, stats, nowMs + 60_000, { ...request, wallMs: nowMs }, () => false);
+    const { files } = await rows.refresh(descriptor, stats, nowMs + 60_000, { ...request, wallMs: nowMs }, false);
     expect(files).toMatchObject([{ sealedSize: written }]);
   }
   fs.closeSync(descriptor);

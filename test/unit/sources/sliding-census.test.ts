@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { expect, test } from "vitest";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
-import { SampleCensus, SlidingCensus } from "../../../src/engine/front/formats.js";
+import { SampleCensus, ShortCensus, SlidingCensus } from "../../../src/engine/front/formats.js";
 import { formatOf, laterSamplesOf, sampleOf } from "../../../src/sources/reading/sample.js";
 import { logWriter, pick } from "./growing-logs.js";
 
@@ -30,4 +30,23 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])("A sliding census equals that of the whole s
     compared += 1;
   }
   expect(compared).toBeGreaterThan(STEPS / 4);
+});
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8])("The census of a short file equals that of its whole sample (seed %d)", (seed) => {
+  const random = new SeededRandom(seed);
+  const write = logWriter(random);
+  let text = write(12, true);
+  const sampleOfAll = () => sampleOf((target, at) => text.copy(target, 0, at), text.length, NOW_MS);
+  const { format } = formatOf(sampleOfAll(), undefined);
+  const census = new ShortCensus(format);
+  let compared = 0;
+  for (let added = text; census.add(added) && text.length < 120_000; text = Buffer.concat([text, added])) {
+    const edges = { bytes: text.subarray(0, 4096), end: text.subarray(-16_384), referenceMs: NOW_MS };
+    expect(census.take(edges), `${text.length} bytes`).toEqual(new SampleCensus(format).take(sampleOfAll()));
+    compared += 1;
+    // Comments and other encodings need the whole sample.
+    do added = write(pick(random, [1, 2, 5, 30]));
+    while (!isUtf8(added) || added.includes("#"));
+  }
+  expect(compared).toBeGreaterThan(20);
 });

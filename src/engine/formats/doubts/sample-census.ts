@@ -5,11 +5,13 @@
 
 import { Cache } from "../../../base/cache.js";
 import { DAY_MS } from "../../../base/time-units.js";
+import type { GuessedType } from "../../plan.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { hasMessageCode } from "../canonical/message-codes.js";
 import { directiveOf } from "../definitions/changing-format.js";
 import { formatByName } from "../definitions/formats.js";
-import { edgeTimeMs } from "../inference/file-times.js";
+import { edgeTimeMs, isYearless } from "../inference/file-times.js";
+import { mayBeVersions } from "../inference/identifiers.js";
 import { headerOf, requestsOf } from "../inference/infer-plain.js";
 import { columnsInLines, keyedSpecOf } from "../inference/record-keys.js";
 import { isInferred } from "../inference/unify-types.js";
@@ -18,7 +20,9 @@ import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, PART_LINES, partsOf, withoutComments } from "../lines/sample-lines.js";
 import { cleanupOf } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
+import { widerType } from "../model/guessed-types.js";
 import { latin1Of } from "../model/latin1.js";
+import type { RecordColumn } from "../model/record-spec.js";
 import { HEADER_BYTES as DOUBTED_BYTES, hasSecondLevel } from "./doubts.js";
 import { excerptKindsOf } from "./excerpts.js";
 
@@ -27,6 +31,7 @@ const NAMES: ReadonlySet<string> = new Set([RECORD_TIME, LEVEL, MESSAGE]);
 const MAX_KIND_BYTES = 1536 * 1024;
 const FNV_PRIME = 0x01000193;
 const NEWLINE = 0x0a;
+const UNIX_TIME_DIGITS = { min: 10, max: 19 };
 const HEADER_BYTES = 120;
 const SHAPE_SYMBOLS = { parsed: 3, other: 12 };
 /** A time of day, and the zone that may follow it. */
@@ -34,8 +39,6 @@ const CLOCK = /\d:\d\d:\d\d[\d.,]*(Z| ?[+-]\d\d:?\d\d| [A-Z]{1,4}[TM]\b| UTC| \w
 /** A date that starts with one or two digits, and has a year or a time of day. */
 const NUMERIC_DATE = /(?<![\d/.:-])(\d\d?)([-/.])(\d\d?)(?:\2(\d{4}|\d\d)(?![\d/]|\.\d)|(?= +\d\d?:))/g;
 const DATE_BYTES = 1024;
-/** Inference chooses these types by the values of all lines together. */
-const COLLECTIVE_TYPES: ReadonlySet<string> = new Set(["f64", "numbers", "decimals", "codes"]);
 
 /** The number of lines of each kind. Other properties of the sample have a count of 1. */
 export type Census = ReadonlyMap<string, number>;
@@ -56,17 +59,20 @@ const kindNames = new Cache<string, string>({
   bytesOf: (kind) => kind.length,
 });
 
-/** FNV-1a, except that all words with a digit are alike. */
+/** FNV-1a, except that all words with a digit are alike. The length of a long one counts, because it shows the unit of a Unix time. */
 function templateHash(line: Uint8Array, seed: number): number {
   let hash = seed;
   let beforeWord = seed;
   let hasDigit = false;
+  let wordBytes = 0;
   for (let at = 0; at < line.length; at += 1) {
     const byte = line[at] ?? 0;
     const isDigit = byte >= 0x30 && byte <= 0x39;
     const isWord = isDigit || ((byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7a);
     hasDigit = isWord && (hasDigit || isDigit);
-    hash = Math.imul(hasDigit ? beforeWord ^ 0x30 : hash ^ byte, FNV_PRIME);
+    wordBytes = isWord ? wordBytes + 1 : 0;
+    const digits = wordBytes >= UNIX_TIME_DIGITS.min && wordBytes <= UNIX_TIME_DIGITS.max ? wordBytes << 8 : 0;
+    hash = Math.imul(hasDigit ? beforeWord ^ 0x30 ^ digits : hash ^ byte, FNV_PRIME);
     if (!isWord) beforeWord = hash;
   }
   return hash;
@@ -91,11 +97,14 @@ export class SampleCensus {
   readonly #format: Format;
   readonly #isKeyed: boolean;
   readonly #seed: number;
+  /** Whether the format has a year or a zone, which detection derives from the dates. */
+  readonly dependsOnDate: boolean;
 
   constructor(format: string) {
     this.#text = format;
     this.#format = formatByName(format);
     this.#isKeyed = keyedSpecOf(format) !== undefined;
+    this.dependsOnDate = isYearless(format) || this.#format.zone !== undefined;
     this.#seed = [...format].reduce((hash, character) => Math.imul(hash ^ character.charCodeAt(0), FNV_PRIME), 1);
   }
 
@@ -114,37 +123,70 @@ export class SampleCensus {
 
   /** Returns the kinds that a line counts as. */
   kindsOf(line: Uint8Array): readonly string[] {
-    return [this.#kindOf(line), ...dateOrdersIn(line)];
+    return [this.kindOf(line), ...dateOrdersIn(line)];
   }
 
   zonesOf(line: Uint8Array): string {
     return zonesIn(line);
   }
 
-  /** A template hides the date and the offset. They decide the year, the order of day and month, and the zone. */
+  /** A template hides the date and the offset. They decide the year and the zone. */
   settingOf(sample: FormatSample, lastZones: string, cleanup: readonly string[]): string {
-    const days = [sample.referenceMs, edgeTimeMs(this.#format, sample, "last") ?? 0].map((ms) =>
-      Math.floor(ms / DAY_MS),
-    );
+    // Parsing the last line costs more than the rest of a census.
+    const lastMs = this.dependsOnDate ? edgeTimeMs(this.#format, sample, "last") : undefined;
+    const days = [sample.referenceMs, lastMs ?? 0].map((ms) => Math.floor(ms / DAY_MS));
     return `days ${days}, zones ${lastZones}, cleanup ${cleanup}`;
   }
 
   /** Whether the lines of a whole sample from `offset` on leave its columns as they are, and are all of `known` kinds. */
   isOrdinaryAppend({ bytes }: FormatSample, offset: number, known: Pick<Census, "has">): boolean {
+    const appended = splitLines(bytes.subarray(offset));
+    if (!this.#haveKnownKinds(appended, known)) return false;
+    return (
+      this.#haveTypes(appended, (column, type) => this.#keepsType(column, type)) ||
+      this.#haveTypes(splitLines(bytes), (column, type) => column.type === type)
+    );
+  }
+
+  /**
+   * Like {@link isOrdinaryAppend}, without the earlier lines. It misses one change: a column of numbers and words has its type from
+   * the share of words, which new lines can tip.
+   */
+  areOrdinary(lines: readonly Uint8Array[], known: Pick<Census, "has">): boolean {
+    const fits = (column: RecordColumn, type: GuessedType): boolean =>
+      !this.#mayBeVersions(column) && widerType(column.type, type) === column.type;
+    return this.#haveKnownKinds(lines, known) && this.#haveTypes(lines, fits);
+  }
+
+  /** Whether each key of the lines is a column, and `fits` accepts the type that those lines alone give it. */
+  #haveTypes(lines: readonly Uint8Array[], fits: (column: RecordColumn, type: GuessedType) => boolean): boolean {
+    const columns = new Map(keyedSpecOf(this.#text)?.columns.map((column) => [JSON.stringify(column.path), column]));
+    return columnsInLines(this.#text, lines).every(({ path, type }) => {
+      const column = columns.get(JSON.stringify(path));
+      return column !== undefined && fits(column, type);
+    });
+  }
+
+  /** Whether a column keeps its type after more values, which alone have `type`. Some types depend on all values together. */
+  #keepsType(column: RecordColumn, type: GuessedType): boolean {
+    if (column.type === "codes") return type === "string";
+    if (column.type === "numbers" || column.type === "decimals") return false;
+    return type === column.type && !this.#mayBeVersions(column);
+  }
+
+  #mayBeVersions(column: RecordColumn): boolean {
+    return mayBeVersions(keyedSpecOf(this.#text)?.kind ?? "logfmt", column);
+  }
+
+  #haveKnownKinds(lines: readonly Uint8Array[], known: Pick<Census, "has">): boolean {
     if (directiveOf(this.#text) !== undefined || (isInferred(this.#text) && !this.#isKeyed)) return false;
     // The other formats of a mixed file are inferred from single lines of its start.
     if (this.#format.others !== undefined) return false;
-    const appended = splitLines(bytes.subarray(offset));
-    if (!appended.every((line) => line.length === 0 || known.has(this.#kindOf(line)))) return false;
-    const columns = keyedSpecOf(this.#text)?.columns ?? [];
-    const types = new Map(columns.map(({ path, type }) => [JSON.stringify(path), type]));
-    const haveKnownTypes = (lines: readonly Uint8Array[]): boolean =>
-      columnsInLines(this.#text, lines).every(({ path, type }) => types.get(JSON.stringify(path)) === type);
-    const isLocal = !columns.some(({ type }) => COLLECTIVE_TYPES.has(type));
-    return (isLocal && haveKnownTypes(appended)) || haveKnownTypes(splitLines(bytes));
+    return lines.every((line) => line.length === 0 || known.has(this.kindOf(line)));
   }
 
-  #kindOf(line: Uint8Array): string {
+  /** Returns the first of {@link kindsOf}. */
+  kindOf(line: Uint8Array): string {
     const template = templateHash(line, this.#seed);
     const known = knownKinds.get(template);
     if (known !== undefined) return known;

@@ -3,6 +3,7 @@
  * them are read and classified.
  */
 
+import { DAY_MS } from "../../../base/time-units.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, PART_LINES, partsOf } from "../lines/sample-lines.js";
 import { CLEANUPS, cleanupOf } from "../model/cleanup.js";
@@ -83,6 +84,19 @@ class SlidingPart {
   }
 }
 
+/** A census in which all lines are of one kind. */
+interface Uniform {
+  readonly kind: string;
+  readonly marks: ReadonlySet<string>;
+  readonly marksOf: (text: Uint8Array) => readonly string[];
+  /** The day of the file's modification time. */
+  readonly day: number;
+  /** Up to where the lines of the middle and of the end are known to be of that kind. */
+  readonly ends: [number, number];
+}
+
+const dayOf = ({ referenceMs }: FormatSample): number => Math.floor(referenceMs / DAY_MS);
+
 export class SlidingCensus {
   readonly #census: SampleCensus;
   readonly #middle = new SlidingPart();
@@ -90,6 +104,7 @@ export class SlidingCensus {
   /** The end of the last line of the middle that has been classified. */
   #classifiedEnd = 0;
   #zones = "";
+  #uniform: Uniform | undefined;
 
   constructor(format: string) {
     this.#census = new SampleCensus(format);
@@ -100,8 +115,9 @@ export class SlidingCensus {
    * last call, the file must only have grown.
    */
   take({ read, parts: [middle, end], edges, isUtf8 }: SlidingInput): Census | undefined {
+    this.#uniform = undefined;
     const [head = edges.bytes] = partsOf(edges);
-    const firstLine = head.subarray(0, head.indexOf(NEWLINE) + 1);
+    const firstLine = Uint8Array.from(head.subarray(0, head.indexOf(NEWLINE) + 1));
     if (firstLine.length === 0 || !isUtf8(firstLine)) return undefined;
     const marksOf = (text: Uint8Array): readonly string[] => [
       ...Array.from(excerptKindsOf(latin1Of(text)), (kind) => `start ${kind}`),
@@ -116,9 +132,35 @@ export class SlidingCensus {
     const census = new Map<string, number>();
     for (const { kinds } of [...this.#middle.lines, ...this.#end.lines])
       for (const kind of kinds) census.set(kind, (census.get(kind) ?? 0) + 1);
+    const [kind] = census.keys();
+    if (kind !== undefined && census.size === 1 && !this.#census.dependsOnDate) {
+      const ends: Uniform["ends"] = [this.#classifiedEnd, this.#end.markedEnd];
+      this.#uniform = { kind, marks: new Set(marks), marksOf, day: dayOf(edges), ends };
+    }
     for (const mark of marks) if (!mark.startsWith(CLEANUP)) census.set(mark, 1);
     const cleanup = CLEANUPS.filter((name) => marks.includes(CLEANUP + name));
     return census.set(this.#census.settingOf(edges, this.#zones, cleanup), 1);
+  }
+
+  /**
+   * Whether the lines of the last census were all of one kind, and those that have entered since are too. Most logs are like that,
+   * and this costs a fraction of {@link take}. Since the last call, the file must only have grown.
+   */
+  staysUniform({ read, parts, edges, isUtf8 }: SlidingInput): boolean {
+    const uniform = this.#uniform;
+    if (uniform?.day !== dayOf(edges)) return false;
+    return parts.every((part, index) => {
+      const { start, text } = linesIn(read, part, uniform.ends[index] ?? 0);
+      if (text.length === 0) return true;
+      uniform.ends[index] = start + text.length;
+      const lines = splitLines(text);
+      return (
+        isUtf8(text) &&
+        lines.every((line) => this.#census.kindOf(line) === uniform.kind) &&
+        uniform.marksOf(text).every((mark) => uniform.marks.has(mark)) &&
+        (part !== parts[1] || this.#census.zonesOf(lines.at(-1) ?? text) === this.#zones)
+      );
+    });
   }
 
   /** The first lines of the middle count. */

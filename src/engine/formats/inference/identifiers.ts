@@ -63,6 +63,12 @@ function areMostlyWords(tokens: readonly RecordToken[], wordsPerNumber: number):
   return count(text) > wordsPerNumber * Math.max(1, count(whole | large | fraction | quantity | huge));
 }
 
+/** Whether {@link refinedType} decides from all values together if a column of fractions keeps its text. */
+export function mayBeVersions(kind: RecordKind, { path, type }: RecordColumn): boolean {
+  if (type !== "f64" && type !== "decimals") return false;
+  return isIdentifierName(path) ? kind === "json" : kind !== "json" && !MEASUREMENT_NAME.test(wordsOf(path));
+}
+
 /**
  * Returns the type of a sampled column whose tokens have the given classes. `sampleTokens` returns some of those tokens,
  * and is called only if the name and the classes do not decide.
