@@ -23,9 +23,9 @@ import { distinctNotes } from "../job/note.js";
 import { isPodField, parsePodPath } from "../job/pods.js";
 import { INDEX_REVISIONS, LISTINGS } from "../job/revisions.js";
 import { storeNotes } from "../job/stored-notes.js";
-import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { isEmptyFile, notedFilesOf, type PlannedFile, plannedFilesOf } from "./file-kinds.js";
+import { stageOf } from "./known-stages.js";
 import { misfitNotes } from "./misfits.js";
 import { labelColumnsOf } from "./query-pods.js";
 import type { FilesByFrom, QueryParameters, QueryState } from "./query-state.js";
@@ -80,7 +80,7 @@ function byClause(request: QueryParameters, kinds: readonly PlannedFile[]): File
 /** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
-  const { plan, fallbacks, misfits = [] } = compileStage(state);
+  const { plan, fallbacks, misfits = [] } = stageOf(draft, state);
   const notes = distinctNotes([
     ...relevantNotes(draft, plan),
     ...fallbackNotes(state, fallbacks),

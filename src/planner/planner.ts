@@ -35,9 +35,10 @@ import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
 import { mayBundleLogs, needsUnbundledLogs } from "./bundled-logs.js";
-import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
+import { resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
 import { plannedFilesOf } from "./file-kinds.js";
+import { stageOf } from "./known-stages.js";
 import { areListable, expandEntry, listedFilesOf, requestGroupsOf, summaryRequestOf } from "./listed-jobs.js";
 import type { ListingStore, StoredListing } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
@@ -193,7 +194,7 @@ export class SourcePlanner implements Planner {
   #stageOf(manifest: Manifest | ScanHeader): Stage {
     return getOrCreate(this.#stages, manifest, () =>
       manifest.compiledMap === undefined
-        ? compileStage(stateOf({ files: [], ...manifest }))
+        ? stageOf(manifest, stateOf({ files: [], ...manifest }))
         : { plan: { map: JSON.parse(manifest.compiledMap), finish: NO_FINISH, from: null } },
     );
   }
