@@ -55,7 +55,7 @@ module.exports = {
     ...orderRules(
       "sources",
       "src/sources",
-      "model files decoding objects kept reading archives duplicates sampling index journal local follow gaps catalog",
+      "model files decoding objects kept reading archives duplicates sampling index blocks journal local follow gaps catalog",
     ),
     {
       name: "client-imports-no-node",

@@ -45,7 +45,7 @@ const RETRY_MS = 2_000;
 const CONNECT_MS = 2_000;
 
 /** Returns undefined to have the keeper work on and call it again, unless this `isLast`. */
-type Inspection<Input, Result> = (
+export type Inspection<Input, Result> = (
   copier: Input,
   turn: { commit(): Promise<void>; commitLocally(): Promise<void>; readonly isLast: boolean },
 ) => Promise<Result | undefined>;
@@ -186,6 +186,17 @@ export class Keeper<Input extends Copier = Copier> {
       });
       if (result !== undefined) return result;
     }
+  }
+
+  /** Like {@link inspect}, but only once, and without polling or copying. Returns undefined while the keeper has not begun. */
+  async peek<Result>(inspect: Inspection<Input, Result>): Promise<Result | undefined> {
+    await this.#loaded;
+    return await this.#exclusively(async () => {
+      const copier = this.#copier;
+      if (copier === undefined || this.#isStopped || this.#pause.reason !== undefined) return undefined;
+      const commitLocally = (): Promise<void> => this.#commits.write(copier, this.#isConnected, true);
+      return await inspect(copier, { commit: () => this.#commit(copier), commitLocally, isLast: false });
+    });
   }
 
   /** Commits the text that has been written so far, unless copying it takes long, and returns the rest. Throws like {@link inspect}. */

@@ -14,9 +14,11 @@ import { storedGlobOf } from "../job/stored-view.js";
 import type { Sources } from "../job/submitter.js";
 import type { Log } from "../ports/log.js";
 import type {
+  BlockQuestion,
   DescribeRequest,
   FileDescription,
   Listing,
+  NarrowedBlocks,
   OpenOutcome,
   PruneRequest,
   SourceCatalog,
@@ -44,6 +46,8 @@ import {
 } from "./thread-protocol.js";
 
 const MAX_LISTINGS = 3;
+/** A search of this much of a live file uses the indexes of its segments. Reading those costs more than smaller blocks in memory. */
+const MIN_INDEXED_BYTES = 16 * 2 ** 20;
 const RESTART_MS = 5_000;
 /** How long a shutdown waits for the last commit and upload. */
 const STOP_MS = 4_000;
@@ -63,7 +67,7 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
 }
 
 type Inner = SourceCatalog &
-  Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps" | "thread">;
+  Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps" | "thread" | "searchBlocks">;
 
 const orFailure = (outcome: Listing | Error): Listing =>
   outcome instanceof Error ? keptFailure(outcome.message) : outcome;
@@ -224,6 +228,18 @@ export class KeptCatalog implements SourceCatalog {
       );
   }
 
+  searchBlocks(question: BlockQuestion, done: (narrowed: readonly (NarrowedBlocks | undefined)[]) => void): void {
+    const { source, needles } = question;
+    const files = question.files.filter(({ start, scanSize }) => scanSize - start >= MIN_INDEXED_BYTES);
+    if (needles === undefined || files.length === 0 || !this.#isKept(source)) this.#inner.searchBlocks(question, done);
+    else
+      void this.#call("searchLiveFiles", { source, files, needles }).then((blocks) => {
+        const byFile = new Map(files.map((file, index) => [file, blocks instanceof Error ? undefined : blocks[index]]));
+        const withKept = question.files.map((file) => ({ ...file, kept: byFile.get(file) }));
+        this.#inner.searchBlocks({ ...question, files: withKept }, done);
+      });
+  }
+
   standIn(request: StandInRequest, done: (listing: Listing) => void): void {
     if (this.#isKept(request.source)) void this.#call("standIn", request).then(orFailure).then(done);
     else done(EMPTY_LISTING);
@@ -308,12 +324,13 @@ export class KeptCatalog implements SourceCatalog {
     const moved = own.files.filter(hasMoved).flatMap(({ identity }) => identity ?? []);
     const files = own.files
       .filter((file) => !hasMoved(file))
-      .map(({ path, size, scanSize, mtimeMs, identity }) => ({
+      .map(({ path, size, scanSize, mtimeMs, identity, generation }) => ({
         path,
         size,
         scanSize,
         mtimeMs,
         ...(identity && { identity }),
+        ...(generation && { generation }),
       }));
     const listing = { files, seenChange, startedMs, moved, duplicates: own.duplicates ?? [] };
     const kept = await this.#call("describe", { ...this.#ownRequest(request), ...listing });

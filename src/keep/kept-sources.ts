@@ -45,6 +45,7 @@ import { contentOf, parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
+import { type LiveFileRequest, searchLiveFiles } from "./serving/search-live-files.js";
 import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
 import { nestedDirectoryNotes } from "./serving/stray-directories.js";
@@ -277,6 +278,11 @@ export class KeptSources {
   /** Applies the indexes to the kept files of a job. See `PruneRequest.keptGenerations`. */
   async narrow({ source, needles, keptGenerations = [] }: PruneRequest): Promise<readonly NarrowedFile[]> {
     return await narrowKept(keptGenerations, needles, (node) => this.#archiveOf(source, node));
+  }
+
+  /** Applies the indexes to files that are being kept. */
+  async searchLiveFiles(request: LiveFileRequest): ReturnType<typeof searchLiveFiles> {
+    return await searchLiveFiles(keeperIn(this.#directories, request.source), request);
   }
 
   /** Counts or removes records. */

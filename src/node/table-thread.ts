@@ -33,5 +33,7 @@ const feeds: FeedOperations = {
   addPods: async (entries) => (await loadFeeds()).addPods(entries),
 };
 
+const loadLatestTimeOf = lazy(async () => (await import("../executor/record-times.js")).latestTimeOf);
+
 returnGarbage();
-serveCalls({ ...tableOperations((workerData as TableStart).dataDir), ...keeping, ...feeds });
+serveCalls({ ...tableOperations((workerData as TableStart).dataDir, loadLatestTimeOf), ...keeping, ...feeds });

@@ -94,10 +94,9 @@ export class HeldLists {
     done: (listing: Listing) => void,
   ): void {
     const lists = isOfSnapshot ? this.#ofSnapshots : this.#ofSingleQueries;
-    // The times that earlier scans have seen can skip old text.
-    const needsLineage = (question.seekMs ?? question.extent?.sinceMs) !== undefined;
+    // Zones and blocks belong to a generation.
     this.#catalog.list(
-      { ...question, detail: "sizes", needsLineage },
+      { ...question, detail: "sizes", needsLineage: true },
       (listing, dividesTails) => this.#hold(lists, { ...listing, question, dividesTails }),
       (listing) =>
         listing.files.some(isExplicit) || hasNewerFormats(members, question, listing)

@@ -76,6 +76,11 @@ export class ListingCatalog implements SourceCatalog {
     else this.#searchIndexes(listing, request, done);
   }
 
+  searchBlocks(...[question, done]: Parameters<NonNullable<SourceCatalog["searchBlocks"]>>): void {
+    if (this.#catalog.searchBlocks === undefined) done([]);
+    else this.#catalog.searchBlocks(question, done);
+  }
+
   open(...given: Parameters<SourceCatalog["open"]>): void {
     this.#catalog.open(...given);
   }

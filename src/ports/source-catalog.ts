@@ -8,6 +8,7 @@ import type { Encoding, ListedSizes, ManifestFile } from "../job/manifest.js";
 import type { DiskVersion, ReportedFile } from "../job/manifest-entry.js";
 import type { IndexNeedles } from "../job/needles.js";
 import type { Submitter } from "../job/submitter.js";
+import type { ByteRange } from "../job/tree.js";
 import type { Locator, ScanRange } from "./executor.js";
 
 /** The current state of a file on its holder. */
@@ -183,7 +184,45 @@ export interface Absences {
   readonly departures: readonly { readonly node: string; readonly key: string }[];
 }
 
+/** A plain file of a held list. */
+export interface BlockFile {
+  readonly path: string;
+  /** The format of the scan. */
+  readonly format: string;
+  /** The scan needs the records that start from here on. */
+  readonly start: number;
+  readonly scanSize: number;
+  readonly generation: string;
+  readonly version: DiskVersion;
+  /** What the keeper's indexes say about the older text, in order. */
+  readonly kept?: readonly KeptBlock[] | undefined;
+}
+
+/** A frame of a kept file. */
+export interface KeptBlock extends ByteRange {
+  /** The CRC-32 of its text. */
+  readonly crc32: number;
+  /** A bit for each clause whose needles are in none of its lines. */
+  readonly absentClauses: number;
+}
+
+export interface BlockQuestion extends Pick<DescribeRequest, "source" | "submitter"> {
+  readonly files: readonly BlockFile[];
+  readonly needles?: IndexNeedles;
+  /** If set, no record matches whose time is before this one, in Unix microseconds. */
+  readonly sinceMicros?: bigint;
+}
+
+export interface NarrowedBlocks {
+  /** Where a matching record can start, in order. */
+  readonly ranges: readonly ByteRange[];
+  /** How much is left out at the start because it is too old. */
+  readonly oldBytes: number;
+}
+
 export interface SourceCatalog {
+  /** Passes what is left of each file, or undefined if all of it must be read. Absent if the catalog has no plain files. */
+  searchBlocks?(question: BlockQuestion, done: (narrowed: readonly (NarrowedBlocks | undefined)[]) => void): void;
   describe(request: DescribeRequest, done: (listing: Listing) => void): void;
   /** Lists the files that indexes rule out, each with `ruledOutBytes`. Absent if the catalog has no indexes. */
   prune?(request: PruneRequest, done: (listing: Listing) => void): void;

@@ -90,6 +90,7 @@ export interface KernelExports {
   indexRows(table: number, from: number, end: number): void;
   addGrams(from: number, end: number, column: number): number;
   packColumn(column: number, target: number): number;
+  foldColumn(column: number, bitmap: number, bytes: number): number;
   lookupSingleGroup(table: number, groups: number, count: number): number;
   probeStrings(column: number, selection: number, count: number, probe: number): void;
   probeFixed(column: number, selection: number, count: number, probe: number): void;

@@ -1,5 +1,6 @@
 /** Searches a substring index. It has false positives but no false negatives, and an unusable index rules out nothing. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
 import { formatByName } from "../formats/definitions/formats.js";
@@ -23,8 +24,14 @@ const MAX_CLAUSES = 30;
 /** The rows of a needle are read this many at a time, until no column is left. */
 const ROWS_PER_ROUND = 4;
 
-/** The bits of each needle, by clause. One query searches many indexes. */
-const bitsOfClauses = new WeakMap<IndexNeedles["clauses"], readonly (readonly (readonly number[])[])[]>();
+type ClauseBits = readonly (readonly (readonly number[])[])[];
+
+/** One query searches many indexes. */
+const knownBits = new WeakMap<IndexNeedles["clauses"], ClauseBits>();
+
+/** Returns the bits of each needle, by clause. */
+export const bitsOfClauses = ({ clauses }: IndexNeedles): ClauseBits =>
+  getOrCreate(knownBits, clauses, () => clauses.slice(0, MAX_CLAUSES).map((clause) => clause.map(gramBits)));
 
 /** Narrows the needles of a scan to one of its formats. Throws a FormatError. */
 export function needlesFor(needles: IndexNeedles, format: string): IndexNeedles {
@@ -73,9 +80,7 @@ function* verify(): Reading<number> {
 }
 
 function* search(needles: IndexNeedles): Reading<IndexMatches> {
-  const clauses =
-    bitsOfClauses.get(needles.clauses) ?? needles.clauses.slice(0, MAX_CLAUSES).map((clause) => clause.map(gramBits));
-  bitsOfClauses.set(needles.clauses, clauses);
+  const clauses = bitsOfClauses(needles);
   const index = yield* StoredIndex.open();
   const { columns } = index;
   const all: readonly number[] = [...columns.keys()];

@@ -12,7 +12,7 @@ import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
 
-export type ListedFile = Pick<FileDescription, "path" | "identity" | "size" | "scanSize" | "mtimeMs">;
+export type ListedFile = Pick<FileDescription, "path" | "identity" | "size" | "scanSize" | "mtimeMs" | "generation">;
 
 export interface DirectoryListing {
   readonly files: readonly ListedFile[];

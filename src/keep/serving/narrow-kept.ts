@@ -1,5 +1,6 @@
 /** Narrows what a job reads of kept logs to the frames that the indexes of their segments do not rule out. */
 
+import { Cache } from "../../base/cache.js";
 import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -18,6 +19,13 @@ const PARALLEL_SEARCHES = 16;
 const SMALL_INDEX_BYTES = 128 * 1024;
 /** The indexes that have not been searched by then are ignored. The planner waits a little longer. */
 const SEARCH_MS = 10_000;
+
+/** Searches of a recent range use the same few segments. An entry is never found again once its segment has been replaced. */
+const smallIndexes = new Cache<NonNullable<Segment["index"]>, Buffer>({
+  name: "segment-indexes",
+  maxBytes: 1024 * 1024,
+  bytesOf: ({ length }) => length,
+});
 
 const bytesIn = (ranges: readonly ByteRange[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
 
@@ -80,7 +88,7 @@ function framesWithMatches(
 }
 
 /** Returns `IndexMatches.absentClauses` for each frame of the segments that have a usable index. */
-async function absentClauses(
+export async function absentClauses(
   segments: ReadonlySet<Segment>,
   needles: IndexNeedles,
 ): Promise<ReadonlyMap<KeptFrame, number>> {
@@ -114,6 +122,9 @@ async function searchSegment(segment: Segment, needles: IndexNeedles): Promise<I
     return store.read(object, index.at + start, index.at + Math.min(index.bytes, start + length));
   };
   if (index.bytes > SMALL_INDEX_BYTES) return await searchIndexAsync(read, needles);
-  const whole = await read(0, index.bytes).catch(() => undefined);
-  return whole && searchIndex((start, length) => whole.subarray(start, start + length), needles);
+  const whole = smallIndexes.get(index) ?? (await read(0, index.bytes).catch(() => undefined));
+  const matches = whole && searchIndex((start, length) => whole.subarray(start, start + length), needles);
+  if (whole !== undefined && matches !== undefined) smallIndexes.set(index, whole);
+  else smallIndexes.delete(index);
+  return matches;
 }

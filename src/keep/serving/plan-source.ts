@@ -4,11 +4,12 @@ import { compileGlob } from "../../base/glob.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
-import type { Keeper } from "../keeper.js";
+import type { Inspection, Keeper } from "../keeper.js";
 import { coverageOf, subtract } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { type DirectoryListing, snapshotFiles } from "./file-snapshot.js";
+import { hasOnlyGrown, notePolled } from "./polled-generations.js";
 import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
 
 export interface SourcePlan extends Selection {
@@ -30,7 +31,7 @@ function isFullyKept({ role, copy }: TrackedFile, table: StreamTable): boolean {
 }
 
 /** Waits for the comparisons that the answer depends on, and for the rest of removed files, but not for imports. Throws like `Keeper.inspect`. */
-export function planSource(
+export async function planSource(
   keeper: Keeper<SourceCopier>,
   filter: StreamFilter,
   listing: DirectoryListing,
@@ -43,8 +44,7 @@ export function planSource(
   const isSelected = ({ path, stat }: TrackedFile): boolean =>
     matches(path) && !filter.excludes(path) && (!isLimited || stat.ctimeMs >= listing.startedMs);
   let polls = 0;
-  return keeper.inspect(async (copier, { commit, isLast }) => {
-    polls += 1;
+  const plan: Inspection<SourceCopier, SourcePlan> = async (copier, { commit, isLast }) => {
     const snapshot = snapshotFiles(copier, listing, isSelected);
     const unfinished = snapshot.served.filter(
       (file) => (copier.hasBacklog(file) || (file.isPending && copier.isUndecided(file))) && isMatched(file),
@@ -90,7 +90,18 @@ export function planSource(
       unfinished: unfinished.map(({ path }) => path),
       isStale: snapshot.served.some((file) => mayExist(file) && isMatched(file) && !isFullyKept(file, table)),
     };
-  });
+  };
+  const known = await keeper.peek(async (copier, turn) =>
+    hasOnlyGrown(copier, listing) ? await plan(copier, turn) : undefined,
+  );
+  return (
+    known ??
+    (await keeper.inspect((copier, turn) => {
+      polls += 1;
+      notePolled(copier, listing);
+      return plan(copier, turn);
+    }))
+  );
 }
 
 /** Commits a stream up to an offset, as far as any file still has its text. Throws like `Keeper.inspect`. */

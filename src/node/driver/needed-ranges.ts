@@ -4,6 +4,7 @@ import type { MapPlan } from "../../engine/plan.js";
 import { intersect, matchingRanges } from "../../engine/plan-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
+import type { ByteRange } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { Remaining } from "./remaining.js";
 import type { FileParts } from "./vertex-files.js";
@@ -38,6 +39,19 @@ export function withinParts(remaining: Remaining, parts: FileParts): Remaining {
           intersect([part], [range]).map((own) => ({ ...range, ...own, scanSize })),
         ) ?? range,
   );
+  return reducedTo(remaining, ranges);
+}
+
+/** Leaves out the blocks that cannot match. `byFile` has the ranges that are left of each file, unless all of it is. */
+export function withinBlocks(remaining: Remaining, byFile: readonly (readonly ByteRange[] | undefined)[]): Remaining {
+  if (byFile.length === 0) return remaining;
+  const ranges = remaining.ranges.flatMap((range) =>
+    intersect(byFile[range.fileIndex] ?? [range], [range]).map((own) => ({ ...range, ...own })),
+  );
+  return reducedTo(remaining, ranges);
+}
+
+function reducedTo(remaining: Remaining, ranges: readonly ScanRange[]): Remaining {
   const { counters = NO_COUNTERS, coverageBytes = 0 } = remaining.passedOver ?? {};
   return {
     ranges,

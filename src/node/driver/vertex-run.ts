@@ -5,6 +5,7 @@ import { messageOf } from "../../base/message-of.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
 import type { LazyResultTable } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
+import type { ByteRange } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PartialHandle, ScanRange, ScanStop, TaskEvents } from "../../ports/executor.js";
 
@@ -32,6 +33,8 @@ export interface CutEvents extends TaskEvents<Uint8Array> {
 
 /** A scan whose partial goes to the caller, and is not cached. One of the `on` callbacks is called, unless it is canceled. */
 export interface TransientScan {
+  /** For each file, the only ranges in which a matching record can start, if they are known. */
+  readonly ranges: readonly (readonly ByteRange[] | undefined)[];
   /** Receives the ranges that are left after skipping. `oldBytes` is what `ZoneMaps.skipOld` has left out. */
   admits(ranges: readonly ScanRange[], oldBytes: number): boolean;
   /** More bytes have been read. It is not one of the final callbacks. */

@@ -1,6 +1,7 @@
 /** Scans spans on the executor. Skips the ranges that a job does not need, and checks that the files match the manifest. */
 
 import type { VertexKey } from "../../base/ids.js";
+import type { MapPlan } from "../../engine/plan.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import type { Manifest } from "../../job/manifest.js";
 import { isRun, type Vertex } from "../../job/tree.js";
@@ -13,10 +14,11 @@ import { ExcludedPods, withExcluded } from "./excluded-pods.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
 import { FileNumbering } from "./file-numbering.js";
 import type { JobPlans } from "./job-plans.js";
-import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
+import { bytesIn, neededRanges, withinBlocks, withinParts } from "./needed-ranges.js";
+import type { Remaining } from "./remaining.js";
 import { rangesBySpan, stopsOf } from "./run-ranges.js";
 import { type FileProblem, VertexFiles } from "./vertex-files.js";
-import type { VertexRun } from "./vertex-run.js";
+import type { TransientScan, VertexRun } from "./vertex-run.js";
 import { failureOfError } from "./vertex-run.js";
 import type { VertexValues } from "./vertex-values.js";
 import { ZoneMaps } from "./zone-maps.js";
@@ -25,6 +27,14 @@ interface ScanContext {
   readonly plans: JobPlans;
   readonly values: VertexValues;
   draftFor(key: VertexKey, manifest: Manifest): Pick<ScanTask, "draft">;
+}
+
+interface OpenedVertex {
+  readonly manifest: Manifest;
+  readonly map: MapPlan;
+  readonly vertex: Vertex;
+  readonly opened: readonly ScanRange[];
+  readonly blocks: TransientScan["ranges"];
 }
 
 /** A failed scan is repeated if its text has moved to other segments. */
@@ -69,15 +79,9 @@ export class VertexScanner {
       const count = this.#scanCounter();
       const checks = new FileCheckSchedule(this.#ports.clock);
       const excludedBytes = this.#excluded.bytesIn(manifest, vertex);
+      const scanned = { manifest, map, vertex, opened, blocks: run.transient?.ranges ?? [] };
       // Pruning by zone maps needs every range of the vertex.
-      const zoneMaps = excludedBytes === undefined ? this.#zoneMaps : undefined;
-      const all = { ranges: opened, passedOver: undefined };
-      const narrowed = neededRanges(manifest, map, opened);
-      const isWhole = narrowed === undefined || bytesIn(narrowed.ranges) === bytesIn(opened);
-      const pruned = isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined;
-      const recent = pruned === undefined && narrowed && this.#zoneMaps?.skipOld(manifest, map, narrowed);
-      const oldBytes = recent && narrowed ? bytesIn(narrowed.ranges) - bytesIn(recent.ranges) : 0;
-      const needed = pruned ?? (recent || narrowed) ?? all;
+      const { needed, oldBytes } = this.#skip(scanned, excludedBytes === undefined);
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
       if (run.transient?.admits(ranges, oldBytes) === false) {
         if (run.end()) run.transient.onTooLarge();
@@ -139,6 +143,19 @@ export class VertexScanner {
       );
     };
     this.#files.open(manifest, vertex, start, lease);
+  }
+
+  /** Leaves out what seeking, blocks and zones exclude. `oldBytes` is what `ZoneMaps.skipOld` has left out. */
+  #skip(
+    { manifest, map, vertex, opened, blocks }: OpenedVertex,
+    mayPrune: boolean,
+  ): { readonly needed: Remaining; readonly oldBytes: number } {
+    const sought = neededRanges(manifest, map, opened);
+    const left = withinBlocks(sought ?? { ranges: opened, passedOver: undefined }, blocks);
+    const isWhole = mayPrune && bytesIn(left.ranges) === bytesIn(opened);
+    const pruned = isWhole ? this.#zoneMaps?.prune(manifest, map, vertex, opened) : undefined;
+    const recent = pruned === undefined && sought && this.#zoneMaps?.skipOld(manifest, map, left);
+    return { needed: pruned ?? (recent || left), oldBytes: recent ? bytesIn(left.ranges) - bytesIn(recent.ranges) : 0 };
   }
 
   /** Also names the locators of kept logs and moved files. Segments take the place of a file that changes, and merges replace segments. */

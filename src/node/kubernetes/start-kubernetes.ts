@@ -81,7 +81,13 @@ export async function startKubernetes(
             ...(listing.gaps && { gaps: listing.gaps.map(withWorkload) }),
           }),
         );
-      return { describe: call, prune: call, standIn: call, open: (...parameters) => catalog.open(...parameters) };
+      return {
+        describe: call,
+        prune: call,
+        standIn: call,
+        open: (...parameters) => catalog.open(...parameters),
+        ...(catalog.searchBlocks && { searchBlocks: catalog.searchBlocks.bind(catalog) }),
+      };
     },
     retireDeletedNodes: (node) => {
       running.push(checkNodes(new DeletedNodes({ api, node, log: options.log, retireAfterMs: config.retireAfterMs })));

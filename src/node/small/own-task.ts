@@ -12,6 +12,7 @@ import { computes } from "../../job/revisions.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import { isRepeated } from "../../planner/choose-spans.js";
 import type { HeldList } from "../../planner/held-lists.js";
+import { listedFilesOf } from "../../planner/listed-jobs.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
 import type {
@@ -25,9 +26,11 @@ import type {
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
 import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_STUCK_MS, MAX_TASK_MS } from "./limits.js";
+import { type BlockScan, narrowToBlocks, type RemainingBlocks } from "./narrow-to-blocks.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
+type NarrowedList = HeldList & Pick<Scanned, "ruledOutBytes">;
 type ScanDone = (scan: Scanned | NotScanned) => void;
 
 interface TaskEvents {
@@ -163,33 +166,57 @@ export class OwnTask {
       !usesIndexes(header.request) || hasClauses(list.entry)
         ? undefined
         : orElse(() => indexNeedlesOf(plan.map, scannedFormats({ ...header, files: [] })), undefined);
+    const narrow = (rest: NarrowedList): void =>
+      this.#narrowToBlocks(header, list, { map: plan.map, needles }, rest, done);
     if (held === undefined) done("unscanned");
-    else if (needles === undefined) this.#scanFiles(header, list, { ...held, ruledOutBytes: 0 }, done);
+    else if (needles === undefined) narrow({ ...held, ruledOutBytes: 0 });
     else
       lists.narrow(
         held,
         needles,
-        this.#lifetime.guard((rest) => this.#scanFiles(header, list, { ...held, ...rest }, done)),
+        this.#lifetime.guard((rest) => narrow({ ...held, ...rest })),
       );
+  }
+
+  /** A repeated query has the zone maps of its own scans, and must not add blocks to a node that nobody searches. */
+  #narrowToBlocks(
+    header: ScanHeader,
+    list: List,
+    terms: Pick<BlockScan, "map" | "needles">,
+    held: NarrowedList,
+    done: ScanDone,
+  ): void {
+    const { request } = header;
+    const mayUseBlocks = usesIndexes(request) && !hasClauses(list.entry) && !isRepeated(request);
+    const files = (mayUseBlocks && listedFilesOf(header, list.entry, held.files)) || [];
+    narrowToBlocks(
+      this.#ports.catalog,
+      { ...terms, header, source: list.entry.source, files },
+      this.#lifetime.guard((remaining) => this.#scanFiles(header, list, held, remaining, done)),
+    );
   }
 
   #scanFiles(
     header: ScanHeader,
     { entry, slots }: List,
-    held: HeldList & Pick<Scanned, "ruledOutBytes">,
+    held: NarrowedList,
+    blocks: RemainingBlocks,
     done: ScanDone,
   ): void {
-    const { files, ruledOutBytes } = held;
-    const manifest = this.#ports.planner.expandHeld(header, entry, held, slots.first);
+    const isLeft = (_: unknown, index: number): boolean => blocks.ranges[index]?.length !== 0;
+    const files = held.files.filter(isLeft);
+    const ruledOutBytes = held.ruledOutBytes + blocks.ruledOutBytes;
+    const manifest = this.#ports.planner.expandHeld(header, entry, { ...held, files }, slots.first);
+    let skippedBytes = blocks.oldBytes;
     if (manifest === undefined || files.length === 0) {
-      done(manifest === undefined ? "unscanned" : { ...NOTHING_SCANNED, ruledOutBytes });
+      done(manifest === undefined ? "unscanned" : { ...NOTHING_SCANNED, ruledOutBytes, skippedBytes });
       return;
     }
     const { driver, planner } = this.#ports;
-    let skippedBytes = 0;
     const cancel = driver.scan(manifest, {
+      ranges: blocks.ranges.filter(isLeft),
       admits: (ranges, oldBytes) => {
-        skippedBytes = oldBytes;
+        skippedBytes = blocks.oldBytes + oldBytes;
         return isSmallScan(ranges, planner.planOfHeader(header).map, files.length, isRepeated(header.request));
       },
       onDone: (partial) =>

@@ -6,6 +6,7 @@ import type { SourcePlanner } from "../../planner/planner.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";
 import type { Executor } from "../../ports/executor.js";
+import type { SourceCatalog } from "../../ports/source-catalog.js";
 import type { DriverServices } from "../driver/small-query-hooks.js";
 
 export interface SmallPorts {
@@ -15,6 +16,7 @@ export interface SmallPorts {
   readonly executor: Executor;
   readonly planner: SourcePlanner;
   readonly lists: HeldLists;
+  readonly catalog: Pick<SourceCatalog, "searchBlocks">;
   /** Returns what only nodes know. It is empty in a cluster without credentials, where any caller may act as a node. */
   readonly secret: () => string;
   /** Called when a query has a result or was canceled. */

@@ -12,9 +12,11 @@ import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type {
+  BlockQuestion,
   DescribeRequest,
   FileDescription,
   Listing,
+  NarrowedBlocks,
   OpenOutcome,
   PruneRequest,
   SourceCatalog,
@@ -189,6 +191,12 @@ export class DirectoryCatalog implements SourceCatalog {
 
   prune(request: PruneRequest, done: (listing: Listing) => void): void {
     this.describe(request, done);
+  }
+
+  searchBlocks(question: BlockQuestion, done: (narrowed: readonly (NarrowedBlocks | undefined)[]) => void): void {
+    const scope = this.scopeOf(question.source, question.submitter?.sources ?? "all");
+    if (scope === undefined || this.#isShared(question.source)) done([]);
+    else void this.#table.searchBlocks({ ...question, ...scope, wallMs: this.#clock.wallMs() }).then(done);
   }
 
   open(file: ManifestFile, done: Done): void {

@@ -148,6 +148,10 @@ export class NodeCatalog implements SourceCatalog {
     this.#call(request, done);
   }
 
+  searchBlocks(...given: Parameters<NonNullable<SourceCatalog["searchBlocks"]>>): void {
+    this.#directories.searchBlocks(...given);
+  }
+
   #call({ format: requested, ...request }: CatalogRequest, done: (listing: Listing) => void): void {
     // Only a plan needs the computed fields, and cached descriptions must not depend on them.
     const format = this.formatFor(request.source, withoutFieldSets(requested));

@@ -3,6 +3,7 @@
 import { addCacheSizes, type CacheSizes } from "../../base/cache.js";
 import { groupsOf } from "../../base/group-by.js";
 import type { Digest } from "../../base/ids.js";
+import type { BlockRequest } from "../blocks/live-blocks.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { type DigestRequest, QUICK_DIGEST_BYTES } from "../table/slow-reads.js";
 import type { Described, DirectoryOperations, SourceRequest, TableOperations } from "../table/table-operations.js";
@@ -85,6 +86,12 @@ export class TableClient {
         });
       }
     });
+  }
+
+  /** Rules out nothing if the thread fails. */
+  async searchBlocks(request: BlockRequest): ReturnType<TableOperations["searchBlocks"]> {
+    const narrowed = await this.#call("searchBlocks", request);
+    return narrowed instanceof Error ? [] : narrowed;
   }
 
   async cacheSizes(): Promise<CacheSizes> {

@@ -3,6 +3,8 @@
 import { cacheSizes } from "../../base/cache.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { callParent } from "../../runtime/service-thread.js";
+import type { LatestTimeOf } from "../blocks/block-search.js";
+import { LiveBlocks } from "../blocks/live-blocks.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
 import { GENERATIONS_FILE } from "./file-generations.js";
@@ -26,9 +28,11 @@ export interface DirectoryOperations {
 
 export interface TableOperations extends DirectoryOperations {
   watchGaps(sources: readonly WatchedSource[]): Promise<void>;
+  searchBlocks: LiveBlocks["narrow"];
 }
 
-export function tableOperations(dataDir: string): TableOperations {
+export function tableOperations(dataDir: string, loadLatestTimeOf: () => Promise<LatestTimeOf>): TableOperations {
+  const blocks = new LiveBlocks(loadLatestTimeOf);
   const table = new FileTable(dataDir, GENERATIONS_FILE, {
     describeFile: (request) => callParent<SlowReads, "describeFile">("describeFile", request),
     compare: (request) => callParent<SlowReads, "compare">("compare", request),
@@ -45,6 +49,7 @@ export function tableOperations(dataDir: string): TableOperations {
     unreadableLogs,
     digests: digestRanges,
     cacheSizes: async () => cacheSizes(),
+    searchBlocks: (request) => blocks.narrow(request),
     watchGaps: async (sources) => gapWatchers.watch(sources),
   };
 }

@@ -15,6 +15,7 @@ import { RandomStream } from "../../support/random-stream.js";
 import { outcome } from "../differential.js";
 import { answerOf, rulesOf, type Target } from "./answers.js";
 import { type Check, runsOnNodes } from "./checks.js";
+import { LIVE_STAGE, runLiveSearches } from "./live-searches.js";
 import { NodePair } from "./node-pair.js";
 import type { Judgment, Oracle } from "./oracle.js";
 import { isRight, withPreviousRelease } from "./previous-release.js";
@@ -30,12 +31,12 @@ export interface Case extends Scenario {
 
 /** See docs/internals/testing.md#invariance. */
 const NODE_STAGES = ["cold", "grown", "regrown", "deleted", "columns", "down", "retired"] as const;
-export const STAGES = ["local", ...NODE_STAGES, ...RESTART_STAGES] as const;
+export const STAGES = ["local", ...NODE_STAGES, ...RESTART_STAGES, LIVE_STAGE] as const;
 export type Stage = (typeof STAGES)[number];
 
 /** Returns those of the `stages` on which the result at `last` can depend. */
 export function stagesUpTo(last: Stage, stages: readonly Stage[]): readonly Stage[] {
-  if (RESTART_STAGES.some((stage) => stage === last)) return [last];
+  if (last === LIVE_STAGE || RESTART_STAGES.some((stage) => stage === last)) return [last];
   return stages.filter((stage) => STAGES.indexOf(stage) <= STAGES.indexOf(last));
 }
 
@@ -249,6 +250,8 @@ export async function runRound(cases: readonly Case[], options: RoundOptions): P
   // Rules get their own cluster. Otherwise they would tick throughout the other checks, and take most of the CPU time.
   const others = await runOnNodes(cases, false, options);
   const rules = await runOnNodes(cases, true, options);
-  const restarts = (await runRestarts(cases, options.stages, options.build)).map((one) => ({ ...one, notes: [] }));
-  return { ...others, comparisons: [...local, ...others.comparisons, ...rules.comparisons, ...restarts] };
+  const restarts = await runRestarts(cases, options.stages, options.build);
+  const live = options.stages.includes(LIVE_STAGE) ? await runLiveSearches(cases, options.build) : [];
+  const watched = [...restarts, ...live].map((one) => ({ ...one, notes: [] }));
+  return { ...others, comparisons: [...local, ...others.comparisons, ...rules.comparisons, ...watched] };
 }

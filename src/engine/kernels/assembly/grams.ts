@@ -203,3 +203,26 @@ export function packColumn(column: usize, target: usize): u32 {
   }
   return count;
 }
+
+/**
+ * Adds a column to a bitmap of `bytes`, which is a power of two, and clears it. Bit n of the column is bit n modulo the size of the
+ * bitmap. Returns the number of the bitmap's bits that are set.
+ */
+export function foldColumn(column: usize, bitmap: usize, bytes: usize): u32 {
+  for (let offset: usize = 0; offset < COLUMN_BITS; offset += 64) {
+    const at = column + offset;
+    const first = v128.load(at);
+    const second = v128.load(at, 16);
+    const third = v128.load(at, 32);
+    const fourth = v128.load(at, 48);
+    if (!v128.any_true(v128.or(v128.or(first, second), v128.or(third, fourth)))) continue;
+    const low = u64(i8x16.bitmask(first)) | (u64(i8x16.bitmask(second)) << 16);
+    const high = u64(i8x16.bitmask(third)) | (u64(i8x16.bitmask(fourth)) << 16);
+    const word = bitmap + ((offset >> 3) & (bytes - 1));
+    store<u64>(word, load<u64>(word) | low | (high << 32));
+    for (let part: usize = 0; part < 64; part += 16) v128.store(at + part, i8x16.splat(0));
+  }
+  let count: u64 = 0;
+  for (let offset: usize = 0; offset < bytes; offset += 8) count += popcnt(load<u64>(bitmap + offset));
+  return u32(count);
+}

@@ -35,7 +35,7 @@ export * from "./side-row-memo";
 export * from "./side-keys";
 export * from "./dictionary";
 export { appendRows, dropAfterBound, indexRows, keepUpToBound } from "./top-n";
-export { addGrams, packColumn } from "./grams";
+export { addGrams, foldColumn, packColumn } from "./grams";
 export * from "./group-keys";
 export * from "./group-table";
 export {

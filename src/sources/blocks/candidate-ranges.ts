@@ -1,0 +1,66 @@
+/** Decides in which parts of a file a record can start that has the needles of a search. */
+
+import { formatByName, reachOf } from "../../engine/front/formats.js";
+import type { ByteRange } from "../../job/tree.js";
+
+/** A range of whole lines, with a bit for each clause whose needles are in none of them. */
+export interface SearchedRange extends ByteRange {
+  readonly absentClauses: number;
+}
+
+/** Returns how many bytes after the start of a record its needles may be. A value of CSV or XML can have any number of lines. */
+export function needleReachOf(format: string): number {
+  const { elements, required } = formatByName(format);
+  return elements !== undefined || required[0]?.kind === "csv" ? Number.POSITIVE_INFINITY : reachOf(format);
+}
+
+/** Returns the ranges in order, and fills the gaps in `whole` with ranges that may have any needle. */
+function withGaps(searched: readonly SearchedRange[], whole: ByteRange): readonly SearchedRange[] {
+  const ranges: SearchedRange[] = [];
+  let start = whole.start;
+  for (const range of searched) {
+    if (range.end <= start || range.start >= whole.end) continue;
+    if (range.start > start) ranges.push({ start, end: range.start, absentClauses: 0 });
+    ranges.push({ ...range, start: Math.max(start, range.start), end: Math.min(range.end, whole.end) });
+    start = range.end;
+  }
+  return start < whole.end ? [...ranges, { start, end: whole.end, absentClauses: 0 }] : ranges;
+}
+
+/**
+ * Returns the parts of `whole` in which a matching record can start, in order. `whole` must end with the text, and `searched` must be
+ * sorted. A record can have each clause in another line, up to `reachBytes` after its start.
+ */
+export function candidateRanges(
+  searched: readonly SearchedRange[],
+  whole: ByteRange,
+  reachBytes: number,
+): readonly ByteRange[] {
+  const ranges = withGaps(searched, whole);
+  const clauses = ranges.reduce((all, { absentClauses }) => all | absentClauses, 0);
+  const bits = Array.from({ length: 32 - Math.clz32(clauses) }, (_, index) => 1 << index);
+  /** For each clause, where the next range starts that may have it. */
+  const nextStarts: (number | undefined)[] = bits.map(() => undefined);
+  const candidates: ByteRange[] = [];
+  for (const { start, end, absentClauses } of ranges.toReversed()) {
+    let first = start;
+    for (const [index, bit] of bits.entries()) {
+      const next = (absentClauses & bit) === 0 ? start : nextStarts[index];
+      nextStarts[index] = next;
+      first = next === undefined ? end : Math.max(first, next - reachBytes);
+    }
+    if (first < end) candidates.push({ start: first, end });
+  }
+  return candidates.reverse();
+}
+
+/** Joins ranges that are at most `gapBytes` apart. They must be sorted. */
+export function joinRanges(ranges: readonly ByteRange[], gapBytes: number): readonly ByteRange[] {
+  const joined: ByteRange[] = [];
+  for (const { start, end } of ranges) {
+    const last = joined.at(-1);
+    if (last !== undefined && start - last.end <= gapBytes) joined[joined.length - 1] = { start: last.start, end };
+    else joined.push({ start, end });
+  }
+  return joined;
+}
