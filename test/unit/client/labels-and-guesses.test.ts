@@ -49,6 +49,8 @@ describe("a request time without a label", () => {
     ["0.200 0.400", "0.050 0.100", true],
     ["0.400 0.002", "0.100 0.300", true],
     ["0.400 duration=7", "0.100 duration=9", true],
+    ["0.400 rt:0.700", "0.100 rt:0.900", true],
+    ["0.400 upstream:8080", "0.100 upstream:8080", false],
     ["0.002 rt=0.400", "0.003 rt=0.100", false],
   ])("is found in %s and %s", async (first, second, isGuess) => {
     const tails = isGuess === undefined ? [first, second, second] : [first, second];

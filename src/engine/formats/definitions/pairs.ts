@@ -25,6 +25,8 @@ const KEY = String.raw`[A-Za-z_][\w.-]*`;
 /** nginx separates the values of several upstream servers with a comma and a space. */
 const VALUE = String.raw`${QUOTED}|(?:, \d|[^ ])*`;
 const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
+/** As in `rt:0.300`, after the last quoted value. */
+const COLON_LABEL = new RegExp(String.raw` (${KEY}):\d[^ "]*(?=[^"]*$)`, "g");
 const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
 const BARE_ITEM = /(?:^|,)#(\d?)$/;
 const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
@@ -83,7 +85,8 @@ export function isRequestTimeGuessed(list: string, base: Format, lines: readonly
   const keys = list.replaceAll("#", "").split(",");
   if (!BARE_ITEM.test(list) || keys.some((key) => key === "request_time" || PAIR_NAMES[key] === "request_time"))
     return false;
-  return keys.some(isResponseTimeKey) || bareSecondsOf(base, lines)?.hasRival === true;
+  const labels = lines.flatMap((line) => [...latin1Of(line).matchAll(COLON_LABEL)].flatMap(([, key]) => key ?? []));
+  return [...keys, ...labels].some(isResponseTimeKey) || bareSecondsOf(base, lines)?.hasRival === true;
 }
 
 /** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
