@@ -152,7 +152,8 @@ export class VariedColumns {
     const columns = this.#formats.flatMap((format) => {
       const own = columnIn(format, name);
       if (own === undefined) return [];
-      const isExcluded = this.#findsNothing("order", `${name} ${ownTypeOf(format, name)}`);
+      const variant = `${name} ${ownTypeOf(format, name)}`;
+      const isExcluded = this.#findsNothing("order", variant) || this.#findsNothing("widening", variant);
       const hasUnits = isDeclared && valueTypeOf(own.type) === "string" && this.#hasUnits(format, own.name);
       return { ...own, hasUnits, isExcluded, isTrusted: own.origin !== "declared" || this.#isTrusted(format) };
     });
@@ -278,7 +279,7 @@ export class VariedColumns {
         asText: text.kind === "call" || text.kind === "field" ? { ...text, holds: "codes" } : text,
         lacksColumn: meaning.own === undefined && value !== ofContainers,
         ...this.#traitsOf(own),
-        isWhole: this.#findsNothing("fraction", idOf(group)),
+        isWhole: this.#findsNothing("fraction", idOf(group)) || this.#findsNothing("widening", idOf(group)),
         ...(isAlike &&
           valueIn(only).type === value.type && {
             follows: idOf(filled[0]),

@@ -14,7 +14,7 @@ import { columnOfOwnType, type MapPlan, type RecordKey } from "../engine/plan.js
 import { hasFeature } from "../job/features.js";
 import { isSearch, VariedColumns } from "./column-variants.js";
 import { queriesOf } from "./computed-fields.js";
-import { lossOf } from "./misfits.js";
+import { fractionMisfitsOf, lossOf } from "./misfits.js";
 import { hasDeclaredColumns, hasSeveralLogs, type QueryState } from "./query-state.js";
 
 /** These say where a record comes from. A pair of such a name in a message is about something else, such as another pod. */
@@ -26,6 +26,7 @@ export class QueryVariants implements PerLogOptions {
   readonly #avoided: QueryError | undefined;
   readonly #applies: boolean;
   readonly #byFrom = new Map<string | null, VariedColumns>();
+  readonly #varied = new Map<string, FieldName>();
   readonly #misfits = new Map<string, Misfit>();
 
   constructor(state: QueryState, avoided?: QueryError) {
@@ -54,8 +55,13 @@ export class QueryVariants implements PerLogOptions {
     }
   }
 
+  onFraction(names: readonly string[]): void {
+    for (const { name, variants = [] } of this.#varied.values())
+      if (names.includes(name.toLowerCase())) for (const misfit of fractionMisfitsOf(variants)) this.onMisfit(misfit);
+  }
+
   onMisfit(misfit: Misfit): void {
-    const key = JSON.stringify([misfit.problem, misfit.variant.from, misfit.variant.id]);
+    const key = JSON.stringify([misfit.problem, misfit.converts, misfit.variant.from, misfit.variant.id]);
     if (this.#misfits.get(key)?.error === undefined) this.#misfits.set(key, misfit);
   }
 
@@ -68,7 +74,10 @@ export class QueryVariants implements PerLogOptions {
 
   /** See `VariedColumns.resolve`. */
   resolve(from: string | null, fields: readonly FieldName[]): readonly FieldName[] {
-    return this.#applies ? this.#columnsOf(from).resolve(fields) : fields;
+    if (!this.#applies) return fields;
+    const resolved = this.#columnsOf(from).resolve(fields);
+    for (const field of resolved) if (field.variants) this.#varied.set(JSON.stringify([from, field.name]), field);
+    return resolved;
   }
 
   /** Tells a scan how to read the columns of its plan in which the formats differ. */

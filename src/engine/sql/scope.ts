@@ -47,11 +47,13 @@ export interface Misfit {
   readonly variant: ColumnVariant;
   /**
    * An `operation` does not apply to them, or the type of the `result` does not fit them. Or else they affect other logs: they
-   * determine the `order` of the column, or `//` keeps the `fraction` because of them.
+   * determine the `order` of the column, or `//` keeps the `fraction` because of their values or of their type (`widening`).
    */
-  readonly problem: "operation" | "result" | "order" | "fraction";
+  readonly problem: "operation" | "result" | "order" | "fraction" | "widening";
   /** True for the values that are affected. */
   readonly evidence?: Expression | undefined;
+  /** Set if a search applies its comparison to those of the values that convert. */
+  readonly converts?: boolean;
   /** Set if such a value makes the query invalid. */
   readonly error?: QueryError;
 }
@@ -62,6 +64,8 @@ export interface PerLogOptions {
   readonly isSearch: boolean;
   /** Called for a column that is read in the type that it has in a result. */
   onResult(column: FieldName, scope: Scope): void;
+  /** Called if `//` keeps the fraction of these columns, whose names are in lowercase, in the type that they have in a result. */
+  onFraction(names: readonly string[]): void;
   onMisfit(misfit: Misfit): void;
 }
 

@@ -75,6 +75,11 @@ describe("a search", () => {
     expect(await search(text, [log, other])).toEqual({ files: ["a.log"], named: ["b.log"] });
   });
 
+  test("has no note for a log whose text values all convert", async () => {
+    const found = await search("pid:>=4", [json({ pid: 4 }), syslog("started")]);
+    expect(found).toEqual({ files: ["a.log", "b.log"], named: [] });
+  });
+
   test("does not match the text of a term in a log that has the field", async () => {
     const logs = [json({ db: "main", msg: "cannot reach db:5432" }), syslog("started")];
     expect((await search("-db:5432", logs)).files).toEqual(["a.log", "b.log"]);
@@ -112,6 +117,17 @@ describe("SQL", () => {
     ["SELECT sum(n) WHERE _file LIKE '%a.log'", [json({ n: 3 }), json({ n: "1,5" })], [3]],
     ["SELECT max(n) WHERE _file LIKE '%a.log'", [json({ n: "ada" }), json({ n: 5 })], ["ada"]],
     ["SELECT n // 2 WHERE _file LIKE '%a.log'", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4n]],
+    ["SELECT sum(n) // 2 WHERE _file LIKE '%a.log'", [json({ n: 9 }), json({ n: 1.5 })], [4n]],
+    ["SELECT sum(n) // 2 WHERE _file LIKE '%a.log'", [json({ n: "9" }), json({ n: "1.5" })], [4n]],
+    ["SELECT avg(n) // 2", [json({ n: 9 }), json({ n: 1.5 })], [2.625]],
+    ["SELECT sum(n) // 2", [json({ n: 7.5 }), syslog("started")], [3.75]],
+    ["SELECT n, n // 2", [json({ n: 9 }), json({ n: 1.5 })], [9, 4, 1.5, 0.75]],
+    ["SELECT string_agg(n, ' ' ORDER BY n)", [json({ n: 9 }), json({ n: 1.5 })], ["1.5 9"]],
+    [
+      "SELECT count(*) WHERE _file LIKE '%a.log' AND n > 1 OR _file LIKE '%c.log' AND n > 5",
+      [json({ n: 3 }), json({ n: "1,5" }), json({ n: 7 })],
+      [2n],
+    ],
   ])("%s gives the values of each log alone", async (sql, logs, values) => {
     const answer = await query(sql, logs);
     expect(answer.values.map(String)).toEqual(values.map(String));
@@ -125,6 +141,13 @@ describe("SQL", () => {
     ["SELECT status", [ACCESS, json({ status: "9ms" })], [503n, null]],
     ["SELECT max(n)", [json({ n: "ada" }), json({ n: 5 })], [5]],
     ["SELECT max(n // 2)", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4.5]],
+    ["SELECT n // 2 GROUP BY n", [json({ n: 9 }), json({ n: 1.5 })], [0.75, 4.5]],
+    ["SELECT max(n) // 2", [json({ n: "9" }), json({ n: "1.5" })], [4.5]],
+    ["SELECT max(n) // 2", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4.5]],
+    ["SELECT x // 2 FROM (SELECT max(n) AS x FROM logs)", [json({ n: 9 }), json({ n: 1.5 })], [4.5]],
+    ["SELECT max(a.n // 2) FROM logs a JOIN logs b ON a.msg = b.msg", [json({ n: 9 }), json({ n: 1.5 })], [4.5]],
+    ["SELECT count(*) WHERE at > '2026-01-01'", [json({ at: "2026-03-02T10:00:00Z" }), json({ at: 5 })], [1n]],
+    ["SELECT sum(n) FILTER (WHERE _file LIKE '%a.log')", [json({ n: 3 }), json({ n: "1,5" })], [3]],
   ])("%s names the log whose values do not fit", async (sql, logs, values) => {
     expect(await query(sql, logs)).toEqual({ values, named: ["b.log"] });
   });

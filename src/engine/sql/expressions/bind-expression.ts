@@ -99,8 +99,11 @@ export class ExpressionBinder implements Binder {
         return bindNegation(this, node, scope);
       case "not":
         return negated(this.predicate(node.operand, scope));
-      case "binary":
-        return bindBinary(this, node, scope);
+      case "binary": {
+        const result = bindBinary(this, node, scope);
+        this.#perLog.checkDivision(node, result);
+        return result;
+      }
       case "and":
       case "or":
         return connected(

@@ -67,7 +67,13 @@ export function bindOrdered(
     const problem = `${quoted} has several values in some records; write string_agg(x) FROM logs, unnest(${quoted}) AS t(x)`;
     throw binder.failure("type-mismatch", first.start, problem);
   }
-  const text = binder.asText(first);
+  const [operand] = written;
+  // A cast applies to each log's own type, so that 9 does not become 9.0 because of the fractions in another log.
+  const isWidened = operand !== undefined && first.expression.type === "f64" && binder.context.fields.hasVariants;
+  const { start, end } = first;
+  const text = isWidened
+    ? binder.bind({ kind: "cast", operand, typeName: "varchar", typeStart: start, start, end }, scope)
+    : binder.asText(first);
   const list = listOf(binder, node, text, withoutNulls(binder, filter, [text], node), scope);
   return binder.invoke("join_list", "string", [list, separator], node);
 }

@@ -17,6 +17,7 @@ import type { ColumnVariant, FieldName, Scope } from "../scope.js";
 import { holding, holdsOf } from "../text-values.js";
 import { isAggregateName } from "./bind-call.js";
 import type { Binder } from "./binder.js";
+import { dividedNames } from "./divided-names.js";
 import { isCondition } from "./several-values.js";
 
 /** The branches of several columns multiply. Beyond this many, a column has the type that it has in the result. */
@@ -104,9 +105,20 @@ export class PerLog {
     const fitsSample = fitting.some(({ variant }) => !variant.lacksColumn);
     // Logs whose samples do not show the column may have values that fit.
     if (!fitsSample && !branches.some(({ variant }) => variant.lacksColumn || variant.isShared)) return within(null);
-    const results = branches.map((branch) => this.#resultOf(branch, attempt, fitsSample));
+    const results = branches.map((branch) => this.#resultOf(node, branch, attempt, fitsSample));
     const own = fitting.flatMap(({ result }) => (result instanceof QueryError ? [] : result));
     return byVariant(branches, results, own) ?? within(null);
+  }
+
+  /** Reports a `//` that keeps the fraction, in case it reads a column in the type that another log has widened. */
+  checkDivision(node: SyntaxNode<"binary">, result: Expression): void {
+    const { perLog, sql } = this.#binder.context;
+    if (perLog === undefined || node.operator !== "//" || result.type !== "f64") return;
+    const hasOwnType = (name: SyntaxNode<"name">): boolean => {
+      const field = this.#fieldOf(name);
+      return field !== undefined && (this.#chosen.get(field) ?? undefined) !== undefined;
+    };
+    perLog.onFraction(dividedNames(sql, node, hasOwnType));
   }
 
   #fieldOf({ name, qualifier }: SyntaxNode<"name">): FieldName | undefined {
@@ -170,7 +182,12 @@ export class PerLog {
   }
 
   /** Where an operation does not fit a log, it applies to the values that convert, or else is NULL. */
-  #resultOf({ variant, result }: Branch, attempt: (variant: ColumnVariant) => Branch, fitsOthers: boolean): Expression {
+  #resultOf(
+    node: SyntaxExpression,
+    { variant, result }: Branch,
+    attempt: (variant: ColumnVariant) => Branch,
+    fitsOthers: boolean,
+  ): Expression {
     if (!(result instanceof QueryError)) return result;
     const { perLog, elementTypes } = this.#binder.context;
     const isSearch = perLog?.isSearch === true;
@@ -180,6 +197,15 @@ export class PerLog {
     const value = lenient instanceof QueryError ? literalOf("string", null) : lenient;
     if (variant.lacksColumn || elementTypes?.isPending === true) return value;
     const dropsSome = countsMalformed(value);
+    // As text, 5 would follow '2026-01-01'.
+    if (isOrdering(node) && !isOpen && !dropsSome && !isNull(value) && ["i64", "f64"].includes(variant.value.type)) {
+      perLog?.onMisfit({ variant, problem: "operation" });
+      return literalOf("bool", null);
+    }
+    if (isSearch && !isOpen && !isNull(value)) {
+      perLog?.onMisfit({ variant, problem: "operation", converts: true });
+      return value;
+    }
     const isFatal = variant.isAmbiguous || isNull(value) || (!fitsOthers && !isOpen);
     // In a search, a comparison is false rather than NULL for a value that does not convert.
     const evidence = dropsSome && !isSearch && (fitsOthers || isOpen) ? call("is_null", "bool", value) : undefined;

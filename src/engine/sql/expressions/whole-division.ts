@@ -79,6 +79,10 @@ export function bindWholeDivision(
     variants.some(({ isWhole, value }) => isWhole && expressionText(value) === expressionText(operand));
   if (operands.every(isWhole)) return quotient();
   const strings = stringsOf(binder, operands);
+  const isWholeInAllLogs = (text: Expression): boolean =>
+    text.kind === "field" &&
+    fields.get(text.name)?.variants?.every((variant) => variant.isWhole || variant.value.type === "i64") === true;
+  if (strings?.every(isWholeInAllLogs) === true) return quotient();
   const fraction = connected(
     "or",
     (strings ?? []).map((text) => hasFraction(call("quantity", "f64", text))),
