@@ -7,7 +7,7 @@ import { fieldsOfMap } from "../../engine/front/sql.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { excludesBefore, timeFieldOf } from "../../engine/plan-time.js";
 import { segmentsOf } from "../../job/format-segments.js";
-import type { ManifestFile, ScanHeader } from "../../job/manifest.js";
+import { type ManifestFile, type ScanHeader, seekOffsetOf } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { isCurrent } from "../../job/releases.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -34,8 +34,10 @@ export interface RemainingBlocks {
 }
 
 /** Returns undefined unless the file is plain text on this machine's disk. */
-function blockFileOf(file: ManifestFile): BlockFile | undefined {
-  const { path, format, scanSize, seekOffset: start = 0, generation, listedVersion: version } = file;
+function blockFileOf(header: ScanHeader, file: ManifestFile): BlockFile | undefined {
+  const { path, format, scanSize, generation, listedVersion: version } = file;
+  // The queries of a snapshot share its list, although only some of them seek.
+  const start = seekOffsetOf(header, file);
   const isPlain = file.encoding === undefined && file.holeSize === undefined && segmentsOf(format).length === 1;
   if (!isPlain || version?.kind !== "file" || generation === undefined || start >= scanSize) return undefined;
   return { path, format, start, scanSize, generation, version };
@@ -72,7 +74,7 @@ export function narrowToBlocks(
   done: (remaining: RemainingBlocks) => void,
 ): void {
   const { header, needles, source } = scan;
-  const byPosition = scan.files.map(blockFileOf);
+  const byPosition = scan.files.map((file) => blockFileOf(header, file));
   const files = byPosition.filter((file) => file !== undefined);
   const bytes = files.reduce((sum, { start, scanSize }) => sum + MIN_BYTES.perFile + scanSize - start, 0);
   const sinceMicros = sinceMicrosOf(scan);

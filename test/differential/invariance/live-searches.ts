@@ -38,6 +38,8 @@ export type LiveComparison<Case> = Judgment & {
 interface Search {
   readonly text: string;
   readonly sinceMs?: number;
+  /** More than it can match. */
+  readonly limit?: number;
   readonly matches: (entry: Entry) => boolean;
 }
 
@@ -49,7 +51,7 @@ function drawSearches(logs: BusyLogs, random: RandomStream): readonly Search[] {
   const sinceMs = logs.nowMs - random.pick([5_000, 60_000, 600_000]);
   return [
     { text: one.request, matches: ({ request }) => request === one.request },
-    { text: `${both.request} ${both.cause}`, matches: ({ request }) => request === both.request },
+    { text: `${both.request} ${both.cause}`, limit: 10, matches: ({ request }) => request === both.request },
     {
       text: `${other.cause} OR ${either.request}`,
       matches: ({ request, cause }) => cause === other.cause || request === either.request,
@@ -65,10 +67,10 @@ async function compare(
   search: Search,
 ): Promise<Judgment & { omittedBytes: number }> {
   const found: string[] = [];
-  const { text, sinceMs, matches } = search;
+  const { text, sinceMs, limit, matches } = search;
   const { skippedBytes, ruledOutBytes = 0 } = await searchLogs(
     { inputs: [`${source}:`], node },
-    { search: parseSearch(text), limit: undefined, seeks: true, ...(sinceMs && { sinceMs }) },
+    { search: parseSearch(text), limit, seeks: true, ...(sinceMs && { sinceMs }) },
     { onRecords: (records) => void found.push(...records.map(({ raw }) => /u\d+u/.exec(raw)?.[0] ?? raw)) },
   );
   const expected = [...logs.entries].filter(matches).map(({ uid }) => uid);
@@ -118,7 +120,7 @@ export async function runLiveSearches<Case extends Subject>(
         if (step > 0) await change(logs, random, () => withNode(grpc, (client) => client.clearCache(true)));
         for (const search of drawSearches(logs, random)) {
           const range = search.sinceMs === undefined ? {} : { sinceMs: search.sinceMs };
-          const terms = { ours: search.text, theirs: "", tolerances: [], range, limit: undefined };
+          const terms = { ours: search.text, theirs: "", tolerances: [], range, limit: search.limit };
           const check: Check = { ...terms, command: "search", number: FIRST_NUMBER + step };
           comparisons.push({ subject, check, stage: LIVE_STAGE, ...(await compare(grpc, name, logs, search)) });
         }
