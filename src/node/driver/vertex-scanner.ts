@@ -80,8 +80,9 @@ export class VertexScanner {
       const checks = new FileCheckSchedule(this.#ports.clock);
       const excludedBytes = this.#excluded.bytesIn(manifest, vertex);
       const scanned = { manifest, map, vertex, opened, blocks: run.transient?.ranges ?? [] };
+      const usesZones = run.transient?.usesZones ?? true;
       // Pruning by zone maps needs every range of the vertex.
-      const { needed, oldBytes } = this.#skip(scanned, excludedBytes === undefined);
+      const { needed, oldBytes } = this.#skip(scanned, usesZones && excludedBytes === undefined);
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
       if (run.transient?.admits(ranges, oldBytes) === false) {
         if (run.end()) run.transient.onTooLarge();
@@ -121,7 +122,7 @@ export class VertexScanner {
                 else run.fail(problem.failure, problem.detail);
                 return;
               }
-              this.#zoneMaps?.record(manifest, map, vertex, numbering.zonesOf(handle));
+              if (usesZones) this.#zoneMaps?.record(manifest, map, vertex, numbering.zonesOf(handle));
               if (run.isOver) this.#context.values.discard(handle);
               else run.done(handle, numbering.skippedOf(handle));
             });

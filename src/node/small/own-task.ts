@@ -213,8 +213,10 @@ export class OwnTask {
       return;
     }
     const { driver, planner } = this.#ports;
+    const { seekMs, extent } = held.question;
     const cancel = driver.scan(manifest, {
       ranges: blocks.ranges.filter(isLeft),
+      usesZones: (seekMs ?? extent?.sinceMs) !== undefined,
       admits: (ranges, oldBytes) => {
         skippedBytes = blocks.oldBytes + oldBytes;
         return isSmallScan(ranges, planner.planOfHeader(header).map, files.length, isRepeated(header.request));
