@@ -18,13 +18,19 @@ const AFTER_USER: u32 = 3;
 
 const MAX_COMMAND_BYTES: usize = 512;
 const MAX_OPTION_BYTES: usize = 64;
+const MAX_COMBINED_OPTIONS: usize = 5;
 const MIN_PASSWORD_BYTES: usize = 6;
 
 /** Returns the class that an option has for the nearest program before it that has such an option, or 0. */
 export function classOfOption(settings: MaskSettings, option: usize, letter: u32): u32 {
+  // The quote of the argument that contains `start`. A separator in an argument does not end the command.
+  let mark: u32 = 0;
   for (let start = option - 1; option - start < MAX_COMMAND_BYTES && !endsLine(start); start--) {
     const byte = byteAt(start);
-    if (byteAt(start + 1) == SPACE && (byte == BAR || byte == SEMICOLON || hasWord(start - 1, "&&"))) break;
+    const next = byteAt(start + 1);
+    if (mark != 0) mark = byte == mark ? 0 : mark;
+    else if (isQuote(byte) && (next == SPACE || next == COMMA)) mark = byte;
+    else if (next == SPACE && (byte == BAR || byte == SEMICOLON || hasWord(start - 1, "&&"))) break;
     if (isNameByte(byteAt(start - 1))) continue;
     let state = ROOT;
     let at = start;
@@ -123,8 +129,10 @@ export function maskOption(settings: MaskSettings, dash: usize): usize {
     if (byteAt(end) == EQUALS) return 0;
   }
   if ((settings.kinds & SECRETS) == 0) return 0;
+  // Short options may be combined, as in `curl -sSu`.
+  const isCombined = end - option - 3 < MAX_COMBINED_OPTIONS && byteAt(end - 1) == 0x75 && byteAt(end) == SPACE;
   if (!hasTwoDashes) maskShortOption(settings, option);
-  else if (hasWord(end - 5, "-user") && classOfOption(settings, option, 0x75) == AFTER_USER) {
+  if ((hasTwoDashes ? hasWord(end - 5, "-user") : isCombined) && classOfOption(settings, option, 0x75) == AFTER_USER) {
     if (byteAt(end) == EQUALS) findAttached(option, end + 1);
     else if (!findArgument(option, end)) return 0;
     maskAfterUser();

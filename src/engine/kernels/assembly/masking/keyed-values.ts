@@ -1,6 +1,7 @@
 /** Masks the values of credential keys and of `key:NAME`. SIMD finds the separators, and a trie reads the key before each. */
 
 import { isLetter } from "../ascii";
+import { afterTypeOrAddress, afterVisibility, isBlockIndicator } from "./annotations";
 import {
   AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange,
   isAlphanumeric, isLower, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
@@ -195,6 +196,9 @@ function maskValue(settings: MaskSettings, kind: u32, keyEnd: usize, separator: 
   if (next > start && (sign != EQUALS || isSpaced || (kind == STRONG && byteAt(nameStart(keyEnd) - 1) <= SPACE))) {
     if (!startsPair(next) && !startsPair(next, COLON)) start = next;
   }
+  if (sign == COLON && isBlockIndicator(start)) return start;
+  const annotated: usize = max(afterTypeOrAddress(start), sign == COLON ? afterVisibility(nameStart(keyEnd), separator) : 0);
+  if (annotated != 0 && !(isQuote(byteAt(annotated)) && closesString(annotated))) start = annotated;
   // Python, SQL and shells have prefixes for strings.
   if (hasWord(start, "b'") || hasWord(start, "u'") || hasWord(start, "e'") || hasWord(start, "n'") || hasWord(start, "$'")) start += usize(!closesString(start + 1));
   const first = byteAt(start);

@@ -2,7 +2,7 @@
 
 import { isLetter } from "../ascii";
 import {
-  APOSTROPHE, byteAt, CLOSE_PAREN, COMMA, DOLLAR, hasWord, isAlphanumeric, isQuote, OPEN_PAREN, QUOTE, SPACE, STAR,
+  byteAt, CLOSE_PAREN, COMMA, DOLLAR, hasWord, isAlphanumeric, isQuote, OPEN_PAREN, QUOTE, SPACE, STAR,
 } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfKey, NAMED, STRONG, WEAK } from "./key-names";
@@ -89,11 +89,11 @@ export function maskInsertedValues(settings: MaskSettings, end: usize): void {
     if (byte == OPEN_PAREN && open++ == 0) column = 1;
     else if (byte == CLOSE_PAREN) open--;
     else if (byte == COMMA && open == 1) column <<= 1;
-    else if (byte == APOSTROPHE) {
+    else if (isQuote(byte)) {
       const start = at + 1;
       at = quotedEnd(at);
       if ((columns & column) != 0) fill(start, at, STAR);
-      if (byteAt(at) != APOSTROPHE) return;
+      if (byteAt(at) != byte || depthAt(at) != depthAt(start - 1)) return;
     }
   }
 }
