@@ -36,7 +36,8 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
     fields: fieldsNamed(...NAMES),
     rejections: {
       host: NO_HOST,
-      app: /^[^A-Za-z]*$|[{"=]|^\d{4}-/,
+      // A masked name is as much evidence as the original.
+      app: /^(?!\*{8,}$)[^A-Za-z]*$|[{"=]|^\d{4}-/,
       message: REST_OF_ACCESS_LINE,
       _raw: layout === "rfc3339" ? NO_PROGRAM_OR_TAG : NO_PROGRAM,
     },
