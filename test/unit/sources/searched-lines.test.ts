@@ -1,13 +1,19 @@
-import { appendFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 import { fileLocator } from "../../../src/sources/reading/open-reader.js";
-import { SearchedLines, sampleKeys } from "../../../src/sources/sampling/sample-keys.js";
+import { type KnownText, SearchedLines, sampleKeys } from "../../../src/sources/sampling/sample-keys.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { pick } from "./growing-logs.js";
 
 const FORMAT = 'json:[["n","i64"],["msg","string"]]';
+
+const knownText = (path: string, lines: SearchedLines, isPresumed: boolean): KnownText => ({
+  lines,
+  isPresumed,
+  read: (target, position) => readFileSync(path).copy(target, 0, position),
+});
 
 test.each([1, 2, 3])("Searching only the new lines of each block finds the same keys (seed %d)", (seed) => {
   const [random, directory] = [new SeededRandom(seed), temporaryDirectory("keys")];
@@ -30,7 +36,7 @@ test.each([1, 2, 3])("Searching only the new lines of each block finds the same 
       version: undefined,
     };
     const maxBytes = pick(random, [80_000, 270_000, 270_000, 270_000]);
-    const { format } = sampleKeys(input, FORMAT, maxBytes, searched);
+    const { format } = sampleKeys(input, FORMAT, maxBytes, knownText(path, searched, step % 5 > 0));
     expect(format, `step ${step}`).toBe(sampleKeys(input, FORMAT, maxBytes).format);
     formats.add(format);
   }
@@ -52,10 +58,13 @@ function wholeSampler(format: string) {
     mtimeMs: 0,
     version: undefined,
   };
-  const append = (text: string) => {
+  const append = (text: string, isPresumed = false) => {
     appendFileSync(path, text);
     const input = { ...sampled, path, locator: fileLocator(path), size: statSync(path).size };
-    return { resumed: sampleKeys(input, format, 2 ** 22, searched), fresh: sampleKeys(input, format, 2 ** 22) };
+    return {
+      resumed: sampleKeys(input, format, 2 ** 22, knownText(path, searched, isPresumed)),
+      fresh: sampleKeys(input, format, 2 ** 22),
+    };
   };
   return { path, searched, append };
 }
@@ -79,7 +88,7 @@ test.each([1, 2, 3])("A file that is sampled whole has the same keys after any a
       const text = unwritten + line;
       const end = random.chance(0.2) ? random.below(text.length) : text.length;
       unwritten = text.slice(end);
-      const { resumed, fresh } = append(text.slice(0, end));
+      const { resumed, fresh } = append(text.slice(0, end), n % 5 > 0);
       expect(resumed, `record ${n}`).toEqual(fresh);
       formats.add(resumed.format);
     }
