@@ -53,13 +53,13 @@ export class BlockSearch {
     this.#loadLatestTimeOf = loadLatestTimeOf;
   }
 
-  /** Returns undefined if a block has been edited. Throws what `read` throws. */
-  async narrow(file: BlockFile, { own, kept }: KnownBlocks, read: ReadAt): Promise<NarrowedBlocks | undefined> {
+  /** Throws what `read` throws. */
+  async narrow(file: BlockFile, { own, kept }: KnownBlocks, read: ReadAt): Promise<NarrowedBlocks | "edited"> {
     const { format, start, scanSize, version } = file;
     const now = { atMs: this.#wallMs, size: version.offset, mtimeMs: version.mtimeMs };
     const isNeeded = ({ end }: Block): boolean => end > ownStartOf(file);
     for (const block of own.blocks.filter(isNeeded))
-      if ((await this.#check(block, read, now)) === "edited") return undefined;
+      if ((await this.#check(block, read, now)) === "edited") return "edited";
     await this.#extend(own, read, scanSize, now);
     const { needles, reachBytes } = getOrCreate(this.#readings, format, () => ({
       needles: this.#question.needles && needlesFor(this.#question.needles, format),

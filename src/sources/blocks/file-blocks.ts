@@ -11,6 +11,8 @@ const STEP_BYTES = 64 * 1024;
 const FILTER = { share: 1 / 32, minBytes: 256, maxBytes: 8 * 1024 };
 /** A block ends when this share of its filter is set, or when it has this many bytes of text for each byte of the filter. */
 const FULL = { fill: 0.4, textPerByte: 48 };
+/** Keeps one file within the limit of the cache, even if its text is random. */
+const MAX_BLOCKS = 1500;
 /** An estimate of the memory of a block, without the bits of its filter. */
 const BLOCK_BYTES = 400;
 const NEWLINE = 0x0a;
@@ -72,8 +74,9 @@ export class FileBlocks {
     return this.#blocks.reduce((sum, { filter }) => sum + BLOCK_BYTES + filter.bytes, BLOCK_BYTES);
   }
 
-  /** Adds one step of the lines before `limit`. Returns the number of bytes, which is 0 if no whole line is left. */
+  /** Adds one step of the lines before `limit`. Returns the number of bytes, which is 0 if no whole line or no room is left. */
   extend(read: ReadAt, limit: number, check: Check): number {
+    if (this.#blocks.length >= MAX_BLOCKS) return 0;
     const from = this.#end;
     const text = readInto(read, from, scratch.subarray(0, Math.min(STEP_BYTES, limit - from)));
     const linesEnd = text.lastIndexOf(NEWLINE) + 1;

@@ -45,11 +45,16 @@ export class LiveBlocks {
     bytesOf: ({ own, kept, path }) => own.bytes + kept.bytes + path.length,
   });
   readonly #loadLatestTimeOf: () => Promise<LatestTimeOf>;
+  readonly #onEdited: (location: string) => void;
   /** Requests take turns, because a new block counts only once its file has been verified. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  /** Finding times takes the engine, so it is loaded only when a search needs it. */
-  constructor(loadLatestTimeOf: () => Promise<LatestTimeOf>) {
+  /**
+   * Finding times takes the engine, so it is loaded only when a search needs it. `onEdited` receives the absolute path of a file that
+   * has been edited within its generation.
+   */
+  constructor(loadLatestTimeOf: () => Promise<LatestTimeOf>, onEdited: (location: string) => void) {
+    this.#onEdited = onEdited;
     this.#loadLatestTimeOf = loadLatestTimeOf;
     const schedule = (): unknown =>
       setTimeout(() => void this.upkeep(Date.now()).then(schedule), UPKEEP.everyMs).unref();
@@ -106,7 +111,9 @@ export class LiveBlocks {
     if (now !== undefined && !isDue(range, now, RECHECK_MS)) return 0;
     const isIntact = now !== undefined && orElse(() => recheck(range, file.read, now), false);
     // A frame that has never matched says nothing about the other blocks.
-    if (!isIntact && (now === undefined || range.check !== undefined)) this.#drop(entry);
+    const isEdited = !isIntact && now !== undefined && range.check !== undefined;
+    if (isEdited) this.#onEdited(entry.directory.locate(entry.path));
+    if (isEdited || now === undefined) this.#drop(entry);
     return range.end - range.start;
   }
 
@@ -120,7 +127,8 @@ export class LiveBlocks {
     const file = new LazyFile(entry);
     // The scan reports a file that cannot be read.
     const narrowed = await search.narrow(listed, entry, file.read).catch(() => undefined);
-    const isValid = narrowed !== undefined && file.hasRead(version);
+    if (narrowed === "edited") this.#onEdited(directory.locate(path));
+    const isValid = typeof narrowed === "object" && file.hasRead(version);
     file.close();
     if (isValid) this.#files.set(entry.identity, entry);
     else this.#files.delete(entry.identity);

@@ -44,6 +44,11 @@ export class FileGenerations implements DerivedState {
     this.#discardSaved();
   }
 
+  /** A file that has grown since its generation began gets a new one. */
+  forget(path: string): void {
+    this.#isDirty = this.#files.delete(path) || this.#isDirty;
+  }
+
   /** Returns the generation of a file that has not changed since it was last seen. */
   unchanged(path: string, now: FileTimes): string | undefined {
     const before = this.#files.get(path);

@@ -63,6 +63,11 @@ export class FileTable {
     }
   }
 
+  /** Invalidates what is cached about the file at an absolute path, after an edit that looked like an append. */
+  endGeneration(location: string): void {
+    this.#generations.forget(location);
+  }
+
   release(loanId: string): void {
     for (const descriptor of this.#loans.get(loanId) ?? []) closeSync(descriptor);
     this.#loans.delete(loanId);

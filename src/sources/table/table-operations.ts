@@ -32,12 +32,12 @@ export interface TableOperations extends DirectoryOperations {
 }
 
 export function tableOperations(dataDir: string, loadLatestTimeOf: () => Promise<LatestTimeOf>): TableOperations {
-  const blocks = new LiveBlocks(loadLatestTimeOf);
   const table = new FileTable(dataDir, GENERATIONS_FILE, {
     describeFile: (request) => callParent<SlowReads, "describeFile">("describeFile", request),
     compare: (request) => callParent<SlowReads, "compare">("compare", request),
     digests: (ranges) => callParent<SlowReads, "digests">("digests", ranges),
   });
+  const blocks = new LiveBlocks(loadLatestTimeOf, (location) => table.endGeneration(location));
   const gapWatchers = new GapWatchers(dataDir);
   return {
     async describe(request) {

@@ -22,6 +22,7 @@ const [OLD_ID, NEW_ID] = ["0badc0ffee15dead", "5eed1e55f00dbabe"];
 
 let [directory, path] = ["", ""];
 let blocks: LiveBlocks;
+let edited: string[];
 
 const lineOf = (n: number, id = ((n * 2654435761) % 2 ** 32).toString(16).padStart(16, "7")): string =>
   `{"time":"${new Date(START_MS + n * 1000).toISOString()}","id":"${id}"}\n`;
@@ -32,7 +33,11 @@ beforeEach(async () => {
   directory = realpathSync(temporaryDirectory("blocks"));
   path = join(directory, "app.log");
   writeFileSync(path, Array.from({ length: LINES }, (_, n) => lineOf(n, n === 9000 ? OLD_ID : undefined)).join(""));
-  blocks = new LiveBlocks(async () => latestTimeOf);
+  edited = [];
+  blocks = new LiveBlocks(
+    async () => latestTimeOf,
+    (location) => edited.push(location),
+  );
 });
 afterEach(() => removeDirectory(directory));
 
@@ -91,6 +96,7 @@ test.each([
   await between();
   const text = await textFor(NEW_ID, (how === "a search" ? 5.01 : 4.6) * MINUTE_MS);
   expect(text ?? NEW_ID).toContain(NEW_ID);
+  expect(edited).toEqual([path]);
 });
 
 test("An edit after the upkeep's check is noticed although the file grows no further", async () => {
