@@ -11,7 +11,7 @@ import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { ForgetResponse } from "../../generated/logmr/v1/cluster.js";
 import { nodeOption, textOnlyOption } from "../options/listing.js";
-import { addTimeOptions } from "../options/query-options.js";
+import { addTimeOptions, withoutLogZone } from "../options/query-options.js";
 import { confirm } from "../output/confirm.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -35,7 +35,8 @@ export function forgetCommand(): SearchCommand {
     .option("--dry-run", "show what would be removed, and stop")
     .option("--yes", "skip the confirmation prompt")
     .action(forget);
-  return addTimeOptions(command.addOption(textOnlyOption()), "UTC").addOption(nodeOption());
+  addTimeOptions(command.addOption(textOnlyOption()), "UTC");
+  return withoutLogZone(command).addOption(nodeOption());
 }
 
 async function forget(text: string, inputs: string[], flags: ForgetFlags): Promise<void> {

@@ -16,6 +16,7 @@ import {
   addSqlOptions,
   clientOptionsOf,
   type QueryFlags,
+  withoutLogZone,
 } from "../options/query-options.js";
 import { printTable } from "../output/print-table.js";
 import { printNotes } from "../output/result-notes.js";
@@ -28,7 +29,7 @@ export function submitCommand(): Command {
     .argument("[inputs...]", "cluster sources, such as web: or web:access.log (default: all sources)")
     .action(runSubmit);
   addNoteOptions(addSqlOptions(command)).option("--wait", "wait for the job and print its result instead of its ID");
-  return addJobOptions(command.addOption(nodeOption()));
+  return addJobOptions(withoutLogZone(command).addOption(nodeOption()));
 }
 
 async function runSubmit(

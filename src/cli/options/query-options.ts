@@ -108,6 +108,13 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
       printNotes([...noteOnRecentTimes(action.opts()), ...(reversed === undefined ? [] : [reversed])], action.opts());
     });
 
+/** Removes `log` from the help of `--tz`, for a command that does not read the logs itself. */
+export function withoutLogZone<Given extends Command>(command: Given): Given {
+  const option = command.options.find(({ long }) => long === "--tz");
+  if (option !== undefined) option.description = option.description.replace(", local or log", " or local");
+  return command;
+}
+
 export const tableFormatOption = (formats: readonly string[] = OUTPUT_FORMATS): Option =>
   new Option("--output <format>", `print as ${formats.join(", ")} (default: table on a terminal, else ndjson)`)
     .argParser(outputOf(formats, { md: "markdown" }))
