@@ -276,6 +276,8 @@ export interface BindingContext extends FeatureScope {
   readonly groupsByNames?: boolean;
   /** The keys of GROUP BY, or the items of SELECT DISTINCT, with positions and aliases resolved. */
   readonly groupKeys?: readonly SyntaxExpression[];
+  /** The operations on keys that are bound for each log, as keys are. See selects/key-operations.ts. */
+  readonly impliedKeys?: readonly SyntaxExpression[];
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;

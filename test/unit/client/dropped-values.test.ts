@@ -49,6 +49,8 @@ describe("a dropped value is reported", () => {
     ["behind a default", KINDS, `SELECT sum(coalesce(${WORD}::int, 0))`, "message 2 ada"],
     ["by strptime", syslog("at 04.03.2024", "at soon"), `SELECT max(strptime(${WORD}, '%d.%m.%Y'))`, "message 1 soon"],
     ["in a later stage", KINDS, `SELECT sum(w::int) FROM (SELECT ${WORD} AS w, count(*) GROUP BY 1)`, "w 2 ada"],
+    ["by a cast of a group key", KINDS, `SELECT ${WORD}::int, count(*) GROUP BY ${WORD}`, "message 2 ada"],
+    ["in HAVING", SIZES, 'SELECT count(*) GROUP BY "rows" HAVING "rows" > 100 AND count(*) > 0', "rows 1 1,250,000"],
     ["in JSON", ['{"v":1}', '{"v":2}', '{"v":"slow"}'], "SELECT sum(v)", "v 1 slow"],
     ["in CSV", ["a,v", "x,1", "y,2", "z,slow"], "SELECT sum(v)", "v 1 slow"],
     [
@@ -113,6 +115,9 @@ test.each([
   ["a row that another condition rejects", KINDS, `SELECT count(*) WHERE message ~ '[0-9]' AND ${WORD}::int > 5`],
   ["a row that FILTER rejects", KINDS, `SELECT sum(${WORD}::int) FILTER (WHERE message ~ '[0-9]')`],
   ["a branch that is not taken", KINDS, `SELECT sum(CASE WHEN message ~ '[0-9]' THEN ${WORD}::int END)`],
+  ["a group that HAVING rejects", KINDS, `SELECT ${WORD}::int GROUP BY message HAVING message ~ '[0-9]'`],
+  ["a key that is tested for NULL", KINDS, `SELECT ${WORD}::int IS NULL GROUP BY message`],
+  ["the order of groups", SIZES, 'SELECT "rows", count(*) GROUP BY 1 ORDER BY 1'],
   ["a test for NULL", KINDS, `SELECT sum(${WORD}::int) WHERE TRY_CAST(${WORD} AS INT) IS NOT NULL`],
   [
     "a second attempt",

@@ -60,7 +60,9 @@ export class ExpressionBinder implements Binder {
   }
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
-    const { budget, elementTypes } = this.context;
+    const { budget, elementTypes, impliedKeys } = this.context;
+    if (scope.aggregates && impliedKeys?.includes(node))
+      return this.bind(node, { ...scope, clause: "GROUP BY", aggregates: false, windows: false, aliases: "last" });
     const bindNode = (): Expression => this.#bindNode(node, scope);
     const bindTyped = (): Expression => {
       const expression = this.#perElement.resolved(node, bindNode);

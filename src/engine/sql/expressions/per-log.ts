@@ -24,7 +24,7 @@ import { isCondition } from "./several-values.js";
 const MAX_COLUMNS = 3;
 
 /** Whether a part has one value for many rows, which may come from different logs. */
-function spansRows(part: SyntaxPart): boolean {
+export function spansRows(part: SyntaxPart): boolean {
   if (part.kind !== "call") return part.kind === "subquery" || part.kind === "exists" || part.kind === "in-query";
   const { name } = part.call;
   return isAggregateName(name) || WINDOW_ONLY.has(name) || /^(?:unnest|bool_and|bool_or)$/.test(name);
@@ -127,6 +127,14 @@ export class PerLog {
     return isOwn ? (fields.get(name) ?? fields.synonym(name)) : fields.get(`${qualifier}.${name}`);
   }
 
+  /** Over rows, an alias of a column has the variants of that column. */
+  #operandOf(node: SyntaxNode<"name">, scope: Scope): FieldName | undefined {
+    const field = this.#fieldOf(node);
+    if (field !== undefined || scope.aggregates || node.qualifier !== null) return field;
+    const aliased = this.#binder.context.aliases.get(node.name.toLowerCase())?.expression;
+    return aliased?.kind === "name" ? this.#fieldOf(aliased) : undefined;
+  }
+
   /** Returns the parts of the alias that a name means in the logs that lack such a column, unless it reads that column. */
   #rivalAlias(field: FieldName): readonly SyntaxPart[] | undefined {
     const item = this.#binder.context.aliases.get(field.name.toLowerCase());
@@ -155,7 +163,7 @@ export class PerLog {
     };
     const parts = partsOf([node], (part) => spansRows(part) || isSeparate(part));
     for (const part of parts) {
-      const field = part.kind === "name" && !isSeparate(part) ? this.#fieldOf(part) : undefined;
+      const field = part.kind === "name" && !isSeparate(part) ? this.#operandOf(part, scope) : undefined;
       if (field?.variants === undefined || scope.element?.name === field.name || this.#chosen.has(field)) continue;
       // A name alone has the type of the result, unless it is an alias in some logs. Over groups, it is one in all logs.
       if (this.#hasAlias(field) ? isOverGroups : part === node) continue;

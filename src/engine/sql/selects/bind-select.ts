@@ -25,6 +25,7 @@ import { formOf } from "../time-forms.js";
 import { resolvedKeys } from "../tree/class-divisions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { collectPodFields, FinishRewriter } from "./finish-rewriter.js";
+import { conversionChecks, impliedKeysOf } from "./key-operations.js";
 import type { BoundQuery, Halves, Relation } from "./relation.js";
 import { type BoundItem, expandStars, outputColumns } from "./select-items.js";
 import { type SelectOutput, type SelectSteps, selectSteps } from "./select-steps.js";
@@ -80,7 +81,9 @@ export function bindSelect(statement: StatementContext, select: SyntaxSelect, re
 }
 
 function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
-  const binder = new ExpressionBinder({ ...contextOf(statement, select, relation), groupKeys: groupKeysOf(select) });
+  const context = contextOf(statement, select, relation);
+  const impliedKeys = impliedKeysOf(context, select);
+  const binder = new ExpressionBinder({ ...context, groupKeys: groupKeysOf(select), impliedKeys });
   const clauses = bindClauses(binder, select, relation);
   const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
   const { first, others } = isGrouped ? groupSteps(binder, select, clauses) : rowSteps(binder, select, clauses);
@@ -202,6 +205,8 @@ function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bou
   const { filter, keys: written, items } = clauses;
   collectPodFields(binder, written);
   const { aggregates: collected, windows } = binder.context;
+  const selected = items.map(({ expression }) => expression);
+  collected.push(...conversionChecks(binder.context, written, selected, clauses.having));
   const keys = [...written].sort(compareCanonical);
   const aggregates = [...collected].sort(compareCanonical);
   const indexes = collected.map((entry) => aggregates.indexOf(entry));
@@ -316,7 +321,8 @@ function bindKeys(binder: ExpressionBinder, select: SyntaxSelect, items: readonl
     select.groupBy === "all" || isDistinctRows
       ? plain.map(({ expression }) => expression)
       : select.groupBy.map((node) => bindKey(binder, items, node));
-  const keys = new Map(bound.filter((key) => !isLiteral(key)).map((key) => [canonicalJson(key), key]));
+  const implied = (binder.context.impliedKeys ?? []).map((node) => binder.bind(node, GROUP_BY));
+  const keys = new Map([...bound, ...implied].filter((key) => !isLiteral(key)).map((key) => [canonicalJson(key), key]));
   return keys.size === 0 && bound.length > 0 ? [SAME_FOR_ALL] : [...keys.values()];
 }
 
