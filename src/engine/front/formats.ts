@@ -109,6 +109,7 @@ export {
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
 export { previousFormatString } from "../formats/model/previous-spec.js";
+export { previousInferredFormat } from "../formats/model/previous-template.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
 export { resolveField, synonymsOf } from "../formats/model/synonyms.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";

@@ -30,6 +30,9 @@ test.each([
     "query",
     "update t set a=1, b=2 where c='d, e: f'",
   ],
+  [postgres("LOG:  duration: 1.5 ms  plan:\n\tQuery Text: SELECT 1"), "duration", "1.5 ms"],
+  [application("name: 12  Main St"), "name", "12  Main St"],
+  [application("name: 12 Elm  Street, size: 3"), "name", "12 Elm  Street"],
   [application("tags: [a, b], size: 3"), "tags", "[a, b]"],
   [application("tags: [a, size: 3"), "tags", "[a"],
   [application("name: 'Doe, John', size: 3"), "name", "Doe, John"],
@@ -49,7 +52,9 @@ describe("a request time without a label", () => {
     ["0.200 0.400", "0.050 0.100", true],
     ["0.400 0.002", "0.100 0.300", true],
     ["0.400 duration=7", "0.100 duration=9", true],
-    ["0.400 rt:0.700", "0.100 rt:0.900", true],
+    ["0.400 duration:0.700", "0.100 duration:0.900", true],
+    ["0.002 rt:0.400", "0.003 rt:0.100", false],
+    ["0.002 urt:0.001 request_time: 0.400", "0.003 urt:0.002 request_time: 0.100", false],
     ["0.400 upstream:8080", "0.100 upstream:8080", false],
     ["0.002 rt=0.400", "0.003 rt=0.100", false],
   ])("is found in %s and %s", async (first, second, isGuess) => {
@@ -114,6 +119,7 @@ test("Django's verbose format joins a traceback to its record", async () => {
 
 test.each([
   ["pairs(a#,#1):combined", "pairs(a#,#):combined"],
+  ["pairs(#rt):combined", "pairs(#):combined"],
   ["docker:django-verbose", 'docker:plain:{"time":"iso","reach":30,"level":"marked","begins":["<text>"]}'],
 ])("the previous release reads %s as %s", (format, previous) => {
   expect(previousFormatString(format)).toBe(previous);

@@ -1,7 +1,7 @@
 /**
  * Labeled values as columns: `key=value` pairs after an access log line, as in `pairs(rt#,upstream):combined`, and LTSV
  * (ltsv.org), as in `ltsv:time,host,status#`. `#` marks a key whose sampled values are numbers. Among pairs, `#` alone is
- * a request time without a key, and `#2` is one that follows two other values.
+ * a request time without a key, and `#2` is one that follows two other values. `#rt` is one after the label `rt:`.
  */
 
 import { isResponseTimeKey } from "../canonical/response-times.js";
@@ -28,7 +28,8 @@ const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
 /** As in `rt:0.300`, after the last quoted value. */
 const COLON_LABEL = new RegExp(String.raw` (${KEY}):\d[^ "]*(?=[^"]*$)`, "g");
 const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
-const BARE_ITEM = /(?:^|,)#(\d?)$/;
+const BARE_ITEM = /(?:^|,)#(\d?|rt|request_time)$/;
+const LABELED_TIME = / (rt|request_time): ?\d+(?:\.\d+)?(?![^ ,])(?=[^"]*$)/;
 const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
 const SIZE = /^"?\d+(?:\.\d+)? ?[kKMGT]?i?B[",]?$/;
 const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
@@ -69,6 +70,12 @@ function keyList(pairs: readonly (readonly [key: string, value: string])[]): str
     .join(",");
 }
 
+/** Returns the label of the request time, if most lines have one with a colon. */
+function timeLabelOf(lines: readonly Uint8Array[]): string | undefined {
+  const labels = lines.flatMap((line) => LABELED_TIME.exec(latin1Of(line))?.[1] ?? []);
+  return labels.filter((label) => label === labels[0]).length * 2 > lines.length ? labels[0] : undefined;
+}
+
 /** Returns the format string for access log lines: `base`, with the pairs that follow the fields of any of the lines. */
 export function withPairs(base: Format, lines: readonly Uint8Array[]): string {
   const tails = lines.map((line) => AFTER_BYTES.exec(latin1Of(line))?.[1] ?? "");
@@ -76,7 +83,8 @@ export function withPairs(base: Format, lines: readonly Uint8Array[]): string {
     [...tail.matchAll(PAIR)].flatMap(([, key, value = ""]) => (key === undefined ? [] : [[key, value] as const])),
   );
   const seconds = bareSecondsOf(base, lines);
-  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(seconds ? [`#${seconds.position ?? ""}`] : [])];
+  const time = seconds ? [`#${timeLabelOf(lines) ?? seconds.position ?? ""}`] : [];
+  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...time];
   return items.length === 0 ? base.name : withPrefix({ kind: "pairs", keys: items.join(",") }, base.name);
 }
 
@@ -140,7 +148,7 @@ export function pairsFormat(list: string, base: Format): Format {
     fields.set(column.field.name, column.field);
     derivations.push(...column.derivations);
   };
-  const [bare, position] = BARE_ITEM.exec(list) ?? [];
+  const [bare, place = ""] = BARE_ITEM.exec(list) ?? [];
   for (const { key, field } of list === bare ? [] : keysOf(list.replace(BARE_ITEM, ""))) {
     const [token, value] = [`${key} token`, `${key} value`];
     derivations.push(
@@ -153,7 +161,9 @@ export function pairsFormat(list: string, base: Format): Format {
     if (standard !== undefined) add(standardColumn(standard, value));
   }
   if (bare !== undefined) {
-    const pattern = secondsPattern(position ? Number(position) : undefined);
+    const pattern = /^\d?$/.test(place)
+      ? secondsPattern(place ? Number(place) : undefined)
+      : `(?:(?:[^ "]|${QUOTED})* )*?${place}: ?([^ ,]*)`;
     const step: Derivation = { kind: "match", from: TAIL, pattern, field: "bare seconds" };
     derivations.push(corrected(step, [{ ...step, pattern: PREVIOUS_SECONDS }]));
     add(standardColumn("request_time", "bare seconds"));

@@ -16,7 +16,7 @@ const PAIR = /[A-Za-z_@][\w@.-]*=/y;
 const INITIAL = /(?<![A-Za-z\d])[A-Z][a-z]?$/;
 /** PostgreSQL's `8250.000 ms  execute <unnamed>: …`. */
 const NUMBER_BEFORE_GAP = /\d[\d.]{0,23}(?: ?[A-Za-z]{1,3})?(?= {2})/y;
-const STATEMENT_START = / {2}(?:statement|execute|parse|bind)(?![A-Za-z\d])/iy;
+const STATEMENT_START = / {2}(?:statement|execute|parse|bind|plan|fastpath)(?![A-Za-z\d])/iy;
 const SQL_LABEL = /^(?:statement|stmt|query|sql)$/i;
 const SQL_VERB = /(?:select|insert|update|delete|with|create|alter|drop|merge|replace|call|explain|grant|copy) /iy;
 /** These statements have lists of assignments, as in `SET a=1, b=2`. */
@@ -116,19 +116,20 @@ function takesRest(text: string, { start, end, value }: Label): boolean {
   return name === "statement" && (followsGap || value > end + 2);
 }
 
-const endOfNumberBeforeGap = (text: string, value: number): number | undefined =>
-  matchesAt(NUMBER_BEFORE_GAP, text, value) ? NUMBER_BEFORE_GAP.lastIndex : undefined;
+function endOfDuration(text: string, value: number): number | undefined {
+  const end = matchesAt(NUMBER_BEFORE_GAP, text, value) ? NUMBER_BEFORE_GAP.lastIndex : undefined;
+  return end !== undefined && matchesAt(STATEMENT_START, text, end) ? end : undefined;
+}
 
 /** Whether this is the duration of one of PostgreSQL's statements, which takes precedence over a `duration=5` in that statement. */
 export function precedesStatement(text: string, { value }: Label): boolean {
-  const end = endOfNumberBeforeGap(text, value);
-  return end !== undefined && matchesAt(STATEMENT_START, text, end);
+  return endOfDuration(text, value) !== undefined;
 }
 
 function endOfValue(text: string, label: Label): number {
   if (takesRest(text, label)) return text.length;
   const isSql = SQL_LABEL.test(text.slice(label.start, label.end)) && matchesAt(SQL_VERB, text, label.value);
-  return endOfNumberBeforeGap(text, label.value) ?? endOfClause(text, label.value, isSql);
+  return endOfDuration(text, label.value) ?? endOfClause(text, label.value, isSql);
 }
 
 /** Returns the value of a label, without enclosing apostrophes. With `isPrevious`, it ends as in the previous release. */

@@ -11,7 +11,7 @@ interface Rewrite {
 
 const withoutPositions = ({ prefixes, base }: FormatSpec): FormatSpec => ({
   prefixes: prefixes.map((prefix) =>
-    prefix.kind === "pairs" ? { ...prefix, keys: prefix.keys.replace(/#\d$/, "#") } : prefix,
+    prefix.kind === "pairs" ? { ...prefix, keys: prefix.keys.replace(/#\w+$/, "#") } : prefix,
   ),
   base,
 });
@@ -26,7 +26,7 @@ const withoutDjango = (spec: FormatSpec): FormatSpec =>
 
 /** One entry for each syntax that this release has added. The next release empties the list. */
 const REWRITES: readonly Rewrite[] = [
-  { marker: /#\d\):/, rewrite: withoutPositions },
+  { marker: /#\w+\):/, rewrite: withoutPositions },
   { marker: /django-verbose/, rewrite: withoutDjango },
 ];
 

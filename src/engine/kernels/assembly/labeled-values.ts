@@ -188,13 +188,12 @@ function endOfNumberBeforeGap(value: usize): usize {
 
 export function precedesStatement(value: usize): bool {
   const end = endOfNumberBeforeGap(value);
-  return end != 0 && isWord(end + 2, endOfLetters(end + 2), "statement execute parse bind ");
+  return end != 0 && isWord(end + 2, endOfLetters(end + 2), "statement execute parse bind plan fastpath ");
 }
 
 function endOfValue(key: usize, keyEnd: usize, value: usize): usize {
   if (takesRest(key, keyEnd, value)) return textEnd;
-  const end = endOfNumberBeforeGap(value);
-  if (end != 0) return end;
+  if (precedesStatement(value)) return endOfNumberBeforeGap(value);
   return endOfClause(value, isLetterAt(value) && isWord(key, keyEnd, "statement stmt query sql ") && startsWithVerb(value, SQL_VERBS));
 }
 
