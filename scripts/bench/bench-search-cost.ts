@@ -1,5 +1,5 @@
 /**
- * Measures the CPU time of a search on a node, by thread and by stage. The nodes keep logs that grow, and that cost is subtracted.
+ * Measures a search's CPU time by thread and stage. The nodes keep logs that grow, and that cost is subtracted.
  * Each build has a cluster of its own, and they take turns. Exits with code 1 if an answer is wrong. Needs Linux.
  */
 
@@ -36,6 +36,9 @@ const WARM_UP_SEARCHES = 3;
 const START_MS = 15_000;
 /** The keeper samples each short file once per minute, and commits several times. */
 const QUIET_MS = MINUTE_MS;
+/** With pauses this long, keeping costs far more than searching, so each search is measured in a window of `WINDOW_MS`. */
+const SPARSE_MS = 30_000;
+const WINDOW_MS = 4_000;
 
 interface Subject {
   readonly build: string;
@@ -109,6 +112,26 @@ async function measure(
   );
 }
 
+/** The pauses between the searches are the quiet phase. */
+async function measureSparse(
+  subjects: readonly Subject[],
+  search: () => Promise<void>,
+): Promise<Record<"quiet" | "busy", readonly Phase[]>> {
+  const rounds: Record<"quiet" | "busy", readonly Phase[]>[] = [];
+  for (let round = 0; round < searches; round += 1) {
+    const quiet = await measure(subjects, () => sleep(everyMs - WINDOW_MS));
+    rounds.push({ quiet, busy: await measure(subjects, search) });
+  }
+  const total = (phases: readonly Phase[]): Phase => ({
+    ms: phases.reduce((sum, { ms }) => sum + ms, 0),
+    cpuMs: phases.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
+    threads: phases.flatMap(({ threads }) => threads),
+  });
+  const totals = (kind: "quiet" | "busy"): readonly Phase[] =>
+    subjects.map((_, at) => total(rounds.flatMap((round) => round[kind][at] ?? [])));
+  return { quiet: totals("quiet"), busy: totals("busy") };
+}
+
 /** Adds up the costs of each key, and returns them per search and node, the largest first. */
 function totalsOf(costs: readonly (readonly [string, number])[]): readonly (readonly [string, number])[] {
   const totals = new Map<string, number>();
@@ -163,12 +186,15 @@ await run("bench-search-cost", async () => {
         for (const search of searchers) await Promise.all([search(turn), sleep(pauseMs / searchers.length)]);
     };
     await sleep(START_MS);
-    const quiet = await measure(subjects, () => sleep(QUIET_MS));
+    const isSparse = everyMs >= SPARSE_MS;
+    const before = isSparse ? [] : await measure(subjects, () => sleep(QUIET_MS));
     // The first search detects all formats, which may take longer than a client of the console waits.
     for (const { cluster } of subjects) await searchByCommand(cluster, 0);
     await searchInTurns(WARM_UP_SEARCHES, 2_000);
-    await searchInTurns(1, everyMs);
-    const busy = await measure(subjects, () => searchInTurns(searches, everyMs));
+    if (!isSparse) await searchInTurns(1, everyMs);
+    const { quiet, busy } = isSparse
+      ? await measureSparse(subjects, () => searchInTurns(1, WINDOW_MS))
+      : { quiet: before, busy: await measure(subjects, () => searchInTurns(searches, everyMs)) };
     const profiled = flags.stages ? await measure(subjects, () => searchInTurns(searches, everyMs), true) : [];
     const [own, baseline] = subjects.map(
       (subject, at) => quiet[at] && busy[at] && report(subject, quiet[at], busy[at], profiled[at]),
