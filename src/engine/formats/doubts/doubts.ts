@@ -25,6 +25,7 @@ import { latin1Of } from "../model/latin1.js";
 import { levelOfText, levelPattern } from "../model/levels.js";
 import type { RecordSpec } from "../model/record-spec.js";
 import { parseSpec, printSpec } from "../model/spec-syntax.js";
+import { withoutBanners } from "./banners.js";
 import { boundaryDoubts, DETAIL_LABEL } from "./doubtful-boundaries.js";
 import { excerptsOf } from "./excerpts.js";
 
@@ -181,7 +182,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
-  const { sampled, cuts = [] } = linesOf(sample, format.cleanup);
+  const { head, sampled, cuts = [] } = linesOf(sample, format.cleanup);
   const known = new Map<LogRecord, Row | undefined>();
   const rowsOf = (some: readonly LogRecord[]): readonly Row[] =>
     some.flatMap((record) => {
@@ -193,7 +194,8 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
   // A part can end within an XML record.
   const isCutShort = format.elements !== undefined && sample.isWhole !== true;
-  const parts = partsOfSample(format, sampled, cuts, hasHeader).map((part) => (isCutShort ? part.slice(0, -1) : part));
+  const whole = partsOfSample(format, withoutBanners(sampled, head), cuts, hasHeader);
+  const parts = whole.map((part) => (isCutShort ? part.slice(0, -1) : part));
   const records = parts.flat();
   const starts = records.filter(({ first }) => !isIndented(first));
   const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));

@@ -6,6 +6,7 @@ import { type FormatSample, partsOf, SAMPLED_LINES } from "../lines/sample-lines
 import { cleanText } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { withoutBanners } from "./banners.js";
 
 const MAX_EXCERPTS = 4;
 /** Number of lines before and after an unusual line. */
@@ -52,7 +53,8 @@ export function excerptsOf(
           FRAME_AFTER_HEADER.test(line.slice(0, FRAME_REACH)) &&
           isNew("frame"));
       if (!isUnusual) continue;
-      lines ??= splitLines(part);
+      lines ??= withoutBanners(splitLines(part));
+      if (lines[index]?.length === 0) continue;
       covered = index + CONTEXT_LINES + 1;
       excerpts.push(lines.slice(Math.max(0, index - CONTEXT_LINES), covered));
       if (excerpts.length === MAX_EXCERPTS) return excerpts;
