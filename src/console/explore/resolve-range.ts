@@ -61,14 +61,17 @@ export async function withRange<Output>(
   return await attempt(isComplete || since === "all" ? undefined : extentFrom(timesOf({ ...flags, since })));
 }
 
-/** Starts the range at the first record. A pause after earlier records stays visible. */
+/** Narrows the range to the records, if they fill less than half of it. A pause before or after them stays visible. */
 async function fitted(snapshot: Snapshot, resolved: Resolved): Promise<Resolved> {
   const { range } = resolved;
   if (range === null || snapshot.bytes === 0 || snapshot.bytes > MAX_FITTED_BYTES) return resolved;
-  const [[first] = []] = (await snapshot.query({ sql: "SELECT min(_time) FROM records()" })).table.rows;
-  const { sinceMs, untilMs } = range;
-  const firstMs = typeof first === "bigint" ? Math.min(msOf(first), untilMs - MINUTE_MS) : sinceMs;
-  if (firstMs < (sinceMs + untilMs) / 2) return resolved;
+  const { rows } = (await snapshot.query({ sql: "SELECT min(_time), max(_time) FROM records()" })).table;
+  const [[first, last] = []] = rows;
+  if (typeof first !== "bigint" || typeof last !== "bigint" || msOf(first) < range.sinceMs) return resolved;
+  const pauseMs = Math.max(MINUTE_MS, (msOf(last) - msOf(first)) / 3);
+  const untilMs = Math.min(range.untilMs, Math.ceil((msOf(last) + pauseMs) / 1000) * 1000);
+  const firstMs = Math.min(msOf(first), untilMs - MINUTE_MS);
+  if (2 * (untilMs - firstMs) > range.untilMs - range.sinceMs) return resolved;
   return { ...resolved, isFitted: true, range: { sinceMs: gridOf({ sinceMs: firstMs, untilMs }).startMs, untilMs } };
 }
 

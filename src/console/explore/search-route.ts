@@ -44,7 +44,7 @@ export const searchRoute = eventRoute({
   body: {
     ...SEARCH,
     since: text("A time, an age such as 1h (the default), or all."),
-    fit: flag("Start at the first line of local files that fill less than half of the range."),
+    fit: flag("Narrow the range to the lines of local files that fill less than half of it."),
     limit: LIMIT,
     withFields: WITH_FIELDS,
   },

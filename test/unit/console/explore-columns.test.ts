@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Line } from "../../../src/console/explore/model.js";
 import { columnsOf, detailsOf, messageIn, suggestedColumns } from "../../../src/console/page/explore/columns.js";
+import { shortLabels } from "../../../src/console/page/explore/short-labels.js";
 
 const lines = Array.from({ length: 12 }, (_, offset): Line => {
   const [node, client] = [`web-${offset % 2}`, `10.0.0.${offset % 3}`];
@@ -21,4 +22,15 @@ test("A row of an access log shows each value once", () => {
   const shown = all.filter(({ name }) => names.includes(name));
   const texts = lines.map((line) => `${messageIn(line, shown)} | ${detailsOf(line, shown)}`);
   expect(new Set(texts)).toEqual(new Set(['GET / | 200 "-" "a bot"']));
+});
+
+test("Beside an application's log, only the file and the status of an access log get a column", () => {
+  const others = lines.slice(0, 5).map((line): Line => ({ ...line, file: "web:app.log", details: "", fields: [] }));
+  const all = columnsOf([...lines, ...others], [], ({ file }) => file);
+  expect(suggestedColumns(all, [], [], [])).toEqual(["_file", "status"]);
+});
+
+test("Labels that differ only in their middle lose their beginning", () => {
+  const files = ["nginx/access.log", "gunicorn/app-1.access.log", "gunicorn/app-2.access.log", "celery/worker.log"];
+  expect(shortLabels(files)).toEqual([files[0], "…/app-1.access.log", "…/app-2.access.log", files[3]]);
 });

@@ -31,3 +31,13 @@ test("A fitted range starts at the first line of a short log", async () => {
   const { range } = await withRange({ inputs: [directory] }, { fit: true }, async (_snapshot, resolved) => resolved);
   expect(range).toEqual({ sinceMs: Date.parse(times[0]), untilMs: Date.parse(times[1]) + 1000 });
 });
+
+test("A fitted range ends soon after a short log that stopped within the last hour", async () => {
+  const directory = temporaryDirectory("range");
+  onTestFinished(() => removeDirectory(directory));
+  const firstMs = Math.floor(Date.now() / MINUTE_MS - 40) * MINUTE_MS;
+  const lines = [0, 2].map((minute) => JSON.stringify({ time: new Date(firstMs + minute * MINUTE_MS), message: "up" }));
+  writeFileSync(join(directory, "app.log"), `${lines.join("\n")}\n`);
+  const { range } = await withRange({ inputs: [directory] }, { fit: true }, async (_snapshot, resolved) => resolved);
+  expect(range).toEqual({ sinceMs: firstMs, untilMs: firstMs + 3 * MINUTE_MS });
+});

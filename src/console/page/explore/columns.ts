@@ -87,6 +87,12 @@ export function columnsOf(
 const repeats = ({ values }: Column, other: Column): boolean =>
   [...values].filter(([line, value]) => other.values.get(line) === value).length >= NEARLY_ALL * values.size;
 
+/** Whether many lines are in files that lack a column. Its empty cells would take the room of their messages. */
+function isAbsentFromSomeFile({ values }: Column, files: Column): boolean {
+  const having = new Set([...values.keys()].map((line) => files.values.get(line)));
+  return [...files.values.values()].filter((file) => having.has(file)).length < NEARLY_ALL * files.values.size;
+}
+
 /** Returns the `leading` fields, such as those of an incident, and then frequent ones. `facets` break ties. */
 export function suggestedColumns(
   all: readonly Column[],
@@ -102,8 +108,10 @@ export function suggestedColumns(
     if (column === duration || STATUS.test(name) || ROUTE_FIELD.test(name)) return 1;
     return 2 + (facets.includes(name) ? facets.indexOf(name) : facets.length);
   };
+  const files = all.find(({ name }) => name === FILE);
   const candidates = all
     .filter((column) => column.share >= MIN_SHARE && (column.isTelling || leading.includes(column.name)))
+    .filter((column) => rankOf(column) < 2 || files === undefined || !isAbsentFromSomeFile(column, files))
     .filter((column) => !durations.includes(column.name) || column === duration)
     .sort((left, right) => rankOf(left) - rankOf(right));
   const chosen: Column[] = [];

@@ -6,6 +6,7 @@ import { type FieldFilter, fieldFilterOf } from "../../../engine/front/search.js
 import type { Facet, FacetValue } from "../../explore/model.js";
 import { counted, numberOf, visible } from "../format.js";
 import { Mark } from "./parts.js";
+import { FITTING_CHARACTERS, shortLabels, TAIL_CHARACTERS } from "./short-labels.js";
 import type { SearchResult } from "./use-search.js";
 import { currentSearch, toggleValue } from "./view.js";
 
@@ -14,9 +15,6 @@ const RARE_SHARE = 0.1;
 /** A field with this many values is an identifier, if even the most frequent one has only a few lines. */
 const MIN_IDENTIFIERS = 50;
 const MAX_IDENTIFIER_LINES = 3;
-const FITTING_CHARACTERS = 15;
-const MIN_DROPPED_CHARACTERS = 6;
-const TAIL_CHARACTERS = 7;
 /** An error count is red at this many times the error rate of the facet's other values, unless it is tiny. */
 const HOT_FACTOR = 2;
 const MIN_HOT_ERRORS = 5;
@@ -27,27 +25,6 @@ export function fileNamer(files: readonly string[]): (file: string) => string {
   const prefixes = [...first.matchAll(/[/:]/g)].map(({ index }) => first.slice(0, index + 1));
   const prefix = prefixes.findLast((candidate) => files.every((file) => file.startsWith(candidate))) ?? "";
   return (file) => visible(file.startsWith(prefix) ? file.slice(prefix.length) : file);
-}
-
-/**
- * Returns labels that keep what tells long values apart. They drop the beginning that a value shares with another, as in
- * `…/search`, unless two labels would then be equal.
- */
-function shortLabels(values: readonly string[]): readonly string[] {
-  const labels = values.map((value) => {
-    const cuts = [...value.matchAll(/[/.:_-]/g)].map(({ index }) => index);
-    const others = values.filter((other) => other !== value);
-    const shared = cuts.filter(
-      (at) => at >= MIN_DROPPED_CHARACTERS && others.some((other) => other.startsWith(value.slice(0, at + 1))),
-    );
-    // Only what most of the values share is dropped, so that `/a/cart/items` keeps its `cart`.
-    const common = shared.findLast(
-      (at) => 2 * others.filter((other) => other.startsWith(value.slice(0, at + 1))).length >= others.length,
-    );
-    return common === undefined ? value : `…${value.slice(common)}`;
-  });
-  const isNeeded = values.some((value) => value.length > FITTING_CHARACTERS);
-  return isNeeded && new Set(labels).size === labels.length ? labels : values;
 }
 
 /** A label that is still too long loses its middle. */
