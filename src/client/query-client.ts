@@ -175,7 +175,7 @@ export interface QueryResult<Table extends LazyResultTable = LazyResultTable> {
   readonly table: Table;
   readonly also: AnalysisResult["also"];
   readonly status: Pick<JobStatus, "state" | "coverage" | "isMissingSizeUnknown" | "missing"> &
-    Partial<Pick<JobStatus, "absentHolders" | "hasUnreadableInput" | "sources">>;
+    Partial<Pick<JobStatus, "absentHolders" | "hasUnreadableInput" | "hasSeveralAccessLogs" | "sources">>;
   /** `skippedBytes` are the stored bytes that seeking skipped. */
   readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>> & {
     /** The decompressed size of the files that an index ruled out. Absent if there are none. */

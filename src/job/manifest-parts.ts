@@ -15,6 +15,7 @@ const SNAPSHOT: Fields<FileSnapshot> = {
   seek: true,
   extent: true,
   hasInferredTypes: true,
+  hasSeveralAccessLogs: true,
   readsStoredView: true,
   lacking: true,
   dropped: true,

@@ -161,6 +161,8 @@ export interface FileSnapshot {
   readonly extent?: Extent;
   /** Set if the column types of any file were inferred from a sample, or if the query converts the text of a joined file. */
   readonly hasInferredTypes?: boolean;
+  /** Set for a query of its own over access logs of different names, which may have the same requests. */
+  readonly hasSeveralAccessLogs?: boolean;
   /** Set if an input is the view of `stored-view.ts`. */
   readonly readsStoredView?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */

@@ -48,6 +48,7 @@ export const NOTE_IMPORTANCE = {
   "partial-time": "missing",
   "unlike-sample": "missing",
 
+  "proxied-requests": "warning",
   "duplicate-name": "warning",
   "clock-skew": "warning",
   "client-clock": "warning",

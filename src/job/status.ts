@@ -55,6 +55,8 @@ export interface JobStatus {
   readonly absentHolders: readonly string[];
   /** Set if `missing` has input that an available holder could not read. Null if the node does not say. */
   readonly hasUnreadableInput?: boolean | null;
+  /** Set if a query without a title reads access logs of different names. */
+  readonly hasSeveralAccessLogs?: boolean;
   /** Number of unparsed lines. It is 0 until the job ends. */
   readonly unparsed: number;
   /** Columns with values that did not fit the inferred type and became NULL. */

@@ -20,6 +20,15 @@ export function selectAccessLogs<File extends TextOfFormat>(
   return { logs: files.filter(isKept), skipped: files.filter((file) => !isKept(file)) };
 }
 
+/** Whether the files include access logs of different names, which may be those of a proxy and its backends. */
+export function hasSeveralAccessLogs(files: readonly TextOfFormat[]): boolean {
+  if (files.length < 2) return false;
+  const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
+  const selected = new Set([...formats].filter((format) => isAccessFormat(format)));
+  const paths = files.flatMap(({ path, format, isEmpty }) => (selected.has(format) && !isEmpty ? path : []));
+  return rotatedFamilies(paths).length > 1;
+}
+
 export function noteOnSkipped(skipped: readonly Pick<TextOfFormat, "path" | "format">[]): readonly Note[] {
   if (skipped.length === 0) return [];
   const formats = new Map(skipped.map(({ path, format }) => [path, format]));

@@ -17,7 +17,7 @@ import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
 import type { TextOfFormat } from "../sources/model/format-fields.js";
-import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
+import { hasSeveralAccessLogs, noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { chooseSpans, isRepeated } from "./choose-spans.js";
 import { kindsOf, MAX_PATHS, notedFilesOf } from "./file-kinds.js";
 import { fileNotes } from "./file-notes.js";
@@ -104,6 +104,7 @@ export function draftManifest(
     ...(zones && { zones }),
     ...(filesByFrom && { inputs: { files, filesByFrom: [...filesByFrom], current: "" } }),
     ...(lacking && { lacking }),
+    ...(request.title === undefined && hasSeveralAccessLogs(logs) && { hasSeveralAccessLogs: true }),
     ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request), gaps: gapsOf(inputs) }),
   };

@@ -4,6 +4,7 @@ import type { RunQuery } from "../analysis/run-query.js";
 import { durationsOf } from "../analysis/series/fields.js";
 import { nameList } from "../base/name-list.js";
 import { offsetOfLog } from "../client/log-zone.js";
+import { omitProxiedRequests, type ProxiedRequests } from "../client/proxied-requests.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import type { ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
@@ -35,6 +36,8 @@ export interface ReportRequest extends Pick<ReportOptions, "top" | "where" | "is
   readonly command: Pick<Cube, "arguments" | "range"> & { readonly inputs: string };
   /** Reads the same inputs with the logs that an access report skips. The cause of an anomaly is often in those. */
   readonly allLogs?: ClientOptions | undefined;
+  /** Lets a live report keep what it has found about proxies, which takes whole scans. */
+  readonly reuse?: ((find: () => Promise<ProxiedRequests>) => Promise<ProxiedRequests>) | undefined;
   /** Receives the result of the first scan, whose notes apply to the whole report. */
   onFirstResult(result: QueryResult): void;
   /** Receives that result again, with a new status, whenever a later scan lacks another node. */
@@ -65,9 +68,10 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   // A structured access log may also have records that are not requests.
   const isMixed = hasAccessLog && hasStructuredLog && (await hasEnoughRequests(snapshot));
   const isAccess = isMixed || (hasAccessLog && !hasStructuredLog);
-  const requests = request.where === undefined ? IS_REQUEST : `(${IS_REQUEST}) AND (\n${request.where}\n)`;
-  const where = isMixed ? requests : request.where;
   const { timeZone, ...range } = request.times;
+  const { reuse = (find) => find() } = request;
+  const proxied = isAccess ? await reuse(() => omitProxiedRequests(snapshot, range, request.where)) : { notes: [] };
+  const where = allOf([isMixed ? IS_REQUEST : undefined, proxied.condition, request.where]);
   const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
   const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
   let omissions: readonly string[] = [];
@@ -92,7 +96,10 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     areLevelsOptional: () => coverage.areLevelsOptional,
   };
   const run = runnerOf(query, range, (first) => {
-    const result = { ...first, notes: [...first.notes, ...(isAccess ? responseTimeNotes(fields) : [])] };
+    const result = {
+      ...first,
+      notes: [...first.notes, ...proxied.notes, ...(isAccess ? responseTimeNotes(fields) : [])],
+    };
     coverage.start(result);
     omissions = omissionNotes(result.notes);
     request.onFirstResult(result);
@@ -116,6 +123,12 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   const losses = lostNodes.size === 0 ? [] : [`Parts of this report lack the logs on ${nameList([...lostNodes])}.`];
   built = withNotes(built, [...losses, ...(isEmpty ? rangeNotes(request.times) : []), ...omissions]);
   return ownPanels === undefined ? built : { ...built, report: { ...built.report, ownPanels } };
+}
+
+/** A condition may end in a comment. */
+function allOf(conditions: readonly (string | undefined)[]): string | undefined {
+  const given = conditions.flatMap((condition) => condition ?? []);
+  return given.length < 2 ? given[0] : given.map((condition) => `(\n${condition}\n)`).join(" AND ");
 }
 
 function withNotes(built: BuiltReport, notes: readonly string[]): BuiltReport {

@@ -230,6 +230,7 @@ export function statusToWire(status: JobStatus): WireStatus {
     holdersTotal: status.holdersTotal,
     absentHolders: [...status.absentHolders],
     hasUnreadableInput: status.hasUnreadableInput === true,
+    hasSeveralAccessLogs: status.hasSeveralAccessLogs,
     phase: status.phase,
     slowestNode: status.slowestNode,
     nodeProgress: status.nodeProgress.map(progressToWire),
@@ -302,6 +303,7 @@ export function statusFromWire(wire: WireStatus): JobStatus {
     absentHolders: wire.absentHolders,
     ...(wire.missing.length > 0 &&
       wire.hasUnreadableInput !== false && { hasUnreadableInput: wire.hasUnreadableInput ?? null }),
+    ...(wire.hasSeveralAccessLogs && { hasSeveralAccessLogs: true }),
     submitter: wire.submitter === "" ? null : wire.submitter,
     sources: wire.sources,
     ...(isJobPhase(wire.phase) && { phase: wire.phase }),

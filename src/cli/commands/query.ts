@@ -135,7 +135,7 @@ export async function runRequest(
     return await print(await client.explain({ sql, ...times }), flags);
   }
   try {
-    await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
+    const { result, printed } = await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
       const warnings = [...result.notes, ...requestNotes, ...seekNotes(result.stats.skippedBytes)];
       const chart =
@@ -153,13 +153,29 @@ export async function runRequest(
       const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
       if (chart && chart.print !== undefined) await chart.print(flags.o);
       else if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
-      const all = reported ?? report();
-      if (flags.stats) standardError().write(`${statsLine(result, all, monotonicMs() - startedMs)}\n`);
+      return { result, printed: reported ?? report() };
     });
+    const later =
+      flags.quiet && !flags.stats ? [] : await notesOnProxies({ ...options, node: client.node }, sql, result);
+    printNotes(noteTexts(later), flags);
+    if (flags.stats) standardError().write(`${statsLine(result, [...printed, ...later], monotonicMs() - startedMs)}\n`);
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "output-failed") endWithOutput(error.message);
     throw error;
   }
+}
+
+/** The result has been printed, so a failure to compare its logs must not fail the command. */
+async function notesOnProxies(options: ClientOptions, sql: string, result: QueryResult): Promise<readonly Note[]> {
+  if (result.status.hasSeveralAccessLogs !== true) return [];
+  const { proxiedRequestNotes } = await import("../../client/proxied-requests.js");
+  const { sourcesOfQuery } = await import("../../engine/front/sql.js");
+  const [from = null, ...others] = new Set(sourcesOfQuery(sql));
+  // A query that names each side in a FROM clause of its own tells them apart.
+  if (others.length > 0) return [];
+  return await proxiedRequestNotes({ ...options, inputs: from === null ? options.inputs : [from] }, sql).catch(
+    () => [],
+  );
 }
 
 async function logZone(client: QueryClient, sql: string, onNote: (text: string) => void): Promise<string> {

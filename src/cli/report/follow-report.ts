@@ -2,6 +2,7 @@
 
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import type { ProxiedRequests } from "../../client/proxied-requests.js";
 import type { QueryClient } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { drawScreen } from "../output/live-screen.js";
@@ -30,8 +31,13 @@ export async function followReport(client: QueryClient, settings: ReportSettings
     const range = since === undefined && until === undefined ? undefined : timesOf({ ...settings, nowMs }, "UTC");
     return JSON.stringify([await client.poll(), range, screen.columns, screen.rows]);
   };
+  let proxied: { readonly nowMs: number; readonly found: ProxiedRequests } | undefined;
+  const reuse: ReportSettings["reuse"] = async (find) => {
+    if (proxied?.nowMs !== nowMs) proxied = { nowMs, found: await find() };
+    return proxied.found;
+  };
   const show = async (): Promise<void> => {
-    text = await reportText(client, { ...settings, nowMs });
+    text = await reportText(client, { ...settings, nowMs, reuse });
     if (o === undefined) drawScreen(screen, text);
     else await writeOutputFile(o, () => [text]);
   };

@@ -9,7 +9,7 @@ import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
 import { extentOf } from "../../job/extent.js";
 import { noteTexts } from "../../job/note.js";
-import { buildReport, type PanelQuery } from "../../report/build-report.js";
+import { buildReport, type PanelQuery, type ReportRequest } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
 import { displayName } from "../../sources/model/object-url.js";
@@ -20,7 +20,7 @@ import { networkNotes, noteWarnings, printNotes, seekNotes } from "../output/res
 import { standardOutput } from "../output/standard-streams.js";
 import { REPORT_FORMATS, type ReportFormat } from "./report-formats.js";
 
-export interface ReportSettings extends Omit<QueryFlags, "output"> {
+export interface ReportSettings extends Omit<QueryFlags, "output">, Pick<ReportRequest, "reuse"> {
   readonly form: ReportFormat;
   readonly top: number;
   readonly where?: string;
@@ -49,6 +49,7 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
       kind: form === "html" ? "page" : form === "json" ? "data" : "text",
       isAnonymous: settings.anonymize,
       isLive: settings.live,
+      reuse: settings.reuse,
       allLogs: maySkipLogs(snapshot, settings)
         ? { ...clientOptionsOf(settings.inputs, settings), observer: undefined, extent }
         : undefined,

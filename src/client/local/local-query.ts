@@ -11,7 +11,7 @@ import { extentOf } from "../../job/extent.js";
 import { onlyMasks } from "../../job/masks.js";
 import type { Note } from "../../job/note.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
-import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
+import { hasSeveralAccessLogs, noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { mayReportDoubts } from "../../planner/canonical-notes.js";
 import { queriesOf } from "../../planner/computed-fields.js";
 import { joinedTables } from "../../planner/joined-tables.js";
@@ -201,7 +201,10 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   const result: LocalResult<LazyResultTable> = {
     table: { ...job.table, counters },
     also: job.also,
-    status: missing.complete(job.status, inputs),
+    status: {
+      ...missing.complete(job.status, inputs),
+      ...(options.inputs === undefined && hasSeveralAccessLogs(inputs) && { hasSeveralAccessLogs: true }),
+    },
     stats: { ...job.stats, ...(written > 0 && { groups: written }), ...(ruledOut.size > 0 && { ruledOutBytes }) },
     notes: [...missing.notes, ...attempt.notes, ...planner.notes(counters)],
     leftOut: map.ofUnparsed ? undefined : leftOutOf(counters, pool.firstUnparsed ?? planner.firstUnparsed, inputs),

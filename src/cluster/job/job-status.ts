@@ -88,6 +88,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...((skipped.length > 0 || manifest.lacking?.parts.some(({ holder }) => holder === null)) && {
       hasUnreadableInput: true,
     }),
+    ...(manifest.hasSeveralAccessLogs && { hasSeveralAccessLogs: true }),
     unparsed: counters.unparsed,
     unfitting: mismatchedColumns(counters.findings, counters.malformedFields),
     ...storeNotes([

@@ -66,6 +66,7 @@ export {
   selectsEmptyGroups,
 } from "../sql/tree/empty-groups.js";
 export {
+  aggregatesRows,
   namesPassedTo,
   positionOfSource,
   type QueryFacts,

@@ -13,6 +13,7 @@ export const omissionNotes = (scanNotes: readonly Note[]): readonly string[] =>
     const { code, parameters, text } = note;
     if (code === "not-requests" || code === "response-time-unused" || (code === "partial-time" && excludesByTime(note)))
       return text;
+    if (code === "proxied-requests") return text;
     if (code !== "not-access-logs") return [];
     return `${OMITS} ${parameters.skipped}. To report on such files, run logmr report on them without any access log.`;
   });

@@ -4,7 +4,7 @@ import { parseStatement } from "../parsing/parse-query.js";
 import type { SyntaxExpression, SyntaxQuery, SyntaxSortKey } from "../parsing/syntax.js";
 import { type BareUse, bareUsesIn } from "./bare-numbers.js";
 import { classDivisorsIn } from "./class-divisions.js";
-import { type Call, functionOf, isClock } from "./expression-facts.js";
+import { aggregatesIn, type Call, functionOf, isClock } from "./expression-facts.js";
 import { partsOf, type SyntaxPart } from "./walk.js";
 
 export interface QueryFacts {
@@ -53,6 +53,9 @@ export function queryFactsOf(sql: string): QueryFacts {
 
 /** Whether a query calls `now()` or a relative. Throws a QueryError on a syntax error. */
 export const usesCurrentTime = (sql: string): boolean => partsOf([parseStatement(sql).query]).some(isClock);
+
+/** Whether a query counts or combines rows. Throws a QueryError on a syntax error. */
+export const aggregatesRows = (sql: string): boolean => aggregatesIn([parseStatement(sql).query]).length > 0;
 
 /** Returns the offset of the first reference to these files. */
 export const positionOfSource = (query: SyntaxQuery, from: string): number =>

@@ -466,6 +466,10 @@ export interface JobStatus {
   hasUnreadableInput?:
     | boolean
     | undefined;
+  /** Set if a query without a title reads access logs of different names, which may have the same requests. */
+  hasSeveralAccessLogs?:
+    | boolean
+    | undefined;
   /** Absent if the node is older than version 0.2. */
   selection:
     | JobSelection
@@ -2055,6 +2059,7 @@ function createBaseJobStatus(): JobStatus {
     phase: undefined,
     slowestNode: undefined,
     hasUnreadableInput: undefined,
+    hasSeveralAccessLogs: undefined,
     selection: undefined,
     missingSizeUnknown: false,
     typedNotes: [],
@@ -2188,6 +2193,9 @@ export const JobStatus: MessageFns<JobStatus> = {
     }
     if (message.hasUnreadableInput !== undefined) {
       writer.uint32(504).bool(message.hasUnreadableInput);
+    }
+    if (message.hasSeveralAccessLogs !== undefined) {
+      writer.uint32(512).bool(message.hasSeveralAccessLogs);
     }
     if (message.selection !== undefined) {
       JobSelection.encode(message.selection, writer.uint32(266).fork()).join();
@@ -2476,6 +2484,14 @@ export const JobStatus: MessageFns<JobStatus> = {
             }
 
             message.hasUnreadableInput = reader.bool();
+            continue;
+          }
+          case 64: {
+            if (tag !== 512) {
+              break;
+            }
+
+            message.hasSeveralAccessLogs = reader.bool();
             continue;
           }
           case 33: {

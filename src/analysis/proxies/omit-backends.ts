@@ -1,0 +1,84 @@
+/** Checks over a whole time range that proxies have the requests of their backends, which can then be omitted. */
+
+import { fileCondition, sqlString, sqlTime } from "../../base/sql-text.js";
+import { msOf } from "../../base/time-units.js";
+import type { ResultTable } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
+import { sum } from "../series/statistics.js";
+import type { Repetition } from "./repeated-requests.js";
+import { type AccessLog, accessLogOf, logKey } from "./sampled-requests.js";
+
+export type Omission =
+  /** The backends or the proxies have no request in the range. */
+  | { readonly kind: "needless" }
+  /** The proxies lack too many requests. */
+  | { readonly kind: "doubtful" }
+  /** `condition` selects each request once. It keeps the `direct` requests, which only a backend has. */
+  | { readonly kind: "possible"; readonly condition: string; readonly direct: number };
+
+/** A request this close to the first or last one of the proxies may have reached their logs outside the range, or not yet. */
+const EDGE_MS = 5000;
+const MAX_EDGE_FRACTION = 0.01;
+/** Health checks and metrics bypass a proxy, and have few combinations of URL and user agent. */
+const MAX_DIRECT_KINDS = 20;
+const MAX_UNMATCHED_KINDS = 10_000;
+
+interface Side {
+  readonly condition: string;
+  readonly requests: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+const FILES_SQL = "SELECT _node, _file, count(*), min(_time), max(_time) FROM logs WHERE url IS NOT NULL GROUP BY 1, 2";
+
+function sideOf({ rows }: ResultTable, logs: readonly AccessLog[]): Side {
+  const keys = new Set(logs.map(logKey));
+  const files = rows.filter(([node, file]) => keys.has(logKey(accessLogOf(node, file))));
+  const conditions = files.map(([node, file]) => fileCondition({ node: node ? String(node) : null, file: `${file}` }));
+  const timesMs = files.flatMap((row) => row.slice(3).flatMap((time) => (time === null ? [] : msOf(time))));
+  return {
+    condition: `(${conditions.sort().join(" OR ")})`,
+    requests: timesMs.length === 0 ? 0 : sum(files.map(([, , count]) => Number(count))),
+    firstMs: Math.min(...timesMs),
+    lastMs: Math.max(...timesMs),
+  };
+}
+
+/** Takes two scans. Throws what `run` throws. */
+export async function findOmission(run: RunQuery, { backends, proxies }: Repetition): Promise<Omission> {
+  const { table } = await run({ sql: FILES_SQL });
+  const [back, front] = [sideOf(table, backends), sideOf(table, proxies)];
+  if (back.requests === 0 || front.requests === 0) return { kind: "needless" };
+  const hasAgents = [...backends, ...proxies].every((log) => log.hasAgents);
+  const kind = hasAgents ? "concat(url, ' ', user_agent)" : "url";
+  const near = (ms: number): string => `_time BETWEEN ${sqlTime(ms - EDGE_MS)} AND ${sqlTime(ms + EDGE_MS)}`;
+  const isAtEdge = `(${near(front.firstMs)} OR ${near(front.lastMs)})`;
+  const isOutside = `(_time < ${sqlTime(front.firstMs - EDGE_MS)} OR _time > ${sqlTime(front.lastMs + EDGE_MS)})`;
+  // The condition ends up in a report, which may be anonymized, so it names the kinds by their digests.
+  const sql = `SELECT md5(${kind}), count_if(${front.condition}) AS proxied, count_if(${back.condition}) AS served,
+      count_if(${back.condition} AND ${isAtEdge}), count_if(${back.condition} AND ${isOutside}) AS outside
+    FROM logs WHERE url IS NOT NULL GROUP BY ${kind} HAVING served > proxied OR outside > 0 LIMIT ${MAX_UNMATCHED_KINDS}`;
+  const unmatched = (await run({ sql })).table.rows.map(([digest, ...counts]) => {
+    const [proxied = 0, served = 0, atEdge = 0, outside = 0] = counts.map(Number);
+    const isLate = outside === 0 && served - proxied <= atEdge;
+    return { digest: String(digest), isDirect: proxied === 0, isLate, excess: served - proxied };
+  });
+  const keepsLate = unmatched.filter(({ isDirect }) => isDirect).length <= MAX_DIRECT_KINDS;
+  const direct = unmatched.filter(({ isDirect, isLate }) => isDirect && (keepsLate || !isLate));
+  const kept = new Set(direct);
+  const omitted = unmatched.filter((one) => !kept.has(one));
+  const isContained =
+    unmatched.length < MAX_UNMATCHED_KINDS &&
+    direct.length <= MAX_DIRECT_KINDS &&
+    omitted.every(({ isLate }) => isLate) &&
+    sum(omitted.map(({ excess }) => excess)) <= MAX_EDGE_FRACTION * back.requests;
+  if (!isContained) return { kind: "doubtful" };
+  const digests = direct.map(({ digest }) => sqlString(digest)).sort();
+  const exception = digests.length === 0 ? "" : ` OR md5(${kind}) IN (${digests.join(", ")})`;
+  return {
+    kind: "possible",
+    condition: `NOT ${back.condition}${exception}`,
+    direct: sum(direct.map(({ excess }) => excess)),
+  };
+}

@@ -1,0 +1,74 @@
+/** A request that passes a proxy is in two access logs. These functions count it once, or say that it counts twice. */
+
+import { findOmission } from "../analysis/proxies/omit-backends.js";
+import { findRepetition, type Repetition } from "../analysis/proxies/repeated-requests.js";
+import {
+  type AccessLog,
+  MAX_SAMPLED_FILES,
+  sampledBytes,
+  sampledLogsOf,
+  sampleSql,
+} from "../analysis/proxies/sampled-requests.js";
+import { rotatedFamilies } from "../base/log-names.js";
+import { nameList } from "../base/name-list.js";
+import { aggregatesRows, queryFactsOf } from "../engine/front/sql.js";
+import { type Note, noteOf } from "../job/note.js";
+import { openClient } from "./open-client.js";
+import type { ClientOptions, Snapshot, TimeRange } from "./query-client.js";
+
+export interface ProxiedRequests {
+  /** A SQL condition that selects each request once. Undefined if no log is omitted. */
+  readonly condition?: string;
+  readonly notes: readonly Note[];
+}
+
+/** A query that uses one of these has probably chosen its logs, or tells them apart. */
+const ORIGIN_COLUMNS = ["_file", "_node", "_pod", "_container", "_workload"];
+
+const usesOrigin = (sql: string): boolean => ORIGIN_COLUMNS.some((name) => queryFactsOf(sql).columns.has(name));
+
+async function repetitionIn(snapshot: Snapshot): Promise<Repetition | undefined> {
+  const { traits, paths, fields } = snapshot;
+  const logs = traits.hasNodes ? (snapshot.files ?? 2) : rotatedFamilies(paths).length;
+  if (logs < 2 || logs > MAX_SAMPLED_FILES || !traits.hasAccessLog || !fields.has("_time")) return undefined;
+  const { table } = await snapshot.query({ sql: sampleSql(fields), seek: { newestBytes: sampledBytes(logs) } });
+  return findRepetition(sampledLogsOf(table));
+}
+
+/** `effect` ends the first sentence of the note. */
+function noteOn({ nameOfFile }: Snapshot, { backends, proxies }: Repetition, effect: string): Note {
+  const nameOf = ({ node, path }: AccessLog): string => nameOfFile(path) + (node === null ? "" : ` on ${node}`);
+  const [back, front] = [backends.map(nameOf).sort(), proxies.map(nameOf).sort()];
+  const text = `${nameList(back)} ${back.length === 1 ? "has" : "have"} the same requests as ${nameList(front)}, ${effect}`;
+  return noteOf("proxied-requests", text, [...back, ...front]);
+}
+
+const COUNTED_TWICE = "so those requests are counted twice. To count them once, name only the logs of one side.";
+
+/** For a report on access logs, whose records must satisfy `where`. Throws what a query throws. */
+export async function omitProxiedRequests(
+  snapshot: Snapshot,
+  range: TimeRange,
+  where: string | undefined,
+): Promise<ProxiedRequests> {
+  if (where !== undefined && usesOrigin(`SELECT 1 WHERE (${where}\n)`)) return { notes: [] };
+  const repetition = await repetitionIn(snapshot);
+  if (repetition === undefined) return { notes: [] };
+  const omission = await findOmission((request) => snapshot.query({ ...request, ...range }), repetition);
+  if (omission.kind === "needless") return { notes: [] };
+  if (omission.kind === "doubtful" || !repetition.isDirected)
+    return { notes: [noteOn(snapshot, repetition, COUNTED_TWICE)] };
+  const { condition, direct } = omission;
+  const exception = direct === 0 ? "" : `, and the ${direct === 1 ? "1 request" : `${direct} requests`} that it lacks`;
+  return { condition, notes: [noteOn(snapshot, repetition, `so the report counts only the proxy's log${exception}.`)] };
+}
+
+/** Returns a note if an aggregate query over `options.inputs` has counted requests twice. Throws what a query throws. */
+export async function proxiedRequestNotes(options: ClientOptions, sql: string): Promise<readonly Note[]> {
+  if (options.inputs.includes("-") || !aggregatesRows(sql) || usesOrigin(sql)) return [];
+  const client = await openClient({ ...options, accessLogsOnly: true, clientKey: undefined, observer: undefined });
+  return await client.snapshot("comparison", async (snapshot) => {
+    const repetition = await repetitionIn(snapshot);
+    return repetition === undefined ? [] : [noteOn(snapshot, repetition, COUNTED_TWICE)];
+  });
+}
