@@ -1,4 +1,4 @@
-/** Writes the reference in docs/reference/commands.md from the command definitions. With `--check`, fails if the page is out of date. */
+/** Writes docs/reference/commands.md from the command definitions. With `--check`, fails if the page is out of date. */
 
 import { COMMANDS } from "../../src/cli/lazy-commands.js";
 import { OPTIONAL_INPUTS_HELP } from "../../src/cli/options/query-options.js";
