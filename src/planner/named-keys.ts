@@ -4,8 +4,7 @@
  */
 
 import {
-  ACTOR_FIELDS,
-  CANONICAL_FIELDS,
+  ADDED_FIELDS,
   COMMON_FIELDS,
   columnName,
   embeddedKeysOf,
@@ -41,7 +40,7 @@ export function withRecordKeys(
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
     fieldsOfFormats(formats, !hasFeature(state, "revisedFormats")).filter(
-      (field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field) && !ACTOR_FIELDS.includes(field),
+      (field) => !COMMON_FIELDS.includes(field) && !ADDED_FIELDS.includes(field),
     ),
   );
   const inferred = inferredTypes(formats);

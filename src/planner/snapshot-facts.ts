@@ -2,6 +2,8 @@
 
 import type { JobId } from "../base/ids.js";
 import { CONTAINER_NAME, containerOf } from "../job/containers.js";
+import { EXCEPTION_COLUMNS, isExceptionColumn } from "../job/exception-columns.js";
+import { hasFeature, jobScope } from "../job/features.js";
 import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
@@ -34,14 +36,18 @@ export interface OpenedSnapshot {
   readonly runsJobs: boolean;
 }
 
-/** The job must have been planned with all features. `ofSameFormats` are the facts of files with the same formats, if known. */
+/** `ofSameFormats` are the facts of files with the same formats, if known. */
 export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): SnapshotFacts {
   const { fields, traits } =
     ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest), allComputedNames(stateOf(manifest))));
   const { files, lacking } = manifest;
   const hasContainers = plannedFilesOf(manifest).some(({ pod }) => containerOf(pod));
   return {
-    fields: [...fields].filter((name) => name !== CONTAINER_NAME).concat(hasContainers ? CONTAINER_NAME : []),
+    fields: [
+      ...[...fields].filter((name) => name !== CONTAINER_NAME && !isExceptionColumn(name)),
+      ...(hasFeature(jobScope(manifest), "revisedFormats") ? Object.values(EXCEPTION_COLUMNS) : []),
+      ...(hasContainers ? [CONTAINER_NAME] : []),
+    ],
     traits,
     bytes: files.reduce((sum, file) => sum + (isDropped(manifest, file) ? 0 : file.scanSize), 0),
     files: files.reduce((sum, entry) => sum + fileCountOf(entry), 0),

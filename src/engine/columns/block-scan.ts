@@ -160,6 +160,7 @@ export class BlockScan {
       if (start < part.start || start >= end || end > part.end || !this.#canReplay(own)) continue;
       // A block has no values for lines that do not parse.
       if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
+      if (leaf.unparsed > 0 && this.#context.program.readsUnparsedTraces) continue;
       if (filter !== undefined && this.#mayMatch(filter, load, rows)) continue;
       if (textStart < start) this.#context.scanText({ start: textStart, end: start });
       textStart = end;

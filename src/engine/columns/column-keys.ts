@@ -23,6 +23,7 @@ const ALIASES: readonly Derivation["kind"][] = ["copy", "same", ...IN_PLACE];
 const EMBEDDED_SYNTAX = 2;
 const LOGFMT_SYNTAX = 2;
 const CLIENT_SYNTAX = 2;
+const TRACE_SYNTAX = 1;
 const ORIGINS = ["_file", "_node", RECORD_ZONE];
 
 const keyOf = (description: unknown): string => digestOf(JSON.stringify(description)).slice(0, KEY_DIGITS);
@@ -91,6 +92,7 @@ class RunningSteps {
       ...(used.some(({ kind }) => kind === "embedded") ? [EMBEDDED_SYNTAX] : []),
       ...(required.some(({ kind }) => kind === "logfmt") ? [{ logfmt: LOGFMT_SYNTAX }] : []),
       ...(used.some(({ kind }) => kind === "client") ? [{ client: CLIENT_SYNTAX }] : []),
+      ...(used.some(({ kind }) => kind === "exception") ? [{ trace: TRACE_SYNTAX }] : []),
     ];
     return { steps: [field, used, changes, operations, types, this.#conflicts, ...syntax], inputs };
   }

@@ -1,9 +1,8 @@
 /** Log formats: detection, type inference and the reference parser. */
 
-export { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
 export { type ActorOrigins, actorOrigins } from "../formats/canonical/actor-origins.js";
 export {
-  CANONICAL_FIELDS,
+  ADDED_FIELDS,
   PREFER_CANONICAL,
   RECORD_TIME,
   RECORD_ZONE,

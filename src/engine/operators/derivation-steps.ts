@@ -4,6 +4,7 @@ import type { Column } from "../batches/batch.js";
 import type { Derivation } from "../formats/model/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/model/syslog-names.js";
 import { conversionStep } from "./conversion-step.js";
+import { exceptionStep } from "./exception-step.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
 import { hostDerivationStep } from "./host-derivation-step.js";
 import { maskStep } from "./mask-step.js";
@@ -46,6 +47,7 @@ function timeWithinStep(
 
 export function derivationStep(context: FieldContext, derivation: Derivation): Step {
   if (derivation.kind === "pick") return pickStep(context, derivation);
+  if (derivation.kind === "exception") return exceptionStep(context, derivation);
   const { batch } = context;
   const { call } = batch.kernels;
   const from = context.columnOf(derivation.from);

@@ -7,6 +7,7 @@
 import { type FilePod, isPodField, podValue } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_OFFSET, RECORD_TIME, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { exceptionFieldsOf } from "../formats/canonical/exception-columns.js";
 import { readsSingleQuotes, recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
@@ -131,7 +132,9 @@ export class FieldColumns {
 
   /** The columns whose values are valid only in the rows that parsed. */
   get parsedColumns(): readonly Column[] {
-    return [...this.#context.columns.values()].filter((column) => column !== this.offset);
+    const { columns, needed } = this.#context;
+    const ofAllRows = [this.offset, ...exceptionFieldsOf(this.#format, needed).map((name) => columns.get(name))];
+    return [...columns.values()].filter((column) => !ofAllRows.includes(column));
   }
 
   typeOf(name: string): ValueType | undefined {

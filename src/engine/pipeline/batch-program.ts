@@ -9,6 +9,7 @@ import { mergeDropped } from "../../job/dropped-values.js";
 import type { FilePod } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { exceptionFieldsOf } from "../formats/canonical/exception-columns.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
@@ -98,6 +99,8 @@ export class BatchProgram {
 
   /** Whether lines that do not parse can have values. See operators/stray-records.ts. */
   readonly readsStrays: boolean;
+  /** Whether the plan reads the exceptions of lines that do not parse. */
+  readonly readsUnparsedTraces: boolean;
 
   /** Whether the scan looks for text in another encoding. It cannot if zone maps may skip some, which must not change its findings. */
   readonly checksEncoding: boolean;
@@ -125,6 +128,8 @@ export class BatchProgram {
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
     this.readsStrays = strayFields.length > 0;
+    this.readsUnparsedTraces =
+      plan.withUnparsed === true && exceptionFieldsOf(withCanonicalFields(format), names).length > 0;
     this.#fields = new FieldColumns(
       batch,
       format,

@@ -10,6 +10,7 @@ export const LISTED_HIDDEN_COLUMNS: readonly string[] = [
   "_message",
   "_client",
   "_user",
+  "_exception",
   "client_addr",
 ];
 

@@ -3,8 +3,7 @@
 import type { FeatureScope } from "../../job/features.js";
 import type { Value } from "../../job/result.js";
 import type { QueryError } from "../errors/query-error.js";
-import { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
-import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
+import { ADDED_FIELDS } from "../formats/canonical/canonical-fields.js";
 import { unescapedName } from "../formats/model/escaped-names.js";
 import type { FieldSpec } from "../formats/model/format.js";
 import { synonymsOf } from "../formats/model/synonyms.js";
@@ -152,8 +151,7 @@ export class FieldNames {
       return field === undefined ? [] : [{ table, field }];
     });
     const first = found[0]?.field;
-    const isCanonical =
-      first?.isHidden === true && [...CANONICAL_FIELDS, ...ACTOR_FIELDS].some((field) => field.name === first.name);
+    const isCanonical = first?.isHidden === true && ADDED_FIELDS.some((field) => field.name === first.name);
     const rivals = found.filter(({ field }) => isCanonical || field.isHidden !== true || field === first);
     // A table's last name is its alias.
     const tables = new Map(rivals.map(({ table, field }) => [field, table]));

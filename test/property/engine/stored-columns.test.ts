@@ -121,3 +121,17 @@ test("Nothing is stored without room, or after the directory was deleted", () =>
   log.compare("SELECT sum(n)");
   expect(() => log.files).toThrow("ENOENT");
 });
+
+test("Stored exceptions serve later queries, except those of lines that do not parse", () => {
+  const stack = String.raw`"stack":"TypeError: no cart\n    at pay (/srv/shop.js:1:2)"`;
+  const log = logOf(
+    1000,
+    (n) => `{"time":${1_772_409_600 + n}${n % 100 === 0 ? `,${stack}` : ""}${n === 900 ? "" : "}"}`,
+  );
+  const readsOf = (from: string): readonly boolean[] =>
+    [1, 2].map(() => log.compare(`SELECT _exception_signature, count(*) FROM ${from} GROUP BY 1`).reads > 0);
+  expect([readsOf("logs"), readsOf("records()")]).toEqual([
+    [true, false],
+    [true, true],
+  ]);
+});

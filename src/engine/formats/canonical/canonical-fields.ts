@@ -24,9 +24,10 @@ import {
   TEMPLATE_KEYS,
 } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
-import { withActorColumns } from "./actor-columns.js";
+import { ACTOR_FIELDS, withActorColumns } from "./actor-columns.js";
 import { withClientAddress } from "./client-address.js";
 import { withEmbeddedColumns } from "./embedded-columns.js";
+import { EXCEPTION_FIELDS, withExceptionColumns } from "./exception-columns.js";
 import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, timeOfInstant, writtenTimeOf } from "./key-derivations.js";
 import { FIND_SEVERITY } from "./message-codes.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
@@ -41,6 +42,9 @@ export const CANONICAL_FIELDS: readonly FieldSpec[] = [
   { name: "_pattern", type: "string", description: "the message with its variables masked", isHidden: true },
   { name: "_zone", type: "string", description: "the zone of the node in _node, or NULL", isHidden: true },
 ];
+
+/** The columns that every format gets. A key of the same name is another object. */
+export const ADDED_FIELDS: readonly FieldSpec[] = [...CANONICAL_FIELDS, ...ACTOR_FIELDS, ...EXCEPTION_FIELDS];
 
 /** Returns the intermediate value that holds a canonical column, even if the log's own key has taken its name. */
 export const canonicalValue = (name: string): string => `record ${name.slice(1)}`;
@@ -145,7 +149,8 @@ export function extendLike(format: Format, sampled: Format): Format {
     derivations: [...format.derivations, ...derivations],
     fields: [...format.fields, ...fields],
   });
-  return markExtended(withEmbeddedColumns(withActorColumns(canonical, keys, texts), canonicalValue("_message")));
+  const described = withExceptionColumns(withActorColumns(canonical, keys, texts));
+  return markExtended(withEmbeddedColumns(described, canonicalValue("_message")));
 }
 
 /** Records that a format already has its canonical columns. */

@@ -6,8 +6,7 @@
 
 import type { DeclaredTypes, Finding } from "../../../job/findings.js";
 import type { GuessedType } from "../../plan.js";
-import { ACTOR_FIELDS } from "../canonical/actor-columns.js";
-import { CANONICAL_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { ADDED_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { embeddedKeysOf, withEmbeddedKeys } from "../definitions/embedded-keys.js";
 import { formatByName } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
@@ -47,8 +46,7 @@ function typesOf(text: string): ReadonlyMap<string, GuessedType> {
   // The access log fields of a structured log are hidden too, but other files must be able to hold their values.
   const derived = isInferred(text) ? withCanonicalFields(format).fields.slice(format.fields.length) : [];
   for (const field of [...format.fields.filter(({ isHidden }) => isHidden !== true), ...derived]) {
-    if (field.type !== "interval" && !CANONICAL_FIELDS.includes(field) && !ACTOR_FIELDS.includes(field))
-      own.set(field.name, field.type);
+    if (field.type !== "interval" && !ADDED_FIELDS.includes(field)) own.set(field.name, field.type);
   }
   for (const column of recordSpecOf(text)?.columns ?? []) own.set(columnName(column), column.type);
   const others = [...own].flatMap(([name, type]) => synonymsOf(name).map((other) => [other, type] as const));

@@ -2,6 +2,7 @@
 
 import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.js";
 import { findTime } from "../../time/time-layouts.js";
+import { exceptionValuesOf } from "../../traces/exception-values.js";
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
 import { deriveOnHost } from "./host-derivations.js";
@@ -28,6 +29,18 @@ function patternOf(
 ): string | null {
   const code = values.get(status);
   return typeof code === "bigint" ? requestPattern(textIn(values, method), code) : message && maskMessage(message);
+}
+
+function putException(values: Values, names: Extract<Derivation, { kind: "exception" }>, text: string | null): void {
+  const found = exceptionValuesOf(text ?? "");
+  for (const part of ["type", "message", "signature"] as const) put(values, names[part], found?.[part] ?? null);
+}
+
+function totalSeconds(values: Values, names: readonly string[]): number | null {
+  const parts = names.map((name) => values.get(name));
+  const seconds = parts.map((part) => (typeof part === "number" && part >= 0 ? part : Number.NaN));
+  const micros = Math.floor(seconds.reduce((sum, part) => sum + part, 0) * 1e6 + 0.5);
+  return Number.isFinite(micros) ? micros / 1e6 : null;
 }
 
 /** Adds a derivation's outputs to the values of a line. */
@@ -69,15 +82,14 @@ export function derive(
       put(values, derivation.facility, priority === undefined ? null : (FACILITIES[priority >> 3] ?? null));
       break;
     }
-    case "duration": {
-      const parts = [derivation.from, ...derivation.others].map((name) => values.get(name));
-      const seconds = parts.map((part) => (typeof part === "number" && part >= 0 ? part : Number.NaN));
-      const micros = Math.floor(seconds.reduce((sum, part) => sum + part, 0) * 1e6 + 0.5);
-      values.set(derivation.field, Number.isFinite(micros) ? micros / 1e6 : null);
+    case "duration":
+      values.set(derivation.field, totalSeconds(values, [derivation.from, ...derivation.others]));
       break;
-    }
     case "mask":
       put(values, derivation.field, patternOf(text, derivation.request, values));
+      break;
+    case "exception":
+      putException(values, derivation, text);
       break;
     case "copy":
       values.set(derivation.field, values.get(derivation.from) ?? null);

@@ -123,6 +123,7 @@ class LineRun {
   /** Returns false if a required derivation failed. */
   derive(derivation: Derivation): boolean {
     if (derivation.kind === "joined-text" && this.#joined !== undefined) this.values.set(derivation.from, this.#joined);
+    if (derivation.kind === "exception") this.values.set(RECORD_TEXT, this.#joined ?? bytesOfLatin1(this.#text));
     const { isMalformed } = derivation.kind === "pick" ? this.#pick(derivation) : derive(derivation, this.values);
     if (isRequired(derivation)) return !isMalformed;
     if (isMalformed) this.malformed += 1;

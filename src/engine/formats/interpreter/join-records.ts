@@ -109,7 +109,7 @@ export function readRecord(
   values.set(RECORD_TEXT, all);
   for (const derivation of withCanonicalFields(format).derivations) {
     if (derivation.kind !== "pick") {
-      if (!inputsOf(derivation).some((name) => changed.has(name))) continue;
+      if (derivation.kind !== "exception" && !inputsOf(derivation).some((name) => changed.has(name))) continue;
       inLogZone(format.zone, () => derive(derivation, values));
       for (const name of outputsOf(derivation)) changed.add(name);
     } else if (values.has(derivation.field)) {

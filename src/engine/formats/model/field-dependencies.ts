@@ -84,6 +84,8 @@ export function outputsOf(derivation: Derivation): readonly string[] {
       return [derivation.before, derivation.after];
     case "join-url":
       return [derivation.url];
+    case "exception":
+      return [derivation.type, derivation.message, derivation.signature];
     case "priority":
       return [derivation.severity, derivation.facility];
     default:

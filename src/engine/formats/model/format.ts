@@ -247,6 +247,15 @@ export type Derivation =
     }
   /** `_pattern` of the message. `request` names the method and the integer status, if the format has them. */
   | { readonly kind: "mask"; readonly from: string; readonly request: readonly string[]; readonly field: string }
+  /** The root cause of the stack trace in the record's text. With `isJoined`, that is the joined text of a wrapped record. */
+  | {
+      readonly kind: "exception";
+      readonly from: string;
+      readonly type: string;
+      readonly message: string;
+      readonly signature: string;
+      readonly isJoined: boolean;
+    }
   /** The same column under another name. */
   | { readonly kind: "copy"; readonly from: string; readonly field: string }
   /** The first string of a JSON array. */

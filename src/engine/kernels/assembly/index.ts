@@ -114,6 +114,7 @@ export { findTimes, useLogZone } from "./time-layouts";
 export * from "./timestamps";
 export { firstRowOf, recordClasses, drainClasses } from "./token-classes";
 export * from "./tokenizer";
+export { findExceptions, listPossibleTraces } from "./traces/root-cause";
 export * from "./tokens";
 export * from "./delimited-fields";
 export { decodeCountryTable, findCountries } from "./countries";

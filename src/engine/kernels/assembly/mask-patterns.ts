@@ -139,7 +139,7 @@ function endOfUrl(start: usize, end: usize): usize {
 }
 
 /** Writes the pattern of the message [start, end), and returns the address after it. */
-function maskMessage(start: usize, end: usize, pattern: usize): usize {
+export function maskMessage(start: usize, end: usize, pattern: usize): usize {
   const limit = pattern + MAX_PATTERN_BYTES;
   let at = start;
   let top = pattern;

@@ -1,0 +1,122 @@
+/** Finds `Type: message` in a line, and the line that heads a list of frames. The results are in `PARSED`. */
+
+import { isLetter } from "../ascii";
+import { isWordByte } from "../vector";
+import { after, byteAt, endsWith, equals, findEnd, isUpper, startsWith } from "./text";
+import { PEEK, TraceLine } from "./trace-line";
+import { PARSED, Thrown } from "./trace-model";
+
+const FALLBACK = changetype<Thrown>(memory.data(offsetof<Thrown>()));
+const SAVED = changetype<Thrown>(memory.data(offsetof<Thrown>()));
+
+@inline
+export function isIdentifierByte(byte: u32): bool {
+  return isWordByte(byte) || byte == 0x5f;
+}
+
+/** Also accepts `.`, `$`, `\`, `+`, `<` and `>`. */
+@inline
+function isNameByte(byte: u32): bool {
+  return isIdentifierByte(byte) || byte == 0x2e || byte == 0x24 || byte == 0x5c || byte == 0x2b || (byte | 2) == 0x3e || byte >= 0x80;
+}
+
+export function afterName(start: usize, end: usize): usize {
+  let at = start;
+  while (at < end && isNameByte(byteAt(at))) at++;
+  return at;
+}
+
+export function isNamedAsException(at: usize, end: usize): bool {
+  return endsWith(at, end, "Exception") || endsWith(at, end, "Error") || endsWith(at, end, "Throwable");
+}
+
+export function isQualified(start: usize, end: usize): bool {
+  let at = end;
+  while (at > start && byteAt(at - 1) != 0x2e && byteAt(at - 1) != 0x5c) at--;
+  return at > start && at < end && isUpper(byteAt(at)) && isLetter(byteAt(start));
+}
+
+export function isCapitalized(start: usize, end: usize): bool {
+  if (!isUpper(byteAt(start))) return false;
+  for (let at = start; at < end; at++) if (byteAt(at) - 0x61 < 26) return true;
+  return false;
+}
+
+/** Whether the type in `PARSED` is named as an exception, or has a package. */
+export function isParsedType(): bool {
+  return isNamedAsException(PARSED.type, PARSED.typeEnd) || isQualified(PARSED.type, PARSED.typeEnd);
+}
+
+/** Skips ` [code]` or ` (code)`. */
+function afterCode(start: usize, end: usize): usize {
+  const close: u32 = startsWith(start, end, " [") ? 0x5d : startsWith(start, end, " (") ? 0x29 : 0;
+  if (close == 0) return start;
+  let at = start + 2;
+  while (at < end && isIdentifierByte(byteAt(at))) at++;
+  return at > start + 2 && at < end && byteAt(at) == close ? at + 1 : start;
+}
+
+/** Leaves `PARSED` unchanged if it fails. */
+export function thrownAt(start: usize, end: usize): bool {
+  const typeEnd = afterName(start, end);
+  if (typeEnd == start) return false;
+  const at = afterCode(typeEnd, end);
+  if (at == end || equals(at, end, ":")) return PARSED.set(start, typeEnd, end, end);
+  return startsWith(at, end, ": ") && PARSED.set(start, typeEnd, at + 2, end);
+}
+
+function mayBeType(at: usize, end: usize, isScript: bool): bool {
+  return isScript || !(equals(at, end, "Error") || equals(at, end, "Exception"));
+}
+
+function thrownWithin(start: usize, end: usize, isScript: bool): bool {
+  for (let at = start; at < end; at++) {
+    const wordEnd = afterName(at, end);
+    if (isNamedAsException(at, wordEnd) && mayBeType(at, wordEnd, isScript) && thrownAt(at, end)) return true;
+    at = wordEnd;
+  }
+  return false;
+}
+
+function dropLabel(): void {
+  if (!equals(PARSED.type, PARSED.typeEnd, "Error")) return;
+  SAVED.copy(PARSED);
+  if (!thrownAt(SAVED.message, SAVED.messageEnd) || !isNamedAsException(PARSED.type, PARSED.typeEnd)) PARSED.copy(SAVED);
+}
+
+function afterLead(start: usize, end: usize): usize {
+  const name = after(start, end, 'Exception in thread "');
+  const thread: usize = name == 0 ? 0 : findEnd(name, end, '" ');
+  if (thread != 0) return thread;
+  return max(start, after(start, end, "---> ") | after(start, end, "Unhandled exception. "));
+}
+
+function mayBeScriptError(at: usize, end: usize): bool {
+  return equals(at, end, "error") || (isCapitalized(at, end) && !equals(at, end, "Trace"));
+}
+
+/** Looks for the exception whose frames start at a line. Uses `PEEK`. */
+export function headingOf(frames: TraceLine, isScript: bool): bool {
+  let hasFallback = false;
+  let isNext = true;
+  for (const line = PEEK.copy(frames).previous(); line.exists; line.previous()) {
+    const isAdjacent = isNext;
+    isNext = false;
+    const end = line.end;
+    const start = afterLead(line.start, end);
+    if (startsWith(start, end, "java.lang.Thread.State") || (isAdjacent && startsWith(start, end, "Trace:"))) return false;
+    if (startsWith(start, end, "at ")) continue;
+    const hasFirst = thrownAt(start, end);
+    if (hasFirst && isParsedType() && mayBeType(start, PARSED.typeEnd, isScript) && (isAdjacent || PARSED.typeEnd < end)) {
+      dropLabel();
+      return true;
+    }
+    if (hasFallback) continue;
+    const isGuess = isScript && isAdjacent && hasFirst && PARSED.message < end && mayBeScriptError(start, PARSED.typeEnd);
+    hasFallback = thrownWithin(start, end, isScript) || isGuess;
+    if (!hasFallback) continue;
+    dropLabel();
+    FALLBACK.copy(PARSED);
+  }
+  return hasFallback && PARSED.copy(FALLBACK);
+}

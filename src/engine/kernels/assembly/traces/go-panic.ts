@@ -1,0 +1,42 @@
+/** Reads Go's panics. */
+
+import { isOwnGoFunction, isOwnPath } from "./library-code";
+import { afterLast, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
+import { CURSOR, TraceLine } from "./trace-line";
+import { FRAME, PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
+
+export function isGoroutine(line: TraceLine): bool {
+  if (!endsWith(line.start, line.end, "]:")) return false;
+  return endsWith(line.start, line.end, " [running]:") || startsWith(line.start, line.end, "goroutine ");
+}
+
+function headingIn(start: usize, end: usize): bool {
+  const serving = find(start, end, "panic serving ");
+  const panic = serving == 0 ? find(start, end, "panic: ") : serving;
+  const message: usize = panic == 0 ? 0 : findEnd(panic, end, ": ");
+  if (message != 0) return PARSED.set(panic, panic + 5, message, end);
+  const fatal = find(start, end, "fatal error: ");
+  return fatal != 0 && PARSED.set(fatal, fatal + 11, fatal + 13, end);
+}
+
+export function readPanic(goroutine: TraceLine): bool {
+  const line = CURSOR.copy(goroutine);
+  let isThrown = false;
+  for (line.seek(line.textStart); !isThrown && line.exists && line.first <= goroutine.first; line.next()) {
+    isThrown = headingIn(line.start, line.end);
+  }
+  takeCause();
+  for (line.copy(goroutine).next(); endsWith(line.start, line.end, ")"); line.next()) {
+    const name = line.start;
+    const nameEnd = max(name, findLast(name, line.end, "("));
+    line.next();
+    if (equals(name, nameEnd, "panic")) {
+      isThrown = isThrown || PARSED.set(name, nameEnd, nameEnd, nameEnd);
+      takeCause();
+      FRAME.exists = false;
+    } else if (wantsFrame && name < nameEnd && isOwnGoFunction(name, nameEnd) && isOwnPath(line.start, line.end)) {
+      takeFrame(afterLast(name, nameEnd, 0x2f), nameEnd, 0, 0);
+    }
+  }
+  return isThrown;
+}

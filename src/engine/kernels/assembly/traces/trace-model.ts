@@ -1,0 +1,74 @@
+/** What the readers have found. Unlike the reference implementation, they keep only the root cause and the first own frame. */
+
+import { afterLast } from "./text";
+
+@unmanaged
+export class Thrown {
+  type: usize;
+  typeEnd: usize;
+  message: usize;
+  messageEnd: usize;
+
+  /** Returns true, for the functions that report whether they have found an exception. */
+  set(type: usize, typeEnd: usize, message: usize, messageEnd: usize): bool {
+    this.type = type;
+    this.typeEnd = typeEnd;
+    this.message = message;
+    this.messageEnd = messageEnd;
+    return true;
+  }
+
+  copy(other: Thrown): bool {
+    return this.set(other.type, other.typeEnd, other.message, other.messageEnd);
+  }
+}
+
+/** A function and the name of its file. Either may be empty. */
+@unmanaged
+export class Frame {
+  name: usize;
+  nameEnd: usize;
+  file: usize;
+  fileEnd: usize;
+  exists: bool;
+
+  set(name: usize, nameEnd: usize, path: usize, pathEnd: usize): void {
+    this.name = name;
+    this.nameEnd = nameEnd;
+    this.file = afterLast(afterLast(path, pathEnd, 0x2f), pathEnd, 0x5c);
+    this.fileEnd = pathEnd;
+    this.exists = true;
+  }
+}
+
+/** The result of the latest function that looked for an exception in a line. */
+export const PARSED = changetype<Thrown>(memory.data(offsetof<Thrown>()));
+export const ROOT = changetype<Thrown>(memory.data(offsetof<Thrown>()));
+export const FRAME = changetype<Frame>(memory.data(offsetof<Frame>()));
+
+let readsFrames = false;
+/** Whether an own frame of the current exception would become that of the root cause. */
+export let wantsFrame = false;
+
+export function startTrace(needsFrame: bool): void {
+  readsFrames = needsFrame;
+  wantsFrame = false;
+  FRAME.exists = false;
+}
+
+/** Makes `PARSED` the root cause. The frames that follow are its own. */
+export function takeCause(): void {
+  ROOT.copy(PARSED);
+  wantsFrame = readsFrames;
+}
+
+/** The frames that follow belong to an exception that wraps all those so far. */
+export function takeWrapper(): void {
+  wantsFrame = readsFrames && !FRAME.exists;
+}
+
+/** Call it only if `wantsFrame` is set. */
+export function takeFrame(name: usize, nameEnd: usize, path: usize, pathEnd: usize): void {
+  FRAME.set(name, nameEnd, path, pathEnd);
+  wantsFrame = false;
+}

@@ -1,0 +1,87 @@
+/** Restores the lines of a stack trace that was written on one line. */
+
+import { isDigit, isHex } from "../ascii";
+import { byteAt, endsWith, find, startsWith } from "./text";
+
+const QUOTE: u32 = 0x22;
+const BACKSLASH: u32 = 0x5c;
+const NEWLINE: u32 = 0x0a;
+
+export function mayHaveEscapedTrace(at: usize, end: usize): bool {
+  if (find(at, end, "\\n") != 0 || find(at, end, "#012") != 0) return true;
+  if (find(at, end, "xception") == 0) return false;
+  return (find(at, end, "    at ") | find(at, end, "[object] (") | find(at, end, '"code":') | find(at, end, '"code\\":') | find(at, end, '"exc_type')) != 0;
+}
+
+function opensString(start: usize, quote: usize): bool {
+  const at = quote > start && byteAt(quote - 1) == 0x20 ? quote - 1 : quote;
+  const byte = at > start ? byteAt(at - 1) : 0;
+  return byte == 0x7b || byte == 0x5b || byte == 0x2c || byte == 0x3a || byte == 0x3d;
+}
+
+function followsSpace(start: usize, at: usize): bool {
+  if (at > start && byteAt(at - 1) <= 0x20) return true;
+  if (endsWith(start, at, "\\n") || endsWith(start, at, "\\r") || endsWith(start, at, "\\t")) return true;
+  return endsWith(start, at, "#011") || endsWith(start, at, "#012");
+}
+
+/** Returns the value of four hexadecimal digits, or -1 if they are missing or a surrogate. */
+function codePointAt(at: usize, end: usize): i32 {
+  let code: u32 = 0;
+  for (let digit = at; digit < at + 4; digit++) {
+    if (digit >= end || !isHex(byteAt(digit))) return -1;
+    code = (code << 4) | ((byteAt(digit) & 15) + (isDigit(byteAt(digit)) ? 0 : 9));
+  }
+  return (code & 0xf800) == 0xd800 ? -1 : i32(code);
+}
+
+function writeCodePoint(code: u32, target: usize): usize {
+  let top = target;
+  if (code >= 0x800) store<u8>(top++, 0xe0 | (code >> 12));
+  if (code >= 0x80) store<u8>(top++, code >= 0x800 ? 0x80 | ((code >> 6) & 0x3f) : 0xc0 | (code >> 6));
+  store<u8>(top++, code >= 0x80 ? 0x80 | (code & 0x3f) : code);
+  return top;
+}
+
+/** Returns the end of the result, which is no longer than the text. It may overwrite 16 more bytes. */
+export function unescapeLines(start: usize, end: usize, target: usize): usize {
+  let top = target;
+  let isInString = false;
+  let isBare = false;
+  for (let at = start; at < end; ) {
+    const bytes = v128.load(at);
+    // The quote and `#` differ in their lowest bit. The `a` of `    at ` is four bytes ahead.
+    const marks = v128.or(i8x16.eq(v128.or(bytes, i8x16.splat(1)), i8x16.splat(0x23)), i8x16.eq(bytes, i8x16.splat(0x5c)));
+    const spaces = v128.and(i8x16.eq(bytes, i8x16.splat(0x20)), i8x16.eq(v128.load(at, 4), i8x16.splat(0x61)));
+    const plain = min(usize(ctz(i8x16.bitmask(v128.or(marks, spaces)) | 0x10000)), end - at);
+    v128.store(top, bytes);
+    top += plain;
+    at += plain;
+    if (plain == 16 || at == end) continue;
+    let byte = byteAt(at);
+    let length: usize = 1;
+    if (byte == QUOTE && !isBare && (isInString || opensString(start, at))) {
+      isInString = !isInString;
+      byte = NEWLINE;
+    } else if (byte == BACKSLASH && at + 1 < end) {
+      const escaped = byteAt(at + 1);
+      const code = escaped == 0x75 ? codePointAt(at + 2, end) : -1;
+      if (code >= 0 || escaped == 0x72) {
+        if (code >= 0) top = writeCodePoint(u32(code), top);
+        at += code >= 0 ? 6 : 2;
+        continue;
+      }
+      if (escaped == 0x6e || escaped == 0x74 || escaped == QUOTE || escaped == BACKSLASH || escaped == 0x2f) {
+        byte = escaped == 0x6e ? NEWLINE : escaped == 0x74 ? 0x09 : escaped;
+        length = 2;
+      }
+    } else if (startsWith(at, end, "#012") || startsWith(at, end, "#011")) {
+      byte = byteAt(at + 3) == 0x32 ? NEWLINE : 0x09;
+      length = 4;
+    } else if (startsWith(at, end, "    at ") && !followsSpace(start, at)) byte = NEWLINE;
+    isBare = isBare || (!isInString && byte == NEWLINE && byteAt(at) != QUOTE);
+    store<u8>(top++, byte);
+    at += length;
+  }
+  return top;
+}

@@ -1,0 +1,83 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { Kernels } from "../../../src/engine/kernels/kernels.js";
+import { exceptionValuesOf } from "../../../src/engine/traces/exception-values.js";
+import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { EXCEPTION_COLUMNS } from "../../../src/job/exception-columns.js";
+import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
+import { RECORDED_TRACES } from "../../unit/engine/traces/recorded-traces.js";
+
+const keys = ["_raw", ...Object.values(EXCEPTION_COLUMNS)].map((name) => field(name, "string"));
+const map = plan({ keys, aggregates: [aggregate("count")] });
+const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
+const HEADER = "2026-03-02 10:15:30,125 [main] ERROR shop - ";
+
+/** Returns the number of records with an exception. */
+function expectLikeReference(texts: readonly string[]): number {
+  const log = Buffer.from(texts.map((text) => `${HEADER}${text}\n`).join(""));
+  accumulator.reset();
+  accumulator.scan(memoryReader(log), wholeRange(log, "logback"));
+  const rows = tableOf(accumulator, map);
+  for (const [raw, ...values] of rows) {
+    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"));
+    const expected = [found?.type, found?.message, found?.signature];
+    expect(values.slice(0, 3), String(raw)).toEqual(
+      expected.map((one) => (one === undefined ? null : Buffer.from(one, "latin1").toString())),
+    );
+  }
+  return rows.filter(([, type]) => type !== null).length;
+}
+
+const TRACES = [...RECORDED_TRACES.values()];
+/** Indented lines never start a record. */
+const indented = (text: string): string => `\n ${text.replaceAll("\n", "\n ")}`;
+const ENCODINGS: readonly ((text: string) => string)[] = [
+  indented,
+  (text) => text,
+  (stack) => JSON.stringify({ stack }),
+  (stack) => JSON.stringify({ log: JSON.stringify({ stack }) }),
+  (text) => text.replaceAll("\n", "#012").replaceAll("\t", "#011"),
+  (text) => text.replaceAll("\n", " "),
+];
+
+test("the kernel reads recorded traces like the reference implementation", () => {
+  expect(expectLikeReference(ENCODINGS.flatMap((encode) => TRACES.map(encode)))).toBeGreaterThan(3 * TRACES.length);
+});
+
+test("the kernel reads damaged and spliced traces like the reference implementation", () => {
+  const PARTS = [
+    ..." \n\t:.()[]\"'\\/#$|é7",
+    ...[
+      "",
+      "",
+      ": ",
+      "Error",
+      "Error: ",
+      "Caused by: ",
+      " ---> a.B: c",
+      "Suppressed: ",
+      "at ",
+      " in ",
+      " at ",
+      "::",
+      " - ",
+    ],
+    ...["\\u00e9", "\\u20ac", "\\ud83d", "\\r", "X".repeat(390), "é".repeat(210)],
+  ];
+  const lines = TRACES.flatMap((text) => text.split("\n")).map((line) => `\n${line}\n`);
+  const insertion = fc.oneof(fc.constantFrom(...PARTS), fc.constantFrom(...PARTS), fc.constantFrom(...lines));
+  const edit = fc.tuple(fc.nat(), fc.constantFrom(0, 0, 1, 3, 20, 200), insertion, fc.boolean());
+  const record = fc
+    .tuple(fc.constantFrom(...TRACES), fc.array(edit, { maxLength: 12 }), fc.constantFrom(...ENCODINGS))
+    .map(([trace, edits, encode]) => {
+      const edited = edits.reduce((text, [place, removed, inserted, isAtLineEnd]) => {
+        const anywhere = place % (text.length + 1);
+        const at = isAtLineEnd ? Math.max(0, text.indexOf("\n", anywhere)) + (place % 2) : anywhere;
+        return text.slice(0, at) + inserted + text.slice(at + removed);
+      }, trace);
+      return encode(edited);
+    });
+  fc.assert(
+    fc.property(fc.array(record, { minLength: 20, maxLength: 40 }), (texts) => void expectLikeReference(texts)),
+  );
+});
