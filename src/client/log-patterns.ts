@@ -1,6 +1,7 @@
 /** Finds the message templates of local files or a cluster's sources, for `logmr patterns` and the library. */
 
 import { findPatterns, type PatternResult } from "../analysis/patterns/find-patterns.js";
+import { identityOf } from "../analysis/series/identity.js";
 import { DAY_MS } from "../base/time-units.js";
 import { extentOf } from "../job/extent.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
@@ -17,7 +18,13 @@ export const logPatterns = (
     { ...request, title: "patterns" },
     async (run, { condition, snapshot }) => {
       checkTimestamps(snapshot, request);
-      const result = await findPatterns(run, { sinceMs: request.sinceMs, untilMs: request.untilMs, where: condition });
+      const { sinceMs, untilMs } = request;
+      const result = await findPatterns(run, {
+        sinceMs,
+        untilMs,
+        where: condition,
+        identity: identityOf(snapshot.fields),
+      });
       // Standard input is read from a temporary file.
       const patterns = result.patterns.map(({ first, ...pattern }) => ({
         ...pattern,

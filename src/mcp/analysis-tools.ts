@@ -14,7 +14,8 @@ const DEFAULT_PATTERNS = 15;
 
 export const patternsTool = tool({
   name: "patterns",
-  summary: "Group messages by template, and count them. New patterns come first, then the most severe and frequent.",
+  summary:
+    "Group records by exception or message template, and count them. New patterns come first, then the most severe and frequent.",
   body: {
     text: SEARCH_TEXT,
     ...SELECTION,
@@ -30,8 +31,9 @@ export const patternsTool = tool({
       items: Math.min(limit, patterns.length),
       content: (shown, shorten) => ({
         facts: { matches: value.lines, patterns: patterns.length, shown, omitted: patterns.length - shown },
-        logData: patterns.slice(0, shown).map(({ pattern, counts: _, first, search, ...rest }) => ({
+        logData: patterns.slice(0, shown).map(({ pattern, exception, counts: _, first, search, ...rest }) => ({
           pattern: shorten(pattern),
+          exception: exception && { type: shorten(exception.type), message: shorten(exception.message) },
           ...rest,
           first: first && { node: first.node ?? undefined, file: first.file, offset: first.offset },
           // A shortened search would find other records.

@@ -8,8 +8,9 @@ import { type Reader, spanColumnsOf } from "../chain/spans.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { Services } from "../failures/services.js";
 import { sharedScans } from "../run-named.js";
-import { machineOf, PATTERN, valueSql } from "../series/dimensions.js";
+import { machineOf, valueSql } from "../series/dimensions.js";
 import { serviceFieldOf } from "../series/fields.js";
+import { isIdentity } from "../series/identity.js";
 import { type Candidates, type Logs, SAMPLE_SIZE, sampleValues, unionOf } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
@@ -83,13 +84,18 @@ export async function compareWindows(
   const strata = unsampled.map((target) => ({ ...target, records: target.matches, size: SAMPLE_SIZE }));
   const samples = await sampleValues(logs, strata);
   const sampleOf = (target: Target): readonly Candidates[] =>
-    (target.candidates ?? samples[unsampled.indexOf(target)] ?? []).filter(({ dimension }) => dimension !== PATTERN);
+    (target.candidates ?? samples[unsampled.indexOf(target)] ?? []).filter(({ dimension }) => !isIdentity(dimension));
   const onsetsMs = [...targets.map(({ window }) => window.fromMs), ...moments.map(({ timeMs }) => timeMs)];
   const firstRecords = firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs);
   const counted = unionOf(targets.map(sampleOf)).slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length);
   const values = new Map(counted.map((one) => [one.dimension.sql, countingSql(one, targets)]));
   const explained = targets.map(async (target, index) => {
-    const queries = { firstRecords, values, writers: writersSql(target, services), patterns: matchPatternsSql(target) };
+    const queries = {
+      firstRecords,
+      values,
+      writers: writersSql(target, services),
+      patterns: matchPatternsSql(target, logs.identity),
+    };
     const parts = [countValues(reader, target, index, sampleOf(target), queries), chainOf(reader, target)] as const;
     return await comparisonOf(reader, target, ...(await Promise.all(parts)));
   });

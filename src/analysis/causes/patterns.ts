@@ -6,6 +6,7 @@ import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { patternsSql } from "../failures/error-kinds.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
+import { BY_EXCEPTION, BY_PATTERN, type Identity } from "../series/identity.js";
 import { fraction, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
@@ -22,10 +23,11 @@ const MIN_SHARE = 0.05;
 const MIN_GROWTH = 1.5;
 
 /** A pattern is new only if no earlier record has it, whether that matches or not. */
-export const matchPatternsSql = ({ condition, window, baselineMs }: Selection): string =>
+export const matchPatternsSql = ({ condition, window, baselineMs }: Selection, { signature }: Identity): string =>
   `SELECT _pattern, count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(window.fromMs)}),
-    count(*) FILTER (WHERE ${condition}), min(_time) FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })}
-    GROUP BY 1 HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
+    count(*) FILTER (WHERE ${condition}), min(_time), ${signature}
+    FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })}
+    GROUP BY 1, 5 HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
 
 /**
  * Returns the patterns that became more frequent. `rows` are those of {@link matchPatternsSql}, `firstMs` is the start of
@@ -37,8 +39,8 @@ export function risenPatterns(
   firstMs: number,
   totals: { readonly now: number; readonly before: number },
 ): readonly (PatternFinding & { readonly condition: string })[] {
-  const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
-  const groups = groupBy(rows, ([pattern]) => templates.get(String(pattern)) ?? String(pattern));
+  const templates = mergePatterns(rows.flatMap((row) => (row[4] === null ? String(row[0]) : [])));
+  const groups = groupBy(rows, (row) => String(row[4] ?? templates.get(String(row[0]))));
   const found = [...groups].flatMap(([pattern, group]) => {
     const matches = sum(group.map(([, count]) => Number(count)));
     const before = sum(group.map(([, , count]) => Number(count))) - matches;
@@ -47,7 +49,8 @@ export function risenPatterns(
     if (share < MIN_SHARE || matches / (untilMs - fromMs) < MIN_GROWTH * fraction(before, fromMs - firstMs)) return [];
     const firstSeen =
       firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
-    const condition = patternsSql(group.slice(0, MAX_LISTED).map(([member]) => String(member)));
+    const members = group.slice(0, MAX_LISTED).map((row) => String(row[4] ?? row[0]));
+    const condition = patternsSql(members, group[0][4] === null ? BY_PATTERN : BY_EXCEPTION);
     return { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen, condition };
   });
   return found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);

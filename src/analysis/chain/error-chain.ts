@@ -35,7 +35,7 @@ const TRACE_ID =
   /\b(?:traceparent\W{1,3}00-([\da-f]{32})|(?:trace(?:[._-]?id)?|(?:request|req|correlation)[._-]?id)["']?[=:] ?["']?([\w-]{6,64}))/i;
 
 /** The beginning of an incident of errors. */
-export interface Outbreak extends TimeWindow, Pick<Measures, "where" | "condition" | "rowCondition"> {
+export interface Outbreak extends TimeWindow, Pick<Measures, "where" | "condition" | "rowCondition" | "identity"> {
   /** The start of the logs, and the end of the previous incident if that is later. */
   readonly startMs: number;
   readonly calmSinceMs: number;
@@ -61,15 +61,15 @@ type Rows = readonly (readonly Value[])[];
 /** `scope` selects the errors of the incident, which may be only some of those at the time. */
 export async function errorChain(reader: Reader, outbreak: Outbreak, scope: string): Promise<Chain> {
   const { ask, services, spans: columns } = reader;
-  const { fromMs, untilMs, where, condition, rowCondition = condition, skewMs } = outbreak;
+  const { fromMs, untilMs, where, condition, rowCondition = condition, skewMs, identity } = outbreak;
   const window = { fromMs: Math.max(outbreak.calmSinceMs, fromMs - BASELINE_MS), untilMs };
   const sampled = { fromMs: Math.max(window.fromMs, fromMs - LEAD_MS), untilMs: outbreak.sampledUntilMs };
   const isDetail = `_level IS NULL AND _message ~ ${sqlString(DETAIL.source)}`;
-  const tallies = `SELECT ${services.sql}, _pattern, _time >= ${sqlTime(fromMs)}, count(*), min(_time), min(_offset),
+  const tallies = `SELECT ${services.sql}, ${identity.sql}, _time >= ${sqlTime(fromMs)}, count(*), min(_time), min(_offset),
     left(min_by(_message, _offset), ${MAX_MESSAGE_LENGTH}), (${scope}) IS TRUE
     FROM logs ${whereClause(windowSql(window), where, condition)}
     GROUP BY 1, 2, 3, 4, 5, 10 ORDER BY 6 DESC, 7 LIMIT ${MAX_TALLIES}`;
-  const lines = `SELECT ${services.sql}, _offset, min(_time), min(_pattern), left(min(_message), ${MAX_MESSAGE_LENGTH}),
+  const lines = `SELECT ${services.sql}, _offset, min(_time), min(${identity.sql}), left(min(_message), ${MAX_MESSAGE_LENGTH}),
     min(${columns.trace ?? "''"}), left(min(_raw), 1000), right(min(_raw), 1000)
     FROM logs ${whereClause(windowSql(sampled), where, `${rowCondition} OR ${isDetail}`)}
     GROUP BY 1, 2, 3, 4 ORDER BY 5, 4, 1 LIMIT ${MAX_LINES}`;

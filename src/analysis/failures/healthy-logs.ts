@@ -4,6 +4,7 @@ import { groupBy } from "../../base/group-by.js";
 import { withoutColors } from "../../engine/front/formats.js";
 import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import type { RunQuery } from "../run-query.js";
+import type { Identity } from "../series/identity.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
 import type { Timeline } from "../series/timeline.js";
 import { MAX_RUN_PATTERNS, readRunLines } from "./run-lines.js";
@@ -19,23 +20,34 @@ export interface HealthyLogs {
   readonly records: number;
   /** False if the matches are those of a search. */
   readonly countsErrors: boolean;
-  /** Every pattern, with the number of its records that match. */
+  readonly identity: Identity;
+  /** Every pattern and every signature of an exception, with the number of its records that match. */
   readonly patterns: ReadonlyMap<string, number>;
   /** The keys of all lines, including those that continue a record. */
   readonly lines: ReadonlySet<string>;
 }
 
 /** `condition` selects the matches. Scans twice, and returns undefined if there are too many patterns. */
-export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WORDS): Promise<HealthyLogs | undefined> {
-  const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*) FROM logs GROUP BY 1
-    LIMIT ${MAX_RUN_PATTERNS + 1}`;
+export async function readHealthyLogs(
+  run: RunQuery,
+  identity: Identity,
+  condition = IS_ERROR_BY_WORDS,
+): Promise<HealthyLogs | undefined> {
+  const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*), ${identity.signature}
+    FROM logs GROUP BY 1, 4 LIMIT ${MAX_RUN_PATTERNS + 1}`;
   const { rows } = (await run({ sql })).table;
   if (rows.length > MAX_RUN_PATTERNS) return undefined;
+  const patterns = new Map<string, number>();
+  for (const [pattern, matches, , signature] of rows) {
+    for (const key of new Set([String(pattern), String(signature ?? pattern)]))
+      patterns.set(key, (patterns.get(key) ?? 0) + Number(matches));
+  }
   return {
+    identity,
     records: sum(rows.map(([, , count]) => Number(count))),
     countsErrors: condition === IS_ERROR_BY_WORDS,
     lines: new Set((await readRunLines(run)).map(({ key }) => key)),
-    patterns: new Map(rows.map(([pattern, matches]) => [String(pattern), Number(matches)])),
+    patterns,
   };
 }
 

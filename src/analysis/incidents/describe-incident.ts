@@ -4,8 +4,9 @@ import type { WindowComparison } from "../causes/compare-window.js";
 import type { JustBefore } from "../causes/just-before.js";
 import { isOfVictim, originSentence, quoted, storySentences } from "../causes/story-text.js";
 import { type Clock, causeSentence, riseSentence, silenceSentence } from "../causes/summary.js";
-import { type FieldValue, PATTERN } from "../series/dimensions.js";
+import type { FieldValue } from "../series/dimensions.js";
 import type { Histogram } from "../series/find-onset.js";
+import { PATTERN_FIELD } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
 import type { Explanation, Incident, Series, TimeWindow } from "../series/why-model.js";
@@ -43,7 +44,7 @@ export const slowNoun = (timing: Timing | undefined, thresholdMs: number): strin
 export function withScope(noun: string, values: readonly FieldValue[]): string {
   const [field, texts] = [values[0]?.dimension.field, values.map(({ value }) => value)];
   if (field === undefined) return noun;
-  if (field !== PATTERN.field) return `${noun} with ${field} ${texts.join(` or ${field} `)}`;
+  if (field !== PATTERN_FIELD) return `${noun} with ${field} ${texts.join(` or ${field} `)}`;
   return `${noun} with ${texts.length === 1 ? `pattern ${quoted(texts.join())}` : `one of ${texts.length} patterns`}`;
 }
 
@@ -60,7 +61,7 @@ export function surgeIncident(
   const story = { chain, evidence, change };
   // The origin's message makes a pattern redundant, and the chain names the affected services.
   const named = values.filter(
-    (one) => evidence === null || (one.dimension.field !== PATTERN.field && !isOfVictim(one, story)),
+    (one) => evidence === null || (one.dimension.field !== PATTERN_FIELD && !isOfVictim(one, story)),
   );
   const headline = riseSentence(withScope(noun, named), rise, onsetMs, headlineClock);
   const opening = [...originSentence(story, kind), headline, ...storySentences(story, kind, onsetMs)];

@@ -1,15 +1,14 @@
 /** Finds the rises among the matches of single values, which the total can hide, and groups them with its rises. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { type ErrorKind, isExpressible } from "../failures/error-kinds.js";
-import { PATTERN } from "../series/dimensions.js";
+import { isExpressible, valueOfKind } from "../failures/error-kinds.js";
 import { MIN_MATCHES } from "../series/episodes.js";
 import { excessMatches, findRises, isUsualIn, type Rise } from "../series/find-onset.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
 import { countIn, overlaps } from "../series/time-windows.js";
 import { type Grid, indexAt, type Timeline } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
-import { countSeries, type Detector } from "./detector.js";
+import { countSeries, type Detector, type Survey } from "./detector.js";
 import { groupSignals, type Signal, type SignalGroup } from "./signals.js";
 import { anyValueSql, surgesOf } from "./surges.js";
 import type { Tallies, ValueSeries } from "./value-series.js";
@@ -26,9 +25,9 @@ const MIN_BASELINE_BUCKETS = 8;
 
 /** Reads the whole past of the values that rose, which may show that they rise every day. */
 export const errorRates: Detector = async (survey) => {
-  const { errorRises, timeline, recent, kinds, measures } = survey;
+  const { errorRises, timeline, recent, measures } = survey;
   const checked = surgesOf(errorRises, timeline).map(async ({ group, values }): Promise<SignalGroup[]> => {
-    const described = withMessage(group, kinds, timeline);
+    const described = withMessage(group, survey);
     if (described !== group || values.length === 0 || recent.length === timeline.length) return [described];
     const [first, ...others] = group;
     const history = await countSeries(survey, measures.condition, anyValueSql(values));
@@ -39,7 +38,7 @@ export const errorRates: Detector = async (survey) => {
 };
 
 /** If a common value selects exactly the errors of one new kind, the message describes them better. */
-function withMessage(group: SignalGroup, kinds: readonly ErrorKind[], timeline: Timeline): SignalGroup {
+function withMessage(group: SignalGroup, { kinds, timeline, identity }: Survey): SignalGroup {
   if (group.some(({ value }) => value === undefined)) return group;
   const [{ rise, matches }] = group;
   const own = kinds.find(
@@ -48,7 +47,7 @@ function withMessage(group: SignalGroup, kinds: readonly ErrorKind[], timeline: 
   if (own === undefined || own.count === sum(matches) || !isExpressible(own.pattern)) return group;
   const [from, until] = [indexAt(timeline, rise.fromMs), indexAt(timeline, rise.untilMs)];
   const during = matches.map((count, index) => (index >= from && index < until ? count : 0));
-  return [{ ...group[0], value: { dimension: PATTERN, value: own.pattern }, matches: during }];
+  return [{ ...group[0], value: valueOfKind(own, identity), matches: during }];
 }
 
 /** `recent` is the grid of the series: the last buckets of the timeline. */

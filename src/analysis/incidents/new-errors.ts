@@ -2,10 +2,10 @@
 
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { mayFeignRise } from "../../job/gaps.js";
-import { type ErrorKind, isExpressible, isRequestPattern } from "../failures/error-kinds.js";
+import { type ErrorKind, isExpressible, isRequestPattern, valueOfKind } from "../failures/error-kinds.js";
 import type { Services } from "../failures/services.js";
 import type { LogSpan } from "../series/buckets.js";
-import { type FieldValue, PATTERN, stemOf, valueSql } from "../series/dimensions.js";
+import { type FieldValue, stemOf, valueSql } from "../series/dimensions.js";
 import { fraction, sum } from "../series/statistics.js";
 import { countIn, overlaps } from "../series/time-windows.js";
 import { endOf, indexAt, type Timeline } from "../series/timeline.js";
@@ -64,7 +64,7 @@ export const newErrors: Detector = async (survey, earlier) => {
 };
 
 /** Returns the clearest first. */
-function findNewErrors({ kinds, timeline, services }: Survey): readonly NewError[] {
+function findNewErrors({ kinds, timeline, services, identity }: Survey): readonly NewError[] {
   const spanMs = timeline.lastMs - timeline.startMs;
   const tested = kinds.filter(
     ({ count, pattern }) => count >= MIN_ERRORS && !isRequestPattern(pattern) && isExpressible(pattern),
@@ -84,15 +84,16 @@ function findNewErrors({ kinds, timeline, services }: Survey): readonly NewError
     .slice(0, MAX_KINDS)
     .map((kind) => {
       const isShared = kinds.some(({ pattern, service }) => pattern === kind.pattern && service !== kind.service);
+      const { dimension } = valueOfKind(kind, identity);
       const ofService = {
-        field: PATTERN.field,
-        sql: `CASE WHEN ${services.conditionOf(kind)} THEN _pattern END`,
-        search: (pattern: string) => `${services.describe(kind).search} ${PATTERN.search(pattern)}`,
+        field: dimension.field,
+        sql: `CASE WHEN ${services.conditionOf(kind)} THEN ${dimension.sql} END`,
+        search: (pattern: string) => `${services.describe(kind).search} ${dimension.search(pattern)}`,
       };
       return {
         ...kind,
         minCount: (kind.count * minScore) / kind.score,
-        value: { dimension: isShared ? ofService : PATTERN, value: kind.pattern },
+        value: { dimension: isShared ? ofService : dimension, value: kind.pattern },
       };
     });
 }

@@ -1,8 +1,9 @@
 /** Decides which records and which period make up the incident that a group of signals shows. */
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
-import { type FieldValue, PATTERN, valueSql } from "../series/dimensions.js";
+import { type FieldValue, valueSql } from "../series/dimensions.js";
 import { excessMatches, type Rise } from "../series/find-onset.js";
+import { isIdentity } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { countIn, hullOf, overlaps, ratesIn } from "../series/time-windows.js";
 import { type Grid, indexAt, type Measures } from "../series/timeline.js";
@@ -100,7 +101,7 @@ function outlineOf(group: SignalGroup, grid: Grid) {
 
 /** The evidence per match, which is highest for a value without background. */
 function purityOf({ value, rise }: Signal): number {
-  const isRequest = value?.dimension === PATTERN && value.value.includes("<path>");
+  const isRequest = isIdentity(value?.dimension) && value?.value.includes("<path>");
   return (rise.score / rise.matches) * (isRequest ? REQUEST_WEIGHT : 1);
 }
 

@@ -35,10 +35,10 @@ export function valueSeriesSql(
   { where, condition, durationSql }: Measures,
   { stepMs }: Grid,
 ): string {
-  const { sql, isCostly } = candidates.dimension;
+  const { sql } = candidates.dimension;
   const durations = durationSql === undefined ? "" : `, count(${durationSql}), sum(${sizeClassSql(durationSql)})`;
   return `SELECT ${candidateSql(candidates)}, ${bucketSql(stepMs)}, count(*), ${matchAggregates(condition).join(", ")}${durations}
-    FROM logs ${whereClause(where, isCostly ? condition : `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
+    FROM logs ${whereClause(where, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
 }
 
 /** Reads the result of {@link valueSeriesSql}. */

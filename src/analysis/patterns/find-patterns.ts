@@ -6,16 +6,26 @@ import { type Group, groupsOf } from "../../base/group-by.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { isoTimestamp } from "../../engine/front/time.js";
+import { EXCEPTION_COLUMNS, typeOfSignature } from "../../job/exception-columns.js";
 import type { Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { type Identity, thrownMessageSql } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
-import { countPatterns, type Folded, groupByPattern, MAX_GROUPS, wildcardOf } from "./count-patterns.js";
+import {
+  countPatterns,
+  type Folded,
+  groupByPattern,
+  MAX_GROUPS,
+  messagePatternsOf,
+  wildcardOf,
+} from "./count-patterns.js";
 import { isNew, type LogHistory, readHistory } from "./log-history.js";
 import { ANY, mergePatterns } from "./merge-patterns.js";
 import type { Pattern } from "./pattern-model.js";
 import { listSearch, wildcardSearch } from "./pattern-search.js";
 
 export interface PatternRequest {
+  readonly identity: Identity;
   /** Inclusive, in milliseconds since 1970 UTC. */
   readonly sinceMs?: number | undefined;
   /** Exclusive. */
@@ -54,8 +64,8 @@ const MAX_LISTED = 10;
 const SEVERITIES: readonly (string | null)[] = ["fatal", "error", "warn"];
 
 /** Takes two scans, and up to four more if masking leaves too many patterns. Throws what `run` throws. */
-export async function findPatterns(run: RunQuery, request: PatternRequest = {}): Promise<PatternResult> {
-  const { sinceMs, untilMs, where, lookBackMs = DAY_MS } = request;
+export async function findPatterns(run: RunQuery, request: PatternRequest): Promise<PatternResult> {
+  const { sinceMs, untilMs, where, identity, lookBackMs = DAY_MS } = request;
   const range = definedOnly({ sinceMs: sinceMs === undefined ? undefined : sinceMs - lookBackMs, untilMs });
   const history = await readHistory(run, range);
   const timeline = timelineOf(history, request);
@@ -66,14 +76,14 @@ export async function findPatterns(run: RunQuery, request: PatternRequest = {}):
   const query = async (sql: string): Promise<readonly (readonly Value[])[]> =>
     (await run({ ...range, sql })).table.rows;
   const totals = totalsSql(timeline, sinceMs);
-  const columns = [...totals, ...OCCURRENCE_SQL].join(", ");
+  const columns = [identity.signature, ...totals, ...OCCURRENCE_SQL, ...exceptionSql(identity)].join(", ");
   const scan = (key: string) => query(`SELECT ${key}, _level, ${columns} ${from} ${groupByPattern(key)}`);
-  const { result, folded } = await countPatterns(scan, (found) => found);
+  const { result, folded } = await countPatterns(identity, scan, (found) => found);
 
-  const templates = mergePatterns(result.map(([pattern]) => String(pattern)));
+  const templates = mergePatterns(messagePatternsOf(result));
   const rows = result.map((row) => rowOf(row, templates));
   const searchOf = searchesOf(rows, folded);
-  const patterns = groupsOf(rows, ({ template, level }) => `${level} ${template}`)
+  const patterns = groupsOf(rows, ({ template, level, exception }) => `${level} ${exception?.type} ${template}`)
     .map((group) => patternOf(group, timeline, searchOf(group), (first) => isNew(history, first, sinceMs)))
     .filter(({ lines }) => lines > 0)
     .sort(comparePatterns);
@@ -104,16 +114,24 @@ function totalsSql(timeline: Timeline | undefined, sinceMs: number | undefined):
 }
 
 /** Records without a timestamp count as the latest. */
-const earliest = (column: string): string => `min_by(${column}, coalesce(_time, TIMESTAMP '9999-01-01'))`;
+const TIME_ORDER = "coalesce(_time, TIMESTAMP '9999-01-01')";
+const earliest = (column: string): string => `min_by(${column}, ${TIME_ORDER})`;
 const OCCURRENCE_SQL = [
   ...["min(_time)", "max(_time)"],
   ...["_node", "_file", "_offset"].map(earliest),
   `left(${earliest("_raw")}, ${MAX_RAW_LENGTH})`,
 ];
 
-/** The records of one value of `_pattern` and one level. Times are Unix microseconds. */
-interface Row extends Pick<Pattern, "pattern" | "level" | "lines"> {
+const exceptionSql = (identity: Identity): readonly string[] => [
+  thrownMessageSql(identity, TIME_ORDER),
+  ...["min", "max"].map((bound) => `${bound}(_pattern) FILTER (WHERE ${identity.signature} IS NOT NULL)`),
+];
+
+/** The records of one identity and one level. Times are Unix microseconds. */
+interface Row extends Pick<Pattern, "pattern" | "exception" | "level" | "lines"> {
   readonly template: string;
+  /** For an exception, the first and the last value of `_pattern` in the order of their bytes. */
+  readonly messages?: readonly [Buffer, Buffer];
   readonly histogram: Value | undefined;
   readonly firstTime: bigint | null;
   readonly lastTime: bigint | null;
@@ -121,11 +139,16 @@ interface Row extends Pick<Pattern, "pattern" | "level" | "lines"> {
 }
 
 function rowOf(row: readonly Value[], templates: ReadonlyMap<string, string>): Row {
-  const [key, level, lines, histogram, firstTime, lastTime, node, file, offset, raw] = row;
+  const [key, level, signature, lines, histogram, firstTime, lastTime, node, file, offset, raw, message, min, max] =
+    row;
   const pattern = String(key);
   return {
     pattern,
-    template: templates.get(pattern) ?? pattern,
+    template: signature === null ? (templates.get(pattern) ?? pattern) : pattern,
+    ...(signature !== null && {
+      exception: { type: typeOfSignature(pattern), message: String(message) },
+      messages: [Buffer.from(String(min)), Buffer.from(String(max))],
+    }),
     lines: Number(lines),
     histogram,
     level: typeof level === "string" ? level : null,
@@ -159,7 +182,7 @@ function patternOf(
   search: string,
   isNewAt: (first: Parameters<typeof isNew>[1]) => boolean,
 ): Pattern {
-  const [{ template, level }] = group;
+  const [{ template, exception, level }] = group;
   const lines = sum(group.map((row) => row.lines));
   const { first, firstTime } = group.reduce((best, row) => {
     const byTime = compare(row.firstTime ?? 2n ** 63n, best.firstTime ?? 2n ** 63n);
@@ -174,6 +197,7 @@ function patternOf(
   const occurrence = { node: first.node, file: first.file, isProblem: SEVERITIES.includes(level), lines };
   return {
     pattern: template,
+    ...(exception && { exception }),
     level,
     lines,
     firstSeen: firstTime === null ? null : isoTimestamp(firstTime),
@@ -196,15 +220,25 @@ function searchesOf(rows: readonly Row[], folded: Folded): (group: Group<Row>) =
       all.length > 1 ? all : [],
     ),
   );
+  const traced = rows.flatMap(({ messages }) => (messages === undefined ? [] : [messages]));
+  const mayBeTraced = (pattern: string): boolean => {
+    const bytes = Buffer.from(pattern);
+    return traced.some(([min, max]) => folded.has(pattern) || (min.compare(bytes) <= 0 && max.compare(bytes) >= 0));
+  };
   return (group) => {
-    const [{ template, level }] = group;
+    const [{ template, exception, level }] = group;
     const patterns = group.map(({ pattern }) => pattern);
     const term =
       patterns.length > MAX_LISTED || patterns.some((pattern) => folded.has(pattern))
         ? wildcardSearch(wildcardOf(template, patterns, folded))
-        : listSearch(patterns, (pattern) => twins.has(pattern));
-    if (sizes.get(template) === group.length) return term;
-    return `${term} ${level === null ? "-level:*" : `level:${level}`}`;
+        : listSearch(patterns, (pattern) => twins.has(pattern), exception && EXCEPTION_COLUMNS.signature);
+    const hasOtherLevels = sizes.get(template) !== group.length;
+    return [
+      term,
+      ...(hasOtherLevels ? [level === null ? "-level:*" : `level:${level}`] : []),
+      // Records with the same message may have a stack trace, and belong to its exception.
+      ...(exception === undefined && patterns.some(mayBeTraced) ? [`-${EXCEPTION_COLUMNS.signature}:*`] : []),
+    ].join(" ");
   };
 }
 

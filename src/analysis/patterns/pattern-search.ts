@@ -42,7 +42,11 @@ export function wildcardRegex({ template, maxWords }: Wildcard): string {
 export const wildcardSearch = (wildcard: Wildcard): string => `_pattern:/${wildcardRegex(wildcard)}/`;
 
 /** Returns search text for exactly these values. `hasTwin` tests whether another pattern differs from one only in case. */
-export function listSearch(patterns: readonly string[], hasTwin: (pattern: string) => boolean): string {
-  const terms = patterns.map((pattern) => fieldTerm("_pattern", pattern, hasTwin(pattern))).join(" OR ");
+export function listSearch(
+  patterns: readonly string[],
+  hasTwin: (pattern: string) => boolean,
+  column = "_pattern",
+): string {
+  const terms = patterns.map((pattern) => fieldTerm(column, pattern, hasTwin(pattern))).join(" OR ");
   return patterns.length === 1 ? terms : `(${terms})`;
 }

@@ -22,8 +22,6 @@ export interface Dimension {
   readonly field: string;
   /** Text, or NULL if the record lacks the field. */
   readonly sql: string;
-  /** Whether the SQL is so slow that the search for incidents evaluates it only for the matches. */
-  readonly isCostly?: boolean;
   /** Returns the value from `_file`, if the SQL reads nothing else. */
   ofPath?(path: string): string;
   /** Returns the search text for a value. */
@@ -56,36 +54,6 @@ export const KINDS_OF_LOG = [
   "server",
   "syslog",
 ];
-
-export const PATTERN: Dimension = {
-  field: "pattern",
-  sql: "_pattern",
-  search: (pattern) => fieldTerm("_pattern", pattern),
-};
-
-/** JSON escapes the line breaks of a stack trace. */
-const NEWLINE = String.raw`(?:\r?\n|(?:\\r)?\\n)`;
-/** Text that a kind of stack trace contains, and a regular expression for its type. Of a chain, the last one counts. */
-const STACK_TRACES = [
-  ["Traceback (most", String.raw`(?s).*Traceback \(most.*?${NEWLINE}([A-Za-z_][\w.]*)(?::|"|${NEWLINE}|$)`],
-  ["Caused by: ", String.raw`(?s).*${NEWLINE}Caused by: ([\w.$]+)`],
-  ...["\tat ", "  at ", String.raw`\tat `].map((frame) => [
-    frame,
-    String.raw`(?:^|[^\w.$\\]|\\n)([\w.$]*(?:Error|Exception))(?: \[\w+\])?(?::.*?)?${NEWLINE}(?:\s|\\t)+at `,
-  ]),
-];
-
-/** The type of the exception in a stack trace of Python, Java or JavaScript. */
-const EXCEPTION: Dimension = {
-  field: "exception",
-  isCostly: true,
-  sql: `coalesce(${STACK_TRACES.map(
-    ([text = "", regex = ""]) =>
-      // A scan evaluates every branch of a CASE, so only an argument that is NULL saves the search.
-      `nullif(regexp_extract(CASE WHEN contains(_raw, ${sqlString(text)}) THEN _raw END, ${sqlString(regex)}, 1), '')`,
-  ).join(", ")})`,
-  search: visibleTerm,
-};
 
 export const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
 
@@ -187,7 +155,6 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
   return [
     ...(machine === undefined ? [] : [machine]),
     ...own,
-    EXCEPTION,
     ...(machine?.isFile === true ? [] : [byContainer(files) ?? fileDimension(files)]),
   ];
 }

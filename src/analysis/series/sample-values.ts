@@ -8,14 +8,8 @@ import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/search.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import {
-  columnDimensions,
-  type Dimension,
-  type FieldValue,
-  type LogFile,
-  PATTERN,
-  textValuesOf,
-} from "./dimensions.js";
+import { columnDimensions, type Dimension, type FieldValue, type LogFile, textValuesOf } from "./dimensions.js";
+import { type Identity, isIdentity } from "./identity.js";
 import { sum } from "./statistics.js";
 import { hullOf, rangeOf, windowSql } from "./time-windows.js";
 import { textOf } from "./timeline.js";
@@ -43,6 +37,7 @@ export interface Logs extends Pick<WhyRequest, "skipFields"> {
   readonly run: RunQuery;
   readonly columns: readonly ResultColumn[];
   readonly files: readonly LogFile[];
+  readonly identity: Identity;
 }
 
 /** Records that get a sample of their own. */
@@ -67,8 +62,10 @@ export async function sampleValues(
   strata: readonly Stratum[],
 ): Promise<readonly (readonly Candidates[])[]> {
   if (strata.length === 0) return [];
-  const { run, columns, files, skipFields = [] } = logs;
-  const dimensions = [PATTERN, ...columnDimensions(columns, files).filter(({ field }) => !skipFields.includes(field))];
+  const { run, columns, files, identity, skipFields = [] } = logs;
+  const dimensions = [...identity.dimensions, ...columnDimensions(columns, files)].filter(
+    (one) => isIdentity(one) || !skipFields.includes(one.field),
+  );
   const members = strata.map(({ condition, window }) => `(${windowSql(window)} AND ${condition})`);
   const cutoffs = strata.map(({ records, size }) => Math.ceil(SHUFFLE_RANGE * Math.min(1, size / records)));
   const chosen = members.map((member, index) => `(${SHUFFLED} < ${cutoffs[index]} AND ${member})`);

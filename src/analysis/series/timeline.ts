@@ -10,6 +10,7 @@ import type { RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
 import { whereClause } from "./buckets.js";
 import type { Histogram } from "./find-onset.js";
+import { type Identity, thrownMessageSql } from "./identity.js";
 import { originsQuery } from "./origins-query.js";
 import { sum } from "./statistics.js";
 import { MAX_SPAN_DAYS } from "./why-model.js";
@@ -34,7 +35,8 @@ export interface Measures {
   readonly condition: string;
   /** Also selects the rows that continue a match, if `condition` omits them. */
   readonly rowCondition?: string | undefined;
-  /** Whether to list the patterns of the matches, and the field that names their service. */
+  readonly identity: Identity;
+  /** Whether to list the identities of the matches, and the field that names their service. */
   readonly listsKinds?: boolean | undefined;
   readonly serviceField?: string | undefined;
   /** Whether to count the records without a level whose words suggest an error, too. */
@@ -75,7 +77,10 @@ export interface Timeline extends Grid, MatchSeries {
   readonly recordsWithLevel: number;
   /** The result of `originsQuery`. */
   readonly origins: ResultTable;
-  /** Up to {@link MAX_KINDS} rows, oldest first: file, node, service, pattern, count, first and last time, and a message. */
+  /**
+   * Up to {@link MAX_KINDS} rows, oldest first: file, node, service, identity, count, first and last time, a message, and that of
+   * its exception.
+   */
   readonly kinds?: ResultTable["rows"] | undefined;
   /** The difference between the clocks of a cluster, if that is large enough for a note. */
   readonly skewMs?: number;
@@ -106,10 +111,11 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
 }
 
 /** Returns the query for {@link Timeline.kinds}. */
-export function kindsQuery({ where, condition, hasNodes, serviceField }: Measures): string {
+export function kindsQuery({ where, condition, hasNodes, serviceField, identity }: Measures): string {
   const service = serviceField === undefined ? "''" : `CAST(${sqlName(serviceField)} AS VARCHAR)`;
-  return `SELECT _file, ${hasNodes ? "_node" : "''"}, ${service}, _pattern, count(*), min(_time), max(_time),
-    left(min_by(_message, _time), 300) FROM logs ${whereClause(where, condition, "_time IS NOT NULL")}
+  return `SELECT _file, ${hasNodes ? "_node" : "''"}, ${service}, ${identity.sql}, count(*), min(_time), max(_time),
+    left(min_by(_message, _time), 300), ${thrownMessageSql(identity, "_time")}
+    FROM logs ${whereClause(where, condition, "_time IS NOT NULL")}
     GROUP BY 1, 2, 3, 4 ORDER BY 6, 1, 4 LIMIT ${MAX_KINDS}`;
 }
 

@@ -31,6 +31,7 @@ import type { RunQuery } from "../run-query.js";
 import type { LogFile } from "../series/dimensions.js";
 import { columnsOf, serviceFieldOf } from "../series/fields.js";
 import { findOnset } from "../series/find-onset.js";
+import type { Identity } from "../series/identity.js";
 import { silenceLimitSentences } from "../series/origins-query.js";
 import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
@@ -51,7 +52,7 @@ export class WhyError extends Error {}
 
 const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [], unchecked: [] };
 
-type Request = WhyRequest & Pick<DetectOptions, "healthy" | "without">;
+type Request = WhyRequest & Pick<DetectOptions, "healthy" | "without"> & { readonly identity: Identity };
 
 /** What is counted, and how it developed. */
 interface Question extends MatchWords {
@@ -62,7 +63,7 @@ interface Question extends MatchWords {
 }
 
 /** Throws a {@link WhyError} if the logs have no timestamps, or no durations for `slow`. Rethrows errors of `run`. */
-export const explainWhy = (unbounded: RunQuery, request: Request = {}): Promise<WhyResult> =>
+export const explainWhy = (unbounded: RunQuery, request: Request): Promise<WhyResult> =>
   explainPeriod(unbounded, request, false);
 
 /** `isEarlier` is true if a later period has already been analyzed. */
@@ -74,7 +75,8 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
     return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
   }
   const { measures, timeline } = question;
-  const logs = { run, columns, files: await filesOf(timeline.origins, run), skipFields: request.skipFields };
+  const { identity, skipFields } = request;
+  const logs = { run, columns, identity, skipFields, files: await filesOf(timeline.origins, run) };
   if (request.window !== undefined) return await explainWindow(logs, question, request, request.window);
   const showsDates = isEarlier || timeline.isTruncated === true || timeline.lastMs - timeline.startMs > DAY_MS;
   const options = { ...request, ...question, showsDates, minSlowMs: request.slow ? 0 : MIN_SLOW_MS };
@@ -144,9 +146,10 @@ async function askAboutMatches(
   const timing =
     isDefault && request.window === undefined ? timingOf(columns, { condition: HAS_SUCCEEDED }) : undefined;
   const condition = isDefault ? IS_ERROR : `(${request.condition})`;
-  const { healthy } = request;
+  const { healthy, identity } = request;
   const measures = {
     ...machinesOf(columns),
+    identity,
     condition,
     countsWords: isDefault,
     durationSql: timing?.sql,
@@ -195,7 +198,7 @@ async function askAboutSlowness(
   const conditions = [request.condition && `(${request.condition})`, !countsFailures && HAS_SUCCEEDED].filter(Boolean);
   const field = typeof request.slow === "string" ? request.slow : undefined;
   const timing = timingOf(columns, { field, condition: conditions.join(" AND ") || undefined });
-  const measures = { ...machinesOf(columns), condition: "false", durationSql: timing.sql };
+  const measures = { ...machinesOf(columns), identity: request.identity, condition: "false", durationSql: timing.sql };
   const timeline = await readTimeline(run, measures);
   if (timeline === undefined) return undefined;
   const risesIn = (one: Timeline): number => findSlowRises(one, one.durations, 0).length;

@@ -2,6 +2,7 @@
 
 import type { PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
 import type { Pattern } from "../../analysis/patterns/pattern-model.js";
+import { patternText } from "../../analysis/patterns/pattern-text.js";
 import { safeText } from "../../base/safe-text.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
@@ -69,7 +70,9 @@ export function patternRows({ patterns, timeline }: PatternResult, printer: Reco
   const rule = [...shown.map(({ title }) => title.length), width].map((length) => "─".repeat(length)).join(GAP);
   const rows = patterns.map((pattern) => {
     const text =
-      pattern.remainder === true ? "(too many rare patterns to list)" : safeText(pattern.pattern) || "(empty message)";
+      pattern.remainder === true
+        ? "(too many rare patterns to list)"
+        : safeText(patternText(pattern)) || "(empty message)";
     const lines = options.isTTY ? wrapped(text, width, MAX_PATTERN_LINES) : [text];
     return `${shown.map(({ cell }) => cell(pattern) + GAP).join("")}${lines.join(`\n${" ".repeat(header.length)}`)}\n`;
   });

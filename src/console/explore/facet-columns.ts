@@ -5,6 +5,7 @@ import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldNamesOf, type Search } from "../../engine/front/search.js";
 import { CONTAINER_NAME } from "../../job/containers.js";
+import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { embeddedFacets, embeddedSampleSql } from "./embedded-facets.js";
@@ -91,6 +92,9 @@ export async function facetColumns(
     .flatMap(({ name, rank }) => (rank === undefined ? [] : { name, rank }))
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
+  // The newest records may have no stack trace. The page hides a field without values.
+  const mayHaveTraces = snapshot.fields.has(EXCEPTION_COLUMNS.signature) && snapshot.fields.has("_message");
+  const exceptions = mayHaveTraces ? [EXCEPTION_COLUMNS.type] : [];
   const node = snapshot.traits.hasNodes ? ["_node"] : [];
   const containers = snapshot.fields.has(CONTAINER_NAME) ? POD_COLUMNS.filter((name) => name !== "_pod") : [];
   const pods = parsePodPath(String(file)) === undefined ? containers : POD_COLUMNS;
@@ -101,6 +105,7 @@ export async function facetColumns(
       ...chosen.slice(0, LEADING_FIELDS),
       "_file",
       "_level",
+      ...exceptions,
       ...chosen,
       ...searched.slice(0, MAX_FIELDS),
       ...actors.filter((_, index) => Number(distinct[names.length + texts.length + index]) > 0),

@@ -12,6 +12,7 @@ import type { MatchQuery, SearchCoverage } from "../../client/search/match-query
 import { newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { type LogRecord, matchFinder, type Search } from "../../engine/front/search.js";
+import { rootCauseOf } from "../../engine/front/traces.js";
 import { noteTexts } from "../../job/note.js";
 import type { Coverage, Line, LinesEvent } from "./model.js";
 
@@ -50,6 +51,12 @@ function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folde
   };
 }
 
+function exceptionOf({ raw, message }: LogRecord, shown: string): Pick<Line, "exception"> {
+  const cause = rootCauseOf(message) ?? rootCauseOf(raw);
+  if (cause === undefined || shown.includes(cause.type)) return {};
+  return { exception: cut([cause.type, cause.message].filter(Boolean).join(": ")) };
+}
+
 /** Returns the columns whose values the rows of a table get. */
 export const tableFields = ({ fields }: Snapshot): readonly string[] =>
   [...fields].filter((name) => !name.startsWith("_") && !RESTATED.test(name)).slice(0, MAX_FIELDS);
@@ -74,7 +81,8 @@ export function lineMaker(
   const find = matchFinder(search);
   return ({ record, time }) => {
     const { node, file, offset, level, container } = record;
-    const summary = summaryOf(unwrappedRecord(record));
+    const unwrapped = unwrappedRecord(record);
+    const summary = summaryOf(unwrapped);
     const [message, details, raw] = [cut(summary.message), cut(summary.details), cut(record.raw)];
     const found = [message, raw].flatMap((text) => find(text).map(([start, end]) => text.slice(start, end)));
     const marks = [...new Set(found)].slice(0, MAX_MARKS);
@@ -87,6 +95,7 @@ export function lineMaker(
       level,
       ...summary,
       message,
+      ...exceptionOf(unwrapped, message),
       details,
       raw,
       marks,

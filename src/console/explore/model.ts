@@ -25,6 +25,8 @@ export interface Line extends LinePosition {
   readonly level: string | null;
   /** The first line of the message. For a request, its method, URL and status. */
   readonly message: string;
+  /** The root cause in its stack trace, such as `KeyError: 'currency'`, unless the message already names it. */
+  readonly exception?: string;
   /** The other fields, as `name=value` if they have names. */
   readonly details: string;
   /** The number of further lines, such as those of a stack trace. */
@@ -175,7 +177,7 @@ export interface RecordEvent {
   readonly raw: string;
   /** Only a field with a term can be searched for. */
   readonly fields: readonly { readonly name: string; readonly value: string; readonly term: string | null }[];
-  /** The term that selects the lines with the same pattern. */
+  /** The term that selects the lines with the same exception, or else the same pattern. */
   readonly patternTerm: string | null;
   /** The ID of the record's trace or request. */
   readonly traceId: string | null;

@@ -1,4 +1,6 @@
 import { namesWithRole } from "../../analysis/series/fields.js";
+import { identityOf } from "../../analysis/series/identity.js";
+import type { Snapshot } from "../../client/query-client.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { plainText } from "../../engine/front/display.js";
@@ -10,6 +12,7 @@ import {
   RECORD_COLUMNS,
   recordOf,
 } from "../../engine/front/search.js";
+import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import { parsePodPath } from "../../job/pods.js";
 import { POSITION, readContext, withRecord } from "../../service/operations/read-context.js";
 import { choice, integer } from "../../service/parameters.js";
@@ -19,6 +22,9 @@ import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
 
 const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
+/** They precede the log's own columns. */
+const IDENTITY_COLUMN_COUNT = 2;
+const moreColumns = ({ fields }: Snapshot): string => `, _pattern, ${identityOf(fields).signature}, *`;
 const MAX_TERM_CHARACTERS = 1000;
 /** A W3C trace ID, an nginx request ID, or a UUID. */
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
@@ -29,13 +35,18 @@ export const recordRoute = eventRoute({
   summary: "Return a record with its fields.",
   body: POSITION,
   run: (position, context, emit: Emit<RecordEvent>) =>
-    withRecord(context, position, ", _pattern, *", async ({ row, columns, container }) => {
+    withRecord(context, position, moreColumns, async ({ row, columns, container }) => {
       const record = recordOf(row.slice(0, RECORD_COLUMN_COUNT));
       const termOf = (name: string, value: string): string | null =>
         value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;
       const own = columns.flatMap(({ name, type }, index) => {
         const value = row[index] ?? null;
-        if (index <= RECORD_COLUMN_COUNT || value === null || type === "timestamp" || /^(?:level|severity)$/.test(name))
+        if (
+          index < RECORD_COLUMN_COUNT + IDENTITY_COLUMN_COUNT ||
+          value === null ||
+          type === "timestamp" ||
+          /^(?:level|severity)$/.test(name)
+        )
           return [];
         const shown = plainText(value, type);
         return { name, value: shown, term: isSearchable(name) ? termOf(name, shown) : null };
@@ -69,7 +80,11 @@ export const recordRoute = eventRoute({
       );
       const traced = fields.find(({ name }) => name === traceField);
       const traceId = traced?.value || (TRACE_ID.exec(record.raw)?.[0] ?? null);
-      const patternTerm = termOf("_pattern", String(row[RECORD_COLUMN_COUNT]));
+      const [pattern, signature = null] = row.slice(RECORD_COLUMN_COUNT);
+      const patternTerm = termOf(
+        signature === null ? "_pattern" : EXCEPTION_COLUMNS.signature,
+        String(signature ?? pattern),
+      );
       await emit({ type: "record", raw: record.raw, fields, patternTerm, traceId });
     }),
 });

@@ -4,6 +4,7 @@ import { countPatterns } from "../../analysis/patterns/count-patterns.js";
 import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
 import { runNamed } from "../../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
+import { identityOf } from "../../analysis/series/identity.js";
 import { withoutStrays } from "../../analysis/strays.js";
 import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
@@ -83,7 +84,8 @@ export async function collectLogWith<Name>(
       actors: new Map(actorPanelsOf(options).map((panel) => [panel, actorsQuery(options, panel)])),
       more: extraQueries(fields, grid, pattern),
     });
-  const { result: answers } = await countPatterns(scan, ({ templates }) => templates.table.rows);
+  const identity = identityOf(options.fields);
+  const { result: answers } = await countPatterns(identity, scan, ({ templates }) => templates.table.rows);
   const { levels, incidents } = answers;
   const found = rowsOf(answers.templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);
@@ -178,7 +180,15 @@ type KindOf = (template: string | null, level: string | null) => Pick<Message, "
 
 /** `displayForm` converts a template to its displayed form. */
 function kindsOf(rows: readonly AnswerRow[], displayForm: (template: string) => string): KindOf {
-  const merged = mergePatterns(rows.map((row) => displayForm(row.text("template") ?? "")));
+  const templatesOf = (isException: boolean): readonly string[] =>
+    rows
+      .filter((row) => (row.text("signature") !== null) === isException)
+      .map((row) => displayForm(row.text("template") ?? ""));
+  // Similar signatures are different exceptions.
+  const merged = new Map([
+    ...mergePatterns(templatesOf(false)),
+    ...templatesOf(true).map((one) => [one, one] as const),
+  ]);
   return (template, level) => ({ template: merged.get(displayForm(template ?? "")) ?? "", level: levelClassOf(level) });
 }
 

@@ -3,6 +3,7 @@
 import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
 import { serviceFieldOf } from "../../analysis/series/fields.js";
+import { identityOf } from "../../analysis/series/identity.js";
 import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
@@ -46,6 +47,7 @@ export function incidentScope(span: VerdictSpan, { where, fields, duration }: Re
   return {
     ...span,
     ...machines,
+    identity: identityOf(fields),
     listsKinds: true,
     serviceField: serviceFieldOf(fields.keys()),
     where,
@@ -83,13 +85,14 @@ export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefi
 const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(_time), 0))`;
 
 /**
- * Returns a query with one row per template and level, most frequent first. `pattern` is the SQL for a template.
+ * Returns a query with one row per template and level, most frequent first. `pattern` is the SQL for a template, or for the signature of an exception.
  * `now` and `before` are conditions for the compared periods.
  */
 export function templatesQuery(parameters: QueryParameters, pattern: string, now: string, before: string): string {
   const columns = [
     `${pattern} AS template`,
     `${LEVEL_OR_WORDS} AS level`,
+    `${identityOf(parameters.fields).signature} AS signature`,
     "count(*) AS hits",
     `count_if(${now}) AS now`,
     `count_if(${before}) AS before`,

@@ -51,7 +51,7 @@ function FacetView({
 }): JSX.Element {
   const { column, distinct, values } = facet;
   const [showsAll, setShowsAll] = useState(false);
-  const name = visible(column.replace(/^_(?=(?:node|file|level|namespace|workload|pod|container)$)/, ""));
+  const name = visible(column.replace(/^_(?=(?:node|file|level|exception|namespace|workload|pod|container)$)/, ""));
   const labelOf = column === "_file" ? fileNamer([...paths, ...values.map(({ value }) => value)]) : visible;
   const labels = shortLabels(values.map(({ value }) => labelOf(value)));
   const filterOf = ({ term }: FacetValue): FieldFilter | undefined => filters.find(({ terms }) => terms.includes(term));

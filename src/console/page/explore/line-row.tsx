@@ -107,11 +107,18 @@ function Origin({ line, style }: { readonly line: Line; readonly style: RowStyle
 }
 
 export function LineRow({ line, isOpen, tabIndex, onClick, ...style }: RowProps): JSX.Element {
-  const { level, folded, raw, marks } = line;
+  const { level, folded, raw, marks, exception } = line;
   const text = view.value.isRaw ? (
     <Marked text={raw} marks={marks} />
   ) : (
     <>
+      {exception !== undefined && (
+        <>
+          <b>
+            <Marked text={exception} marks={marks} />
+          </b>{" "}
+        </>
+      )}
       <Marked text={messageIn(line, style.columns)} marks={marks} />{" "}
       <span class="muted">
         <Marked text={detailsOf(line, style.columns)} marks={marks} />

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { percentText } from "../../../analysis/causes/summary.js";
 import type { Pattern } from "../../../analysis/patterns/pattern-model.js";
+import { exampleOf } from "../../../analysis/patterns/pattern-text.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
 import { Sparkline } from "../charts/sparkline.js";
 import { counted, numberOf, visible } from "../format.js";
@@ -28,6 +29,7 @@ function PatternRow({
   const [isOpen, setOpen] = useState(false);
   const timeMs = firstSeen === null ? null : Date.parse(firstSeen);
   const terms = search === null ? undefined : `(${search})`;
+  const example = exampleOf(pattern);
   return (
     <li>
       <button
@@ -43,6 +45,7 @@ function PatternRow({
         <Level level={level} />
         <span class="text">
           <Template pattern={pattern.pattern} />
+          {example !== "" && <span class="muted">: {visible(example)}</span>}
         </span>
         {pattern.new && firstSeen !== null && (
           <span class="pill">new since {clockOf(Date.parse(firstSeen)).slice(0, 5)}</span>
@@ -90,7 +93,7 @@ export function PatternsTab({ search }: { readonly search: FixedSearch }): JSX.E
       <div class="scroller">
         <ol>
           {patterns.slice(0, shown).map((pattern, index) => (
-            <PatternRow key={`${pattern.level} ${pattern.pattern}`} {...{ pattern, index, total: lines }} />
+            <PatternRow key={pattern.search} {...{ pattern, index, total: lines }} />
           ))}
         </ol>
         {shown < patterns.length && (

@@ -1,0 +1,71 @@
+/**
+ * What makes two records the same error: the signature of their exception, or else the pattern of their message. Frameworks start
+ * every stack trace with the same message, such as `Exception on /cart`.
+ */
+
+import { fieldTerm } from "../../engine/front/search.js";
+import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
+import type { Dimension } from "./dimensions.js";
+
+/** The field of a finding that is an identity. */
+export const PATTERN_FIELD = "pattern";
+
+export interface Identity {
+  /** SQL for a record's identity. */
+  readonly sql: string;
+  /** SQL for the signature of its exception, or NULL. */
+  readonly signature: string;
+  /** SQL for the message of its exception. It has a meaning only where the signature is not NULL. */
+  readonly message: string;
+  /** The identity of the records without an exception. */
+  readonly ofMessages: Dimension;
+  /** Every dimension that has identities or exceptions. */
+  readonly dimensions: readonly Dimension[];
+}
+
+const NULL_TEXT = "CAST(NULL AS VARCHAR)";
+
+const searchable = (field: string, column: string, sql = column): Dimension => ({
+  field,
+  sql,
+  search: (value) => fieldTerm(column, value),
+});
+
+const PATTERN = searchable(PATTERN_FIELD, "_pattern");
+const UNTRACED_PATTERN = searchable(
+  PATTERN_FIELD,
+  "_pattern",
+  `CASE WHEN ${EXCEPTION_COLUMNS.signature} IS NULL THEN _pattern END`,
+);
+export const SIGNATURE = searchable(PATTERN_FIELD, EXCEPTION_COLUMNS.signature);
+/** A log's own key of this name wins, and may have any type. */
+const EXCEPTION = searchable("exception", EXCEPTION_COLUMNS.type, `CAST(${EXCEPTION_COLUMNS.type} AS VARCHAR)`);
+
+export const BY_EXCEPTION: Identity = {
+  sql: `coalesce(${SIGNATURE.sql}, _pattern)`,
+  signature: SIGNATURE.sql,
+  message: `CAST(${EXCEPTION_COLUMNS.message} AS VARCHAR)`,
+  ofMessages: UNTRACED_PATTERN,
+  dimensions: [UNTRACED_PATTERN, SIGNATURE, EXCEPTION],
+};
+
+/** For a cluster with a node of the previous release, which cannot read exceptions. */
+export const BY_PATTERN: Identity = {
+  sql: PATTERN.sql,
+  signature: NULL_TEXT,
+  message: NULL_TEXT,
+  ofMessages: PATTERN,
+  dimensions: [PATTERN],
+};
+
+/** `fields` are those of a snapshot. */
+export const identityOf = (fields: ReadonlySet<string>): Identity =>
+  fields.has(EXCEPTION_COLUMNS.signature) ? BY_EXCEPTION : BY_PATTERN;
+
+/** A log may also have a column that is called `pattern`. */
+export const isIdentity = (dimension: Dimension | undefined): boolean =>
+  dimension === PATTERN || dimension === UNTRACED_PATTERN || dimension === SIGNATURE;
+
+/** An aggregate for a group of one identity: the message of its first exception by `order`, or NULL if it has no exception. */
+export const thrownMessageSql = ({ signature, message }: Identity, order: string): string =>
+  `min_by(coalesce(${message}, ''), ${order}) FILTER (WHERE ${signature} IS NOT NULL)`;
