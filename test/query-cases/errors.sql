@@ -284,6 +284,14 @@ the column "url" in SELECT must be in GROUP BY or inside an aggregate
   SELECT url, count(*) GROUP BY status
          ^
 
+-- A column takes precedence over an alias, and the error says so.
+SELECT lower(url) AS status, count(*) GROUP BY status
+----
+error grouping
+the column "url" in SELECT must be in GROUP BY or inside an aggregate; "status" in GROUP BY is a column of the logs and not the alias, so group by position or rename the alias
+  SELECT lower(url) AS status, count(*) GROUP BY status
+               ^
+
 -- An aggregate in WHERE suggests HAVING.
 SELECT status WHERE count(*) > 1 GROUP BY status
 ----

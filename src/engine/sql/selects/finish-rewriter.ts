@@ -38,6 +38,7 @@ export function collectPodFields(binder: ExpressionBinder, keys: readonly Expres
 export class FinishRewriter {
   readonly #binder: ExpressionBinder;
   readonly #keys: ReadonlyMap<string, number>;
+  readonly #keyFields: ReadonlySet<string>;
   readonly #aggregateIndex: readonly number[];
   readonly #booleanKeys: readonly BooleanKey[];
 
@@ -45,6 +46,7 @@ export class FinishRewriter {
   constructor(binder: ExpressionBinder, keys: readonly Expression[], aggregateIndex: readonly number[]) {
     this.#binder = binder;
     this.#keys = new Map(keys.map((key, index) => [canonicalJson(key), index]));
+    this.#keyFields = new Set(keys.flatMap((key) => (key.kind === "field" ? key.name : [])));
     this.#aggregateIndex = aggregateIndex;
     this.#booleanKeys = keys.flatMap(booleanKeys);
   }
@@ -86,7 +88,17 @@ export class FinishRewriter {
 
   #ungrouped(expression: Expression, name: string, clause: string): Error {
     const problem = `the column "${name}" in ${clause} must be in GROUP BY or inside an aggregate`;
-    return this.#binder.failure("grouping", this.#binder.positionOf(expression), problem);
+    return this.#binder.failure("grouping", this.#binder.positionOf(expression), problem + this.#aliasHint());
+  }
+
+  /** Explains a key that was probably meant as an alias. The column may belong to only one of many logs. */
+  #aliasHint(): string {
+    const { aliases, fields } = this.#binder.context;
+    const shadowing = [...aliases]
+      .flatMap(([alias, { expression }]) => (expression.kind === "name" ? [] : (fields.get(alias) ?? [])))
+      .find(({ name }) => this.#keyFields.has(name));
+    if (shadowing === undefined) return "";
+    return `; "${shadowing.name}" in GROUP BY is a column of the logs and not the alias, so group by position or rename the alias`;
   }
 
   /**

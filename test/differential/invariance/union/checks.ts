@@ -21,7 +21,8 @@ const isNumber = (value: string): boolean => /^\d{1,15}(?:\.\d+)?$/.test(value);
 const isOrdered = (value: string): boolean => isNumber(value) || /^\d+m?s$|^\d{4}-\d\d-\d\dT/.test(value);
 
 function drawTerm(random: RandomStream, { name, value }: LogValue): string {
-  const field = /^[A-Za-z][\w.]*$/.test(name) ? name : `\`${name}\``;
+  // On a cluster, `node:` without backticks selects a node.
+  const field = /^[A-Za-z][\w.]*$/.test(name) && name !== "node" ? name : `\`${name}\``;
   const operator = isOrdered(value) ? random.pick([":", ":", ":>=", ":<", ":>"]) : ":";
   const term = field + operator + (/^\w[\w.:,-]*$/.test(value) ? value : JSON.stringify(value));
   return random.chance(0.15) ? `-${term}` : random.chance(0.05) ? `${field}:*` : term;
