@@ -12,7 +12,7 @@ unknown column "statsu"; did you mean "status"?
 SELECT count(*) WHERE xyzzyplugh = 1
 ----
 error unknown-column
-unknown column "xyzzyplugh"; the columns are time, remote_addr, remote_user, method, url, path, query, protocol, status, bytes, referer, user_agent, _raw, _file, _node, _time, _level, _message, _client, _user, client_addr
+unknown column "xyzzyplugh"; the columns are time, remote_addr, remote_user, method, url, path, query, protocol, status, bytes, referer, user_agent, _raw, _file, _node, _time, _level, _message, _client, _user, _exception, client_addr
   SELECT count(*) WHERE xyzzyplugh = 1
                         ^
 
@@ -496,7 +496,7 @@ date() takes only a timestamp; write current_date, or current_date - INTERVAL '1
 SELECT second + 1 AS first, first + 1 AS second
 ----
 error unknown-column
-unknown column "second"; the columns are time, remote_addr, remote_user, method, url, path, query, protocol, status, bytes, referer, user_agent, _raw, _file, _node, _time, _level, _message, _client, _user, client_addr
+unknown column "second"; the columns are time, remote_addr, remote_user, method, url, path, query, protocol, status, bytes, referer, user_agent, _raw, _file, _node, _time, _level, _message, _client, _user, _exception, client_addr
   SELECT second + 1 AS first, first + 1 AS second
          ^
 

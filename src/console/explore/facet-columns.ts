@@ -69,7 +69,9 @@ export async function facetColumns(
     (name) =>
       snapshot.fields.has(name) && (isText || snapshot.traits.hasJournal || fieldNamesOf(search).includes(name)),
   );
-  counts.push(...actors.map((name) => `count(${name})`));
+  const exceptions = snapshot.fields.has(EXCEPTION_COLUMNS.signature) ? [EXCEPTION_COLUMNS.type] : [];
+  const derived = [...actors, ...exceptions];
+  counts.push(...derived.map((name) => `count(${name})`));
   const { row, embedded } = await sampleEnds(snapshot, [criFile, ...counts], search);
   const [file, sampled, ...distinct] = row;
   const lists = texts.filter((_, index) => Number(distinct[names.length + index]) > 0).map(({ name }) => name);
@@ -92,9 +94,8 @@ export async function facetColumns(
     .flatMap(({ name, rank }) => (rank === undefined ? [] : { name, rank }))
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
-  // The newest records may have no stack trace. The page hides a field without values.
-  const mayHaveTraces = snapshot.fields.has(EXCEPTION_COLUMNS.signature) && snapshot.fields.has("_message");
-  const exceptions = mayHaveTraces ? [EXCEPTION_COLUMNS.type] : [];
+  const hasValues = (name: string): boolean =>
+    Number(distinct[names.length + texts.length + derived.indexOf(name)]) > 0;
   const node = snapshot.traits.hasNodes ? ["_node"] : [];
   const containers = snapshot.fields.has(CONTAINER_NAME) ? POD_COLUMNS.filter((name) => name !== "_pod") : [];
   const pods = parsePodPath(String(file)) === undefined ? containers : POD_COLUMNS;
@@ -105,10 +106,10 @@ export async function facetColumns(
       ...chosen.slice(0, LEADING_FIELDS),
       "_file",
       "_level",
-      ...exceptions,
+      ...exceptions.filter((name) => hasValues(name) || fieldNamesOf(search).includes(name)),
       ...chosen,
       ...searched.slice(0, MAX_FIELDS),
-      ...actors.filter((_, index) => Number(distinct[names.length + texts.length + index]) > 0),
+      ...actors.filter(hasValues),
       ...embedded,
     ]),
   ].map((name) => ({ name, isList: lists.includes(name) }));

@@ -202,11 +202,12 @@ test("A window without records is named with its dates", async () => {
   ]);
 });
 
+const DURING_HANDLING = "During handling of the above exception, another exception occurred:";
 const pythonTrace = (type: string): string =>
   `Traceback (most recent call last):\n  File "db.py", line 9, in get\n    raise Error\n${type}: no`;
 
 test.each<[string, string, (type: string) => string]>([
-  ["Python", "db.Busy", (type) => `${pythonTrace("OSError")}\n\nDuring handling:\n\n${pythonTrace(type)}`],
+  ["Python", "db.Busy", (type) => `${pythonTrace(type)}\n\n${DURING_HANDLING}\n\n${pythonTrace("OSError")}`],
   ["Java", "java.io.IOException", (type) => `${type}: Server Error\n\tat a.B.c(B.java:4)`],
   [
     "Java with a cause",

@@ -159,6 +159,7 @@ test.each([
   [`Invalid user ada from ${A}`, ["_client", "_user"]],
   [`Connection from ${A}`, ["_client"]],
   ["session opened for user ada", ["_user"]],
+  ["TypeError: no cart#012    at pay (/srv/shop.js:1:2)", ["_exception"]],
   ["ready", []],
 ])("the console has a facet for each one with values: %s", async (message, expected) => {
   const client = await openClient({ inputs: [write([SYSLOG + message])], threads: 1 });
