@@ -23,14 +23,17 @@ export interface ProxiedRequests {
 }
 
 /** A query that uses one of these has probably chosen its logs, or tells them apart. */
-const ORIGIN_COLUMNS = ["_file", "_node", "_pod", "_container", "_workload"];
+const ORIGIN_COLUMNS = ["_file", "_node", "_pod", "_container", "_workload", "_namespace"];
 
 const usesOrigin = (sql: string): boolean => ORIGIN_COLUMNS.some((name) => queryFactsOf(sql).columns.has(name));
 
-async function repetitionIn(snapshot: Snapshot): Promise<Repetition | undefined> {
+/** Comparing more logs would take longer than most queries do. */
+const MAX_QUERIED_LOGS = 64;
+
+async function repetitionIn(snapshot: Snapshot, maxLogs: number): Promise<Repetition | undefined> {
   const { traits, paths, fields } = snapshot;
   const logs = traits.hasNodes ? (snapshot.files ?? 2) : rotatedFamilies(paths).length;
-  if (logs < 2 || logs > MAX_SAMPLED_FILES || !traits.hasAccessLog || !fields.has("_time")) return undefined;
+  if (logs < 2 || logs > maxLogs || !traits.hasAccessLog || !fields.has("_time")) return undefined;
   const { table } = await snapshot.query({ sql: sampleSql(fields), seek: { newestBytes: sampledBytes(logs) } });
   return findRepetition(sampledLogsOf(table));
 }
@@ -52,9 +55,9 @@ export async function omitProxiedRequests(
   where: string | undefined,
 ): Promise<ProxiedRequests> {
   if (where !== undefined && usesOrigin(`SELECT 1 WHERE (${where}\n)`)) return { notes: [] };
-  const repetition = await repetitionIn(snapshot);
+  const repetition = await repetitionIn(snapshot, MAX_SAMPLED_FILES);
   if (repetition === undefined) return { notes: [] };
-  const omission = await findOmission((request) => snapshot.query({ ...request, ...range }), repetition);
+  const omission = await findOmission((request) => snapshot.query({ ...request, ...range }), repetition, where);
   if (omission.kind === "needless") return { notes: [] };
   if (omission.kind === "doubtful" || !repetition.isDirected)
     return { notes: [noteOn(snapshot, repetition, COUNTED_TWICE)] };
@@ -68,7 +71,7 @@ export async function proxiedRequestNotes(options: ClientOptions, sql: string): 
   if (options.inputs.includes("-") || !aggregatesRows(sql) || usesOrigin(sql)) return [];
   const client = await openClient({ ...options, accessLogsOnly: true, clientKey: undefined, observer: undefined });
   return await client.snapshot("comparison", async (snapshot) => {
-    const repetition = await repetitionIn(snapshot);
+    const repetition = await repetitionIn(snapshot, MAX_QUERIED_LOGS);
     return repetition === undefined ? [] : [noteOn(snapshot, repetition, COUNTED_TWICE)];
   });
 }

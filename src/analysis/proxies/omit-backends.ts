@@ -9,7 +9,7 @@ import type { Repetition } from "./repeated-requests.js";
 import { type AccessLog, accessLogOf, logKey } from "./sampled-requests.js";
 
 export type Omission =
-  /** The backends or the proxies have no request in the range. */
+  /** The backends or the proxies have no request in the range that satisfies the condition. */
   | { readonly kind: "needless" }
   /** The proxies lack too many requests. */
   | { readonly kind: "doubtful" }
@@ -45,8 +45,28 @@ function sideOf({ rows }: ResultTable, logs: readonly AccessLog[]): Side {
   };
 }
 
-/** Takes two scans. Throws what `run` throws. */
-export async function findOmission(run: RunQuery, { backends, proxies }: Repetition): Promise<Omission> {
+/**
+ * A condition can tell a request's two records apart, as one on a field that only the backend logs does. Returns whether the
+ * proxies have what it selects of the `omitted` records, or undefined if it selects from one side only.
+ */
+async function hasSelected(
+  run: RunQuery,
+  where: string,
+  { kind, front, omitted }: Readonly<Record<"kind" | "front" | "omitted", string>>,
+): Promise<boolean | undefined> {
+  const sql = `SELECT sum(proxied), sum(served), sum(greatest(served - proxied, 0)) FROM (
+    SELECT count_if(${front}) AS proxied, count_if(${omitted}) AS served
+    FROM logs WHERE url IS NOT NULL AND (\n${where}\n) GROUP BY ${kind})`;
+  const [proxied = 0, served = 0, excess = 0] = ((await run({ sql })).table.rows[0] ?? []).map(Number);
+  return proxied === 0 || served === 0 ? undefined : excess <= MAX_EDGE_FRACTION * served;
+}
+
+/** Takes two scans, and a third if the report has the condition `where`. Throws what `run` throws. */
+export async function findOmission(
+  run: RunQuery,
+  { backends, proxies }: Repetition,
+  where: string | undefined,
+): Promise<Omission> {
   const { table } = await run({ sql: FILES_SQL });
   const [back, front] = [sideOf(table, backends), sideOf(table, proxies)];
   if (back.requests === 0 || front.requests === 0) return { kind: "needless" };
@@ -55,14 +75,19 @@ export async function findOmission(run: RunQuery, { backends, proxies }: Repetit
   const near = (ms: number): string => `_time BETWEEN ${sqlTime(ms - EDGE_MS)} AND ${sqlTime(ms + EDGE_MS)}`;
   const isAtEdge = `(${near(front.firstMs)} OR ${near(front.lastMs)})`;
   const isOutside = `(_time < ${sqlTime(front.firstMs - EDGE_MS)} OR _time > ${sqlTime(front.lastMs + EDGE_MS)})`;
+  // The omitted logs must not have errors that the proxies lack. nginx logs 499 if the client did not wait for the error.
+  const status = "TRY_CAST(status AS BIGINT)";
+  const failures = `count_if(${back.condition} AND ${status} >= 500) - count_if(${front.condition} AND ${status} >= 499)`;
   // The condition ends up in a report, which may be anonymized, so it names the kinds by their digests.
   const sql = `SELECT md5(${kind}), count_if(${front.condition}) AS proxied, count_if(${back.condition}) AS served,
-      count_if(${back.condition} AND ${isAtEdge}), count_if(${back.condition} AND ${isOutside}) AS outside
-    FROM logs WHERE url IS NOT NULL GROUP BY ${kind} HAVING served > proxied OR outside > 0 LIMIT ${MAX_UNMATCHED_KINDS}`;
+      count_if(${back.condition} AND ${isAtEdge}), count_if(${back.condition} AND ${isOutside}) AS outside,
+      ${failures} AS failures
+    FROM logs WHERE url IS NOT NULL GROUP BY ${kind}
+    HAVING served > proxied OR outside > 0 OR failures > 0 LIMIT ${MAX_UNMATCHED_KINDS}`;
   const unmatched = (await run({ sql })).table.rows.map(([digest, ...counts]) => {
-    const [proxied = 0, served = 0, atEdge = 0, outside = 0] = counts.map(Number);
-    const isLate = outside === 0 && served - proxied <= atEdge;
-    return { digest: String(digest), isDirect: proxied === 0, isLate, excess: served - proxied };
+    const [proxied = 0, served = 0, atEdge = 0, outside = 0, failures = 0] = counts.map(Number);
+    const excess = Math.max(served - proxied, failures);
+    return { digest: String(digest), isDirect: proxied === 0, isLate: outside === 0 && excess <= atEdge, excess };
   });
   const keepsLate = unmatched.filter(({ isDirect }) => isDirect).length <= MAX_DIRECT_KINDS;
   const direct = unmatched.filter(({ isDirect, isLate }) => isDirect && (keepsLate || !isLate));
@@ -73,12 +98,14 @@ export async function findOmission(run: RunQuery, { backends, proxies }: Repetit
     direct.length <= MAX_DIRECT_KINDS &&
     omitted.every(({ isLate }) => isLate) &&
     sum(omitted.map(({ excess }) => excess)) <= MAX_EDGE_FRACTION * back.requests;
-  if (!isContained) return { kind: "doubtful" };
   const digests = direct.map(({ digest }) => sqlString(digest)).sort();
-  const exception = digests.length === 0 ? "" : ` OR md5(${kind}) IN (${digests.join(", ")})`;
-  return {
-    kind: "possible",
-    condition: `NOT ${back.condition}${exception}`,
-    direct: sum(direct.map(({ excess }) => excess)),
-  };
+  const exception = !isContained || digests.length === 0 ? "" : ` OR md5(${kind}) IN (${digests.join(", ")})`;
+  // A proxy does not forward a request without a URL.
+  const condition = `NOT ${back.condition} OR url IS NULL${exception}`;
+  const isSelected =
+    where === undefined ||
+    (await hasSelected(run, where, { kind, front: front.condition, omitted: `NOT (${condition})` }));
+  if (isSelected === undefined) return { kind: "needless" };
+  if (!isContained || !isSelected) return { kind: "doubtful" };
+  return { kind: "possible", condition, direct: sum(direct.map(({ excess }) => excess)) };
 }

@@ -58,8 +58,13 @@ function indexed(log: SampledLog): IndexedLog {
   };
 }
 
+/** A backend that logs `X-Forwarded-For` has public clients, while its proxy may have only a load balancer. */
+const isContradictory = (one: IndexedLog, other: IndexedLog): boolean =>
+  one.reach !== other.reach && one.isHttp10 !== other.isHttp10 && one.reach > other.reach === one.isHttp10;
+
 /** Of two logs with the same requests, whether the first is closer to the clients. */
 function isInFront(front: IndexedLog, back: IndexedLog): boolean {
+  if (isContradictory(front, back)) return false;
   if (front.reach !== back.reach) return front.reach > back.reach;
   if (front.isHttp10 !== back.isHttp10) return back.isHttp10;
   return front.peers > 2 * back.peers;
@@ -68,21 +73,35 @@ function isInFront(front: IndexedLog, back: IndexedLog): boolean {
 const isRare = ({ byUrl, firstMs, lastMs }: IndexedLog, url: string): boolean =>
   (byUrl.get(url)?.length ?? 0) <= Math.max(2, (lastMs - firstMs) / RARE_INTERVAL_MS);
 
-/** Returns those of `others` that together have most of the log's rare requests. `isSame` compares two requests for a URL. */
+/** A client repeats a redirected request at another server, and a scanner tries the same missing URLs at every site. */
+const isEvidence = ({ status }: SampledRequest): boolean => !status.startsWith("3") && !status.startsWith("4");
+
+/** Compares two requests for a URL, of which the second is in `log`. */
+type IsSame = (own: SampledRequest, other: SampledRequest, log: IndexedLog) => boolean;
+
+/** Returns those of `others` that together have most of the log's rare requests. `logsByUrl` has all logs. */
 function sharersOf(
   { log }: IndexedLog,
   others: readonly IndexedLog[],
-  isSame: (own: SampledRequest, other: SampledRequest) => boolean,
+  logsByUrl: ReadonlyMap<string, readonly IndexedLog[]>,
+  isSame: IsSame,
 ): readonly SampledLog[] {
+  if (others.length === 0) return [];
+  const candidates = new Set(others);
   const urlsByLog = new Map<SampledLog, Set<string>>();
   let [compared, shared] = [0, 0];
-  for (const request of log.requests) {
-    const { timeMs, url } = request;
-    const covering = others.filter((other) => other.firstMs <= timeMs && timeMs <= other.lastMs);
-    if (covering.length === 0 || !covering.every((other) => isRare(other, url))) continue;
-    const sharers = covering.filter(({ byUrl }) =>
-      byUrl.get(url)?.some((other) => Math.abs(other.timeMs - timeMs) <= MAX_DELAY_MS && isSame(request, other)),
-    );
+  for (const request of log.requests.filter(isEvidence)) {
+    const { timeMs, url, status } = request;
+    const covers = (other: IndexedLog): boolean =>
+      other.firstMs <= timeMs && timeMs <= other.lastMs && candidates.has(other);
+    const holders = logsByUrl.get(url) ?? [];
+    if (holders.some((other) => covers(other) && !isRare(other, url)) || !others.some(covers)) continue;
+    const hasRequest = (holder: IndexedLog): boolean =>
+      (holder.byUrl.get(url) ?? []).some(
+        (other) =>
+          Math.abs(other.timeMs - timeMs) <= MAX_DELAY_MS && other.status === status && isSame(request, other, holder),
+      );
+    const sharers = holders.filter((other) => covers(other) && hasRequest(other));
     for (const sharer of sharers) getOrCreate(urlsByLog, sharer.log, () => new Set()).add(url);
     compared += 1;
     if (sharers.length > 0) shared += 1;
@@ -91,6 +110,10 @@ function sharersOf(
   return [...urlsByLog].flatMap(([sharer, urls]) => (urls.size >= MIN_SHARED_URLS ? sharer : []));
 }
 
+/** Without a trace of the proxy, one client may have sent the request to both servers. */
+const isForwarded = (own: SampledRequest, other: SampledRequest): boolean =>
+  own.peer !== other.peer || own.isHttp10 !== other.isHttp10;
+
 /** A copy of a file has the same sizes too. It is not a proxy's log. */
 const isSameClient = (own: SampledRequest, other: SampledRequest): boolean =>
   own.peer === other.peer && own.bytes !== other.bytes;
@@ -98,15 +121,19 @@ const isSameClient = (own: SampledRequest, other: SampledRequest): boolean =>
 /** Returns undefined if no log repeats the requests of another. */
 export function findRepetition(logs: readonly SampledLog[]): Repetition | undefined {
   const all = logs.map(indexed);
-  const frontsOf = (back: IndexedLog): readonly IndexedLog[] => all.filter((front) => isInFront(front, back));
-  const peersOf = (one: IndexedLog): readonly IndexedLog[] =>
-    all.filter((other) => other !== one && !isInFront(other, one) && !isInFront(one, other));
-  const directed = all.map((one) => ({ log: one.log, sharers: sharersOf(one, frontsOf(one), () => true) }));
+  const logsByUrl = new Map<string, IndexedLog[]>();
+  for (const one of all) for (const url of one.byUrl.keys()) getOrCreate(logsByUrl, url, () => []).push(one);
+  const directed = all.map((one) => {
+    const fronts = all.filter((front) => isInFront(front, one));
+    return { log: one.log, sharers: sharersOf(one, fronts, logsByUrl, isForwarded) };
+  });
   const backends = directed.flatMap(({ log, sharers }) => (sharers.length > 0 ? log : []));
   const proxies = [...new Set(directed.flatMap(({ sharers }) => sharers))].filter((log) => !backends.includes(log));
   if (proxies.length > 0) return { backends, proxies, isDirected: true };
   for (const one of all) {
-    const sharers = sharersOf(one, peersOf(one), isSameClient);
+    const others = all.filter((other) => other !== one && !isInFront(one, other));
+    const isSame: IsSame = (own, other, log) => isSameClient(own, other) || isContradictory(one, log);
+    const sharers = sharersOf(one, others, logsByUrl, isSame);
     if (sharers.length > 0) return { backends: [one.log], proxies: sharers, isDirected: false };
   }
   return undefined;

@@ -20,6 +20,8 @@ export interface SampledRequest {
   readonly peer: string;
   readonly isHttp10: boolean;
   readonly bytes: Value;
+  /** Empty if it is not logged. */
+  readonly status: string;
 }
 
 export interface SampledLog extends AccessLog {
@@ -40,7 +42,8 @@ export const sampledBytes = (files: number): number =>
 export function sampleSql(fields: ReadonlySet<string>): string {
   const text = (name: string): string => (fields.has(name) ? `CAST(${name} AS VARCHAR)` : "''");
   const details = `${text("remote_addr")}, ${text("protocol")}, ${text("bytes")}, ${text("user_agent")} <> ''`;
-  return `SELECT _node, _file, _time, url, ${details} FROM logs WHERE url IS NOT NULL AND _time IS NOT NULL`;
+  return `SELECT _node, _file, _time, url, ${details}, ${text("status")}
+    FROM logs WHERE url IS NOT NULL AND _time IS NOT NULL`;
 }
 
 /** Takes the values of `_node` and `_file`. */
@@ -55,14 +58,20 @@ export const logKey = ({ node, path }: AccessLog): string => JSON.stringify([nod
 export function sampledLogsOf({ rows }: ResultTable): readonly SampledLog[] {
   type Collected = AccessLog & { readonly requests: SampledRequest[]; hasAgents: boolean };
   const [byLog, byFile] = [new Map<string, Collected>(), new Map<string, Collected>()];
-  for (const [node, file, time, url, peer, protocol, bytes = null, hasAgent] of rows) {
+  for (const [node, file, time, url, peer, protocol, bytes = null, hasAgent, status] of rows) {
     const log = getOrCreate(byFile, `${node}\n${file}`, () => {
       const named = accessLogOf(node, file);
       return getOrCreate(byLog, logKey(named), () => ({ ...named, requests: [], hasAgents: false }));
     });
     log.hasAgents ||= hasAgent === true;
-    const isHttp10 = protocol === "HTTP/1.0";
-    log.requests.push({ timeMs: msOf(time), url: String(url), peer: String(peer ?? ""), isHttp10, bytes });
+    log.requests.push({
+      timeMs: msOf(time),
+      url: String(url),
+      peer: String(peer ?? ""),
+      isHttp10: protocol === "HTTP/1.0",
+      bytes,
+      status: String(status ?? ""),
+    });
   }
   return [...byLog.values()];
 }

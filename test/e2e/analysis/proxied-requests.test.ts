@@ -14,9 +14,9 @@ afterAll(() => processes.close());
 const START_MS = Date.parse("2026-03-02T10:00:00Z");
 const BACKEND = { peer: "127.0.0.1", protocol: "HTTP/1.0" };
 
-function line({ second, url, peer, protocol = "HTTP/1.1", bytes = 512, agent = "Mozilla/5.0" }) {
+function line({ second, url, peer, protocol = "HTTP/1.1", bytes = 512, agent = "Mozilla/5.0", status = 200 }) {
   const clock = new Date(START_MS + second * 1000).toISOString().slice(11, 19);
-  return `${peer} - - [02/Mar/2026:${clock} +0000] "GET ${url} ${protocol}" 200 ${bytes} "-" "${agent}"\n`;
+  return `${peer} - - [02/Mar/2026:${clock} +0000] "GET ${url} ${protocol}" ${status} ${bytes} "-" "${agent}"\n`;
 }
 
 /** Returns 900 requests in five minutes, half of them for one URL. */
@@ -71,7 +71,28 @@ test("health checks that bypass the proxy are counted, and rotated files are omi
   expect((await report(directory, "--where", "_file LIKE '%app.log%'")).requests).toBe(903);
 });
 
+test("a condition that selects other records of the backend than of the proxy loses none", async () => {
+  const directory = folder("selected", stack);
+  const selecting = (where: string) => report(directory, "--where", where);
+  expect(await selecting("remote_addr = '127.0.0.1'")).toMatchObject({ requests: 600, stderr: "" });
+  const home = requests.filter(({ url }) => url === "/").length;
+  expect(await selecting("protocol = 'HTTP/1.0' OR url = '/'")).toMatchObject({
+    requests: 600 + home,
+    notes: expect.stringContaining("twice"),
+  });
+  expect((await selecting("url = '/' -- the home page")).requests).toBe(home);
+});
+
+const balanced = requests.map((one, index) => ({ ...one, peer: "10.0.0.2", status: index % 10 === 0 ? 504 : 200 }));
+const probes = requests.slice(0, 60).map((one, index) => ({ ...one, url: `/${index}.php`, status: 404 }));
+
 test.each([
+  ["logs the clients of a balanced proxy", { "access.log": balanced, "app.log": requests }, 1800],
+  [
+    "logs them with HTTP/1.0",
+    { "access.log": balanced, "app.log": requests.map((one) => ({ ...one, protocol: "HTTP/1.0" })) },
+    1800,
+  ],
   ["has older requests", { "access.log": requests.slice(300), "app.log": served }, 1500],
   ["has other clients", { "access.log": requests, "app.log": [...served.slice(0, 450), ...served.slice(400)] }, 1850],
   ["has the same clients", { "a.log": requests, "b.log": requests.map((one) => ({ ...one, bytes: 700 })) }, 1800],
@@ -80,6 +101,20 @@ test.each([
 });
 
 test.each([
+  [
+    "a redirect and its target",
+    { "a.log": requests, "b.log": requests.map((one) => ({ ...one, status: 301, bytes: 169 })) },
+  ],
+  [
+    "two sites that a scanner visits",
+    {
+      "a.log": [...probes, ...traffic(4).slice(60)],
+      "b.log": [
+        ...probes.map((one) => ({ ...one, bytes: 153 })),
+        ...served.slice(60).map((one) => ({ ...one, url: "/" })),
+      ],
+    },
+  ],
   ["two servers of one site", { "a.log": requests, "b.log": traffic(2) }],
   [
     "a public and an internal server",
