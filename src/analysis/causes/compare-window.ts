@@ -1,8 +1,8 @@
 /** Compares the matches in some windows with the other records. The windows share scans of the hours around them. */
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
-import { type Chain, NO_CHAIN } from "../chain/chain-model.js";
-import { errorChain, type Outbreak } from "../chain/error-chain.js";
+import { type Chain, NO_CHAIN, type Outbreak } from "../chain/chain-model.js";
+import { errorChain } from "../chain/error-chain.js";
 import { slowChain } from "../chain/slow-chain.js";
 import { type Reader, spanColumnsOf } from "../chain/spans.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
@@ -31,7 +31,7 @@ const CAUSAL_SHARE = 0.9;
 const MAX_ONSET_SHIFT_MS = 10 * MINUTE_MS;
 /** A job has at most this many additional queries. */
 const MAX_QUERIES = 100;
-const QUERIES_PER_TARGET = 4;
+const QUERIES_PER_TARGET = 6;
 
 export interface Target extends Selection {
   /** An estimate of the number of matches in the window. */
@@ -62,6 +62,8 @@ export interface WindowComparison extends Story {
   readonly patterns: readonly PatternFinding[];
   readonly notDifferent: readonly string[];
   readonly justBefore: readonly FirstRecord[];
+  /** As in {@link Chain}. */
+  readonly restarted: string | undefined;
 }
 
 export interface Comparisons {
@@ -79,7 +81,7 @@ export async function compareWindows(
 ): Promise<Comparisons> {
   if (targets.length + moments.length === 0) return { windows: [], moments: [] };
   const services = new Services(logs.files, serviceFieldOf(logs.columns.map(({ name }) => name)));
-  const reader = { ask: sharedScans(logs.run), services, spans: spanColumnsOf(logs.columns) };
+  const reader = { ask: sharedScans(logs.run), run: logs.run, services, spans: spanColumnsOf(logs.columns) };
   const unsampled = targets.filter(({ candidates }) => candidates === undefined);
   const strata = unsampled.map((target) => ({ ...target, records: target.matches, size: SAMPLE_SIZE }));
   const samples = await sampleValues(logs, strata);
@@ -107,9 +109,11 @@ export async function compareWindows(
   return { windows, moments: justBefore };
 }
 
-async function chainOf(reader: Reader, { outbreak, window, condition }: Target): Promise<Chain> {
+async function chainOf(reader: Reader, { outbreak, window, condition, baselineMs }: Target): Promise<Chain> {
   if (outbreak === undefined) return NO_CHAIN;
-  return await (outbreak === "slow" ? slowChain(reader, window, condition) : errorChain(reader, outbreak, condition));
+  return await (outbreak === "slow"
+    ? slowChain(reader, window, condition)
+    : errorChain(reader, outbreak, condition, baselineMs));
 }
 
 type Queries = Record<"firstRecords" | "writers" | "patterns", string> & { values: Map<string, string> };
@@ -159,7 +163,8 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, ch
   });
   const story = storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services);
   const notDifferent = counted.notDifferent.filter((field) => field !== story.findings[0]?.field);
-  return { onsetMs, matches, ...story, leading: leading.map(findingOf), patterns, notDifferent, justBefore };
+  const { restarted } = chain;
+  return { onsetMs, matches, ...story, leading: leading.map(findingOf), patterns, notDifferent, justBefore, restarted };
 }
 
 /** Returns the conditions that some record before the baseline period meets. */

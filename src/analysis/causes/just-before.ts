@@ -4,7 +4,7 @@ import { groupBy } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
+import { ASSUMED_SKEW_MS } from "../chain/trace-order.js";
 import { isErrorLevel } from "../error-conditions.js";
 import { isRequestPattern } from "../failures/error-kinds.js";
 import { DETAIL, MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";

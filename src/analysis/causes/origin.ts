@@ -1,10 +1,9 @@
 /** Joins the chain of an incident with the change before it, and makes its origin the first finding. */
 
 import { sqlTime } from "../../base/sql-text.js";
-import { MINUTE_MS, msOf } from "../../base/time-units.js";
+import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import type { Chain } from "../chain/chain-model.js";
-import { mentions } from "../chain/order-failures.js";
+import type { Chain, Step } from "../chain/chain-model.js";
 import type { Services } from "../failures/services.js";
 import { fraction, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
@@ -59,10 +58,12 @@ export function storyOf(
   const isFromClient = hasMany && findings.slice(0, 1).some(isUnusualClient);
   const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => isFromClient || isOfAll(service));
   const hasSeveral = !isVague && writers.some(({ service }) => service !== writers[0]?.service);
-  const { steps, evidence } = hasSeveral ? withChange(chain, change, services) : { ...chain, evidence: null };
+  const { steps, callee, topError, start } = chain;
+  const evidence = hasSeveral || steps.length > 1 ? chain.evidence : null;
   const origins = steps.slice(0, evidence === null ? 0 : 1).map((origin): Finding => {
     const count = (isMatch: boolean, service?: string): number =>
       countOf(writers, (one) => one.isInWindow && one.isMatch === isMatch && one.service === (service ?? one.service));
+    if (callee !== undefined) return findings.find(({ value }) => value === callee.value) ?? callee;
     const own = services.describe(origin);
     return (
       findings.find(({ field, value }) => field === own.field && value === own.value) ?? {
@@ -86,24 +87,21 @@ export function storyOf(
       file: step.path,
       offset: step.offset,
       ...(step.trace !== undefined && { trace: step.trace }),
+      ...(step.instance !== undefined && { instance: step.instance }),
+      ...(step.reported !== undefined && { call: step.reported }),
     })),
     evidence,
-    change,
+    change: change ?? (start === undefined || evidence === null ? null : recordOf(start)),
+    ...(topError !== undefined && { topError }),
     findings: [...new Set([...origins, ...exceptions, ...findings])],
   };
 }
 
-/** A service that stops or blocks may log no error. It is the origin if the first error points away from its own service. */
-function withChange(chain: Chain, change: FirstRecord | null, services: Services): Chain {
-  const [first] = chain.steps;
-  if (first === undefined || change === null || chain.evidence === "traces") return chain;
-  const writer = services.writerOf([change.file, first.node && change.node]);
-  const step = { ...writer, timeMs: Date.parse(change.time), offset: change.offset, message: change.message };
-  const own = chain.steps.find(
-    ({ service, path, node }) => service === step.service || (path === step.path && node === step.node),
-  );
-  if (own !== undefined) return chain;
-  const isNamed = mentions(first, step);
-  const isSuspect = chain.isRelayed && step.machine !== first.machine && first.timeMs - step.timeMs <= MINUTE_MS;
-  return isNamed || isSuspect ? { steps: [step, ...chain.steps], evidence: isNamed ? "messages" : "weak" } : chain;
-}
+const recordOf = ({ timeMs, message, machine, path, offset }: Step): FirstRecord => ({
+  time: isoOf(timeMs),
+  level: null,
+  message,
+  node: machine,
+  file: path,
+  offset,
+});

@@ -1,8 +1,10 @@
 /** Words where an incident began, what changed before it, and what it affected. This also runs in a browser. */
 
-import type { Incident, Story } from "../series/why-model.js";
+import type { ChainStep, Incident, Story } from "../series/why-model.js";
 
 const MAX_QUOTED = 140;
+/** A driver puts the server's words after its own. */
+const MAX_QUOTED_ORIGIN = 200;
 const MAX_NAMED = 3;
 /** Timestamps and IDs at the start of a message would crowd out its words. */
 const PREAMBLE = /^(?:\[[^\]]*[\da-f]{12}\]|\d\d[\d:.,TZ -]{6}.{0,140}id[:=] ?[\da-f-]{16,36}) +(?=\S.{20})/i;
@@ -11,7 +13,7 @@ const PREAMBLE = /^(?:\[[^\]]*[\da-f]{12}\]|\d\d[\d:.,TZ -]{6}.{0,140}id[:=] ?[\
 const isRequest = (message: string): boolean => /\bHTTP\/\d[.\d]*" \d{3} /.test(message);
 
 export function quoted(message: string, maxLength = MAX_QUOTED): string {
-  const characters = [...(message.length > maxLength ? message.replace(PREAMBLE, "…") : message)];
+  const characters = [...(message.length > MAX_QUOTED ? message.replace(PREAMBLE, "…") : message)];
   return `"${characters.slice(0, maxLength).join("")}${characters.length > maxLength ? "…" : ""}"`;
 }
 
@@ -21,33 +23,62 @@ function serviceList(steps: Story["chain"]): string {
   return names.length === 0 ? `${last}` : `${names.join(", ")} and ${last}`;
 }
 
+/** Returns text such as `web-2`, `gunicorn instance app-2` or `redis at 10.0.0.7:6379`. */
+export function stepName({ service, instance, call }: Pick<ChainStep, "service" | "instance" | "call">): string {
+  if (instance === undefined) return service;
+  if (call !== undefined) return `${instance} at ${service}`;
+  return instance.includes(service) ? instance : `${service} instance ${instance}`;
+}
+
 /** Whether a value only names a service that the incident spread to, or a machine of that service. */
 export const isOfVictim = ({ value }: { readonly value: string }, { chain, evidence }: Story): boolean =>
-  Boolean(evidence) && chain.findIndex(({ service, node }) => value === service || value === node) > 0;
+  Boolean(evidence) && chain.findIndex(({ service, node, call }) => value === service || (!call && value === node)) > 0;
 
 /** Returns the sentence that leads a summary, if the origin is known. */
 export function originSentence({ chain: [first], evidence }: Story, kind: Incident["kind"]): readonly string[] {
   if (first === undefined || evidence === null) return [];
-  const what = kind === "slow" ? `where ${first.message}` : `which logged ${quoted(first.message)}`;
-  return [`The origin is ${evidence === "weak" ? "possibly" : "likely"} ${first.service}, ${what}.`];
+  const message = quoted(first.message, MAX_QUOTED_ORIGIN);
+  const logged = first.call ? `for which ${first.call.from} logged ${message}` : `which logged ${message}`;
+  const what = kind === "slow" ? `where ${first.message}` : logged;
+  return [`The origin is ${evidence === "weak" ? "possibly" : "likely"} ${stepName(first)}, ${what}.`];
+}
+
+/** Says what to check if the origin logged nothing, or if only one of its instances fails. */
+function adviceOf({ call, instance, service }: ChainStep): string | undefined {
+  if (call === undefined) return instance && `No other instance of ${service} fails this way.`;
+  const checks = {
+    unreachable: `that it is running, and that ${call.from} has the right address`,
+    dropped: "whether it crashed or restarted",
+    timeout: `whether it is stuck or overloaded, and the timeout of ${call.from}`,
+    exhausted: "whether it is stuck or overloaded",
+    overloaded: "its limits",
+    rejected: `what changed in it or in ${call.from}`,
+  };
+  return `These logs have no error from ${instance ?? service}, so check ${checks[call.outcome]}.`;
 }
 
 /** Returns the sentences that follow the rise: the first error, the change before it, the affected services and doubts. */
-export function storySentences({ chain, evidence, change }: Story, kind: Incident["kind"], onsetMs: number): string[] {
+export function storySentences(story: Story, kind: Incident["kind"], onsetMs: number): string[] {
+  const { chain, evidence, change, topError } = story;
   const [first, ...others] = chain;
   const seconds = Math.round((onsetMs - Date.parse(change?.time ?? "")) / 1000);
   const delay = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} minutes`;
   const writer = `${seconds < 1 ? "At that time" : `${delay} earlier`}, ${change?.node ?? change?.file.replace(/^.*\//, "")}`;
-  const isOrigin = evidence !== null && first?.file === change?.file && first?.offset === change?.offset;
-  const symptom = isOrigin && others[0] ? ` as ${quoted(others[0].message)}` : "";
+  const isOrigin = evidence !== null && first?.message === change?.message;
+  const symptom = isOrigin && others[0] && !first?.call ? ` as ${quoted(others[0].message)}` : "";
   const doubt = kind === "slow" ? "few traces show it, or another service slowed too" : "no trace or clock confirms it";
+  const hasSpread = others.some(({ service }) => service !== first?.call?.from);
+  const isAlone = !evidence && first !== undefined && others.length === 0;
+  const isTopQuoted = Boolean(evidence) || (isAlone && first.message === topError?.message);
   return [
-    !evidence && first && !others[0] && !isRequest(first.message) && `The first was ${quoted(first.message)}.`,
+    isAlone && !isRequest(first.message) && `The first was ${quoted(first.message)}.`,
     change && !isOrigin && `${writer} logged ${quoted(change.message)}.`,
-    evidence && others[0] && `The incident spread to ${serviceList(others)}${symptom}.`,
+    evidence && hasSpread && `The incident spread to ${serviceList(others)}${symptom}.`,
+    evidence && first && adviceOf(first),
     !evidence &&
       others[0] &&
       `The origin is unclear: the logs do not show which of ${serviceList(chain)} failed first.`,
+    topError && !isTopQuoted && `The most frequent new error is ${quoted(topError.message)}, in ${topError.service}.`,
     evidence === "weak" && `The evidence for the origin is weak: ${doubt}.`,
   ].flatMap((sentence) => sentence || []);
 }

@@ -111,21 +111,28 @@ export function calmSentences(noun: string, timeline: Timeline, clock: Clock, se
 }
 
 const TOP_NAMED = 3;
+/** These fields mostly show which program wrote a record. */
+const OF_WRITER = /^(?:protocol|logger)$/;
+const RELEASE = /version|release|revision/i;
 /** A share needs a qualification if fewer than this fraction of the matches have the field. */
 const COMMON_FIELD = 0.9;
 
 /**
- * Names the values that most matches have, and their most frequent new pattern. The machine, and values that first appeared
+ * Names the values that most matches have, and their most frequent new pattern. The machine, the version, and values that first appeared
  * before the onset, are named whatever their rank: together they usually identify a deployment.
  */
 export function causeSentence(comparison: WindowComparison, clock: Clock): string | null {
   const { patterns, matches, onsetMs, evidence } = comparison;
   // The origin and the affected services have their own sentences.
   const origin = evidence ? comparison.chain[0]?.service : undefined;
-  const leading = comparison.leading.filter((one) => one.value !== origin && !isOfVictim(one, comparison));
+  const leading = comparison.leading.filter(
+    (one) => one.value !== origin && !isOfVictim(one, comparison) && !(evidence && OF_WRITER.test(one.field)),
+  );
   const isEarlyChange = ({ firstSeen }: Finding): boolean => firstSeen !== null && Date.parse(firstSeen) < onsetMs;
   const machine = leading.find(({ field }) => field === "node");
-  const named = leading.filter((finding, rank) => rank < TOP_NAMED || isEarlyChange(finding) || finding === machine);
+  const named = leading.filter(
+    (finding, rank) => rank < TOP_NAMED || isEarlyChange(finding) || finding === machine || RELEASE.test(finding.field),
+  );
   const phrases = named.map(({ field, value, share, firstSeen }) => {
     return `${field} ${value} (${percentText(share)}${firstSeen === null ? "" : `, first seen at ${clock(firstSeen)}`})`;
   });

@@ -6,7 +6,7 @@ import type { ResultColumn } from "../../job/result.js";
 import { isExpressible } from "../failures/error-kinds.js";
 import type { Services, Writer } from "../failures/services.js";
 import type { Ask } from "../run-named.js";
-import type { QueryAnswer } from "../run-query.js";
+import type { QueryAnswer, RunQuery } from "../run-query.js";
 import { textSql } from "../series/dimensions.js";
 import { durationsOf, namesWithRole, type Role } from "../series/fields.js";
 import { windowSql } from "../series/time-windows.js";
@@ -24,6 +24,8 @@ export type SpanColumns = Readonly<Record<"trace" | "span" | "parent" | "duratio
 /** Runs queries in shared scans, and identifies the service and the span of each record. */
 export interface Reader {
   readonly ask: Ask;
+  /** For a query that cannot share a scan. */
+  readonly run: RunQuery;
   readonly services: Services;
   readonly spans: SpanColumns;
 }

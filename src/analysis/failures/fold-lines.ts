@@ -19,7 +19,6 @@ export const TITLE = /^Traceback \(most/;
 const FILLER = /^(?:[\s^~]*$|Caused by: |Suppressed: |\.\.\. \d+ |During handling of |The above exception )/;
 /** The type of an exception, and its message. */
 const THROWN = /^(?:Caused by: )?((?:[\w$]+\.)*[A-Z][\w$]*[a-z][\w$]*)(?:: .*)?$/;
-const NAMED_AS_EXCEPTION = /\.|Error|Exception/;
 /** The lines of one event are written within this time, given that timestamps may be whole seconds. */
 const MAX_PAUSE_MS = 1000;
 
@@ -61,24 +60,4 @@ function foldFile<Row extends Line>(lines: readonly Row[]): readonly (readonly [
     awaitsException = text.startsWith('File "') || (awaitsException && !isThrown);
   }
   return events;
-}
-
-export interface Thrown {
-  readonly type: string;
-  /** The type and the message. */
-  readonly text: string;
-}
-
-/** Returns the last exception in the lines of an event, if they have a stack trace. */
-export function exceptionIn(lines: readonly string[]): Thrown | undefined {
-  const lastFrame = lines.findLastIndex(isFrame);
-  if (lastFrame < 0) return undefined;
-  const thrownIn = (some: readonly string[]): readonly Thrown[] =>
-    some.flatMap((line) => {
-      const [text, type] = THROWN.exec(bare(line)) ?? [];
-      return text === undefined || type === undefined ? [] : { type, text: text.replace("Caused by: ", "") };
-    });
-  return lines[lastFrame]?.includes("File ")
-    ? thrownIn(lines.slice(lastFrame))[0]
-    : thrownIn(lines).findLast(({ type }) => NAMED_AS_EXCEPTION.test(type));
 }

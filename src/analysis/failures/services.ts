@@ -12,7 +12,7 @@ import { textOf } from "../series/timeline.js";
 /** Where a record was written. */
 export interface Writer extends LogFile {
   readonly service: string;
-  /** As in the finding `node`. Writers with the same machine share a clock. */
+  /** As in the finding `node`. */
   readonly machine: string | null;
   /** Whether a field of the record names the service. */
   readonly isDeclared: boolean;
@@ -20,6 +20,8 @@ export interface Writer extends LogFile {
 
 /** The number or letter that distinguishes replicas, as in `web-2` or `edge-b`. */
 const REPLICA = /(?:[-_.]?\d+)+$|[-_][a-z]$/;
+/** The part of a file's name that distinguishes the logs of one instance, as in `app-2.access`. */
+const STREAM = /[-_.](?:access|error|err|out|stdout|stderr|slow)(?=$|[-_.]\d)/;
 /** Names that say nothing about the program that writes a log. */
 const GENERIC = new RegExp(`^(?:${KINDS_OF_LOG.join("|")}|logs?|var|out|stdout|stderr|[\\d_.-]*)$`);
 
@@ -37,6 +39,9 @@ export class Services {
   /** The services of Docker's containers, by path. */
   readonly #containers: ReadonlyMap<string, string | undefined>;
   readonly #names = new Map<string, string>();
+  #instances: ReadonlyMap<string, string> | undefined;
+  /** Whether the directories are those of the programs on one machine, as in /var/log. */
+  readonly #isOneMachine: boolean;
 
   /** `field` is the column that names the service, if there is one. */
   constructor(files: readonly LogFile[], field: string | undefined) {
@@ -56,6 +61,31 @@ export class Services {
     const logs = [...groupBy(files, (file) => this.#logOf(file)).values()];
     const shared = logs.filter((own) => 2 * new Set(own.map((file) => this.#machineOf(file))).size > machines.size);
     this.#namesLogs = (files.some(({ node }) => node !== null) ? logs : shared).length > 1;
+    const local = files.filter(({ node, path }) => node === null && parsePodPath(path) === undefined);
+    const namesakes = [...groupBy(local, ({ path }) => stemOf(path)).values()];
+    this.#isOneMachine =
+      local.length === files.length &&
+      this.#machine?.isFile === false &&
+      new Set(this.#roles.values()).size === machines.size &&
+      namesakes.every((own) => own.every((file) => this.#machineOf(file) === this.#machineOf(own[0])));
+  }
+
+  /** Returns a writer for each file. */
+  writers(): readonly Writer[] {
+    return this.#files.map(({ path, node }) => this.writerOf([path, node]));
+  }
+
+  /** Returns the name of the replica that writes a file, or undefined if its service has only one. */
+  instanceOf({ node, path }: LogFile): string | undefined {
+    this.#instances ??= new Map(
+      [...groupBy(this.#files, (file) => this.nameOf(file)).values()].flatMap((own) => this.#instancesOf(own)),
+    );
+    return this.#instances.get(`${node} ${path}`);
+  }
+
+  /** A file with several services may have been collected from several machines. */
+  sharesClock(one: Writer, other: Writer): boolean {
+    return one.path !== other.path && (this.#isOneMachine || (one.machine !== null && one.machine === other.machine));
   }
 
   /** Takes a row that starts with the columns of {@link sql}. */
@@ -109,6 +139,23 @@ export class Services {
     return this.#files.filter((file) => this.nameOf(file) === service);
   }
 
+  /** Takes the files of one service. Its replicas differ in their pod, container or machine, or in a number in their path. */
+  #instancesOf(files: readonly LogFile[]): readonly (readonly [string, string])[] {
+    const numbered = (name: string | undefined): string | undefined =>
+      name !== undefined && REPLICA.test(name) && /^[a-z]/i.test(name) ? name : undefined;
+    const namings: readonly ((file: LogFile) => string | null | undefined)[] = [
+      ({ path, container }) => parsePodPath(path)?.pod ?? container?.name,
+      (file) => file.node ?? (this.#machine?.isFile ? undefined : this.#machineOf(file)),
+      ({ path }) => numbered(parentsOf(path).at(-1)),
+      ({ path }) => numbered(stemOf(path).replace(STREAM, "")),
+    ];
+    const nameOf = namings.find((naming) => new Set(files.flatMap((file) => naming(file) ?? [])).size > 1);
+    return files.flatMap((file) => {
+      const name = nameOf?.(file);
+      return name ? [[`${file.node} ${file.path}`, name] as const] : [];
+    });
+  }
+
   #inferName(file: LogFile): string {
     const pod = parsePodPath(file.path)?.pod;
     if (pod !== undefined) return workloadOfName(pod);
@@ -126,7 +173,9 @@ export class Services {
     const own = parentsOf(file.path).findLast(
       (name) => name !== machine && !this.#common.has(name) && !GENERIC.test(name),
     );
-    return workloadOfName(own ?? stemOf(file.path));
+    // The logs of a numbered instance belong to one service.
+    const [stem, instance] = [stemOf(file.path), stemOf(file.path).replace(STREAM, "")];
+    return workloadOfName(own ?? (REPLICA.test(instance) ? instance : stem));
   }
 }
 

@@ -9,9 +9,9 @@ import type { Histogram } from "../series/find-onset.js";
 import { PATTERN_FIELD } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
-import type { Explanation, Incident, Series, TimeWindow } from "../series/why-model.js";
+import type { Explanation, Incident, Series, Story, TimeWindow } from "../series/why-model.js";
 import type { DetectOptions, Outage } from "./detector.js";
-import { comparedWindow, type Surge } from "./surges.js";
+import { comparedWindow, isOfLostCallee, type Surge } from "./surges.js";
 import type { Timing } from "./timing.js";
 
 const MAX_BUCKETS = 60;
@@ -57,17 +57,23 @@ export function surgeIncident(
   const onsetMs = comparison?.onsetMs ?? surge.onsetMs;
   const noun = thresholdMs === undefined ? words.noun : slowNoun(timing, thresholdMs);
   const kind = thresholdMs === undefined ? "errors" : "slow";
-  const { chain, evidence, change } = comparison ?? NO_STORY;
-  const story = { chain, evidence, change };
+  const { chain, evidence, change }: Story = comparison ?? NO_STORY;
+  const story = { chain, evidence, change, ...(comparison?.topError && { topError: comparison.topError }) };
+  const isLost = isOfLostCallee({ ...surge, values });
   // The origin's message makes a pattern redundant, and the chain names the affected services.
   const named = values.filter(
     (one) => evidence === null || (one.dimension.field !== PATTERN_FIELD && !isOfVictim(one, story)),
   );
-  const headline = riseSentence(withScope(noun, named), rise, onsetMs, headlineClock);
+  const headline = riseSentence(
+    isLost ? `failed calls to ${values[0]?.value}` : withScope(noun, named),
+    rise,
+    onsetMs,
+    headlineClock,
+  );
   const opening = [...originSentence(story, kind), headline, ...storySentences(story, kind, onsetMs)];
   const explanation = comparison && explanationOf(opening, comparison, comparedWindow(rise), clock);
-  const isFew = rise.matches < MIN_CONVINCING && words.healthy === undefined;
-  const search = thresholdMs === undefined ? words.search : (timing?.search(thresholdMs) ?? null);
+  const isFew = rise.matches < MIN_CONVINCING && words.healthy === undefined && !isLost;
+  const search = thresholdMs === undefined ? (isLost ? "" : words.search) : (timing?.search(thresholdMs) ?? null);
   const [own = [], others = []] = [values, excluded].map((list) => list.map((one) => one.dimension.search(one.value)));
   const terms = [search, own.length > 1 ? `(${own.join(" OR ")})` : own[0], ...others.map((term) => `-(${term})`)];
   return {
@@ -85,6 +91,10 @@ export function surgeIncident(
     timeline: seriesAround({ ...timeline, matches }, rise),
   };
 }
+
+/** Describes the slow requests that are part of an incident of errors. */
+export const slowedSentence = ({ thresholdMs = 0, rise, onsetMs }: Surge, { timing, headlineClock }: Context): string =>
+  riseSentence(slowNoun(timing, thresholdMs), rise, onsetMs, headlineClock);
 
 export function silenceIncident(outage: Outage, preceding: JustBefore | undefined, clock: Clock): Incident {
   const { field, value, share, search, condition } = outage;

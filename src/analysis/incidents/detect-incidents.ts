@@ -30,7 +30,9 @@ import type { DetectOptions, Signals } from "./detector.js";
 import { errorGroups, errorRates } from "./error-signals.js";
 import { firstFailure } from "./first-failure.js";
 import { activitySql, findGaps } from "./gaps.js";
+import { lostCallees } from "./lost-callees.js";
 import { newErrors } from "./new-errors.js";
+import { reportsSql } from "./outage-reports.js";
 import { pauses, silences } from "./outages.js";
 import type { Signal } from "./signals.js";
 import { findSlowRises } from "./slow-rises.js";
@@ -52,7 +54,16 @@ const MAX_TOTALS = 4;
 const MAX_GAPS = 4;
 
 /** In the order in which they refine each other's signals. */
-export const DETECTORS = { errorRates, firstFailure, newErrors, slowRequests, slowedSpans, silences, pauses };
+export const DETECTORS = {
+  errorRates,
+  firstFailure,
+  newErrors,
+  lostCallees,
+  slowRequests,
+  slowedSpans,
+  silences,
+  pauses,
+};
 
 /** `samples` has the frequent values among the matches of each rise of a total. Rethrows errors of `logs.run`. */
 export async function detectIncidents(logs: Logs, measures: Measures, timeline: Timeline, options: DetectOptions) {
@@ -62,11 +73,13 @@ export async function detectIncidents(logs: Logs, measures: Measures, timeline: 
   const [errorTotals, slowRises] = [listed(errors, timeline), listed(slow, timeline)];
   const totals = [...errorTotals, ...slowRises];
   const recent = recentGrid(timeline, totals);
+  const services = new Services(logs.files, measures.serviceField);
+  const checksCallees = timeline.kinds !== undefined && !options.healthy && !timeline.gaps?.length;
+  const reports = checksCallees ? reportsSql(services, measures, timeline) : undefined;
   const { samples, ...examined } =
     examinesValues === "always" || (examinesValues === "after-rise" && totals.length > 0)
-      ? await examineValues(logs, measures, timeline, recent, totals)
-      : { values: [], gaps: [], samples: undefined };
-  const services = new Services(logs.files, measures.serviceField);
+      ? await examineValues(logs, measures, timeline, { recent, totals, reports })
+      : { values: [], gaps: [], outageReports: undefined, samples: undefined };
   const reader = { ask: sharedScans(logs.run), services, spans: spanColumnsOf(logs.columns) };
   const errorRises = options.healthy ? [] : errorGroups(timeline, errorTotals, examined.values, recent);
   const kinds = errorKindsOf(timeline, services);
@@ -104,7 +117,19 @@ function recentGrid(timeline: Timeline, totals: readonly Signal[]): Grid {
   return { startMs: endOf(timeline) - buckets * stepMs, stepMs, length: buckets };
 }
 
-async function examineValues(logs: Logs, measures: Measures, timeline: Timeline, recent: Grid, totals: Signal[]) {
+interface Examination {
+  readonly recent: Grid;
+  readonly totals: readonly Signal[];
+  /** A query that shares the scan of the values. */
+  readonly reports: string | undefined;
+}
+
+async function examineValues(
+  logs: Logs,
+  measures: Measures,
+  timeline: Timeline,
+  { recent, totals, reports }: Examination,
+) {
   const sampled = totals.filter(({ rise }) => rise.fromMs >= recent.startMs);
   const strata = strataOf(measures, timeline, recent, sampled);
   const samples = await sampleValues(logs, strata);
@@ -118,8 +143,10 @@ async function examineValues(logs: Logs, measures: Measures, timeline: Timeline,
   const answers = await runNamed((request) => logs.run({ ...request, ...range }), {
     values: new Map(candidates.map((one) => [one, valueSeriesSql(one, isTimed(one) ? measures : untimed, recent)])),
     activity: machine && activitySql(machine, recent, measures.where),
+    reports,
   });
   return {
+    outageReports: answers.reports?.table,
     values: [...answers.values].flatMap(([one, { table }]) => valueSeriesOf(one, table, recent)),
     gaps: machine && answers.activity ? findGaps(machine, answers.activity.table, timeline).slice(0, MAX_GAPS) : [],
     samples: new Map(sampled.map((signal, index) => [signal, samples[index] ?? []])),

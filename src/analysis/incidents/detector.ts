@@ -1,5 +1,6 @@
 /** The interface of all detectors: each sends named queries through `ask`, and returns signals. */
 
+import type { ResultTable } from "../../job/result.js";
 import type { SilentOrigin } from "../anomaly/silence.js";
 import type { Reader } from "../chain/spans.js";
 import type { Counted } from "../failures/count-failures.js";
@@ -30,6 +31,8 @@ export interface Survey extends Counted, Reader, Logs, DetectOptions {
   readonly recent: Grid;
   readonly values: readonly ValueSeries[];
   readonly gaps: readonly Gap[];
+  /** The result of `reportsSql`, if callees are to be checked. */
+  readonly outageReports: ResultTable | undefined;
   readonly errorRises: readonly SignalGroup[];
   readonly slowRises: readonly Signal[];
 }

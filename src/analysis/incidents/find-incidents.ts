@@ -19,9 +19,10 @@ import { countIn, overlaps } from "../series/time-windows.js";
 import type { Measures, Timeline } from "../series/timeline.js";
 import type { Baseline, Finding, Incident } from "../series/why-model.js";
 import { weigh } from "./blips.js";
-import { type MatchWords, silenceIncident, surgeIncident } from "./describe-incident.js";
+import { type MatchWords, silenceIncident, slowedSentence, surgeIncident } from "./describe-incident.js";
 import { detectIncidents } from "./detect-incidents.js";
 import type { DetectOptions, Outage, Survey } from "./detector.js";
+import { type Explained, isSameIncident } from "./one-headline.js";
 import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
 import { comparedWindow, conditionOf, type Surge, surgesOf } from "./surges.js";
@@ -101,17 +102,32 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
     outage,
     incident: silenceIncident(outage, justBefore[index], context.headlineClock),
   }));
-  const surges = explained.map(({ surge, comparison }) => {
+  const restarts = explained.filter(({ comparison }) => comparison?.restarted !== undefined);
+  blips.push(...restarts.map(({ surge, comparison }) => ({ ...surge, restarted: comparison?.restarted })));
+  const isSlowedBy = (slow: Explained, errors: Explained): boolean =>
+    slow.surge.thresholdMs !== undefined &&
+    errors.surge.thresholdMs === undefined &&
+    // Traces locate a delay better than a few errors do, and a delay that outlasts the errors is more urgent.
+    !slow.comparison?.evidence &&
+    (errors.surge.rise.isOngoing || !slow.surge.rise.isOngoing) &&
+    isSameIncident(slow, errors);
+  const listed = explained.filter(
+    (one) => !restarts.includes(one) && !explained.some((other) => isSlowedBy(one, other)),
+  );
+  const surges = listed.map((own) => {
+    const { surge, comparison } = own;
     const related = silences.filter(
       ({ outage }) => outage.isMachine && Math.abs(outage.fromMs - surge.onsetMs) <= RELATED_MS,
     );
     // The first service to report a machine that has died is not the origin.
     const isOutage = related.some(({ outage }) => outage.fromMs <= surge.onsetMs + MINUTE_MS);
-    const told = comparison && isOutage ? { ...comparison, evidence: null } : comparison;
+    const told =
+      comparison && isOutage && comparison.evidence !== "calls" ? { ...comparison, evidence: null } : comparison;
     const incident = surgeIncident(surge, conditionOf(surge, measures), told, context);
     const at = incident.evidence === null ? 0 : 1;
     const findings = incident.findings.toSpliced(at, 0, ...related.flatMap((one) => one.incident.findings));
-    return { surge, incident: { ...incident, findings } };
+    const slowed = explained.flatMap((other) => (isSlowedBy(other, own) ? slowedSentence(other.surge, context) : []));
+    return { surge, incident: { ...incident, findings, summary: [...incident.summary, ...slowed] } };
   });
   const found: readonly FoundIncident[] = [...surges, ...silences]
     .filter(({ incident: { end } }) => end === null || Date.parse(end) > endsAfterMs)
@@ -148,18 +164,16 @@ function byUrgency(surges: readonly Surge[]): readonly Surge[] {
   return surges.toReversed().sort((left, right) => rank(left) - rank(right));
 }
 
-interface Explained {
-  readonly surge: Surge;
-  readonly comparison: WindowComparison | undefined;
-}
-
 /** Merges each surge into a concurrent one with the same cause, as when a deployment reaches the next machine. */
 function withoutRepeats(all: readonly Explained[]): readonly (readonly SignalGroup[])[] {
   return [false, true].map((isSlow) => {
     const kept: { readonly first: Explained; group: SignalGroup }[] = [];
     const ofKind = all.filter(({ surge }) => (surge.thresholdMs !== undefined) === isSlow);
     for (const next of ofKind.sort((left, right) => left.surge.onsetMs - right.surge.onsetMs)) {
-      const same = kept.find(({ first }) => overlaps(first.surge.rise, next.surge.rise) && repeats(next, first));
+      const same = kept.find(
+        ({ first }) =>
+          (overlaps(first.surge.rise, next.surge.rise) && repeats(next, first)) || isSameIncident(next, first),
+      );
       if (same === undefined) kept.push({ first: next, group: next.surge.group });
       else same.group = [...same.group, ...next.surge.group];
     }

@@ -5,6 +5,7 @@
 
 import { sqlString, sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
+import { isRequestPattern } from "../failures/error-kinds.js";
 import { whereClause } from "../series/buckets.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
@@ -38,6 +39,8 @@ export const firstFailure: Detector = async ({ ask, measures, timeline, healthy,
   const { startMs, lastMs, records, kinds, gaps } = timeline;
   const firstMs = timeline.firstMatchMs.find(Number.isFinite);
   if (firstMs === undefined || kinds === undefined || !isShort(timeline) || gaps?.length) return {};
+  // A web server fails a request now and then, so only the number of its errors can show an incident.
+  if (kinds.some((row) => isRequestPattern(String(row[3]))) && sum(records) >= BUSY_RECORDS) return {};
   const isClean =
     firstMs - startMs >= Math.max(MIN_CLEAN.ms, MIN_CLEAN.share * (lastMs - startMs)) &&
     sum(records.slice(0, indexAt(timeline, firstMs))) >= MIN_CLEAN.records;

@@ -1,8 +1,8 @@
 /** Chooses the period at the beginning of an incident in which its chain is sought. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import type { Outbreak } from "../chain/error-chain.js";
-import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
+import type { Outbreak } from "../chain/chain-model.js";
+import { ASSUMED_SKEW_MS } from "../chain/trace-order.js";
 import { indexAt } from "../series/timeline.js";
 import type { Survey } from "./detector.js";
 import { comparedWindow, type Surge } from "./surges.js";
@@ -13,7 +13,7 @@ const MIN_ERRORS = 30;
 /** Single records are read up to the bucket that has this error. */
 const SAMPLED_ERRORS = 100;
 
-export function outbreakOf({ rise, matches }: Surge, all: readonly Surge[], survey: Survey): Outbreak {
+export function outbreakOf({ rise, matches, group }: Surge, all: readonly Surge[], survey: Survey): Outbreak {
   const { measures, timeline, kinds } = survey;
   const { startMs, stepMs, skewMs = 0 } = timeline;
   const { fromMs } = rise;
@@ -36,7 +36,9 @@ export function outbreakOf({ rise, matches }: Surge, all: readonly Surge[], surv
     startMs,
     calmSinceMs: Math.max(startMs, ...edgesMs),
     sampledUntilMs: Math.min(untilMs, timeOf(SAMPLED_ERRORS)),
+    observedUntilMs: untilMs < rise.untilMs ? undefined : timeline.lastMs,
     kinds,
+    lost: group.find(({ lost }) => lost !== undefined)?.lost,
     skewMs: ASSUMED_SKEW_MS + skewMs,
   };
 }

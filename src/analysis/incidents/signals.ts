@@ -4,6 +4,7 @@
  */
 
 import { MINUTE_MS } from "../../base/time-units.js";
+import type { Failure } from "../chain/chain-model.js";
 import type { FieldValue } from "../series/dimensions.js";
 import type { Rise } from "../series/find-onset.js";
 import { binomialEvidence, dispersionOf } from "../series/statistics.js";
@@ -22,7 +23,12 @@ export interface Signal {
   readonly thresholdMs?: number | undefined;
   /** Whether its evidence suffices without other signals. */
   readonly isStrong: boolean;
+  /** The calls to a callee that went down. */
+  readonly lost?: Failure | undefined;
 }
+
+/** A value of this field selects the failed calls to a callee, which need not be errors. */
+export const CALLEE_FIELD = "callee";
 
 /** The signals of one incident, the clearest first. */
 export type SignalGroup = readonly [Signal, ...Signal[]];

@@ -8,7 +8,7 @@ import { sum } from "../series/statistics.js";
 import { countIn, hullOf, overlaps, ratesIn } from "../series/time-windows.js";
 import { type Grid, indexAt, type Measures } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
-import { haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
+import { CALLEE_FIELD, haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
 
 /** A signal describes its incident only if it has this fraction of the matches of the largest. */
 const MIN_SHARE = 0.25;
@@ -30,6 +30,8 @@ export interface Surge {
   readonly onsetMs: number;
   readonly matches: readonly number[];
   readonly thresholdMs: number | undefined;
+  /** The service whose restart makes it a blip. */
+  readonly restarted?: string | undefined;
 }
 
 /** Takes the groups of one kind, and returns their surges, oldest first. */
@@ -121,11 +123,18 @@ export const comparedWindow = ({ fromMs, untilMs }: TimeWindow): TimeWindow => (
 export const slowCondition = ({ durationSql }: Measures, thresholdMs: number): string =>
   `${durationSql} >= ${thresholdMs}`;
 
+/** Whether the records of a surge are the calls to a callee that went down, whatever their level. */
+export const isOfLostCallee = ({ group, values }: Pick<Surge, "group" | "values">): boolean =>
+  group[0].lost !== undefined && values[0]?.dimension.field === CALLEE_FIELD;
+
 /** Returns the SQL that selects the records of a surge. */
-export function conditionOf({ thresholdMs, values, excluded }: Surge, measures: Measures): string {
+export function conditionOf(surge: Surge, measures: Measures): string {
+  const { thresholdMs, values, excluded } = surge;
   const conditions = [
     ...(measures.where === undefined ? [] : [`(\n${measures.where}\n)`]),
-    thresholdMs === undefined ? measures.condition : slowCondition(measures, thresholdMs),
+    ...(isOfLostCallee(surge)
+      ? []
+      : [thresholdMs === undefined ? measures.condition : slowCondition(measures, thresholdMs)]),
     ...(values.length === 0 ? [] : [anyValueSql(values)]),
     ...(excluded.length === 0 ? [] : [`${anyValueSql(excluded)} IS NOT TRUE`]),
   ];

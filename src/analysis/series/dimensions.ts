@@ -141,8 +141,10 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     if (name === "url" && names.includes("path")) return [];
     if (ADDRESS_FIELD.test(name)) {
       const search = (host: string): string =>
-        `${fieldTerm(name, "x").slice(0, -1)}/(^|:\\/\\/)${literalRegex(host)}(\\/|$)/`;
-      const host = `CASE WHEN contains(${sql}, '://') THEN split_part(${sql}, '/', 3) ELSE ${sql} END`;
+        `${fieldTerm(name, "x").slice(0, -1)}/(^|:\\/\\/)${literalRegex(host)}(:?\\/|$)/`;
+      // nginx writes `http://unix:/run/app.sock:/path`.
+      const socket = `WHEN contains(${sql}, '://unix:') THEN concat('unix:', split_part(${sql}, ':', 3))`;
+      const host = `CASE ${socket} WHEN contains(${sql}, '://') THEN split_part(${sql}, '/', 3) ELSE ${sql} END`;
       return [{ field: name, sql: host, search }];
     }
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {

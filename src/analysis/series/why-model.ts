@@ -116,10 +116,17 @@ export interface ChainStep<Untimed = never> extends Omit<FirstRecord, "level" | 
   readonly service: string;
   /** The ID of its trace, if the logs have spans. */
   readonly trace?: string;
+  /** The only one of the service's instances that fails, or the name of what is at an address. */
+  readonly instance?: string;
+  /** Set if the service logged nothing. The record is then that of a caller, and `service` is the address if that is known. */
+  readonly call?: { readonly from: string; readonly outcome: CallOutcome };
 }
 
-/** What identifies an origin: the calls in traces, the order of the first errors, or errors that quote or name it. */
-export type OriginEvidence = "traces" | "order" | "messages" | "weak";
+/** How a call failed. `exhausted` means that the caller's pool had no connection, and `rejected` that the callee returned an error. */
+export type CallOutcome = "unreachable" | "dropped" | "timeout" | "exhausted" | "overloaded" | "rejected";
+
+/** What identifies an origin: traces, failed calls to it, errors that quote or name it, or the order of the first errors. */
+export type OriginEvidence = "traces" | "calls" | "messages" | "order" | "weak";
 
 export interface Story<Untimed = never> {
   /** From the likely origin to the services that it affected. */
@@ -128,6 +135,8 @@ export interface Story<Untimed = never> {
   readonly evidence: OriginEvidence | null;
   /** The record of `justBefore` that looks most like a cause, such as a deployment. */
   readonly change: FirstRecord | null;
+  /** The most frequent of the errors that are new or have risen, and its number in the first minutes. */
+  readonly topError?: { readonly service: string; readonly message: string; readonly count: number };
 }
 
 /** A line and its neighbors in the file, without their timestamps. */

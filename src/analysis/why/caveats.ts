@@ -46,9 +46,11 @@ export const kindLimitSentences = ({ kinds = [] }: Timeline): readonly string[] 
 
 /** Mentions the largest blip of each kind. */
 export const blipSentences = (blips: readonly Surge[], { noun, timing }: MatchWords, clock: Clock): readonly string[] =>
-  [...groupBy(blips, ({ thresholdMs }) => thresholdMs === undefined).values()].map((own) => {
-    const { thresholdMs, onsetMs, rise } = own.reduce((a, b) => (b.rise.matches > a.rise.matches ? b : a));
+  [...groupBy(blips, ({ thresholdMs, restarted }) => restarted ?? thresholdMs === undefined).values()].map((own) => {
+    const { thresholdMs, onsetMs, rise, restarted } = own.reduce((a, b) => (b.rise.matches > a.rise.matches ? b : a));
     const size = `${countText(rise.matches)} in all${own.length > 1 ? `, the largest of ${own.length} blips` : ""}`;
+    if (restarted !== undefined)
+      return `A blip of ${noun} at ${clock(onsetMs, true)} lasted only while ${restarted} restarted: ${size}.`;
     return `A blip of ${thresholdMs === undefined ? noun : slowNoun(timing, thresholdMs)} at ${clock(onsetMs, true)} is too brief or sparse for an incident${rise.isOngoing ? " so far" : ""}: ${size}.`;
   });
 

@@ -1,6 +1,7 @@
 /** Formats the result of `logmr why` for a terminal. If its verdict would scroll away, it is repeated at the end. */
 
 import { basename } from "node:path";
+import { stepName } from "../../analysis/causes/story-text.js";
 import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/causes/summary.js";
 import type { Context, Explanation, WhyResult as Result } from "../../analysis/series/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
@@ -103,9 +104,11 @@ function contextLines(context: Context | undefined, { paint }: Page): readonly s
 /** A single step is already in the verdict. */
 function chainLines(incident: Incident | undefined, { width, clock, prose }: Page): readonly string[] {
   if (incident === undefined || incident.chain.length < 2) return [];
-  const serviceWidth = Math.max(...incident.chain.map(({ service }) => displayWidth(safeText(service))));
-  const lines = incident.chain.map(({ time, service, message }) => {
-    const line = `${time === null ? "" : clock(time, true)} ${leftAligned(safeText(service), serviceWidth)}  ${safeText(message)}`;
+  const names = incident.chain.map((step) => safeText(stepName(step)));
+  const serviceWidth = Math.max(...names.map(displayWidth));
+  const lines = incident.chain.map(({ time, message, call }, index) => {
+    const text = call === undefined ? safeText(message) : "(no error of its own)";
+    const line = `${time === null ? "" : clock(time, true)} ${leftAligned(names[index] ?? "", serviceWidth)}  ${text}`;
     return prose(fitWidth(line, Math.max(width, 120)));
   });
   return [incident.evidence === null ? "Affected services:" : "From the likely origin:", ...lines];
@@ -134,7 +137,8 @@ function tableLines(
   { window, findings, patterns, notDifferent }: WhyResult,
   { width, clock, paint, prose, isTTY }: Page,
 ): readonly string[] {
-  if (window === null) return [];
+  // The lines that report a dead instance may be unparsed, and then have no fields.
+  if (window === null || (window.matches === 0 && findings.length > 0)) return [];
   const barWidth = isTTY === true && width < MIN_WIDTH_WITH_BARS ? 0 : BAR_WIDTH;
   const rows = [
     ...findings,

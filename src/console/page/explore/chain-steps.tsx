@@ -1,6 +1,7 @@
 /** The chain of an incident, from its likely origin. Each step opens its trace, or the lines around its record. */
 
 import type { JSX } from "preact";
+import { stepName } from "../../../analysis/causes/story-text.js";
 import type { Incident, OriginEvidence } from "../../../analysis/series/why-model.js";
 import { visible } from "../format.js";
 import { clockOf } from "../times.js";
@@ -8,6 +9,7 @@ import { openStep } from "./view.js";
 
 const REASONS: Readonly<Record<OriginEvidence, string>> = {
   traces: "according to the traces",
+  calls: "according to the calls that failed",
   order: "by the time of each service’s first error",
   messages: "according to what the errors say",
   weak: "the evidence for this order is weak",
@@ -29,7 +31,7 @@ export function ChainSteps({ incident: { chain, evidence } }: { readonly inciden
               title={step.trace === undefined ? "Show these lines" : "Show this trace"}
               onClick={() => openStep(step)}
             >
-              <b class="clip">{visible(step.service)}</b>
+              <b class="clip">{visible(stepName(step))}</b>
               <time class="mono muted">{clockOf(Date.parse(step.time))}</time>
               <span class="mono">{visible(step.message)}</span>
             </button>

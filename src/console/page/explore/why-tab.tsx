@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { isOfVictim } from "../../../analysis/causes/story-text.js";
+import { isOfVictim, stepName } from "../../../analysis/causes/story-text.js";
 import { percentText } from "../../../analysis/causes/summary.js";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
 import type {
@@ -97,10 +97,10 @@ const ownFindings = ({ findings, chain = [], evidence = null }: Result): readonl
 function Summary({ result }: { readonly result: Result }): JSX.Element {
   const [first = "", ...others] = result.summary;
   const values = ownFindings(result).map(({ field, value }) => `${field} ${value}`);
-  const origin = result.evidence ? result.chain?.[0]?.service : undefined;
+  const origin = result.evidence ? result.chain?.[0] : undefined;
   return (
     <>
-      <Marked text={first} marks={origin === undefined ? values : [` ${origin},`]} />{" "}
+      <Marked text={first} marks={origin === undefined ? values : [` ${stepName(origin)},`]} />{" "}
       <small>
         <Marked text={others.join(" ")} marks={values} />
       </small>

@@ -1,0 +1,35 @@
+/** The records around an onset that are not counted as failures, but may show one. */
+
+import type { Topology } from "../calls/topology.js";
+import { ERROR_WORDS, isErrorLevel } from "../error-conditions.js";
+import { DETAIL } from "../failures/fold-lines.js";
+import { sum } from "../series/statistics.js";
+import { eventOf } from "./failure-events.js";
+import type { Remark } from "./follow-calls.js";
+import type { Kind } from "./risen-kinds.js";
+
+const MIN_HIDDEN_COUNT = 5;
+const FAILURE_WORDS = new RegExp(ERROR_WORDS.replace("(?i)", ""), "i");
+
+/** Whether a rise below the level of errors is one of failed calls to a known callee, or of errors in a log without levels. */
+export function isHiddenFailure({ tallies, hasRisen }: Kind, topology: Topology): boolean {
+  const [first] = tallies;
+  if (!hasRisen || sum(tallies.map(({ count }) => count)) < MIN_HIDDEN_COUNT) return false;
+  // A server's warnings about connections concern its clients.
+  if (DETAIL.test(first.message) || topology.isServer(first.service)) return false;
+  const { call, isRequest, exception } = eventOf([first]);
+  const isKnownCall = call !== undefined && (call.isUpstream || (call.server ?? call.address) !== undefined);
+  const isUnlabeled = first.level === null && (exception !== undefined || FAILURE_WORDS.test(first.pattern));
+  return !isRequest && (isKnownCall || isUnlabeled);
+}
+
+/** Returns the first record of each kind that is new around the onset or has risen, the oldest first. */
+export function remarksOf(kinds: readonly Kind[]): readonly Remark[] {
+  const remarks = kinds.flatMap(({ tallies: [first], hasBackground, hasRisen }): Remark | [] => {
+    if ((hasBackground && !hasRisen) || DETAIL.test(first.message) || first.pattern.includes("<path>")) return [];
+    const { level, pattern } = first;
+    const isTrouble = level === "warn" || isErrorLevel(level) || (level === null && FAILURE_WORDS.test(pattern));
+    return { ...first, isTrouble, hasRisen };
+  });
+  return remarks.sort((left, right) => left.timeMs - right.timeMs);
+}
