@@ -19,6 +19,7 @@ let isShuttingDown = false;
 export class Workspace {
   readonly root = mkdtempSync(join(tmpdir(), "shop-"));
   readonly #services: Service[] = [];
+  readonly #commands: Promise<unknown>[] = [];
   readonly #cleanups: (() => unknown)[] = [];
   readonly #processOptions = {
     ...ACCOUNT,
@@ -72,7 +73,9 @@ export class Workspace {
 
   /** Runs a command to completion. Rejects if its exit code is not 0. */
   async run(command: string, args: readonly string[]): Promise<void> {
-    await promisify(execFile)(command, args, this.#processOptions);
+    const finished = promisify(execFile)(command, args, this.#processOptions);
+    this.#commands.push(finished);
+    await finished;
   }
 
   /** Registers a step that runs when the workspace closes, before the services stop. */
@@ -95,6 +98,7 @@ export class Workspace {
   async #close(): Promise<void> {
     await Promise.allSettled(this.#cleanups.map(async (cleanup) => await cleanup()));
     for (const service of this.#services.toReversed()) await service.close();
+    await Promise.allSettled(this.#commands);
     // Deleting a database takes seconds, and a blocking call would pause the traffic of the other runs.
     await rm(this.root, { recursive: true, force: true, maxRetries: 5 });
     open.delete(this);
