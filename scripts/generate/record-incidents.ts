@@ -10,10 +10,11 @@ import { choice, onSignals, readFlags, refuse, run, wholeNumber } from "../comma
 import { recordSet, type SetOptions } from "./recording/harness/record-set.js";
 import { closeWorkspaces } from "./recording/harness/workspace.js";
 import { nodeStack } from "./recording/node/node-stack.js";
+import { phpStack } from "./recording/php/php-stack.js";
 
 const HELP = `Usage: npm run tool -- record-incidents --stack NAME --output DIR [options]
 
-  --stack NAME           node: HAProxy, Express and MariaDB
+  --stack NAME           record "node" (HAProxy, Express, MariaDB) or "php" (Apache, Laravel, PostgreSQL, Redis)
   --output DIR           write one directory of logs per run, and labels.json, to DIR
   --seed N               draw the faults and the traffic from N (default 1)
   --faults N             record N runs with a fault (default 12)
@@ -24,7 +25,10 @@ const HELP = `Usage: npm run tool -- record-incidents --stack NAME --output DIR 
   --fault-seconds N      send traffic for N seconds after the fault (default 45)
 `;
 
-const STACKS = [{ name: "node", record: (options: SetOptions) => recordSet(nodeStack, options) }];
+const STACKS = [
+  { name: "node", record: (options: SetOptions) => recordSet(nodeStack, options) },
+  { name: "php", record: (options: SetOptions) => recordSet(phpStack, options) },
+];
 
 const flags = readFlags(HELP, {
   stack: { type: "string" },
