@@ -111,6 +111,7 @@ async function readScene(reader: Reader, outbreak: Outbreak, scope: string, sinc
     failures,
     remarks,
     life,
+    activity: [...errors, ...others],
     settledMs: Math.min(startMs + LEAD_MS, (startMs + fromMs) / 2),
   };
   return { scene, events };

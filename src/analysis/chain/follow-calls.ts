@@ -32,6 +32,8 @@ export interface Scene {
   /** Records that are new or more frequent, but not a failure in themselves: rare errors and warnings, and other levels. */
   readonly remarks: readonly Remark[];
   readonly life: readonly LifeEvent[];
+  /** The last record of each kind in each file. */
+  readonly activity: readonly (Writer & { readonly lastMs: number })[];
   /** A start before this time is that of the logs. */
   readonly settledMs: number;
 }
@@ -116,7 +118,12 @@ function linkOf(caller: Caller, scene: Scene): Link | undefined {
     callee === undefined
       ? caller.call.isUpstream && writer.service !== caller.service && !topology.isServer(writer.service)
       : topology.includes(callee, writer);
-  const own = failures.filter((one) => !one.isRequest && (mayBeCallee(one) || isOfAll(one, callee)));
+  // An instance that goes on logging is not the one that stopped answering, whatever rare error it had just then.
+  const isBystander = (step: Step): boolean =>
+    callee === undefined && isUnanswered(caller.call) && outlives(step, scene);
+  const own = failures
+    .filter((one) => !one.isRequest && (mayBeCallee(one) || isOfAll(one, callee)))
+    .filter((one) => one.count >= MIN_EXPLAINING || !isBystander(one));
   const error = own.find((one) => sharesPhrase(one, caller)) ?? own.find((one) => explains(one, caller));
   // Without an address, the rules decide which of several applications failed first.
   if (error !== undefined) return callee || isStray(error, caller) ? { caller, failure: error } : undefined;
@@ -127,8 +134,19 @@ function linkOf(caller: Caller, scene: Scene): Link | undefined {
     !one.isRequest && !one.call?.isUpstream && one.count >= MIN_EXPLAINING && one.lastMs > caller.lastMs;
   // The calls only failed during a restart, and something else has failed since.
   if (caller.call.isUpstream && hasRecovered && failures.some(isOutlasted)) return undefined;
-  const failure = witnessOf(caller, mayBeCallee, scene) ?? silentCallee(caller, callee);
+  const remarks = scene.remarks.filter((one) => one.hasRisen || !isBystander(one));
+  const failure = witnessOf(caller, mayBeCallee, { ...scene, remarks }) ?? silentCallee(caller, callee);
   return failure && { caller, failure };
+}
+
+/** Whether the file of a record has much later ones, although its program neither stopped nor started again. */
+function outlives(step: Step, { activity, life, services }: Scene): boolean {
+  const isOwn = (one: Writer): boolean =>
+    one.service === step.service && services.instanceOf(one) === services.instanceOf(step);
+  const goesOn = activity.some(
+    ({ path, node, lastMs }) => path === step.path && node === step.node && lastMs > step.timeMs + CRASH_LEAD_MS,
+  );
+  return goesOn && !life.some((one) => isOwn(one) && one.timeMs >= step.timeMs);
 }
 
 /** The record of a failure that several instances have may be that of any. */
@@ -158,7 +176,9 @@ function witnessOf(caller: Caller, isCallee: (writer: Writer) => boolean, scene:
   const witness =
     stops[0] ??
     remarks.find((one) => (one.isTrouble || one.hasRisen) && !caller.isRequest && sharesPhrase(one, caller)) ??
-    (caller.call.outcome === "rejected" ? undefined : timely.find((one) => !caller.isRequest || !one.hasRisen));
+    timely.find(({ hasRisen }) =>
+      caller.call.outcome === "rejected" ? hasRisen && !caller.isRequest : !caller.isRequest || !hasRisen,
+    );
   if (witness === undefined) return undefined;
   const instance = services.instanceOf(witness);
   const isSole = [...stops, ...timely].every((one) => services.instanceOf(one) === instance);

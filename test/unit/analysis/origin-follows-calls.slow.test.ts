@@ -97,6 +97,37 @@ test("One earlier, unrelated error does not displace sixty", async () => {
   expect(summary[0]).toBe('The origin is likely api, which logged "the cart is corrupt".');
 });
 
+test("A rare error of an instance that goes on logging does not explain refused connections", async () => {
+  const refused = (at: number): Line => [
+    "nginx/error.log",
+    `${timeOf(at).slice(0, 19).replaceAll("-", "/").replace("T", " ")} [error] 7#7: *${at} connect() failed (111: Connection refused) while connecting to upstream, client: 192.0.2.7, upstream: "http://127.0.0.1:9001/"`,
+  ];
+  const { summary } = await why(
+    logsOf(300, (at) => [
+      at < 240 && json("web-1", at, "info", "done"),
+      json("web-2", at, "info", "done"),
+      at === 238 && json("web-2", at, "error", "the coupon has no ID"),
+      at >= 240 && refused(at),
+    ]),
+  );
+  expect(summary[0]).toMatch(/^The origin is likely (?:web-1|127.0.0.1:9001)/);
+});
+
+test("A server's repeated warnings explain the calls that it rejects", async () => {
+  const warning = (at: number): Line => [
+    "redis/redis-server.log",
+    `7:M 02 Mar 2026 ${timeOf(at).slice(11, 23)} ${at < 240 ? "* DB saved on disk" : "# Background saving error"}`,
+  ];
+  const { incidents } = await why(
+    logsOf(300, (at) => [
+      json("api", at, "info", "done"),
+      at % 5 === 0 && warning(at),
+      at >= 240 && json("api", at, "error", "RedisException: MISCONF Redis is unable to persist to disk"),
+    ]),
+  );
+  expect(incidents[0]?.chain[0]?.file).toMatch(/redis-server\.log$/);
+});
+
 test("A caller that quotes most of an error is not its origin, although it logs first", async () => {
   const { incidents } = await why(
     logsOf(1800, (at) => [
