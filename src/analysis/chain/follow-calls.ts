@@ -41,6 +41,8 @@ export interface Scene {
 export interface Remark extends Step {
   readonly isTrouble: boolean;
   readonly hasRisen: boolean;
+  /** The records of its kind during the incident. */
+  readonly count: number;
 }
 
 type Caller = Failure & { readonly call: FailedCall };
@@ -176,8 +178,10 @@ function witnessOf(caller: Caller, isCallee: (writer: Writer) => boolean, scene:
   const witness =
     stops[0] ??
     remarks.find((one) => (one.isTrouble || one.hasRisen) && !caller.isRequest && sharesPhrase(one, caller)) ??
-    timely.find(({ hasRisen }) =>
-      caller.call.outcome === "rejected" ? hasRisen && !caller.isRequest : !caller.isRequest || !hasRisen,
+    timely.find(({ hasRisen, count }) =>
+      caller.call.outcome === "rejected"
+        ? count >= MIN_EXPLAINING && !caller.isRequest
+        : !caller.isRequest || !hasRisen,
     );
   if (witness === undefined) return undefined;
   const instance = services.instanceOf(witness);

@@ -25,11 +25,12 @@ export function isHiddenFailure({ tallies, hasRisen }: Kind, topology: Topology)
 
 /** Returns the first record of each kind that is new around the onset or has risen, the oldest first. */
 export function remarksOf(kinds: readonly Kind[]): readonly Remark[] {
-  const remarks = kinds.flatMap(({ tallies: [first], hasBackground, hasRisen }): Remark | [] => {
+  const remarks = kinds.flatMap(({ tallies, hasBackground, hasRisen }): Remark | [] => {
+    const [first] = tallies;
     if ((hasBackground && !hasRisen) || DETAIL.test(first.message) || first.pattern.includes("<path>")) return [];
     const { level, pattern } = first;
     const isTrouble = level === "warn" || isErrorLevel(level) || (level === null && FAILURE_WORDS.test(pattern));
-    return { ...first, isTrouble, hasRisen };
+    return { ...first, isTrouble, hasRisen, count: sum(tallies.map(({ count }) => count)) };
   });
   return remarks.sort((left, right) => left.timeMs - right.timeMs);
 }

@@ -121,7 +121,7 @@ test("A server's repeated warnings explain the calls that it rejects", async () 
   const { incidents } = await why(
     logsOf(300, (at) => [
       json("api", at, "info", "done"),
-      at % 5 === 0 && warning(at),
+      at % 20 === 0 && warning(at),
       at >= 240 && json("api", at, "error", "RedisException: MISCONF Redis is unable to persist to disk"),
     ]),
   );
