@@ -32,7 +32,7 @@ const OUTCOMES: readonly (readonly [CallOutcome, RegExp])[] = [
     "exhausted",
     /connection is not available|QueuePool limit|pool (?:is )?(?:exhausted|timeout)|connection from the pool|acquir\w+ (?:a )?connection|waiting for a (?:\w+ )?connection/i,
   ],
-  ["timeout", /timed out|(?<!WORKER )time-?out(?! ?[=:] ?\d)|ETIMEDOUT|deadline exceeded/i],
+  ["timeout", /timed out|(?<!WORKER |invalid |[?&])time-?out(?! ?[=:] ?\d| value)|ETIMEDOUT|deadline exceeded/i],
   [
     "dropped",
     /connection ?(?:was |is |has been )?(?:reset|closed|lost|terminated|aborted)|ECONNRESET|EPIPE|broken pipe|closed (?:the )?connection|lost connection|(?:gone|went) away|link failure|socket (?:hang up|closed)|\bEOF\b|error (?:reading|dispatching)|read error on|failed to read|response not received|(?:bad|invalid) connection|shutting down|shutdown in progress/i,
@@ -51,6 +51,8 @@ const PROXY =
   /upstream|\[(?:proxy|lbmethod)\w*:|reverse_?proxy|proxy error|health check (?:failed|still)|\((?:gw_backend|mod_proxy|mod_fastcgi)\.c\.|\bServer \S+ is DOWN|backend \S+ has no server|Went sick/i;
 /** The client, not the callee, ended the request. */
 const CLIENT_LEFT = /client (?:prematurely closed|timed out|closed|disconnected)|context canceled|ClientAbort/i;
+/** nginx names the upstream of a request even if one of its own files caused the error. */
+const OWN_FILE = /\b(?:open|mkdir|rename|unlink|chmod|p?writev?|p?read)\(\) "\//;
 /** The server, the status and the first letter of the termination state in a request of HAProxy. */
 const HAPROXY_REQUEST = / ([\w.:-]+\/(?:[\w.:-]+|<NOSRV>)) (?:[+-]?\d+\/){4}\+?\d+ 50[234] \S+ \S+ \S+ ([Ss])(\w)/;
 const GATEWAY_STATUS = /(?:" |\/\+?\d+ |\bstatus\W{1,3}|Status\W{1,3})50([234])\b/;
@@ -70,6 +72,7 @@ export function failedCallIn(text: string): FailedCall | undefined {
   // In JSON, other keys follow the last frame.
   const said = lines.map((line, index) => (isFrame(line, index) ? (/"[,}].*/.exec(line)?.[0] ?? "") : line));
   const wording = said.join("\n").replace(NOT_WORDING, " ").replaceAll('\\"', '"');
+  if (OWN_FILE.test(wording)) return undefined;
   const outcome = OUTCOMES.find(([, words]) => words.test(wording))?.[0];
   const driver = SERVERS.find(({ errors }) => errors.test(wording));
   if (driver === undefined && PROXY.test(wording) && !CLIENT_LEFT.test(wording))

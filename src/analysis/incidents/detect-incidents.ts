@@ -31,7 +31,7 @@ import { errorGroups, errorRates } from "./error-signals.js";
 import { firstFailure } from "./first-failure.js";
 import { activitySql, findGaps } from "./gaps.js";
 import { lostCallees } from "./lost-callees.js";
-import { newErrors } from "./new-errors.js";
+import { newErrors, renamedSignatures } from "./new-errors.js";
 import { reportsSql } from "./outage-reports.js";
 import { pauses, silences } from "./outages.js";
 import type { Signal } from "./signals.js";
@@ -81,8 +81,10 @@ export async function detectIncidents(logs: Logs, measures: Measures, timeline: 
       ? await examineValues(logs, measures, timeline, { recent, totals, reports })
       : { values: [], gaps: [], outageReports: undefined, samples: undefined };
   const reader = { ask: sharedScans(logs.run), services, spans: spanColumnsOf(logs.columns) };
-  const errorRises = options.healthy ? [] : errorGroups(timeline, errorTotals, examined.values, recent);
   const kinds = errorKindsOf(timeline, services);
+  const renamed = renamedSignatures(kinds, timeline);
+  const values = examined.values.filter(({ value }) => !renamed.has(String(value)));
+  const errorRises = options.healthy ? [] : errorGroups(timeline, errorTotals, values, recent);
   const survey = {
     ...options,
     ...logs,

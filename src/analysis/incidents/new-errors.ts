@@ -141,6 +141,14 @@ function isRewording(kind: ErrorKind, old: ErrorKind, timeline: Timeline): boole
   return isAlike && old.firstMs < kind.firstMs - slackMs && hasHandedOver && !isOngoing(old, timeline);
 }
 
+/** Returns the signatures that only continue an earlier exception, because a deployment renamed or renumbered its frame. */
+export function renamedSignatures(kinds: readonly ErrorKind[], timeline: Timeline): ReadonlySet<string> {
+  const traced = kinds.filter(({ exception, count }) => exception !== undefined && count >= MIN_ERRORS);
+  const isRenamed = (kind: ErrorKind): boolean =>
+    traced.some((old) => old.exception === kind.exception && isRewording(kind, old, timeline));
+  return new Set(traced.filter(isRenamed).map(({ pattern }) => pattern));
+}
+
 /** Returns the signal of errors that had never occurred. `matches` has their number in each bucket. */
 export function signalFromZero(
   errors: Errors & Partial<Pick<NewError, "value" | "score">>,

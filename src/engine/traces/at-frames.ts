@@ -5,8 +5,8 @@ import { isOwnMethod, isOwnPath } from "./library-code.js";
 import { afterLead, frameOf, type OpenThrown, type TraceLine, type TraceReader, textAt } from "./trace-model.js";
 
 const METHOD = /^at ([^ (]+)\(/;
-/** Node.js prints the properties of an error after its last frame. */
-const POSITION = /:\d+:\d+\)?(?: \{|,)?$/;
+/** Node.js prints the properties of an error after its last frame. `at 12:30:00` is a time. */
+const POSITION = /:(?<![ T]\d+:)\d+:\d+\)?(?: \{|,)?$/;
 const INNER = " ---> ";
 
 const methodIn = (text: string): string | undefined => {

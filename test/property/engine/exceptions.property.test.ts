@@ -44,6 +44,11 @@ test("the kernel reads recorded traces like the reference implementation", () =>
   expect(expectLikeReference(ENCODINGS.flatMap((encode) => TRACES.map(encode)))).toBeGreaterThan(3 * TRACES.length);
 });
 
+test("the kernel does not take a time for the position of a frame", () => {
+  const ends = ["12:30:00", "2026-03-02 10:30:00", "2026-03-02T10:30:00", "node:http2:30:10"];
+  expect(expectLikeReference(ends.map((end) => indented(`Error: late\nat ${end}`)))).toBe(1);
+});
+
 test("the kernel reads damaged and spliced traces like the reference implementation", () => {
   const PARTS = [
     ..." \n\t:.()[]\"'\\/#$|é7",

@@ -41,6 +41,8 @@ test.each([
   ["cURL error 7: Failed to connect to pay.example.com port 8443: Connection refused", "unreachable pay.example.com:8443"],
   ["HTTPConnectionPool(host='stock', port=8000): Read timed out. (read timeout=2)", "timeout stock:8000"],
   ["KeyError: 'currency'", ""],
+  [`open() "/var/lib/nginx/proxy/1" failed (13: Permission denied) while reading upstream${NGINX}"http://10.0.0.2:80/"`, ""],
+  ["java.lang.IllegalArgumentException: Invalid timeout value in http://pay:9000/charge?timeout=x", ""],
   ["[CRITICAL] WORKER TIMEOUT (pid:7)", ""],
   ['{"msg":"bad cart","timeout":5000,"url":"/redis/unavailable"}', ""],
   ["TypeError: price is undefined\n    at connectionRefused (/srv/node_modules/redis/client.js:12:9)", ""],

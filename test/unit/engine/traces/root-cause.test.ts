@@ -124,6 +124,8 @@ test.each([
   "caught KeyError: 'currency', retrying",
   "java.io.IOException: Connection reset by peer",
   "Error: the job failed\n  at 10:15:30 on Monday",
+  '{"text":"Reminder: lunch\\nat 12:30:00"}',
+  "Status: done\nat 2026-03-02T10:30:00",
   "SELECT 1\n  at line 3 (column 7)",
   "panic: the disk is full\nexiting",
   "User Load (0.3ms)  SELECT 1\n  ↳ app/models/user.rb:3:in `find'",

@@ -2,7 +2,7 @@
 
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
-import { after, afterLast, beforeDigits, endsWith, equals, find, findEnd, startsWith } from "./text";
+import { after, afterLast, beforeDigits, byteAt, endsWith, equals, find, findEnd, startsWith } from "./text";
 import { CURSOR, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
 
@@ -21,7 +21,9 @@ function positionOf(start: usize, end: usize): usize {
     if (digits == at || !endsWith(start, digits, ":")) return 0;
     at = digits - 1;
   }
-  return at;
+  // `at 12:30:00` is a time. The space of `at ` precedes `start`.
+  const hour = beforeDigits(start, at);
+  return hour < at && (byteAt(hour - 1) == 0x20 || byteAt(hour - 1) == 0x54) ? 0 : at;
 }
 
 export function isAtFrame(line: TraceLine): bool {
