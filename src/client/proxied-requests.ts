@@ -13,6 +13,7 @@ import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { aggregatesRows, queryFactsOf } from "../engine/front/sql.js";
 import { type Note, noteOf } from "../job/note.js";
+import { isUrl } from "../sources/model/object-url.js";
 import { openClient } from "./open-client.js";
 import type { ClientOptions, Snapshot, TimeRange } from "./query-client.js";
 
@@ -32,6 +33,8 @@ const MAX_QUERIED_LOGS = 64;
 
 async function repetitionIn(snapshot: Snapshot, maxLogs: number): Promise<Repetition | undefined> {
   const { traits, paths, fields } = snapshot;
+  // Objects would be downloaded again.
+  if (snapshot.names.some(isUrl)) return undefined;
   const logs = traits.hasNodes ? (snapshot.files ?? 2) : rotatedFamilies(paths).length;
   if (logs < 2 || logs > maxLogs || !traits.hasAccessLog || !fields.has("_time")) return undefined;
   const { table } = await snapshot.query({ sql: sampleSql(fields), seek: { newestBytes: sampledBytes(logs) } });

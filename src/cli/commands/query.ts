@@ -1,6 +1,6 @@
 /** `logmr query`: runs one SQL query over local files or a cluster's sources. */
 
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { extname } from "node:path";
 import { Command } from "commander";
 import { safeJson } from "../../base/safe-text.js";
@@ -167,7 +167,9 @@ export async function runRequest(
 
 /** The result has been printed, so a failure to compare its logs must not fail the command. */
 async function notesOnProxies(options: ClientOptions, sql: string, result: QueryResult): Promise<readonly Note[]> {
-  if (result.status.hasSeveralAccessLogs !== true) return [];
+  // Objects would be downloaded again, and a pipe cannot be read twice.
+  const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  if (result.status.hasSeveralAccessLogs !== true || !result.paths.every(isFile)) return [];
   const { proxiedRequestNotes } = await import("../../client/proxied-requests.js");
   const { sourcesOfQuery } = await import("../../engine/front/sql.js");
   const [from = null, ...others] = new Set(sourcesOfQuery(sql));
