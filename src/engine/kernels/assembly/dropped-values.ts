@@ -4,6 +4,11 @@ import { ABSENT, NULL_VALUE } from "./records";
 import { isPlaceholder } from "./token-classes";
 import { boolAt, i64At, isNull, nullsAt, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
+/** Load balancers write -1 for a time that they did not measure, which their formats read as NULL. */
+function meansNoValue(start: usize, length: u32): bool {
+  return isPlaceholder(start, start + length) || (length == 2 && load<u16>(start) == 0x312d);
+}
+
 /**
  * Lists the rows in `mask` that are NULL in `out` and have a token other than a placeholder. Returns their count. `kinds` is 0 for
  * plain text tokens.
@@ -19,7 +24,7 @@ export function listDropped(tokens: Vector, kinds: usize, out: Vector, mask: usi
       const row = first + ctz(bits);
       if (kinds != 0 && (load<u8>(kinds + row) == ABSENT || load<u8>(kinds + row) == NULL_VALUE)) continue;
       const span = u64(i64At(tokens, row));
-      if (!isPlaceholder(spanAddress(span), spanAddress(span) + spanLength(span))) store<u32>(list + (count++ << 2), row);
+      if (!meansNoValue(spanAddress(span), spanLength(span))) store<u32>(list + (count++ << 2), row);
     }
   }
   return count;
