@@ -37,7 +37,10 @@ const MANIFEST: Disclosure<Manifest> = {
   },
   ...{ zones: false, inputs: false, indexed: false, lacking: false, unneeded: false, dropped: false, gaps: false },
   ...{ notes: false, typedNotes: false, omitsHolders: false, hasInferredTypes: false, expandedFrom: false },
-  ...{ submittedMs: false, isFollowUp: false, widenings: false, hasSeveralAccessLogs: false },
+  submittedMs: false,
+  isFollowUp: false,
+  widenings: false,
+  hasSeveralAccessLogs: false,
 };
 
 const QUESTION: Disclosure<PruneRequest & StandInRequest> = {
