@@ -16,7 +16,13 @@ interface WatchedStep {
   readonly outputs: readonly string[];
   readonly sources: () => readonly DropSource[];
   /** The fields that depend on `outputs`. They are resolved at the first failure. */
-  fields?: readonly string[];
+  fields?: readonly ReportedField[];
+}
+
+/** A field, and the name of the value that holds its column. They differ for a copy. */
+interface ReportedField {
+  readonly name: string;
+  readonly value: string;
 }
 
 export class DroppedFields {
@@ -48,8 +54,8 @@ export class DroppedFields {
     this.#rows.begin();
     for (const step of this.#failed.splice(0)) {
       step.fields ??= nearestFields(format, step.outputs);
-      for (const name of step.fields) {
-        const out = columns.get(name);
+      for (const { name, value } of step.fields) {
+        const out = columns.get(value);
         if (out === undefined || out.isConstant === true) continue;
         for (const source of step.sources())
           this.#rows.add(name, source, this.#rows.find(source, out, source.mask ?? this.#batch.live, rows), failures);
@@ -58,13 +64,19 @@ export class DroppedFields {
   }
 }
 
-/** Returns the fields among `values`, and the first fields that are derived from the others. */
-function nearestFields({ fields, derivations }: Format, values: readonly string[]): readonly string[] {
+/**
+ * Returns the fields among `values`, and the first fields that are derived from the others. A value is reported as its first copy,
+ * whichever name the plan reads: all of them share one stored column, and thus its stored failures.
+ */
+function nearestFields({ fields, derivations }: Format, values: readonly string[]): readonly ReportedField[] {
   const names = new Set(fields.map(({ name }) => name));
-  const reached = new Set(values);
+  /** By name, the value that holds the column. */
+  const reached = new Map(values.map((value) => [value, value]));
   for (const derivation of derivations) {
-    if (inputsOf(derivation).some((input) => reached.has(input) && !names.has(input)))
-      for (const output of outputsOf(derivation)) reached.add(output);
+    if (!inputsOf(derivation).some((input) => reached.has(input) && !names.has(input))) continue;
+    const copied = derivation.kind === "copy" ? reached.get(derivation.from) : undefined;
+    for (const output of outputsOf(derivation)) reached.set(output, copied ?? output);
   }
-  return [...reached].filter((name) => names.has(name));
+  const all = [...reached].flatMap(([name, value]) => (names.has(name) ? { name, value } : []));
+  return all.filter(({ value }, index) => all.findIndex((other) => other.value === value) === index);
 }
