@@ -18,8 +18,9 @@ function sampledFractionOf(key: string, { types }: SampledKeys): KeySource["frac
   const name = normalizedName(key);
   const stem = name.replace(SECONDS, "");
   for (const [other, type] of types) {
+    if (other === key || !["i64", "numbers", "codes"].includes(type)) continue;
     const [all, otherStem, nano, micro, unit] = FRACTION.exec(normalizedName(other)) ?? [];
-    if (all === undefined || other === key || !["i64", "numbers", "codes"].includes(type)) continue;
+    if (all === undefined) continue;
     const isSibling = otherStem === stem && name !== "time" && name !== "t";
     if (isSibling || (BARE_FRACTION.test(all) && !key.includes(".")))
       return { key: other, digits: nano !== undefined ? 9 : micro !== undefined || unit === "micro" ? 6 : 3 };

@@ -8,7 +8,7 @@
  */
 
 import { unreachable } from "../../../base/assert.js";
-import { Cache } from "../../../base/cache.js";
+import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import type { InnerLines } from "../interpreter/join-texts.js";
 import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
@@ -89,7 +89,7 @@ const byName: ReadonlyMap<string, Format> = new Map(
 );
 const MAX_MADE_BYTES = 4 * 1024 * 1024;
 /** Cache of formats built from format strings, since every batch of ranges requests them again. */
-const made = new Cache<string, Format>({
+const made = new RecoveringCache<string, Format>({
   name: "formats",
   maxBytes: MAX_MADE_BYTES,
   bytesOf: (_, text) => 8_000 + 16 * text.length,

@@ -1,9 +1,9 @@
 /** Parses and prints format strings. `printSpec(parseSpec(text)) === text` for every string that logmr writes. */
 
 import { unreachable } from "../../../base/assert.js";
-import { Cache } from "../../../base/cache.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { orElse } from "../../../base/or-else.js";
+import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
 import { CLEANUPS } from "./cleanup.js";
 import { COMPUTED_MARK, decodeFieldSets, encodeFieldSets } from "./computed-fields.js";
@@ -30,7 +30,7 @@ const PREFIX =
 
 const MAX_PARSED_BYTES = 2 * 1024 * 1024;
 /** Even thousands of files have few distinct format strings. */
-const parsed = new Cache<string, FormatSpec>({
+const parsed = new RecoveringCache<string, FormatSpec>({
   name: "format-specs",
   maxBytes: MAX_PARSED_BYTES,
   bytesOf: (_, text) => 500 + 8 * text.length,
