@@ -3,6 +3,8 @@
 import { unreachable } from "../../base/assert.js";
 import { asciiLowerCase } from "../formats/model/latin1.js";
 import { FIELD_SYNTAXES, type TextDerivation } from "../formats/model/text-derivation.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { BATCH_ROWS } from "../kernels/layout.js";
 import { actorStep } from "./actor-step.js";
 import { conversionStep } from "./conversion-step.js";
 import type { FieldContext } from "./field-context.js";
@@ -98,9 +100,24 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
   }
 }
 
+/** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, NULL. */
+const IS_NULL = 4;
+
+/** Returns a function that computes a mask of the live rows in which a field is NULL. */
+function rowsWithout(context: FieldContext, field: string): (rows: number) => Address {
+  const { live, kernels } = context.batch;
+  const { vector } = context.columnOf(field);
+  const mask = kernels.memory.allocate(BATCH_ROWS).address;
+  return (rows) => {
+    kernels.call.copyMemory(mask, live, rows);
+    kernels.call.keepOutcomes(vector, IS_NULL, mask, rows);
+    return mask;
+  };
+}
+
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs", isPrevious }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs", unless, isPrevious }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -110,11 +127,12 @@ function embeddedStep(
   const decode = conversionStep(context, { tokens: out, kinds, isCsv: false }, { type: "string" }, out);
   const { call } = batch.kernels;
   const buffer = context.newBuffer();
+  const searchedRows = unless === undefined ? () => batch.live : rowsWithout(context, unless);
   return (rows) => {
     const encodedBytes = call.findEmbeddedFields(
       text,
       name,
-      batch.live,
+      searchedRows(rows),
       out.vector,
       kinds,
       rows,

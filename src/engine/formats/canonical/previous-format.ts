@@ -5,7 +5,7 @@
 
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { previousSteps } from "../model/corrected-steps.js";
-import type { Derivation, FieldOperation, FieldSpec, Format } from "../model/format.js";
+import type { Derivation, ElementRule, FieldOperation, FieldSpec, Format } from "../model/format.js";
 import type { Source } from "../model/pick.js";
 import { withCanonicalFields } from "./canonical-fields.js";
 
@@ -15,7 +15,7 @@ const known = new WeakMap<Format, Format>();
 export function previousFormat(format: Format): Format {
   return getOrCreate(known, format, () => {
     const current = withCanonicalFields(format);
-    const { required, optional, derivations, fields, others } = current;
+    const { required, optional, derivations, fields, elements, others } = current;
     return {
       ...current,
       isPrevious: true,
@@ -23,6 +23,7 @@ export function previousFormat(format: Format): Format {
       optional: previousSteps<FieldOperation>(optional),
       derivations: previousSteps<Derivation>(derivations).map(previousDerivation),
       fields: previousSteps<FieldSpec>(fields),
+      ...(elements && { elements: previousSteps<ElementRule>([elements])[0] ?? elements }),
       ...(others && { others: { ...others, formats: others.formats.map(previousFormat) } }),
     };
   });

@@ -10,8 +10,9 @@ import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
-import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
+import { type Derivation, type ElementRule, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
 import type { LevelScale } from "../model/levels.js";
@@ -41,6 +42,12 @@ const LOG4J_TIMES = ["timeMillis", "epochSecond"];
 const INSTANT = "instant of the element";
 /** A record that lacks a field of the sample may have one of these. */
 const USUAL_NAMES = { time: ["time", "timestamp"], level: ["level", "severity"], message: ["message", "msg"] } as const;
+/** The last resort, which the previous release lacks. They are looked up only in records without the sample's field. */
+const RARER_NAMES = {
+  time: ["ts", "datetime", "eventtime", "logtime"],
+  level: ["lvl", "loglevel", "log_level"],
+  message: [],
+} as const;
 const ELEMENT = "whole element";
 
 /** Returns the format string for the first lines of a file, if they are XML records that have a time. */
@@ -130,9 +137,18 @@ export function xmlFormat(list: string): Format {
       "bad-text",
       `"xml:${list}" is not a valid format; write xml or xml:ELEMENT,TIME,LEVEL,MESSAGE`,
     );
-  const [times, details] = [namesOf("time", time), [...namesOf("level", level), ...namesOf("message", message)]];
-  const headers = outer === undefined ? [] : [`<${outer}>`];
   const isPerLine = element === "*";
+  const previous: ElementRule = {
+    element: isPerLine ? undefined : element,
+    times: namesOf("time", time),
+    details: [...namesOf("level", level), ...namesOf("message", message)],
+  };
+  const rule: ElementRule = {
+    ...previous,
+    times: [...previous.times, ...rarerNamesOf("time", time)],
+    details: [...previous.details, ...rarerNamesOf("level", level)],
+  };
+  const headers = outer === undefined ? [] : [`<${outer}>`];
   const opening = (tag: string): FieldOperation => ({
     kind: "match",
     pattern: String.raw`([ \t]*)<${tag}`,
@@ -140,19 +156,20 @@ export function xmlFormat(list: string): Format {
     field: "indentation",
   });
   // An element with another name is a record only if it has one of the canonical fields.
-  const anyTag = String.raw`(?:${element}[\s>/]|[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details])}))`;
+  const anyTag = ({ times, details }: ElementRule): string =>
+    String.raw`(?:${element}[\s>/]|[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details])}))`;
   const startShapes = INDENTS.flatMap((indent) => [" ", ">"].map((end) => literal(`${indent}<${element}${end}`)));
   return {
     name: `xml:${list}`,
     description: "XML records",
     mixing: "none",
     ...(!isPerLine && { startShapes: [...startShapes, ...["<?xml ", "<!DOCTYPE ", ...headers].map(literal)] }),
-    elements: { element: isPerLine ? undefined : element, times, details },
+    elements: corrected(rule, [previous]),
     required: [
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      opening(isPerLine ? "[A-Za-z_]" : anyTag),
+      isPerLine ? opening("[A-Za-z_]") : corrected(opening(anyTag(rule)), [opening(anyTag(previous))]),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
     derivations: derivationsOf(time, level, message),
@@ -164,6 +181,9 @@ const namesOf = (role: Role, own: string): readonly string[] => [
   own,
   ...USUAL_NAMES[role].filter((name) => name !== own.toLowerCase()),
 ];
+
+const rarerNamesOf = (role: Role, own: string): readonly string[] =>
+  RARER_NAMES[role].filter((name) => name !== own.toLowerCase());
 
 /** Takes the names of the fields with the time, the level and the message. */
 function derivationsOf(time: string, level: string, message: string): readonly Derivation[] {
@@ -179,10 +199,14 @@ function derivationsOf(time: string, level: string, message: string): readonly D
   const firstOf = (role: Role, own: string): readonly Derivation[] => [
     find(own, `${role} as text`),
     ...othersOf(role, own).map((name) => find(name, `${name} of the element`)),
+    ...rarerNamesOf(role, own).map((name) =>
+      corrected({ ...find(name, `${name} of the element`), unless: `${role} as text` }),
+    ),
   ];
   const sourcesOf = (role: Role, own: string, scale?: LevelScale): readonly FieldSource[] => [
     { field: `${role} as text`, ...(scale && { scale }) },
     ...othersOf(role, own).map((name) => ({ field: `${name} of the element` })),
+    ...rarerNamesOf(role, own).map((name) => corrected({ field: `${name} of the element` })),
   ];
   const isLog4j = LOG4J_TIMES.includes(time);
   const instant = isLog4j ? [{ field: INSTANT }] : [];

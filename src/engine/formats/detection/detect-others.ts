@@ -138,6 +138,18 @@ const sampleOf = (lines: Lines, referenceMs: number): SampleLines => ({ head: li
 /** A record's timestamp is within this many bytes. */
 const HEADER_BYTES = 64;
 
+const FIRST_PAIR = /^[A-Za-z_@][\w.@-]*=/;
+const UNIX_TIME = /="?[1-4]\d{9}/;
+const LEVEL_PAIR = /(?:level|lvl|severity)\w*=/i;
+
+/** Whether a line has a time where a record would. Pairs can have it anywhere, and as a number, if they also have a level. */
+function mayBeRecord(line: Uint8Array): boolean {
+  if (CLOCK.test(latin1Of(line.subarray(0, HEADER_BYTES)))) return true;
+  if (!FIRST_PAIR.test(classifyLine(line).start)) return false;
+  const text = latin1Of(line);
+  return LEVEL_PAIR.test(text) && (CLOCK.test(text) || UNIX_TIME.test(text));
+}
+
 /** In an access log, a line with its timestamp or with a request and a status is a damaged record. */
 const REQUEST = /\[\d\d\/\w{3}\/\d{4}:| HTTP\/[\d.]+" \S/;
 
@@ -152,7 +164,7 @@ function otherLines(main: Format, supply: Supply, lines: Lines): Lines {
     if ((isIndented(line) && !areAllIndented) || (isJson && line[0] === 0x7b)) return false;
     if (isAccessLog && REQUEST.test(latin1Of(line))) return false;
     const continues = startShapes !== undefined && !startsRecord(line, startShapes);
-    if (continues && !CLOCK.test(latin1Of(line.subarray(0, HEADER_BYTES)))) return false;
+    if (continues && !mayBeRecord(line)) return false;
     return main.isPlain === true || readLine(main, line) === "unparsed";
   });
 }

@@ -36,6 +36,7 @@ export function deriveText(derivation: TextDerivation, values: ReadonlyMap<strin
       return fromText(start >= end || text.slice(start, end) === "-" ? null : text.slice(start, end));
     }
     case "embedded": {
+      if (derivation.unless !== undefined && (values.get(derivation.unless) ?? null) !== null) return NULL;
       const token = findEmbeddedField(
         text,
         Buffer.from(derivation.key).toString("latin1"),

@@ -68,6 +68,7 @@ export function inputsOf(derivation: Derivation): readonly string[] {
   if (derivation.kind === "pick")
     return derivation.sources.flatMap((source) => ("field" in source ? source.field : []));
   if ("other" in derivation) return [derivation.from, derivation.other];
+  if (derivation.kind === "embedded" && derivation.unless !== undefined) return [derivation.from, derivation.unless];
   if (derivation.kind === "mask") return [derivation.from, ...derivation.request];
   if (derivation.kind === "date-time") return [derivation.from, derivation.clock];
   if (derivation.kind === "duration") return [derivation.from, ...derivation.others];

@@ -30,6 +30,8 @@ export type TextDerivation =
       readonly isDecoded: boolean;
       /** Defaults to `pairs`. */
       readonly syntax?: FieldSyntax;
+      /** If set, the field is looked up only in the rows where this one is NULL. */
+      readonly unless?: string;
       /** Labeled values end as in the previous release. */
       readonly isPrevious?: true;
       readonly field: string;
