@@ -141,7 +141,9 @@ export class VariedColumns {
       const columnIn = this.isNamed(name) ? ownColumnOf : scannedColumnOf;
       const columns = this.#formats.map((format) => columnIn(format, name));
       const types = new Set(columns.flatMap((own) => own?.type ?? []));
-      const isUneven = this.isNamed(name) && columns.some((own) => own?.name !== name || own.sampled !== undefined);
+      const hasSynonyms = new Set(columns.map((own) => own?.isSynonym === true)).size > 1;
+      const isUneven =
+        this.isNamed(name) && (hasSynonyms || columns.some((own) => own?.name !== name || own.sampled !== undefined));
       if (types.size === 0 || (types.size === 1 && !isUneven)) return undefined;
       return this.#readingFor(name, columnIn);
     });
@@ -252,7 +254,11 @@ export class VariedColumns {
     };
     const isEmpty = ({ own }: Meaning): boolean => own === undefined || own.type === "nothing";
     const keyOf = (meaning: Meaning): string =>
-      JSON.stringify([valueIn(meaning), isEmpty(meaning) ? !meaning.own : this.#traitsOf(meaning.own)]);
+      JSON.stringify([
+        valueIn(meaning),
+        meaning.own?.isSynonym === true,
+        isEmpty(meaning) ? !meaning.own : this.#traitsOf(meaning.own),
+      ]);
     const groups = groupsOf(
       meanings.toSorted((left, right) => Number(isEmpty(left)) - Number(isEmpty(right))),
       keyOf,
@@ -278,6 +284,7 @@ export class VariedColumns {
         value,
         asText: text.kind === "call" || text.kind === "field" ? { ...text, holds: "codes" } : text,
         lacksColumn: meaning.own === undefined && value !== ofContainers,
+        isSynonym: meaning.own?.isSynonym === true,
         ...this.#traitsOf(own),
         isWhole: this.#findsNothing("fraction", idOf(group)) || this.#findsNothing("widening", idOf(group)),
         ...(isAlike &&
@@ -293,13 +300,14 @@ export class VariedColumns {
     });
   }
 
-  #traitsOf(own: OwnColumn | undefined): Pick<ColumnVariant, "isShared" | "isAmbiguous" | "wasWhole"> {
+  #traitsOf(own: OwnColumn | undefined): Pick<ColumnVariant, "isShared" | "isAmbiguous" | "wasWhole" | "widened"> {
     const sampled = own?.sampled ?? own?.type ?? "none";
     const mayHaveFractions = own === undefined || ["f64", "numbers", "decimals", "codes"].includes(own.type);
     return {
       isShared: own?.sampled !== undefined,
       isAmbiguous: own !== undefined && isAmbiguous(typeInOperations(own, false)),
       wasWhole: this.#divides && mayHaveFractions && (sampled === "i64" || sampled === "numbers" || sampled === "none"),
+      ...(own !== undefined && typeInOperations(own, false) !== own.type && { widened: fieldOf(own.name, own.type) }),
     };
   }
 }

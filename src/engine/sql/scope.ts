@@ -25,10 +25,14 @@ export interface ColumnVariant {
   /** True in the records of those formats. */
   readonly condition: Expression;
   readonly value: Expression;
+  /** Set if `value` has the sampled type, but a scan has found other values: the column in the type that fits those too. */
+  readonly widened?: Expression;
   /** The value as text that converts where an expression needs another type. */
   readonly asText: Expression;
   /** Whether the formats have no such column, although their records may. */
   readonly lacksColumn: boolean;
+  /** Whether the formats have the column only under a synonym. An alias takes precedence over that. */
+  readonly isSynonym: boolean;
   /** Whether a scan chose the type for all of these logs together, so that a value in one of them may have caused it. */
   readonly isShared: boolean;
   /** Whether it has values such as `1,500`, which convert to no type. */

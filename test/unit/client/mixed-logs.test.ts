@@ -75,6 +75,14 @@ describe("a search", () => {
     expect(await search(text, [log, other])).toEqual({ files: ["a.log"], named: ["b.log"] });
   });
 
+  test("compares a number among timestamps as its log alone does, and other logs' timestamps as times", async () => {
+    const odd = withLate({ due: "2026-03-01T10:00:00Z" }, { due: "500" });
+    const early = json({ due: "2026-03-07T11:00:00+02:00" });
+    const text = "due:>2026-03-07T10:00:00Z";
+    expect((await search(text, [odd])).files).toEqual(["a.log"]);
+    expect(await search(text, [odd, early])).toEqual({ files: ["a.log"], named: [] });
+  });
+
   test("has no note for a log whose text values all convert", async () => {
     const found = await search("pid:>=4", [json({ pid: 4 }), syslog("started")]);
     expect(found).toEqual({ files: ["a.log", "b.log"], named: [] });
@@ -105,6 +113,12 @@ describe("SQL", () => {
     ["SELECT n // 2", [syslog("done n=3"), json({ n: 1.5 })], [1, 0.75]],
     ["SELECT bytes * 2", [ACCESS, json({ bytes: "5kB" })], [10, 10000]],
     ["SELECT status // 100 || 'xx' GROUP BY status // 100", [ACCESS, json({ status: "404" })], ["4xx", "5xx"]],
+    [
+      "SELECT n * 2 AS severity GROUP BY severity",
+      [json({ level: "info", n: 1 }), json({ severity: "x", n: 2 })],
+      [2n, 4n],
+    ],
+    ["SELECT n AS severity WHERE severity = 1", [json({ level: 5, n: 1 }), json({ severity: 1, n: 2 })], [1n, 2n]],
     ["SELECT n // 2 GROUP BY n", [json({ n: 9 }), json({ n: 1.5 })], [0.75, 4]],
     ["SELECT n || 'ms', count(*) GROUP BY n", [json({ n: 9 }, { n: 9 }), json({ n: 1.5 })], ["1.5ms", 1n, "9ms", 2n]],
     ["SELECT n || 'ms' AS n GROUP BY n", [json({ n: 9 }), json({ n: 1.5 })], ["1.5ms", "9ms"]],

@@ -22,6 +22,8 @@ export interface OwnColumn extends Pick<RecordColumn, "type" | "sampled"> {
   readonly name: string;
   /** A scan can read an `inferred` column as another type. A `derived` one is hidden, or belongs to the wrapper of a structured log. */
   readonly origin: "declared" | "derived" | "inferred";
+  /** Set if the format has the column only under another name, as `level` stands for `severity`. */
+  readonly isSynonym?: boolean;
 }
 
 interface OwnColumns {
@@ -71,7 +73,7 @@ export function scannedColumnOf(format: string, name: string): OwnColumn | undef
   const synonyms = exact === undefined ? synonymsOf(name) : [];
   if (synonyms.length === 0) return exact;
   const found = [name.toLowerCase(), ...synonyms].map((other) => byLowerCase.get(other)).find(Boolean);
-  return found && { ...found, name };
+  return found && { ...found, name, isSynonym: found.name.toLowerCase() !== name.toLowerCase() };
 }
 
 /** Returns the column that a query of this format alone means by a name, which may differ in case. */
@@ -90,7 +92,9 @@ export function ownTypeOf(format: string, name: string): string {
     const isContainer = prefixes.some((one) => one.kind === "wrapper" && ["cri", "docker"].includes(one.name));
     return isContainer ? NO_COLUMN_IN_CONTAINER : NO_COLUMN;
   }
-  return `${own.type}${own.sampled ? `, sampled as ${own.sampled}` : ""}${own.name === name ? "" : ` in ${own.name}`}`;
+  const sampled = own.sampled ? `, sampled as ${own.sampled}` : "";
+  const spelling = own.isSynonym ? " in a synonym" : own.name === name ? "" : ` in ${own.name}`;
+  return own.type + sampled + spelling;
 }
 
 /** Whether a scan reads a column in the type of the plan's key instead of its own. */

@@ -14,7 +14,7 @@ import { isNull, literalOf } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import { partsOf, type SyntaxPart } from "../parsing/syntax-parts.js";
 import type { ColumnVariant, FieldName, Scope } from "../scope.js";
-import { holding, holdsOf } from "../text-values.js";
+import { holding, holdsOf, valuesOf } from "../text-values.js";
 import { isAggregateName } from "./bind-call.js";
 import type { Binder } from "./binder.js";
 import { dividedNames } from "./divided-names.js";
@@ -37,6 +37,8 @@ const isOrdering = (part: SyntaxPart): boolean =>
 
 const isMismatch = (error: unknown): error is QueryError =>
   error instanceof QueryError && (error.code === "type-mismatch" || error.code === "bad-literal");
+
+const yieldsToAlias = ({ lacksColumn, isSynonym }: ColumnVariant): boolean => lacksColumn || isSynonym;
 
 interface Branch {
   readonly variant: ColumnVariant;
@@ -75,7 +77,8 @@ export class PerLog {
     const isKey = groupKeys.some((key) => key.kind === "name" && this.#fieldOf(key) === field);
     if (parts.some(spansRows)) return scope.aggregates && !isKey;
     const isOverGroups = scope.clause === "GROUP BY" || (scope.aggregates && groupKeys.length > 0);
-    return isOverGroups || this.#chosen.get(field)?.lacksColumn === true;
+    const chosen = this.#chosen.get(field) ?? undefined;
+    return isOverGroups || (chosen !== undefined && yieldsToAlias(chosen));
   }
 
   /** Binds a node with `bind`, once for each variant of the columns that it operates on. Throws if it fits no log. */
@@ -105,7 +108,9 @@ export class PerLog {
     const fitsSample = fitting.some(({ variant }) => !variant.lacksColumn);
     // Logs whose samples do not show the column may have values that fit.
     if (!fitsSample && !branches.some(({ variant }) => variant.lacksColumn || variant.isShared)) return within(null);
-    const results = branches.map((branch) => this.#resultOf(node, branch, attempt, fitsSample));
+    const results = branches.map((branch) =>
+      withWidenedValues(this.#resultOf(node, branch, attempt, fitsSample), branch, attempt),
+    );
     const own = fitting.flatMap(({ result }) => (result instanceof QueryError ? [] : result));
     return byVariant(branches, results, own) ?? within(null);
   }
@@ -138,7 +143,7 @@ export class PerLog {
   /** Returns the parts of the alias that a name means in the logs that lack such a column, unless it reads that column. */
   #rivalAlias(field: FieldName): readonly SyntaxPart[] | undefined {
     const item = this.#binder.context.aliases.get(field.name.toLowerCase());
-    if (item === undefined || field.variants?.some(({ lacksColumn }) => lacksColumn) !== true) return undefined;
+    if (item === undefined || field.variants?.some(yieldsToAlias) !== true) return undefined;
     const parts = partsOf([item.expression]);
     return parts.some((part) => part.kind === "name" && this.#fieldOf(part) === field) ? undefined : parts;
   }
@@ -221,6 +226,22 @@ export class PerLog {
       perLog?.onMisfit({ variant, problem: "operation", ...(isFatal && { error: result }), evidence });
     return value;
   }
+}
+
+/**
+ * Logs that were widened together keep their sampled type in operations, because most of them may have only such values. Each value
+ * of another kind is read as in the log that has it.
+ */
+function withWidenedValues(
+  result: Expression,
+  { variant }: Branch,
+  attempt: (variant: ColumnVariant) => Branch,
+): Expression {
+  if (variant.widened === undefined || result.type !== "bool") return result;
+  const other = attempt({ ...variant, value: variant.widened }).result;
+  if (other instanceof QueryError || other.type !== "bool") return result;
+  if (withoutContents(other) === withoutContents(result)) return result;
+  return call("case", "bool", call("is_null", "bool", valuesOf(variant.value)), other, result);
 }
 
 const withoutContents = (expression: Expression): string =>
