@@ -51,6 +51,15 @@ describe("a dropped value is reported", () => {
     ["in a later stage", KINDS, `SELECT sum(w::int) FROM (SELECT ${WORD} AS w, count(*) GROUP BY 1)`, "w 2 ada"],
     ["by a cast of a group key", KINDS, `SELECT ${WORD}::int, count(*) GROUP BY ${WORD}`, "message 2 ada"],
     ["in HAVING", SIZES, 'SELECT count(*) GROUP BY "rows" HAVING "rows" > 100 AND count(*) > 0', "rows 1 1,250,000"],
+    ["by a cast of an aggregate", KINDS, `SELECT max(${WORD})::int`, "max(message) 1 many"],
+    ["once per group", KINDS, `SELECT upper(min(${WORD}))::int GROUP BY message`, "min(message) 2 ADA"],
+    ["by an aggregate in HAVING", KINDS, `SELECT count(*) HAVING max(${WORD})::int > 5`, "max(message) 1 many"],
+    [
+      "by an aggregate in ORDER BY",
+      KINDS,
+      `SELECT message GROUP BY 1 ORDER BY max(${WORD})::int LIMIT 1`,
+      "max(message) 2 ada",
+    ],
     ["in JSON", ['{"v":1}', '{"v":2}', '{"v":"slow"}'], "SELECT sum(v)", "v 1 slow"],
     ["in CSV", ["a,v", "x,1", "y,2", "z,slow"], "SELECT sum(v)", "v 1 slow"],
     [
@@ -117,6 +126,9 @@ test.each([
   ["a branch that is not taken", KINDS, `SELECT sum(CASE WHEN message ~ '[0-9]' THEN ${WORD}::int END)`],
   ["a group that HAVING rejects", KINDS, `SELECT ${WORD}::int GROUP BY message HAVING message ~ '[0-9]'`],
   ["a key that is tested for NULL", KINDS, `SELECT ${WORD}::int IS NULL GROUP BY message`],
+  ["an aggregate that converts", KINDS, `SELECT min(${WORD})::int`],
+  ["an aggregate that is tested for NULL", KINDS, `SELECT max(${WORD})::int IS NULL`],
+  ["an aggregate that HAVING rejects", KINDS, `SELECT max(${WORD})::int HAVING count(*) > 9`],
   ["the order of groups", SIZES, 'SELECT "rows", count(*) GROUP BY 1 ORDER BY 1'],
   ["a test for NULL", KINDS, `SELECT sum(${WORD}::int) WHERE TRY_CAST(${WORD} AS INT) IS NOT NULL`],
   [

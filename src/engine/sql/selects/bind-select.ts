@@ -23,6 +23,7 @@ import { type BindingContext, type FieldName, FieldNames, type Scope } from "../
 import { passedContentOf, sortedBy } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { resolvedKeys } from "../tree/class-divisions.js";
+import { AggregateConversions } from "./aggregate-conversions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { collectPodFields, FinishRewriter } from "./finish-rewriter.js";
 import { conversionChecks, impliedKeysOf } from "./key-operations.js";
@@ -218,16 +219,24 @@ function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bou
   const orderBy = rewritten(clauses.sortKeys, "ORDER BY");
   const columns = outputColumns(binder, items, (expression) => rewriter.rewrite(expression, "SELECT"));
   const { distinct, limit, offset } = select;
-  const halves = (finish: Pick<FinishPlan, "columns" | "orderBy" | "limit" | "offset">): Halves => ({
-    map: { filter, keys, aggregates },
-    finish: { ...finish, having },
+  const map = { filter, keys, aggregates };
+  const allGroups = (needed: readonly OutputColumn[], condition: Expression | null): Halves => ({
+    map,
+    finish: { columns: needed, orderBy: byKeys, limit: null, offset: 0, having: condition },
   });
   // DISTINCT has no effect if every key is selected.
   const isDistinct = distinct && !keys.every((_, index) => columns.some(({ expression }) => isKey(expression, index)));
   if (windows.length === 0 && !isDistinct) {
     refuseQualify(binder, select);
-    const order = orderBy.length > 0 ? orderBy : byKeys;
-    return { first: halves({ columns, orderBy: order, limit, offset }), others: [] };
+    const conversions = new AggregateConversions(aggregates);
+    const lateFilter = having !== null && conversions.areIn(having) ? having : null;
+    if (lateFilter === null && ![...columns, ...orderBy].some(({ expression }) => conversions.areIn(expression))) {
+      const finish: FinishPlan = { columns, orderBy: orderBy.length > 0 ? orderBy : byKeys, limit, offset, having };
+      return { first: { map, finish }, others: [] };
+    }
+    const halves = (needed: readonly OutputColumn[]): Halves => allGroups(needed, lateFilter === null ? having : null);
+    const output: SelectOutput = { columns, filter: lateFilter, distinct: false, orderBy, limit, offset };
+    return selectSteps({ kind: "groups", conversions, halves }, [], output);
   }
   const overGroups = windows.map((window) => ({
     ...window,
@@ -237,9 +246,7 @@ function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bou
   }));
   const qualify = clauses.qualify === null ? null : rewriter.rewrite(clauses.qualify, "QUALIFY");
   const output: SelectOutput = { columns, filter: qualify, distinct, orderBy, limit, offset };
-  const base = (needed: readonly OutputColumn[]): Halves =>
-    halves({ columns: needed, orderBy: byKeys, limit: null, offset: 0 });
-  return selectSteps({ kind: "groups", halves: base }, overGroups, output);
+  return selectSteps({ kind: "groups", halves: (needed) => allGroups(needed, having) }, overGroups, output);
 }
 
 const isKey = (expression: Expression, index: number): boolean =>

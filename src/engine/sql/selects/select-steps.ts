@@ -1,6 +1,6 @@
 /**
- * Plans a SELECT that needs several stages, because it has window functions or DISTINCT over groups. The first stage
- * produces the rows or groups, one stage follows for each distinct window order, and the last produces the output.
+ * Plans a SELECT that needs several stages, because it has window functions or DISTINCT over groups, or converts the text of an
+ * aggregate. The first stage produces the rows or groups, one stage follows for each distinct window order, and the last produces the output.
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
@@ -17,13 +17,14 @@ import {
   type WindowCall,
 } from "../../plan.js";
 import type { BoundWindow } from "../scope.js";
+import type { AggregateConversions } from "./aggregate-conversions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import type { Halves } from "./relation.js";
 
 /** The output of a SELECT, in terms of its rows or groups and its windows. */
 export interface SelectOutput {
   readonly columns: readonly OutputColumn[];
-  /** QUALIFY, or null for all rows. */
+  /** QUALIFY, a HAVING that converts an aggregate, or null for all rows. */
   readonly filter: Expression | null;
   readonly distinct: boolean;
   readonly orderBy: readonly SortKey[];
@@ -34,7 +35,12 @@ export interface SelectOutput {
 /** The first stage, given the columns that later stages need. */
 type Base =
   | { readonly kind: "rows"; readonly filter: Expression | null }
-  | { readonly kind: "groups"; halves(columns: readonly OutputColumn[]): Halves };
+  | {
+      readonly kind: "groups";
+      /** If set, the first stage computes everything except these conversions. */
+      readonly conversions?: AggregateConversions;
+      halves(columns: readonly OutputColumn[]): Halves;
+    };
 
 export interface SelectSteps {
   readonly first: Halves;
@@ -47,7 +53,7 @@ const POSITION: FieldExpression = { kind: "field", type: "i64", name: innerName(
 const columnOf = ({ name, expression: { type } }: OutputColumn): RowColumn => ({ name, type });
 
 export function selectSteps(base: Base, windows: readonly BoundWindow[], output: SelectOutput): SelectSteps {
-  const required = new RequiredColumns(windows);
+  const required = new RequiredColumns(windows, base.kind === "groups" ? base.conversions : undefined);
   const parts = [
     ...output.columns.map(({ expression }) => expression),
     ...(output.filter === null ? [] : [output.filter]),
@@ -95,8 +101,10 @@ function sameOrder(windows: readonly BoundWindow[]): readonly (readonly BoundWin
 class RequiredColumns {
   readonly #names = new Map<string, OutputColumn>();
   readonly #windows: ReadonlySet<string>;
+  readonly #conversions: AggregateConversions | undefined;
 
-  constructor(windows: readonly BoundWindow[]) {
+  constructor(windows: readonly BoundWindow[], conversions: AggregateConversions | undefined) {
+    this.#conversions = conversions;
     this.#windows = new Set(windows.map(({ name }) => name));
   }
 
@@ -107,14 +115,21 @@ class RequiredColumns {
   /** Rewrites an expression to read the output of the first stage. */
   readonly take = (expression: Expression): Expression => {
     if (expression.kind === "literal") return expression;
-    if (expression.kind === "call") return { ...expression, arguments: expression.arguments.map(this.take) };
+    if (expression.kind === "call" && (this.#conversions?.areIn(expression) ?? true))
+      return { ...expression, arguments: expression.arguments.map(this.take) };
     if (expression.kind === "field" && this.#windows.has(expression.name)) return expression;
     const text = canonicalJson(expression);
-    const known = this.#names.get(text) ?? { name: innerName(`column ${this.#names.size}`), expression };
+    const known = this.#names.get(text) ?? { name: this.#newName(expression), expression };
     this.#names.set(text, known);
     const holds = expression.kind === "field" && expression.holds !== undefined ? { holds: expression.holds } : {};
     return { kind: "field", type: expression.type, name: known.name, ...holds };
   };
+
+  #newName(expression: Expression): string {
+    const name = expression.type === "string" ? this.#conversions?.nameOf(expression) : undefined;
+    if (name === undefined) return innerName(`column ${this.#names.size}`);
+    return this.columns.some((column) => column.name === name) ? `${name} ${this.#names.size + 1}` : name;
+  }
 }
 
 /** Plans a stage that sorts the rows and computes the windows. The columns in `kept` pass through. */
@@ -175,7 +190,7 @@ function outputHalves(
   const sortKeys = output.orderBy.map((key) => ({ ...key, expression: rename(key.expression) }));
   const isConstant = items.every(({ expression }) => expression.kind === "literal");
   if (output.distinct && !isConstant) return distinctHalves(filter, items, { orderBy: sortKeys, limit, offset });
-  const rowKeys = new RowKeys();
+  const rowKeys = new RowKeys(true);
   const columns = items.map(({ name, expression }) => ({ name, expression: rowKeys.take(expression) }));
   const hasPosition = known.some(({ name }) => name === POSITION.name);
   const written = sortKeys.map((key) => ({ ...key, expression: rowKeys.takeWhole(key.expression) }));
