@@ -6,6 +6,7 @@ import { GlobRules } from "./glob-rules.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import { type AllLimits, mergedBytesOf, retainedByGlob, retainedSegment, retentionAt } from "./retention.js";
 import { withoutSamples } from "./sameness/forgotten-text.js";
+import { MAX_SEGMENT_FRAMES } from "./segments/footer-limits.js";
 import { summaryOf } from "./segments/node-summary.js";
 import { FIRST_PROVISIONAL_COMMIT } from "./segments/provisional-segments.js";
 import type { KeeperState, Retention } from "./segments/segment-format.js";
@@ -88,7 +89,7 @@ export class Commits {
   }
 
   get isFull(): boolean {
-    return this.#table.pendingBytes >= this.#maxPendingBytes;
+    return this.#table.pendingBytes >= this.#maxPendingBytes || this.#table.pendingFrames >= MAX_SEGMENT_FRAMES;
   }
 
   get isDue(): boolean {

@@ -1,6 +1,7 @@
 /** Decides which segments to merge, which to thin and which to delete. Each rule has its own age and size. */
 
 import { HOUR_MS } from "../base/time-units.js";
+import { MAX_SEGMENT_FRAMES } from "./segments/footer-limits.js";
 import {
   type Frame,
   type KeeperState,
@@ -16,7 +17,7 @@ const MIB = 2 ** 20;
 /** Time to notice a typing error, such as `3d` for `30d`. */
 const SHORTER_AGE_DELAY_MS = 24 * HOUR_MS;
 /** A merged segment ends at the first of these limits. */
-const MERGED = { storedBytes: 32 * MIB, textBytes: 128 * MIB, frames: 20_000, spanMs: HOUR_MS };
+const MERGED = { storedBytes: 32 * MIB, textBytes: 128 * MIB, frames: MAX_SEGMENT_FRAMES, spanMs: HOUR_MS };
 /** A segment has at most this share of the size or the age, because retention deletes whole segments. */
 const MAX_SHARE = 1 / 16;
 /** Rewriting a segment of this size costs little more than its footer. */

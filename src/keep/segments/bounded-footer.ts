@@ -2,9 +2,11 @@
 
 import { boundedDoubts, boundedPod, boundedTime, DESCRIPTION_LIMITS } from "../../job/description-limits.js";
 import { isFormatWithin } from "../../sources/model/bounded-format.js";
+import { countValues, FOOTER_LIMITS } from "./footer-limits.js";
 import {
   encodeFooter,
   type Footer,
+  footerJson,
   SKIPPABLE_HEADER_BYTES,
   type Stream,
   segmentName,
@@ -15,15 +17,15 @@ import { footerAt, partsOf, trailerAt } from "./stored-segments.js";
 import type { WrittenSegment } from "./write-segment.js";
 
 const { formatLength } = DESCRIPTION_LIMITS;
-/** The same limit as for the other lists of a footer. */
-const MAX_DIRECTIVES = 100_000;
+/** Room for a longer revision number. */
+const SLACK_BYTES = 16;
 
 /** A query finds the format and the directives in the text if they are absent. */
 function boundedStream(stream: Stream): Stream {
   const { format, directives, pod } = stream;
   const hasDirectives =
     directives !== undefined &&
-    directives.length <= MAX_DIRECTIVES &&
+    directives.length <= FOOTER_LIMITS.items &&
     directives.every(({ text }) => text.length <= formatLength);
   return {
     ...stream,
@@ -46,9 +48,49 @@ function withClampedTime(key: string, value: unknown): unknown {
   return TIME_KEYS.has(key) ? clamped(value) : value;
 }
 
+function isSmallEnough(footer: Footer): boolean {
+  const { files, unkept = [] } = footer.state;
+  if (Math.max(files.length, unkept.length) > FOOTER_LIMITS.items) return false;
+  const json = footerJson(footer);
+  if (json.length > FOOTER_LIMITS.bytes - SLACK_BYTES) return false;
+  return json.length <= FOOTER_LIMITS.values || countValues(json).values <= FOOTER_LIMITS.values;
+}
+
+const withoutFormats = (footer: Footer): Footer => ({
+  ...footer,
+  streams: footer.streams.map((stream) => ({ ...stream, format: undefined, directives: undefined })),
+});
+
+/** After a restart, the keeper then recognizes each file by its text. */
+const withoutPositions = (footer: Footer): Footer => ({
+  ...footer,
+  state: { ...footer.state, files: [], unkept: footer.state.unkept?.slice(0, FOOTER_LIMITS.items) },
+});
+
+const withoutLabels = (footer: Footer): Footer => ({
+  ...footer,
+  streams: footer.streams.map((stream) => ({ ...stream, pod: stream.pod && { ...stream.pod, labels: {} } })),
+});
+
+/** The omissions that make a footer smaller, from the most harmless. Only that of labels changes what a query can find. */
+const OMISSIONS: readonly ((footer: Footer) => Footer)[] = [
+  withoutFormats,
+  withoutPositions,
+  (footer) => withoutPositions(withoutFormats(footer)),
+  (footer) => withoutLabels(withoutFormats(footer)),
+  (footer) => withoutLabels(withoutPositions(withoutFormats(footer))),
+];
+
+/** Applies the first omission that suffices. If none does, the footer stays complete. */
+function shrunkFooter(footer: Footer): Footer {
+  if (isSmallEnough(footer)) return footer;
+  return OMISSIONS.find((omit) => isSmallEnough(omit(footer)))?.(footer) ?? footer;
+}
+
 /** Returns undefined if the footer is within the limits. */
 function boundedFooter(footer: Footer): Footer | undefined {
-  const json = JSON.stringify({ ...footer, streams: footer.streams.map(boundedStream) }, withClampedTime);
+  const shrunk = shrunkFooter({ ...footer, streams: footer.streams.map(boundedStream) });
+  const json = JSON.stringify(shrunk, withClampedTime);
   return json === JSON.stringify(footer) ? undefined : JSON.parse(json);
 }
 

@@ -325,9 +325,13 @@ function versionOf({ frames }: Footer): number {
   return frames.some(({ holes }) => holes !== undefined) ? 2 : 1;
 }
 
+/** Returns the JSON that a segment stores. */
+export const footerJson = (footer: Footer): Buffer =>
+  Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
+
 /** Returns the last frame of a segment. */
 export function encodeFooter(footer: Footer): Buffer {
-  const json = Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
+  const json = footerJson(footer);
   const stored = compressFrame(json);
   const trailer = Buffer.alloc(TRAILER_BYTES);
   for (const [index, number] of [stored.length, json.length, crc32(stored), versionOf(footer)].entries())

@@ -9,6 +9,8 @@ const MIN_INDEXED_BYTES = 64 * 1024;
 export class PendingFrames {
   /** The memory that the next commit frees: the frames, and the text that is not compressed yet. */
   bytes = 0;
+  /** The number of frames with any text, which includes those that have not been cut yet. */
+  begun = 0;
   #frames: EncodedFrame[] = [];
   /** The texts that are not indexed yet, because they are too short so far. */
   #texts: Buffer[] = [];
@@ -51,5 +53,6 @@ export class PendingFrames {
   /** Call it after {@link takeIndex}. */
   clear(): void {
     [this.#frames, this.#texts, this.#textBytes, this.bytes, this.#hasDropped] = [[], [], 0, 0, false];
+    this.begun = 0;
   }
 }

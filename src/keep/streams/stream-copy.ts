@@ -87,6 +87,7 @@ export class StreamCopy {
   append(text: Buffer, offset: number): void {
     assert(offset >= this.#keptBytes && text.length <= FRAME_BYTES, "each byte of a stream is kept once");
     if (offset > this.#keptBytes || text.length > this.roomBytes) this.seal();
+    if (this.#parts.length === 0) this.#context.pending.begun += 1;
     // A short text must not hold on to the larger buffer that it was read into.
     this.#parts.push(text.length < MIN_READ_BYTES ? Buffer.from(text) : text);
     this.#partBytes += text.length;

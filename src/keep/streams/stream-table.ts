@@ -36,6 +36,11 @@ export class StreamTable {
     return this.#context.pending.bytes;
   }
 
+  /** The number of frames that have been begun since the last commit. */
+  get pendingFrames(): number {
+    return this.#context.pending.begun;
+  }
+
   get hasChanges(): boolean {
     for (const { isChanged } of this.#copies.values()) if (isChanged) return true;
     return this.gaps.length > 0;

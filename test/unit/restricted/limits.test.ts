@@ -105,6 +105,53 @@ test("A segment that an earlier release wrote beyond the limits is uploaded as i
   removeDirectory(directory);
 });
 
+const WIDE = formatOf(times(2_000, (index) => `${index}`.padEnd(100, "k")));
+const LABELS = Object.fromEntries(times(4, (index) => [`label${index}`, "v".repeat(60_000)]));
+const withStreams = (footer, change) => ({
+  ...footer,
+  streams: [...footer.streams, ...times(200, (index) => ({ ...footer.streams[0], id: `s${index}`, ...change }))],
+});
+const withFiles = (footer, count: number) => {
+  const position = { id: 1, path: "a.log", log: "a.log", identity: "2049 77", birthtimeMs: 1, offset: 5, stream: "s" };
+  const seen = { size: 5, mtimeMs: 1, textBytes: 5 };
+  const fingerprint = { headBytes: 5, headCrc32: 1, lastCrc32: 1, isIgnored: false };
+  const file = { position: { ...position, ...fingerprint }, keptBytes: 5, seen, readAtMs: 1, isSettled: false };
+  return { ...footer, state: { ...footer.state, files: times(count, () => ({ ...file, isUnderReview: true })) } };
+};
+
+test.each([
+  [
+    "long formats",
+    (footer) => withStreams(withFiles(footer, 1), { format: { ...footer.streams[0].format, format: WIDE } }),
+    { hasFormats: false, files: 1, streams: 201 },
+  ],
+  ["many files", (footer) => withFiles(footer, 100_000), { hasFormats: true, files: 0, streams: 1 }],
+  [
+    "long labels",
+    (footer) => withStreams(withFiles(footer, 1), { pod: { workload: "shop", labels: LABELS } }),
+    { hasFormats: false, files: 1, streams: 201 },
+  ],
+])(
+  "A footer that is too large because of %s is uploaded with all its streams",
+  { timeout: 60_000 },
+  async (_, change, expected) => {
+    await loadZstd();
+    const directory = temporaryDirectory("large");
+    const [local, remote] = ["local", "remote"].map((name) => new DirectoryStore(directory).below(name));
+    const { name, bytes } = segmentWith(change);
+    await expect(uploadedFooterOf(name, bytes)).rejects.toThrow("too large");
+    await local.put(name, [bytes]);
+    const archive = new SegmentArchive({ local, remote, isGuarded: true }, () => undefined);
+    await archive.load();
+    await archive.flush();
+    const [object] = await remote.list();
+    const { streams, state } = await uploadedFooterOf(object.name, await remote.read(object, 0, object.bytes));
+    const hasFormats = streams.some(({ format }) => format !== undefined);
+    expect({ hasFormats, files: state.files.length, streams: streams.length }).toEqual(expected);
+    removeDirectory(directory);
+  },
+);
+
 test.each([
   ["one node with many sources", 1, 16, {}, ["full"]],
   [

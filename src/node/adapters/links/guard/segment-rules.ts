@@ -6,6 +6,7 @@
 import { crc32 } from "node:zlib";
 import { orElse } from "../../../../base/or-else.js";
 import type { Gap, GapDirectory } from "../../../../job/gaps.js";
+import { countValues, FOOTER_LIMITS } from "../../../../keep/segments/footer-limits.js";
 import type * as stored from "../../../../keep/segments/segment-format.js";
 import {
   FRAME_BYTES,
@@ -19,12 +20,9 @@ import { InvalidReply } from "../link-protocol.js";
 import { encoding, format, metadata, offsetMinutes, podScope, words } from "./listing-rules.js";
 import * as rule from "./rules.js";
 
-/** Merging ends at 20,000 frames, each of which may have a stream and a file of its own. */
-const MAX_FOOTER_BYTES = 32 * 2 ** 20;
-const MAX_FOOTER_VALUES = 2 ** 21;
 /** Keeps the memory of a parsed footer proportional to its size. The smallest real object is a range. */
 const MIN_BYTES_PER_CONTAINER = 16;
-const MAX_ITEMS = 100_000;
+const MAX_ITEMS = FOOTER_LIMITS.items;
 const MAX_GLOBS = 1_024;
 
 const { list, object, optional, size, text, time } = rule;
@@ -65,7 +63,7 @@ const stream = object<stored.Stream>({
   fingerprint: optional(object({ offset: size, headBytes: uint32, headCrc32: uint32, lastCrc32: uint32 })),
   directives: optional(list(object({ start: size, text: format }), MAX_ITEMS)),
   forgotten: optional(object({ first: outline, last: outline })),
-  omitted: optional(list(object(range), MAX_FOOTER_VALUES)),
+  omitted: optional(list(object(range), FOOTER_LIMITS.values)),
   repeats: optional(
     list(object<stored.Repeat>({ stream: id, bytes: size, isDoubtful: flag, mayBeReplica: flag }), MAX_ITEMS),
   ),
@@ -123,19 +121,10 @@ const footer = object<stored.Footer>({
   index: optional(object({ at: size, bytes: size })),
 });
 
-const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
-
 /** Two bytes of JSON can become an object, so they are counted before they are parsed. */
 function hasTooManyValues(json: Buffer): boolean {
-  let [commas, containers, isInString] = [0, 0, false];
-  for (let at = 0; at < json.length; at += 1) {
-    const byte = json[at];
-    if (byte === BACKSLASH) at += 1;
-    else if (byte === QUOTE) isInString = !isInString;
-    else if (!isInString && byte === COMMA) commas += 1;
-    else if (!isInString && (byte === BRACKET || byte === BRACE)) containers += 1;
-  }
-  return commas + containers > MAX_FOOTER_VALUES || containers * MIN_BYTES_PER_CONTAINER > json.length;
+  const { values, containers } = countValues(json);
+  return values > FOOTER_LIMITS.values || containers * MIN_BYTES_PER_CONTAINER > json.length;
 }
 
 /**
@@ -149,7 +138,7 @@ export async function uploadedFooterOf(name: string, segment: Buffer): Promise<s
   const compressed = segment.subarray(end - storedBytes, end);
   if (storedBytes > end || crc32(compressed) !== sum) return undefined;
   const json =
-    jsonBytes > MAX_FOOTER_BYTES ? undefined : orElse(() => decompressFrame(compressed, jsonBytes), undefined);
+    jsonBytes > FOOTER_LIMITS.bytes ? undefined : orElse(() => decompressFrame(compressed, jsonBytes), undefined);
   if (json === undefined || hasTooManyValues(json)) throw new InvalidReply("footer is invalid or too large");
   const checked = footer(await readFooter(segment.length, async (from, to) => segment.subarray(from, to)), "footer");
   if (segmentName(checked) !== name || checked.first > checked.last)
