@@ -1,5 +1,6 @@
 /** Reads the stack traces of the JVM, .NET and Node.js, whose frames start with `at` and follow their exception. */
 
+import { customClassBefore } from "./custom-classes.js";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines.js";
 import { isOwnMethod, isOwnPath } from "./library-code.js";
 import { afterLead, frameOf, type OpenThrown, type TraceLine, type TraceReader, textAt } from "./trace-model.js";
@@ -56,7 +57,8 @@ function headingsOf(lines: readonly TraceLine[], frames: number): OpenThrown[] {
     for (const thrown of withInner(heading.thrown)) chain.push(thrown);
     heading = textAt(lines, heading.at).startsWith("---> ") ? headingOf(lines, heading.at, isScript) : undefined;
   }
-  return chain;
+  const custom = isScript && chain.length === 0 ? customClassBefore(lines, frames) : undefined;
+  return custom === undefined ? chain : [custom];
 }
 
 function read(lines: readonly TraceLine[], frames: number): readonly OpenThrown[] {

@@ -6,7 +6,7 @@ import { afterLead, type OpenThrown, type TraceLine, textAt, thrownOf } from "./
 export const NAME = String.raw`\w$.\\+<>\x80-\uffff`;
 /** Node.js adds a code in brackets, and .NET one in parentheses. */
 const THROWN = new RegExp(String.raw`([${NAME}]+)(?: \[\w+\]| \(\w+\))?(?:: (.*)|:?$)`, "sy");
-const WORD = new RegExp(`[${NAME}]+`, "g");
+export const WORD = new RegExp(`[${NAME}]+`, "g");
 /** A thread dump has this line where a stack trace has its exception. */
 const THREAD_STATE = "java.lang.Thread.State";
 
@@ -25,12 +25,19 @@ export function thrownAt(text: string, at = 0): OpenThrown | undefined {
   return type === undefined ? undefined : thrownOf(type, message);
 }
 
-/** Only JavaScript and PHP have a class that is called just `Error` or `Exception`. */
-const mayBeType = (type: string, isScript: boolean): boolean => isScript || (type !== "Error" && type !== "Exception");
+/** Which names can be types. Only the scripts, JavaScript and PHP, have a class that is called just `Error` or `Exception`. */
+type Naming = "script" | "compiled" | "qualified";
 
-function thrownWithin(text: string, isScript: boolean): OpenThrown | undefined {
+function mayBeType(type: string, naming: Naming): boolean {
+  if (naming === "qualified") return isQualified(type);
+  // Monolog writes its channel and level as `production.ERROR`.
+  if (naming === "script") return !/\.[A-Z]+$/.test(type);
+  return type !== "Error" && type !== "Exception";
+}
+
+function thrownWithin(text: string, naming: Naming): OpenThrown | undefined {
   for (const { 0: word, index } of text.matchAll(WORD)) {
-    const thrown = isNamedAsException(word) && mayBeType(word, isScript) ? thrownAt(text, index) : undefined;
+    const thrown = isNamedAsException(word) && mayBeType(word, naming) ? thrownAt(text, index) : undefined;
     if (thrown !== undefined) return thrown;
   }
   return undefined;
@@ -48,30 +55,41 @@ function withoutLead(text: string): string {
 }
 
 /** `error` is the name of the errors of some database drivers, and `Trace` is the label of `console.trace`. */
-const mayBeScriptError = (type: string): boolean => type === "error" || (isCapitalized(type) && type !== "Trace");
+const mayBeScriptError = (type: string): boolean =>
+  type === "error" || (isCapitalized(type) && type !== "Trace" && mayBeType(type, "script"));
+
+export interface Heading {
+  readonly thrown: OpenThrown;
+  /** The index of its line. */
+  readonly at: number;
+}
 
 /**
  * Returns the exception whose frames start at line `frames`, and its line. A message can have several lines, so the nearest line
  * that starts with an exception wins. Failing that, the exception may follow other text, such as the header of the record.
  */
-export function headingOf(
-  lines: readonly TraceLine[],
-  frames: number,
-  isScript: boolean,
-): { readonly thrown: OpenThrown; readonly at: number } | undefined {
-  let fallback: ReturnType<typeof headingOf>;
+function nearestHeading(lines: readonly TraceLine[], frames: number, naming: Naming): Heading | undefined {
+  let fallback: Heading | undefined;
   for (let at = frames - 1; at >= 0; at -= 1) {
     const [text, isAdjacent] = [withoutLead(textAt(lines, at)), at === frames - 1];
     if (text.startsWith(THREAD_STATE) || (isAdjacent && text.startsWith("Trace:"))) return undefined;
     if (text.startsWith("at ")) continue;
     const first = thrownAt(text);
     const isType = first !== undefined && (isNamedAsException(first.type) || isQualified(first.type));
-    if (isType && mayBeType(first.type, isScript) && (isAdjacent || text.length > first.type.length))
+    // A runtime's own lead, such as the arrow of .NET, precedes a type even if that has no namespace.
+    const namingOfFirst = naming === "qualified" && text !== textAt(lines, at) ? "compiled" : naming;
+    if (isType && mayBeType(first.type, namingOfFirst) && (isAdjacent || text.length > first.type.length))
       return { thrown: unlabeled(first), at };
     if (fallback !== undefined) continue;
-    const isGuess = isScript && isAdjacent && first !== undefined && first.message !== "";
-    const thrown = thrownWithin(text, isScript) ?? (isGuess && mayBeScriptError(first.type) ? first : undefined);
+    const isGuess = naming === "script" && isAdjacent && first !== undefined && first.message !== "";
+    const thrown = thrownWithin(text, naming) ?? (isGuess && mayBeScriptError(first.type) ? first : undefined);
     fallback = thrown && { thrown: unlabeled(thrown), at };
   }
   return fallback;
+}
+
+/** On the JVM and in .NET, nearly every class has a package, so a line such as `ValidationError: …` is usually part of a message. */
+export function headingOf(lines: readonly TraceLine[], frames: number, isScript: boolean): Heading | undefined {
+  if (isScript) return nearestHeading(lines, frames, "script");
+  return nearestHeading(lines, frames, "qualified") ?? nearestHeading(lines, frames, "compiled");
 }

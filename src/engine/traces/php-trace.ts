@@ -1,5 +1,6 @@
 /** Reads PHP's stack traces, which start with the root cause, and those of Monolog's line format, which end with it. */
 
+import { customClassBefore, customClassIn } from "./custom-classes.js";
 import { headingOf, NAME, thrownAt } from "./exception-lines.js";
 import { isOwnPath } from "./library-code.js";
 import {
@@ -47,7 +48,10 @@ function rootBefore(lines: readonly TraceLine[], title: number): OpenThrown | un
     const thrown = uncaughtIn(textAt(lines, at));
     if (thrown !== undefined) return thrown;
   }
-  const thrown = headingOf(lines, title, true)?.thrown;
+  // Without a message, the position directly follows the class.
+  const [heading] = splitPosition(textAt(lines, title - 1), " in ");
+  const thrown =
+    headingOf(lines, title, true)?.thrown ?? customClassIn(heading, true) ?? customClassBefore(lines, title);
   return thrown && thrownOf(thrown.type, splitPosition(thrown.message, " in ")[0]);
 }
 

@@ -5,6 +5,7 @@ import { exceptionValuesOf } from "../../../src/engine/traces/exception-values.j
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { EXCEPTION_COLUMNS } from "../../../src/job/exception-columns.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
+import { AMBIGUOUS_HEADINGS } from "../../unit/engine/traces/ambiguous-headings.js";
 import { RECORDED_TRACES } from "../../unit/engine/traces/recorded-traces.js";
 
 const keys = ["_raw", ...Object.values(EXCEPTION_COLUMNS)].map((name) => field(name, "string"));
@@ -49,6 +50,10 @@ test("the kernel does not take a time for the position of a frame", () => {
   expect(expectLikeReference(ends.map((end) => indented(`Error: late\nat ${end}`)))).toBe(1);
 });
 
+test.each(AMBIGUOUS_HEADINGS)("the kernel reads %j like the reference implementation", (text, type) => {
+  expect(expectLikeReference([text, JSON.stringify({ stack: text })])).toBe(type === null ? 0 : 2);
+});
+
 test("the kernel reads damaged and spliced traces like the reference implementation", () => {
   const PARTS = [
     ..." \n\t:.()[]\"'\\/#$|é7",
@@ -69,11 +74,12 @@ test("the kernel reads damaged and spliced traces like the reference implementat
     ],
     ...["\\u00e9", "\\u20ac", "\\ud83d", "\\r", "X".repeat(390), "é".repeat(210)],
   ];
+  const headings = AMBIGUOUS_HEADINGS.map(([text]) => text);
   const lines = TRACES.flatMap((text) => text.split("\n")).map((line) => `\n${line}\n`);
   const insertion = fc.oneof(fc.constantFrom(...PARTS), fc.constantFrom(...PARTS), fc.constantFrom(...lines));
   const edit = fc.tuple(fc.nat(), fc.constantFrom(0, 0, 1, 3, 20, 200), insertion, fc.boolean());
   const record = fc
-    .tuple(fc.constantFrom(...TRACES), fc.array(edit, { maxLength: 12 }), fc.constantFrom(...ENCODINGS))
+    .tuple(fc.constantFrom(...TRACES, ...headings), fc.array(edit, { maxLength: 12 }), fc.constantFrom(...ENCODINGS))
     .map(([trace, edits, encode]) => {
       const edited = edits.reduce((text, [place, removed, inserted, isAtLineEnd]) => {
         const anywhere = place % (text.length + 1);

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { exceptionValuesOf } from "../../../../src/engine/traces/exception-values.js";
 import { rootCauseOf } from "../../../../src/engine/traces/root-cause.js";
 import { typeOfSignature } from "../../../../src/job/exception-columns.js";
+import { AMBIGUOUS_HEADINGS } from "./ambiguous-headings.js";
 import { RECORDED_TRACES, recordedTrace } from "./recorded-traces.js";
 
 const KEY_ERROR = "KeyError in present (shop.py)";
@@ -133,6 +134,11 @@ test.each([
   'ConfigError: bad value\n  File "app.ini", line 3',
 ])("%j has no stack trace", (text) => {
   expect(rootCauseOf(text)).toBeUndefined();
+});
+
+test.each(AMBIGUOUS_HEADINGS)("the type in %j is %s", (text, type) => {
+  expect(rootCauseOf(`2026-03-02 10:15:30 ERROR shop - ${text}`)?.type ?? null).toBe(type);
+  expect(rootCauseOf(JSON.stringify({ level: "error", stack: text }))?.type ?? null).toBe(type);
 });
 
 test("a signature survives a deployment to another directory, with other line numbers", () => {

@@ -1,5 +1,6 @@
 /** Reads the stack traces of the JVM, .NET and Node.js. */
 
+import { customClassBefore } from "./custom-classes";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
 import { after, afterLast, beforeDigits, byteAt, endsWith, equals, find, findEnd, startsWith } from "./text";
@@ -61,8 +62,10 @@ function takeInnermost(): void {
 }
 
 export function readAtFrames(frames: TraceLine): bool {
-  if (!headingOf(frames, methodEnd(frames.start + 3, frames.end) == 0)) return false;
-  takeInnermost();
+  const isScript = methodEnd(frames.start + 3, frames.end) == 0;
+  if (headingOf(frames, isScript)) takeInnermost();
+  else if (isScript && customClassBefore(frames)) takeCause();
+  else return false;
   let isSuppressed = false;
   let isInMessage = false;
   let isMemberNext = false;

@@ -65,14 +65,28 @@ export function thrownAt(start: usize, end: usize): bool {
   return startsWith(at, end, ": ") && PARSED.set(start, typeEnd, at + 2, end);
 }
 
-function mayBeType(at: usize, end: usize, isScript: bool): bool {
-  return isScript || !(equals(at, end, "Error") || equals(at, end, "Exception"));
+function isChannelAndLevel(start: usize, end: usize): bool {
+  let at = end;
+  while (at > start && isUpper(byteAt(at - 1))) at--;
+  return at < end && endsWith(start, at, ".");
 }
 
-function thrownWithin(start: usize, end: usize, isScript: bool): bool {
+enum Naming {
+  Script,
+  Compiled,
+  Qualified,
+}
+
+function mayBeType(at: usize, end: usize, naming: Naming): bool {
+  if (naming == Naming.Qualified) return isQualified(at, end);
+  if (naming == Naming.Script) return !isChannelAndLevel(at, end);
+  return !(equals(at, end, "Error") || equals(at, end, "Exception"));
+}
+
+function thrownWithin(start: usize, end: usize, naming: Naming): bool {
   for (let at = start; at < end; at++) {
     const wordEnd = afterName(at, end);
-    if (isNamedAsException(at, wordEnd) && mayBeType(at, wordEnd, isScript) && thrownAt(at, end)) return true;
+    if (isNamedAsException(at, wordEnd) && mayBeType(at, wordEnd, naming) && thrownAt(at, end)) return true;
     at = wordEnd;
   }
   return false;
@@ -92,11 +106,10 @@ function afterLead(start: usize, end: usize): usize {
 }
 
 function mayBeScriptError(at: usize, end: usize): bool {
-  return equals(at, end, "error") || (isCapitalized(at, end) && !equals(at, end, "Trace"));
+  return equals(at, end, "error") || (isCapitalized(at, end) && !equals(at, end, "Trace") && !isChannelAndLevel(at, end));
 }
 
-/** Looks for the exception whose frames start at a line. Uses `PEEK`. */
-export function headingOf(frames: TraceLine, isScript: bool): bool {
+function nearestHeading(frames: TraceLine, naming: Naming): bool {
   let hasFallback = false;
   let isNext = true;
   for (const line = PEEK.copy(frames).previous(); line.exists; line.previous()) {
@@ -107,16 +120,23 @@ export function headingOf(frames: TraceLine, isScript: bool): bool {
     if (startsWith(start, end, "java.lang.Thread.State") || (isAdjacent && startsWith(start, end, "Trace:"))) return false;
     if (startsWith(start, end, "at ")) continue;
     const hasFirst = thrownAt(start, end);
-    if (hasFirst && isParsedType() && mayBeType(start, PARSED.typeEnd, isScript) && (isAdjacent || PARSED.typeEnd < end)) {
+    const namingOfFirst = naming == Naming.Qualified && start != line.start ? Naming.Compiled : naming;
+    if (hasFirst && isParsedType() && mayBeType(start, PARSED.typeEnd, namingOfFirst) && (isAdjacent || PARSED.typeEnd < end)) {
       dropLabel();
       return true;
     }
     if (hasFallback) continue;
-    const isGuess = isScript && isAdjacent && hasFirst && PARSED.message < end && mayBeScriptError(start, PARSED.typeEnd);
-    hasFallback = thrownWithin(start, end, isScript) || isGuess;
+    const isGuess = naming == Naming.Script && isAdjacent && hasFirst && PARSED.message < end && mayBeScriptError(start, PARSED.typeEnd);
+    hasFallback = thrownWithin(start, end, naming) || isGuess;
     if (!hasFallback) continue;
     dropLabel();
     FALLBACK.copy(PARSED);
   }
   return hasFallback && PARSED.copy(FALLBACK);
+}
+
+/** Looks for the exception whose frames start at a line. Uses `PEEK`. */
+export function headingOf(frames: TraceLine, isScript: bool): bool {
+  if (isScript) return nearestHeading(frames, Naming.Script);
+  return nearestHeading(frames, Naming.Qualified) || nearestHeading(frames, Naming.Compiled);
 }

@@ -1,5 +1,6 @@
 /** Reads PHP's stack traces, and those of Monolog's line format. */
 
+import { customClassBefore, customClassIn } from "./custom-classes";
 import { afterName, headingOf, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
 import { after, afterDigits, equals, find, findEnd, findLast, startsWith } from "./text";
@@ -47,11 +48,16 @@ function thrownBeforePosition(start: usize, end: usize): bool {
   return start != 0 && thrownAt(start, beforePosition(start, end, " in "));
 }
 
+function customClassOf(title: TraceLine): bool {
+  const heading = PEEK.copy(title).previous();
+  return customClassIn(heading.start, beforePosition(heading.start, heading.end, " in "), true) || customClassBefore(title);
+}
+
 function rootBefore(title: TraceLine): bool {
   for (const line = PEEK.copy(title).previous(); line.exists; line.previous()) {
     if (thrownBeforePosition(findEnd(line.start, line.end, "Uncaught "), line.end)) return true;
   }
-  if (!headingOf(title, true)) return false;
+  if (!headingOf(title, true) && !customClassOf(title)) return false;
   PARSED.messageEnd = beforePosition(PARSED.message, PARSED.messageEnd, " in ");
   return true;
 }
