@@ -25,6 +25,10 @@ const tasks = (count: number) =>
 test.each([
   ["at the start", [...BANNER, ...tasks(60)]],
   ["after a restart", [...BANNER, ...tasks(50), "", "worker: Warm shutdown (MainProcess)", ...BANNER, ...tasks(60)]],
+  [
+    "after a last task",
+    [...tasks(50), "", "worker: Warm shutdown (MainProcess)", ...tasks(1), ...BANNER, ...tasks(60)],
+  ],
   ["far into the file", [...tasks(300), ...BANNER, ...tasks(60)]],
 ])("a banner %s causes no note", async (_, lines) => {
   expect((await query(lines)).notes).toBe("");

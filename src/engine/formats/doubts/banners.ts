@@ -5,6 +5,9 @@ import { latin1Of } from "../model/latin1.js";
 
 /** A line that starts with a drawing, such as `--- ***** -----` or `( ( )\___ | '_ |`. */
 const DRAWING = /^\s*(?:[-*_=/\\|#.()'`+~<>] *){5}/;
+/** Like its banner, Celery prints this line outside its logger. */
+const SHUTDOWN_NOTICE = /^worker: (?:Warm|Cold) shutdown \(\w+\)$/;
+const MAX_NOTICE_BYTES = 64;
 const MIN_DRAWN_LINES = 3;
 const MAX_BANNER_LINES = 60;
 const CLOCK_REACH = 32;
@@ -13,6 +16,9 @@ const DRAWING_STARTS = new Set(Buffer.from(" -*_=/\\|#.('`+~<"));
 
 const isDrawn = (line: Uint8Array): boolean =>
   DRAWING_STARTS.has(line[0] ?? 0) && DRAWING.test(latin1Of(line.subarray(0, CLOCK_REACH)));
+
+const isShutdownNotice = (line: Uint8Array): boolean =>
+  line.length <= MAX_NOTICE_BYTES && SHUTDOWN_NOTICE.test(latin1Of(line));
 
 const hasHeader = (line: Uint8Array): boolean => CLOCK.test(classifyLine(line).header.slice(0, CLOCK_REACH));
 
@@ -30,8 +36,10 @@ function bannerLinesOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
   return runs.filter(isBanner).flat();
 }
 
-/** Replaces the lines of banners with empty ones. `head` is the start of the file, with the whole of a banner that `lines` may cut. */
+/** Replaces the lines of banners and shutdown notices with empty ones. `head` is the start of the file, with the whole of a banner that `lines` may cut. */
 export function withoutBanners(lines: readonly Uint8Array[], head: readonly Uint8Array[] = []): readonly Uint8Array[] {
   const banners = new Set([...bannerLinesOf(head), ...bannerLinesOf(lines)].map((line) => latin1Of(line)));
-  return banners.size === 0 ? lines : lines.map((line) => (banners.has(latin1Of(line)) ? BLANK : line));
+  const isIgnored = (line: Uint8Array): boolean =>
+    isShutdownNotice(line) || (banners.size > 0 && banners.has(latin1Of(line)));
+  return lines.map((line) => (isIgnored(line) ? BLANK : line));
 }
