@@ -3,10 +3,12 @@
 import { IS_ERROR } from "../../analysis/error-conditions.js";
 import { machineOf } from "../../analysis/series/dimensions.js";
 import { columnsOf, durationsOf } from "../../analysis/series/fields.js";
+import { identityOf } from "../../analysis/series/identity.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
 import type { Dashboard, Panel } from "../../job/dashboard.js";
+import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import type { ResultColumn } from "../../job/result.js";
 
 /** These names need no quotes in a search. */
@@ -15,8 +17,9 @@ const STATUS = /^(?:http[_.]?)?(?:response[_.]?)?status(?:_?code)?$/i;
 const ROUTE = /^(?:http[_.])?(?:route|endpoint|handler)$/i;
 const PATHS = ["path", "uri", "url"];
 const VERSION = /^(?:(?:app|service)[_.]?)?(?:version|release)$/i;
-/** This much of the end of each file shows whether its lines have levels. */
+/** This much of the end of each file shows whether its lines have levels and stack traces. */
 const SAMPLE_BYTES = 256 * 1024;
+const IS_TRACED = `${EXCEPTION_COLUMNS.signature}:*`;
 const UNITS: Readonly<Record<number, Panel["unit"]>> = { 1: "ms", 1000: "s" };
 
 /** `source` is one of the console's inputs. Throws what a query throws. */
@@ -26,8 +29,9 @@ export async function automaticDashboard(snapshot: Snapshot, source: string): Pr
     columns.find((column) => column.type === type && pattern.test(column.name))?.name;
   const [status, route, version] = [named(STATUS, "i64"), named(ROUTE, "string"), named(VERSION, "string")];
   const place = route ?? PATHS.find((name) => snapshot.fields.has(name));
-  const levels = { sql: "SELECT count(_level) FROM logs", seek: { newestBytes: SAMPLE_BYTES } };
-  const hasLevels = (await snapshot.query(levels)).table.rows[0]?.[0] !== 0n;
+  const sql = `SELECT count(_level), count(${identityOf(snapshot.fields).signature}) FROM logs`;
+  const [[levels, traces] = []] = (await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } })).table.rows;
+  const [hasLevels, hasExceptions] = [levels !== 0n, traces !== 0n];
   const errors = status === undefined ? (hasLevels ? "level:error" : undefined) : `${status}:>=500`;
   const node = snapshot.traits.hasNodes
     ? "_node"
@@ -44,7 +48,20 @@ export async function automaticDashboard(snapshot: Snapshot, source: string): Pr
       ...latency.by(route === undefined ? "" : `${sqlName(route)}, `),
     },
     node && { title: "Lines by node", search: "", by: "node" },
-    { title: "Top patterns", search: "", by: "pattern", chart: "table", width: place && errors ? 8 : 12 },
+    hasExceptions && {
+      title: "Top exceptions",
+      search: IS_TRACED,
+      by: EXCEPTION_COLUMNS.signature,
+      chart: "table",
+      width: 12,
+    },
+    {
+      title: "Top patterns",
+      search: hasExceptions ? `-${IS_TRACED}` : "",
+      by: "pattern",
+      chart: "table",
+      width: place && errors ? 8 : 12,
+    },
     place && errors && { title: `Errors by ${place}`, search: errors, by: place, chart: "bar", width: 4 },
   ];
   const title = source.replace(/:$/, "");

@@ -130,6 +130,8 @@ export interface CountsEvent {
   readonly coverage: Coverage;
   /** The SQL of the search, without its time range. */
   readonly condition: string;
+  /** The SQL by which the Patterns tab groups: the signature of an exception where the cluster has that, or else the pattern. */
+  readonly identity: string;
 }
 
 /** A node, directory or file that stopped logging. */

@@ -8,6 +8,7 @@
 import { silenceCheck } from "../../analysis/anomaly/silence.js";
 import { rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/series/fields.js";
+import { identityOf } from "../../analysis/series/identity.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
@@ -125,6 +126,7 @@ async function emitCounts(
   emit: Emit<SearchEvent>,
 ): Promise<CountedLines> {
   const { snapshot, request } = query;
+  const identity = identityOf(snapshot.fields).sql;
   if (span !== null && bytes > LARGE_BYTES) {
     const { startMs, stepMs, buckets } = gridOf(span);
     const first = Math.max(2, Math.floor((buckets * LARGE_BYTES) / GROWTH / bytes));
@@ -133,18 +135,24 @@ async function emitCounts(
       const partialSinceMs = startMs + (buckets - count) * stepMs;
       const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
       const counts = { ...(await countLines(part, span, columns)).counts, partialSinceMs };
-      await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate });
+      await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate, identity });
     }
   }
   const { counts, origins } = await countLines(query, span, columns, (arrived) => {
     void emit({
       type: "preview",
-      of: { type: "counts", counts: arrived, coverage: coverageOf(query.coverage), condition: query.predicate },
+      of: {
+        type: "counts",
+        counts: arrived,
+        coverage: coverageOf(query.coverage),
+        condition: query.predicate,
+        identity,
+      },
     });
   });
   const notes = [...query.coverage.notes, ...(await fieldNotes(snapshot, request.search))];
   const coverage = coverageOf({ ...query.coverage, notes });
-  await emit({ type: "counts", counts, coverage, condition: query.predicate });
+  await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });
   return { counts, origins };
 }
 

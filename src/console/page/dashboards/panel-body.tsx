@@ -9,6 +9,7 @@ import {
   type TimeChart,
 } from "../../../charts/chart-model.js";
 import { valueText } from "../../../charts/units.js";
+import { EXCEPTION_COLUMNS } from "../../../job/exception-columns.js";
 import type { PanelEvent } from "../../dashboards/model.js";
 import { type ChartContext, linesLink } from "../charts/chart-context.js";
 import { Bars, Stat } from "../charts/figures.js";
@@ -93,6 +94,12 @@ export function PanelText({ text }: { readonly text: string }): JSX.Element {
   return <p class="panel-text">{parts.map((part, index) => (index % 2 ? link(part) : part))}</p>;
 }
 
+/** The fields whose values are templates. */
+const TEMPLATE_HEADINGS: ReadonlyMap<string, string> = new Map([
+  ["pattern", "Pattern"],
+  [EXCEPTION_COLUMNS.signature, "Exception"],
+]);
+
 /** The counts of a search by one field. Each row leads to its lines. */
 export function CountTable({
   chart,
@@ -102,7 +109,7 @@ export function CountTable({
 }: Omit<ChartProps<FigureChart>, "event"> & { readonly by: string }): JSX.Element {
   return (
     <Grid label={`Rows of ${title}`}>
-      <Head names={[">Lines", visible(by === "pattern" ? "Pattern" : by)]} />
+      <Head names={[">Lines", visible(TEMPLATE_HEADINGS.get(by) ?? by)]} />
       <tbody>
         {chart.figures.map(({ name, value, filter }) => (
           <tr key={name}>
@@ -111,7 +118,7 @@ export function CountTable({
             </td>
             <td class="wide mono">
               <a href={linesLink(context, filter)} title={name}>
-                {by === "pattern" ? <Template pattern={name} /> : visible(name)}
+                {TEMPLATE_HEADINGS.has(by) ? <Template pattern={name} /> : visible(name)}
               </a>
             </td>
           </tr>

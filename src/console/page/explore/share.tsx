@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { phraseTerm } from "../../../engine/front/search.js";
+import type { CountsEvent } from "../../explore/model.js";
 import { newDraft } from "../alerts/draft.js";
 import { RuleDialog } from "../alerts/rule-dialog.js";
 import { href, params } from "../location.js";
@@ -39,11 +40,11 @@ function commandOf({ text, inputs, since, until }: FixedSearch, question: WhyQue
   return commandLine(words, inputs);
 }
 
-function sqlOf(condition: string, { since, until }: FixedSearch): string {
+function sqlOf({ condition, identity }: CountsEvent, { since, until }: FixedSearch): string {
   const range = since === undefined ? [] : [`_time >= TIMESTAMP '${since}'`, `_time < TIMESTAMP '${until}'`];
   const where = [...range, ...(condition === "true" ? [] : [condition])].join("\n  AND ") || "true";
   return view.value.tab === "patterns"
-    ? `SELECT _pattern, _level, count(*) AS lines\nFROM records()\nWHERE ${where}\nGROUP BY ALL\nORDER BY lines DESC`
+    ? `SELECT ${identity} AS pattern, _level, count(*) AS lines\nFROM records()\nWHERE ${where}\nGROUP BY ALL\nORDER BY lines DESC`
     : `SELECT _time, _level, _node, _file, _message\nFROM records()\nWHERE ${where}\nORDER BY _time DESC\nLIMIT 100`;
 }
 
@@ -60,7 +61,7 @@ interface ShareProps {
 export function Share({ result, question, table }: ShareProps): JSX.Element {
   const [isDrafting, setDrafting] = useState(false);
   const search = result.isCurrent ? result.search : undefined;
-  const condition = result.isCounted ? result.counts?.condition : undefined;
+  const counts = result.isCounted ? result.counts : undefined;
   const gaps = result.counts && gapOf(result.counts.coverage) ? "1" : undefined;
   const button = (label: string, onClick: (search: FixedSearch) => void, isReady = true): JSX.Element => (
     <button
@@ -82,8 +83,8 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
       {button("Copy command", (fixed) => copy(commandOf(table.search ?? fixed, question), "Command"), isCommandReady)}
       {button(
         "Open as SQL",
-        (fixed) => location.assign(href("query", { sql: sqlOf(condition ?? "", fixed), in: fixed.inputs, gaps })),
-        condition !== undefined && !isChart,
+        (fixed) => counts && location.assign(href("query", { sql: sqlOf(counts, fixed), in: fixed.inputs, gaps })),
+        counts !== undefined && !isChart,
       )}
       {button("Alert on this", () => setDrafting(true))}
       {isDrafting && search && (
