@@ -29,7 +29,6 @@ import { withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { QueryVariants } from "./query-variants.js";
-import { withUpgradeHint } from "./revisions/fallback-notes.js";
 import { withValuesOfAllLogs } from "./revisions/previous-types.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
@@ -64,7 +63,7 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     const lenient = variants.without(error);
     if (lenient !== undefined) return compileStage(state, lenient);
     const search = error.column === undefined ? undefined : nextSearch(state, error.column);
-    if (search === undefined) throw withUpgradeHint(error, state);
+    if (search === undefined) throw error;
     return { plan: search.plan, search };
   }
 }
