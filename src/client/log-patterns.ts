@@ -1,6 +1,6 @@
 /** Finds the message templates of local files or a cluster's sources, for `logmr patterns` and the library. */
 
-import { findPatterns, type PatternResult } from "../analysis/patterns/find-patterns.js";
+import { findPatterns, type PatternRequest, type PatternResult } from "../analysis/patterns/find-patterns.js";
 import { identityOf } from "../analysis/series/identity.js";
 import { DAY_MS } from "../base/time-units.js";
 import { extentOf } from "../job/extent.js";
@@ -11,17 +11,18 @@ import { checkTimestamps } from "./search/search-logs.js";
 /** The day before the time range decides which patterns are new. Throws what a query throws. */
 export const logPatterns = (
   options: ClientOptions,
-  request: AnalysisOptions & TimeRange,
+  request: AnalysisOptions & TimeRange & Pick<PatternRequest, "mergesExceptions">,
 ): Promise<Analyzed<PatternResult>> =>
   analyzeLogs(
     { ...options, extent: extentOf(request, DAY_MS) },
     { ...request, title: "patterns" },
     async (run, { condition, snapshot }) => {
       checkTimestamps(snapshot, request);
-      const { sinceMs, untilMs } = request;
+      const { sinceMs, untilMs, mergesExceptions } = request;
       const result = await findPatterns(run, {
         sinceMs,
         untilMs,
+        mergesExceptions,
         where: condition,
         identity: identityOf(snapshot.fields),
       });

@@ -22,7 +22,8 @@ export const patternsTool = tool({
     limit: integer(`The number of patterns to return. The default is ${DEFAULT_PATTERNS}.`, 1, 200),
   },
   async run({ text, inputs, limit = DEFAULT_PATTERNS, ...times }, scope) {
-    const request = { ...timesOf(times, undefined, ""), search: text ? parseSearch(text) : undefined };
+    const search = text ? parseSearch(text) : undefined;
+    const request = { ...timesOf(times, undefined, ""), search, mergesExceptions: true };
     const { value, leftOut, ...coverage } = await logPatterns(await optionsOf(scope, inputs), request);
     const { patterns } = value;
     return {
@@ -31,14 +32,17 @@ export const patternsTool = tool({
       items: Math.min(limit, patterns.length),
       content: (shown, shorten) => ({
         facts: { matches: value.lines, patterns: patterns.length, shown, omitted: patterns.length - shown },
-        logData: patterns.slice(0, shown).map(({ pattern, exception, counts: _, first, search, ...rest }) => ({
-          pattern: shorten(pattern),
-          exception: exception && { type: shorten(exception.type), message: shorten(exception.message) },
-          ...rest,
-          first: first && { node: first.node ?? undefined, file: first.file, offset: first.offset },
-          // A shortened search would find other records.
-          search: search !== null && shorten(search) === search ? search : undefined,
-        })),
+        logData: patterns
+          .slice(0, shown)
+          .map(({ pattern, signature, exception, counts: _, first, search, ...rest }) => ({
+            pattern: shorten(pattern),
+            signature: signature && shorten(signature),
+            exception: exception && { type: shorten(exception.type), message: shorten(exception.message) },
+            ...rest,
+            first: first && { node: first.node ?? undefined, file: first.file, offset: first.offset },
+            // A shortened search would find other records.
+            search: search !== null && shorten(search) === search ? search : undefined,
+          })),
       }),
     };
   },
@@ -111,9 +115,12 @@ function describeExplanation(explanation: Incident<null> | WhyResult<null>, coun
     findings: findings
       .slice(0, count)
       .map((one) => ({ field: one.field, value: shorten(one.value), ...shares(one), search: one.search })),
-    patterns: patterns
-      .slice(0, count)
-      .map((one) => ({ pattern: shorten(one.pattern), ...shares(one), firstSeen: one.firstSeen ?? undefined })),
+    patterns: patterns.slice(0, count).map((one) => ({
+      pattern: shorten(one.pattern),
+      signature: one.signature && shorten(one.signature),
+      ...shares(one),
+      firstSeen: one.firstSeen ?? undefined,
+    })),
     justBefore: justBefore.slice(0, count).map((one) => ({ ...one, message: shorten(one.message) })),
   };
 }

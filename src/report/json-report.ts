@@ -3,6 +3,7 @@
 import { safeJson } from "../base/safe-text.js";
 import { customPanelData } from "./custom-panels.js";
 import { isoTime } from "./figures.js";
+import type { PanelRow } from "./report-model.js";
 import type { Report } from "./report-texts.js";
 
 /**
@@ -15,9 +16,14 @@ export function renderJson(report: Report): string {
     firstTime: firstTime === null ? null : isoTime(firstTime),
     lastTime: lastTime === null ? null : isoTime(lastTime),
   };
-  const panels = [...report.panels, ...(report.ownPanels ?? []).map(customPanelData)];
+  const builtIn = report.panels.map((panel) => ({ ...panel, rows: panel.rows.map(rowData) }));
+  const panels = [...builtIn, ...(report.ownPanels ?? []).map(customPanelData)];
   return `${jsonText({ verdict: report.verdict, summary: { ...summary, ...times }, panels }, "")}\n`;
 }
+
+/** Programs select the rows of messages by their template, so that is the label even for an exception. */
+const rowData = ({ messageTemplate, ...row }: PanelRow): PanelRow & { readonly signature?: PanelRow["label"] } =>
+  messageTemplate === undefined ? row : { ...row, label: messageTemplate, signature: row.label };
 
 /** Like `JSON.stringify`, but writes bigints as numbers and keeps arrays of scalars on one line. */
 function jsonText(value: unknown, indent: string): string {

@@ -30,6 +30,8 @@ export interface PanelRow {
   /** Error and warning counts of a message log. */
   readonly errors?: number;
   readonly warnings?: number;
+  /** If the label is the signature of an exception, the most frequent template of its messages. */
+  readonly messageTemplate?: string;
   /** Level of a message template. */
   readonly level?: "error" | "warning" | "other";
   /** ISO 8601 in UTC. */

@@ -1,6 +1,6 @@
 /** The message patterns of the matches. */
 
-import { groupBy } from "../../base/group-by.js";
+import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
@@ -9,7 +9,7 @@ import { mergePatterns } from "../patterns/merge-patterns.js";
 import { BY_EXCEPTION, BY_PATTERN, type Identity } from "../series/identity.js";
 import { fraction, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
-import { isoOf } from "../series/timeline.js";
+import { isoOf, textOf } from "../series/timeline.js";
 import type { PatternFinding, TimeWindow } from "../series/why-model.js";
 import type { Selection } from "./count-values.js";
 import { JUST_BEFORE_MS } from "./just-before.js";
@@ -39,9 +39,11 @@ export function risenPatterns(
   firstMs: number,
   totals: { readonly now: number; readonly before: number },
 ): readonly (PatternFinding & { readonly condition: string })[] {
-  const templates = mergePatterns(rows.flatMap((row) => (row[4] === null ? String(row[0]) : [])));
-  const groups = groupBy(rows, (row) => String(row[4] ?? templates.get(String(row[0]))));
-  const found = [...groups].flatMap(([pattern, group]) => {
+  const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
+  const templateOf = ([pattern]: ResultTable["rows"][number]): string =>
+    templates.get(String(pattern)) ?? String(pattern);
+  const found = groupsOf(rows, (row) => row[4] ?? templateOf(row)).flatMap((group) => {
+    const signature = textOf(group[0][4]);
     const matches = sum(group.map(([, count]) => Number(count)));
     const before = sum(group.map(([, , count]) => Number(count))) - matches;
     const seenMs = Math.min(...group.map(([, , , first]) => msOf(first)));
@@ -50,8 +52,9 @@ export function risenPatterns(
     const firstSeen =
       firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
     const members = group.slice(0, MAX_LISTED).map((row) => String(row[4] ?? row[0]));
-    const condition = patternsSql(members, group[0][4] === null ? BY_PATTERN : BY_EXCEPTION);
-    return { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen, condition };
+    const condition = patternsSql(members, signature === null ? BY_PATTERN : BY_EXCEPTION);
+    const identity = { pattern: templateOf(group[0]), ...(signature !== null && { signature }) };
+    return { ...identity, share, baselineShare: fraction(before, totals.before), matches, firstSeen, condition };
   });
   return found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);
 }

@@ -6,7 +6,7 @@ import { isOfVictim, originSentence, quoted, storySentences } from "../causes/st
 import { type Clock, causeSentence, riseSentence, silenceSentence } from "../causes/summary.js";
 import type { FieldValue } from "../series/dimensions.js";
 import type { Histogram } from "../series/find-onset.js";
-import { PATTERN_FIELD } from "../series/identity.js";
+import { isIdentityField } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
 import type { Explanation, Incident, Series, Story, TimeWindow } from "../series/why-model.js";
@@ -44,7 +44,7 @@ export const slowNoun = (timing: Timing | undefined, thresholdMs: number): strin
 export function withScope(noun: string, values: readonly FieldValue[]): string {
   const [field, texts] = [values[0]?.dimension.field, values.map(({ value }) => value)];
   if (field === undefined) return noun;
-  if (field !== PATTERN_FIELD) return `${noun} with ${field} ${texts.join(` or ${field} `)}`;
+  if (!isIdentityField(field)) return `${noun} with ${field} ${texts.join(` or ${field} `)}`;
   return `${noun} with ${texts.length === 1 ? `pattern ${quoted(texts.join())}` : `one of ${texts.length} patterns`}`;
 }
 
@@ -62,7 +62,7 @@ export function surgeIncident(
   const isLost = isOfLostCallee({ ...surge, values });
   // The origin's message makes a pattern redundant, and the chain names the affected services.
   const named = values.filter(
-    (one) => evidence === null || (one.dimension.field !== PATTERN_FIELD && !isOfVictim(one, story)),
+    (one) => evidence === null || (!isIdentityField(one.dimension.field) && !isOfVictim(one, story)),
   );
   const headline = riseSentence(
     isLost ? `failed calls to ${values[0]?.value}` : withScope(noun, named),

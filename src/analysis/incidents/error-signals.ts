@@ -4,6 +4,7 @@ import { MINUTE_MS } from "../../base/time-units.js";
 import { isExpressible, valueOfKind } from "../failures/error-kinds.js";
 import { MIN_MATCHES } from "../series/episodes.js";
 import { excessMatches, findRises, isUsualIn, type Rise } from "../series/find-onset.js";
+import { isIdentityField } from "../series/identity.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
 import { countIn, overlaps } from "../series/time-windows.js";
 import { type Grid, indexAt, type Timeline } from "../series/timeline.js";
@@ -112,7 +113,7 @@ function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore
   const padded = (values: readonly number[], padding: number): number[] =>
     new Array<number>(timeline.length - recent.length).fill(padding).concat(values);
   // A burst of a new message is not usual, even if others are.
-  const isMessage = ["pattern", "exception"].includes(series.dimension.field);
+  const isMessage = isIdentityField(series.dimension.field) || series.dimension.field === "exception";
   return rises
     .filter((rise) => failsMoreOften(series, recent, { fromMs: startMs, untilMs: rise.fromMs }, rise))
     .map((rise) => ({

@@ -194,7 +194,8 @@ function repeats({ comparison: later }: Explained, { comparison: earlier }: Expl
   // Once most machines have a new version, it no longer sets the next one apart. The message then links them.
   const [message] = earlier.patterns;
   const isChange = [...causes, ...(message ? [message] : [])].some(({ firstSeen }) => firstSeen !== null);
-  return (isChange && message?.pattern === later.patterns[0]?.pattern) || earlier.leading.every(has);
+  const [before, after] = [message, later.patterns[0]].map((one) => one?.signature ?? one?.pattern);
+  return (isChange && before === after) || earlier.leading.every(has);
 }
 
 const isMachine = ({ field }: Finding): boolean => /^(?:node|host(?:\.?name)?|pod|instance)$/.test(field);

@@ -1,10 +1,9 @@
-/** Groups records by their identity with bounded memory, even if masking leaves millions of patterns. */
+/** Groups by `_pattern` with bounded memory, even if masking leaves millions of values. */
 
 import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import type { Value } from "../../job/result.js";
 import { IS_ERROR } from "../error-conditions.js";
-import type { Identity } from "../series/identity.js";
 import { mergePatterns, PROBLEM_WORD } from "./merge-patterns.js";
 import { countAbsent, countWords, type Wildcard, wildcardRegex } from "./pattern-search.js";
 
@@ -19,39 +18,32 @@ const MAX_SCANS = 4;
 export type Folded = ReadonlyMap<string, Wildcard>;
 
 /**
- * Returns the end of a query whose first columns are `key`, a level and the signature of an exception. The hash makes the rarest groups a fair sample, from
- * which the templates of the others can be learned.
+ * Returns the end of a query whose first columns are `key`, a level and the signature of an exception. The hash makes the rarest
+ * groups a fair sample, from which the templates of the others can be learned.
  */
 export const groupByPattern = (key: string): string =>
   `GROUP BY 1, 2, 3 ORDER BY count(*) DESC, count_if(${IS_ERROR}) DESC, hash(${key}), 1, 2, 3 LIMIT ${MAX_GROUPS}`;
 
 /**
- * Calls `scan` with SQL to use in place of the identity, until its {@link groupByPattern} query returns all groups or no more can
+ * Calls `scan` with SQL to use in place of `_pattern`, until its {@link groupByPattern} query returns all groups or no more can
  * be combined. `rowsOf` returns the rows of that query. If there are still {@link MAX_GROUPS}, the rarest may be missing.
  */
 export async function countPatterns<Result>(
-  identity: Identity,
   scan: (key: string) => Promise<Result>,
   rowsOf: (result: Result) => readonly (readonly Value[])[],
 ): Promise<{ readonly result: Result; readonly folded: Folded }> {
   const folded = new Map<string, Wildcard>();
   for (let scans = 1; ; scans += 1) {
     const cases = [...folded.values()].map(
-      (wildcard) =>
-        `WHEN ${identity.signature} IS NULL AND ${foldCondition(wildcard)} THEN ${sqlString(wildcard.template)}`,
+      (wildcard) => `WHEN ${foldCondition(wildcard)} THEN ${sqlString(wildcard.template)}`,
     );
-    const result = await scan(cases.length === 0 ? identity.sql : `CASE ${cases.join(" ")} ELSE ${identity.sql} END`);
-    const rows = rowsOf(result);
-    const large =
-      rows.length >= MAX_GROUPS && scans < MAX_SCANS ? largestTemplates(messagePatternsOf(rows), folded) : [];
+    const result = await scan(cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`);
+    const patterns = rowsOf(result).map(([pattern]) => String(pattern));
+    const large = patterns.length >= MAX_GROUPS && scans < MAX_SCANS ? largestTemplates(patterns, folded) : [];
     if (large.length === 0) return { result, folded };
     for (const wildcard of large) folded.set(wildcard.template, wildcard);
   }
 }
-
-/** Takes the rows of a {@link groupByPattern} query. Exceptions are left out, because similar signatures are different errors. */
-export const messagePatternsOf = (rows: readonly (readonly Value[])[]): readonly string[] =>
-  rows.flatMap(([pattern, , signature]) => (signature === null ? String(pattern) : []));
 
 /** A variable never replaces a word such as `failed`, so a pattern with more of them than the template is not folded. */
 function foldCondition(wildcard: Wildcard): string {

@@ -6,23 +6,16 @@ import { type Group, groupsOf } from "../../base/group-by.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { isoTimestamp } from "../../engine/front/time.js";
-import { EXCEPTION_COLUMNS, typeOfSignature } from "../../job/exception-columns.js";
+import { typeOfSignature } from "../../job/exception-columns.js";
 import type { Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { type Identity, thrownMessageSql } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
-import {
-  countPatterns,
-  type Folded,
-  groupByPattern,
-  MAX_GROUPS,
-  messagePatternsOf,
-  wildcardOf,
-} from "./count-patterns.js";
+import { countPatterns, groupByPattern, MAX_GROUPS } from "./count-patterns.js";
 import { isNew, type LogHistory, readHistory } from "./log-history.js";
 import { ANY, mergePatterns } from "./merge-patterns.js";
 import type { Pattern } from "./pattern-model.js";
-import { listSearch, wildcardSearch } from "./pattern-search.js";
+import { type SearchedRow, searchesOf } from "./row-searches.js";
 
 export interface PatternRequest {
   readonly identity: Identity;
@@ -34,6 +27,8 @@ export interface PatternRequest {
   readonly where?: string | undefined;
   /** How long before `sinceMs` a pattern must have been absent to be new. The default is 24 hours. */
   readonly lookBackMs?: number | undefined;
+  /** Gives an exception one entry, with its most frequent template, instead of one for each template. */
+  readonly mergesExceptions?: boolean | undefined;
   /** The length of `counts`. The default is 12. */
   readonly buckets?: number | undefined;
 }
@@ -59,13 +54,11 @@ export interface PatternResult {
 
 const DEFAULT_BUCKETS = 12;
 const MAX_RAW_LENGTH = 1000;
-/** A search lists up to this many values of `_pattern`. */
-const MAX_LISTED = 10;
 const SEVERITIES: readonly (string | null)[] = ["fatal", "error", "warn"];
 
 /** Takes two scans, and up to four more if masking leaves too many patterns. Throws what `run` throws. */
 export async function findPatterns(run: RunQuery, request: PatternRequest): Promise<PatternResult> {
-  const { sinceMs, untilMs, where, identity, lookBackMs = DAY_MS } = request;
+  const { sinceMs, untilMs, where, identity, mergesExceptions = false, lookBackMs = DAY_MS } = request;
   const range = definedOnly({ sinceMs: sinceMs === undefined ? undefined : sinceMs - lookBackMs, untilMs });
   const history = await readHistory(run, range);
   const timeline = timelineOf(history, request);
@@ -76,14 +69,16 @@ export async function findPatterns(run: RunQuery, request: PatternRequest): Prom
   const query = async (sql: string): Promise<readonly (readonly Value[])[]> =>
     (await run({ ...range, sql })).table.rows;
   const totals = totalsSql(timeline, sinceMs);
-  const columns = [identity.signature, ...totals, ...OCCURRENCE_SQL, ...exceptionSql(identity)].join(", ");
+  const columns = [identity.signature, ...totals, ...OCCURRENCE_SQL, thrownMessageSql(identity, TIME_ORDER)].join(", ");
   const scan = (key: string) => query(`SELECT ${key}, _level, ${columns} ${from} ${groupByPattern(key)}`);
-  const { result, folded } = await countPatterns(identity, scan, (found) => found);
+  const { result, folded } = await countPatterns(scan, (found) => found);
 
-  const templates = mergePatterns(messagePatternsOf(result));
+  const templates = mergePatterns(result.map(([pattern]) => String(pattern)));
   const rows = result.map((row) => rowOf(row, templates));
   const searchOf = searchesOf(rows, folded);
-  const patterns = groupsOf(rows, ({ template, level, exception }) => `${level} ${exception?.type} ${template}`)
+  const keyOf = ({ level, signature, template }: Row): string =>
+    JSON.stringify([level, signature, mergesExceptions && signature !== undefined ? null : template]);
+  const patterns = groupsOf(rows, keyOf)
     .map((group) => patternOf(group, timeline, searchOf(group), (first) => isNew(history, first, sinceMs)))
     .filter(({ lines }) => lines > 0)
     .sort(comparePatterns);
@@ -122,16 +117,8 @@ const OCCURRENCE_SQL = [
   `left(${earliest("_raw")}, ${MAX_RAW_LENGTH})`,
 ];
 
-const exceptionSql = (identity: Identity): readonly string[] => [
-  thrownMessageSql(identity, TIME_ORDER),
-  ...["min", "max"].map((bound) => `${bound}(_pattern) FILTER (WHERE ${identity.signature} IS NOT NULL)`),
-];
-
-/** The records of one identity and one level. Times are Unix microseconds. */
-interface Row extends Pick<Pattern, "pattern" | "exception" | "level" | "lines"> {
-  readonly template: string;
-  /** For an exception, the first and the last value of `_pattern` in the order of their bytes. */
-  readonly messages?: readonly [Buffer, Buffer];
+/** The records of one value of `_pattern`, one level and one exception. Times are Unix microseconds. */
+interface Row extends SearchedRow, Pick<Pattern, "exception" | "lines"> {
   readonly histogram: Value | undefined;
   readonly firstTime: bigint | null;
   readonly lastTime: bigint | null;
@@ -139,15 +126,14 @@ interface Row extends Pick<Pattern, "pattern" | "exception" | "level" | "lines">
 }
 
 function rowOf(row: readonly Value[], templates: ReadonlyMap<string, string>): Row {
-  const [key, level, signature, lines, histogram, firstTime, lastTime, node, file, offset, raw, message, min, max] =
-    row;
+  const [key, level, signature, lines, histogram, firstTime, lastTime, node, file, offset, raw, message] = row;
   const pattern = String(key);
   return {
     pattern,
-    template: signature === null ? (templates.get(pattern) ?? pattern) : pattern,
+    template: templates.get(pattern) ?? pattern,
     ...(signature !== null && {
-      exception: { type: typeOfSignature(pattern), message: String(message) },
-      messages: [Buffer.from(String(min)), Buffer.from(String(max))],
+      signature: String(signature),
+      exception: { type: typeOfSignature(String(signature)), message: String(message) },
     }),
     lines: Number(lines),
     histogram,
@@ -182,9 +168,9 @@ function patternOf(
   search: string,
   isNewAt: (first: Parameters<typeof isNew>[1]) => boolean,
 ): Pattern {
-  const [{ template, exception, level }] = group;
+  const [{ template, signature, level }] = group;
   const lines = sum(group.map((row) => row.lines));
-  const { first, firstTime } = group.reduce((best, row) => {
+  const { first, firstTime, exception } = group.reduce((best, row) => {
     const byTime = compare(row.firstTime ?? 2n ** 63n, best.firstTime ?? 2n ** 63n);
     return (byTime || compare(row.first.file, best.first.file) || row.first.offset - best.first.offset) < 0
       ? row
@@ -197,7 +183,7 @@ function patternOf(
   const occurrence = { node: first.node, file: first.file, isProblem: SEVERITIES.includes(level), lines };
   return {
     pattern: template,
-    ...(exception && { exception }),
+    ...(signature !== undefined && exception && { signature, exception }),
     level,
     lines,
     firstSeen: firstTime === null ? null : isoTimestamp(firstTime),
@@ -212,44 +198,17 @@ function patternOf(
   };
 }
 
-/** Returns a function that builds the search for the rows of one template and level. */
-function searchesOf(rows: readonly Row[], folded: Folded): (group: Group<Row>) => string {
-  const sizes = new Map(groupsOf(rows, ({ template }) => template).map((all) => [all[0].template, all.length]));
-  const twins = new Set(
-    groupsOf([...new Set(rows.map(({ pattern }) => pattern))], (text) => text.toLowerCase()).flatMap((all) =>
-      all.length > 1 ? all : [],
-    ),
-  );
-  const traced = rows.flatMap(({ messages }) => (messages === undefined ? [] : [messages]));
-  const mayBeTraced = (pattern: string): boolean => {
-    const bytes = Buffer.from(pattern);
-    return traced.some(([min, max]) => folded.has(pattern) || (min.compare(bytes) <= 0 && max.compare(bytes) >= 0));
-  };
-  return (group) => {
-    const [{ template, exception, level }] = group;
-    const patterns = group.map(({ pattern }) => pattern);
-    const term =
-      patterns.length > MAX_LISTED || patterns.some((pattern) => folded.has(pattern))
-        ? wildcardSearch(wildcardOf(template, patterns, folded))
-        : listSearch(patterns, (pattern) => twins.has(pattern), exception && EXCEPTION_COLUMNS.signature);
-    const hasOtherLevels = sizes.get(template) !== group.length;
-    return [
-      term,
-      ...(hasOtherLevels ? [level === null ? "-level:*" : `level:${level}`] : []),
-      // Records with the same message may have a stack trace, and belong to its exception.
-      ...(exception === undefined && patterns.some(mayBeTraced) ? [`-${EXCEPTION_COLUMNS.signature}:*`] : []),
-    ].join(" ");
-  };
-}
-
 const severityOf = ({ level }: Pattern): number =>
   SEVERITIES.includes(level) ? SEVERITIES.indexOf(level) : SEVERITIES.length;
+
+const tieBreakerOf = ({ firstSeen, pattern, level, signature = "" }: Pattern): string =>
+  `${firstSeen} ${pattern} ${level} ${signature}`;
 
 const comparePatterns = (left: Pattern, right: Pattern): number =>
   Number(right.new) - Number(left.new) ||
   severityOf(left) - severityOf(right) ||
   right.lines - left.lines ||
-  compare(`${left.firstSeen} ${left.pattern} ${left.level}`, `${right.firstSeen} ${right.pattern} ${right.level}`);
+  compare(tieBreakerOf(left), tieBreakerOf(right));
 
 /** `lines` and `counts` are those of all records. */
 function remainderOf(lines: number, counts: readonly number[], listed: readonly Pattern[]): readonly Pattern[] {

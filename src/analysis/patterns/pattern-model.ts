@@ -1,9 +1,11 @@
 /** Part of the library's public types, so it imports nothing. */
 
-/** The records of one level that have the same exception, or no exception and the same message template. */
+/** The records of one message template, level and exception. */
 export interface Pattern {
-  /** The template, with `<*>` for each variable, or the signature of an exception, such as `KeyError in product (shop.py)`. */
+  /** The template, with `<*>` for each variable. */
   readonly pattern: string;
+  /** Identifies the exception, as in `KeyError in product (shop.py)`. Absent without a stack trace. */
+  readonly signature?: string;
   /** The root cause in the stack trace of the earliest record. Absent without a stack trace. */
   readonly exception?: { readonly type: string; readonly message: string };
   readonly level: string | null;

@@ -3,9 +3,9 @@
 import type { Pattern } from "./pattern-model.js";
 
 /** Returns the message of the first exception, unless the signature has its template in place of a frame. */
-export const exampleOf = ({ pattern, exception }: Pattern): string =>
-  exception === undefined || pattern.startsWith(`${exception.type}: `) ? "" : exception.message;
+export const exampleOf = ({ signature, exception }: Pattern): string =>
+  exception === undefined || signature?.startsWith(`${exception.type}: `) ? "" : exception.message;
 
 /** Returns text such as `KeyError in product (shop.py): 'currency'`. */
 export const patternText = (pattern: Pattern): string =>
-  [pattern.pattern, exampleOf(pattern)].filter(Boolean).join(": ");
+  [pattern.signature ?? pattern.pattern, exampleOf(pattern)].filter(Boolean).join(": ");

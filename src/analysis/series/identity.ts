@@ -7,8 +7,7 @@ import { fieldTerm } from "../../engine/front/search.js";
 import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import type { Dimension } from "./dimensions.js";
 
-/** The field of a finding that is an identity. */
-export const PATTERN_FIELD = "pattern";
+const PATTERN_FIELD = "pattern";
 
 export interface Identity {
   /** SQL for a record's identity. */
@@ -37,7 +36,7 @@ const UNTRACED_PATTERN = searchable(
   "_pattern",
   `CASE WHEN ${EXCEPTION_COLUMNS.signature} IS NULL THEN _pattern END`,
 );
-export const SIGNATURE = searchable(PATTERN_FIELD, EXCEPTION_COLUMNS.signature);
+export const SIGNATURE = searchable(EXCEPTION_COLUMNS.signature, EXCEPTION_COLUMNS.signature);
 /** A log's own key of this name wins, and may have any type. */
 const EXCEPTION = searchable("exception", EXCEPTION_COLUMNS.type, `CAST(${EXCEPTION_COLUMNS.type} AS VARCHAR)`);
 
@@ -65,6 +64,9 @@ export const identityOf = (fields: ReadonlySet<string>): Identity =>
 /** A log may also have a column that is called `pattern`. */
 export const isIdentity = (dimension: Dimension | undefined): boolean =>
   dimension === PATTERN || dimension === UNTRACED_PATTERN || dimension === SIGNATURE;
+
+/** Unlike {@link isIdentity}, this also holds for an identity that is limited to one service. */
+export const isIdentityField = (field: string): boolean => field === PATTERN_FIELD || field === SIGNATURE.field;
 
 /** An aggregate for a group of one identity: the message of its first exception by `order`, or NULL if it has no exception. */
 export const thrownMessageSql = ({ signature, message }: Identity, order: string): string =>

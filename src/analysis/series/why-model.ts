@@ -60,7 +60,10 @@ export interface Finding extends Difference {
 
 /** The baseline of a pattern is the matches before the window. */
 export interface PatternFinding extends Difference {
+  /** The template of the messages. For an exception, it is the most frequent one. */
   readonly pattern: string;
+  /** Identifies the exception, as in `KeyError in product (shop.py)`. Absent without a stack trace. */
+  readonly signature?: string;
 }
 
 /** The first record of a pattern. */

@@ -85,8 +85,10 @@ async function runPatterns(first: string | undefined, others: readonly string[],
   const { texts, inputs } = await textAndInputs(first === undefined ? [] : [first, ...others], flags);
   const times = timesOf({ ...(await withLogZone(inputs, flags)), seek: false });
   const search = texts.length === 0 ? undefined : searchOf(texts, flags);
-  const result = await logPatterns(clientOptionsOf(inputs, flags, 0), { ...times, search, seeks: flags.seek });
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
+  // Programs select rows by their template, so JSON lists every template of an exception.
+  const request = { ...times, search, seeks: flags.seek, mergesExceptions: output !== "json" };
+  const result = await logPatterns(clientOptionsOf(inputs, flags, 0), request);
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));
   else printTable(result.value, flags, times.timeZone);
   noteWarnings(result.value.includesUnparsed ? { ...result, leftOut: undefined } : result, flags);

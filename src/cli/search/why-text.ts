@@ -145,7 +145,7 @@ function tableLines(
     // A pattern can become more frequent along with all others, and still explain nothing.
     ...patterns
       .filter(({ share, baselineShare }) => share > baselineShare)
-      .map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" })),
+      .map((one) => ({ ...one, field: "pattern", value: one.signature ?? one.pattern, baseline: "before" })),
   ];
   const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
     const note = [baseline === "before" ? "earlier" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];

@@ -43,7 +43,9 @@ export const patternsRoute = eventRoute({
   body: SEARCH,
   async run({ text, ...times }, { options }, emit: Emit<PatternsEvent>) {
     const search = text ? parseSearch(text) : undefined;
-    await emit(eventOf(await logPatterns(options, { ...timesOf(times, undefined, ""), search })));
+    await emit(
+      eventOf(await logPatterns(options, { ...timesOf(times, undefined, ""), search, mergesExceptions: true })),
+    );
   },
 });
 

@@ -72,6 +72,7 @@ export async function collectLogWith<Name>(
   ) as [string, string];
   const span = spanOf(times, grid, periods);
   const scope = span && incidentScope(span, options);
+  const { signature } = identityOf(options.fields);
   const scan = (pattern: string) =>
     runNamed(run, {
       incidents: scope && incidentQueries(scope),
@@ -82,10 +83,9 @@ export async function collectLogWith<Name>(
       apps: fields.app === undefined ? undefined : writersQuery(options, fields.app),
       files: filesQuery(options, now),
       actors: new Map(actorPanelsOf(options).map((panel) => [panel, actorsQuery(options, panel)])),
-      more: extraQueries(fields, grid, pattern),
+      more: extraQueries(fields, grid, `coalesce(${signature}, ${pattern})`),
     });
-  const identity = identityOf(options.fields);
-  const { result: answers } = await countPatterns(identity, scan, ({ templates }) => templates.table.rows);
+  const { result: answers } = await countPatterns(scan, ({ templates }) => templates.table.rows);
   const { levels, incidents } = answers;
   const found = rowsOf(answers.templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);
@@ -164,6 +164,8 @@ const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): numbe
 
 export interface Message extends LogMessage, RecordLocation {
   readonly level: LevelClass;
+  /** If `template` is the signature of an exception, the most frequent template of its messages. */
+  readonly messageTemplate: string | undefined;
   /** The latest matching line. */
   readonly line: string;
   readonly firstTime: bigint | null;
@@ -175,19 +177,16 @@ const changeOf = ({ template, level, now, before }: Message): Change => {
   return { panel: "messages", what, name: template, now, before };
 };
 
-/** Maps a raw template and level to the merged template and level class. */
+/** Maps a raw template or a signature, and a level, to the merged template and level class. */
 type KindOf = (template: string | null, level: string | null) => Pick<Message, "template" | "level">;
 
 /** `displayForm` converts a template to its displayed form. */
 function kindsOf(rows: readonly AnswerRow[], displayForm: (template: string) => string): KindOf {
-  const templatesOf = (isException: boolean): readonly string[] =>
-    rows
-      .filter((row) => (row.text("signature") !== null) === isException)
-      .map((row) => displayForm(row.text("template") ?? ""));
+  const textsOf = (column: string): readonly string[] => rows.flatMap((row) => row.text(column) ?? []).map(displayForm);
   // Similar signatures are different exceptions.
   const merged = new Map([
-    ...mergePatterns(templatesOf(false)),
-    ...templatesOf(true).map((one) => [one, one] as const),
+    ...mergePatterns(textsOf("template")),
+    ...textsOf("signature").map((one) => [one, one] as const),
   ]);
   return (template, level) => ({ template: merged.get(displayForm(template ?? "")) ?? "", level: levelClassOf(level) });
 }
@@ -196,13 +195,15 @@ function kindsOf(rows: readonly AnswerRow[], displayForm: (template: string) => 
 function messagesOf(rows: readonly AnswerRow[], kindOf: KindOf): readonly Message[] {
   const found = new Map<string, Message>();
   for (const row of rows) {
-    const { template, level } = kindOf(row.text("template"), row.text("level"));
+    const [signature, ofMessage] = [row.text("signature"), kindOf(row.text("template"), row.text("level"))];
+    const { template, level } = signature === null ? ofMessage : kindOf(signature, row.text("level"));
     const known = found.get(`${level} ${template}`);
     const [firstTime, lastTime] = [row.integer("first_time"), row.integer("last_time")];
     const isLater = known === undefined || (lastTime ?? 0n) > (known.lastTime ?? 0n);
     found.set(`${level} ${template}`, {
       template,
       level,
+      messageTemplate: known?.messageTemplate ?? (signature === null ? undefined : ofMessage.template),
       hits: row.number("hits") + (known?.hits ?? 0),
       now: row.number("now") + (known?.now ?? 0),
       before: row.number("before") + (known?.before ?? 0),
@@ -238,6 +239,7 @@ async function messagePanels(
   );
   const rowOf = (message: Message): PanelRow => ({
     label: message.template,
+    ...(message.messageTemplate === undefined ? {} : { messageTemplate: message.messageTemplate }),
     hits: message.hits,
     share: records === 0 ? 0 : message.hits / records,
     level: message.level,

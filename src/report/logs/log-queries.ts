@@ -85,7 +85,7 @@ export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefi
 const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(_time), 0))`;
 
 /**
- * Returns a query with one row per template and level, most frequent first. `pattern` is the SQL for a template, or for the signature of an exception.
+ * Returns a query with one row per template, level and exception, most frequent first. `pattern` is the SQL for a template.
  * `now` and `before` are conditions for the compared periods.
  */
 export function templatesQuery(parameters: QueryParameters, pattern: string, now: string, before: string): string {

@@ -44,13 +44,25 @@ const jsonOf = async (command: readonly string[], node?: string) =>
 
 test("Full and restricted nodes count exceptions, and the analyses find the new one", async () => {
   expect(await outputOf(["search", "-c", "_exception:KeyError", "app:"])).toBe("100\n");
-  expect((await jsonOf(["patterns", "app:"]))[0]).toMatchObject({ pattern: SIGNATURE, lines: 100, new: true });
-  expect((await jsonOf(["why", "app:"])).patterns).toMatchObject([{ pattern: SIGNATURE, matches: 100 }]);
+  expect((await jsonOf(["patterns", "app:"]))[0]).toMatchObject({
+    pattern: "Exception on <*>",
+    signature: SIGNATURE,
+    lines: 100,
+    new: true,
+  });
+  expect((await jsonOf(["why", "app:"])).patterns).toMatchObject([
+    { pattern: "Exception on <*>", signature: SIGNATURE, matches: 100 },
+  ]);
 });
 
 test("A mask applies to the message of an exception", async () => {
   const output = await outputOf(["patterns", "app:", "--mask", "emails", "--output", "json"]);
-  expect(JSON.parse(output)[0]).toMatchObject({ pattern: SIGNATURE, lines: 100, exception: { type: "KeyError" } });
+  expect(JSON.parse(output)[0]).toMatchObject({
+    pattern: "Exception on <*>",
+    signature: SIGNATURE,
+    lines: 100,
+    exception: { type: "KeyError" },
+  });
   expect(output).not.toContain("ada@example.com");
 });
 
@@ -102,9 +114,11 @@ test.skipIf(RELEASED === undefined)(
       expect((await jsonOf(["why", "app:app.log"], node)).incidents).toMatchObject([{ kind: "errors" }]);
       expect(await outputOf(["report", "app:app.log", "--output", "json"], node)).toContain("Exception on <*>");
     }
-    const { code, stderr } = await cluster.run(["query", "SELECT _exception FROM 'app:app.log'"]);
-    // Either release may plan the job.
-    const problem = /"_exception" is not available yet.*\bold\b|unknown column "_exception"/s;
-    expect([code, stderr]).toEqual([2, expect.stringMatching(problem)]);
+    // The job's ID decides which node plans it, so several queries reach both releases.
+    for (const limit of [1, 2, 3, 4, 5, 6]) {
+      const { code, stderr } = await cluster.run(["query", `SELECT _exception FROM 'app:app.log' LIMIT ${limit}`]);
+      expect(code).toBe(2);
+      expect(stderr).toContain('Logs have no column "_exception" while a node of 0.7 is a member. Upgrade');
+    }
   },
 );

@@ -8,7 +8,8 @@ import { whyLogs } from "../../../src/client/why-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
 import { searchPredicate } from "../../../src/engine/search/search-sql.js";
 import { buildReport } from "../../../src/report/build-report.js";
-import { type Line, type Logs, logsOf, timeOf, why } from "../analysis/scripted-logs.js";
+import { renderJson } from "../../../src/report/json-report.js";
+import { type Logs, logsOf, timeOf, why } from "../analysis/scripted-logs.js";
 import { recordedTrace } from "../engine/traces/recorded-traces.js";
 
 const rowsOf = async (sql: string, { inputs: files }: Logs) =>
@@ -94,7 +95,7 @@ describe("formats", () => {
 });
 
 describe("a new exception with the message of an old one", () => {
-  const failure = (second: number, name: string, thrown: string): Line => [
+  const failure = (second: number, name: string, thrown: string): [path: string, text: string] => [
     "app/out.log",
     `${timeOf(second)} ERROR app - Exception on /cart/${second}\nTraceback (most recent call last):\n` +
       `  File "/srv/shop.py", line ${second}, in ${name}\n    run()\n${thrown}`,
@@ -112,20 +113,39 @@ describe("a new exception with the message of an old one", () => {
 
   test("patterns lists it as new, keeps similar exceptions apart, and has exact searches", async () => {
     const { patterns } = (await logPatterns(logs, {})).value;
-    expect(patterns.map(({ pattern, lines, new: isNew }) => [pattern, lines, isNew])).toEqual([
+    expect(patterns.map(({ pattern, signature, lines, new: isNew }) => [signature ?? pattern, lines, isNew])).toEqual([
       [SIGNATURE, 100, true],
       ...OLD.map((name) => [`KeyError in ${name} (shop.py)`, 12, false]),
       ["Exception on <*>", 6, false],
       ["order <*> placed", 3600, false],
     ]);
+    expect(patterns[0]?.pattern).toBe("Exception on <*>");
     expect(patterns[0]?.exception).toEqual({ type: "KeyError", message: "'currency'" });
     for (const { search, lines } of patterns) expect(await countOf(search ?? "", logs), search ?? "").toBe(lines);
     expect(await countOf('_pattern:"Exception on <*>"', logs)).toBe(166);
   });
 
+  test("an exception with two messages has an entry for each, unless it is merged", async () => {
+    const twice = logsOf(60, (second) => {
+      const [path, text] = failure(second, "pay", "KeyError: 'card'");
+      return [[path, second % 3 === 0 ? text.replace(/Exception on \S+/, "payment failed") : text]];
+    });
+    const signature = "KeyError in pay (shop.py)";
+    const split = (await logPatterns(twice, {})).value.patterns;
+    const merged = (await logPatterns(twice, { mergesExceptions: true })).value.patterns;
+    expect(split).toMatchObject([
+      { pattern: "Exception on <*>", signature, lines: 40 },
+      { pattern: "payment failed", signature, lines: 20 },
+    ]);
+    expect(merged).toMatchObject([{ pattern: "Exception on <*>", signature, lines: 60 }]);
+    for (const { search, lines } of [...split, ...merged]) expect(await countOf(search ?? "", twice)).toBe(lines);
+  });
+
   test("why names it, and not the old ones", async () => {
     const { patterns, incidents } = await why(logs);
-    expect(patterns).toMatchObject([{ pattern: SIGNATURE, matches: 100, firstSeen: timeOf(3300) }]);
+    expect(patterns).toMatchObject([
+      { pattern: "Exception on <*>", signature: SIGNATURE, matches: 100, firstSeen: timeOf(3300) },
+    ]);
     expect(incidents[0]?.chain[0]).toMatchObject({
       time: timeOf(3300),
       message: expect.stringContaining("'currency'"),
@@ -134,7 +154,7 @@ describe("a new exception with the message of an old one", () => {
 
   test("a healthy run with the old exceptions does not excuse it", async () => {
     const { incidents } = (await whyLogs(logsUntil(3304), { baselineLogs: logsUntil(3000) })).value;
-    expect(incidents).toMatchObject([{ window: { matches: 2 }, patterns: [{ pattern: SIGNATURE }] }]);
+    expect(incidents).toMatchObject([{ window: { matches: 2 }, patterns: [{ signature: SIGNATURE }] }]);
   });
 
   test("a report lists it as a new error", async () => {
@@ -145,5 +165,9 @@ describe("a new exception with the message of an old one", () => {
     const labelsOf = (id: string) => report.panels.find((panel) => panel.id === id)?.rows.map(({ label }) => label);
     expect(labelsOf("new-messages")).toEqual([SIGNATURE]);
     expect(labelsOf("error-messages")?.slice(0, 2)).toEqual([SIGNATURE, "KeyError in add (shop.py)"]);
+    const { panels } = JSON.parse(renderJson(report));
+    expect(panels.find(({ id }: { id: string }) => id === "new-messages").rows).toMatchObject([
+      { label: "Exception on <*>", signature: SIGNATURE, hits: 100 },
+    ]);
   });
 });

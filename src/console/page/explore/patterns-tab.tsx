@@ -44,7 +44,7 @@ function PatternRow({
         <Sparkline values={counts} color="var(--level-color)" />
         <Level level={level} />
         <span class="text">
-          <Template pattern={pattern.pattern} />
+          <Template pattern={pattern.signature ?? pattern.pattern} />
           {example !== "" && <span class="muted">: {visible(example)}</span>}
         </span>
         {pattern.new && firstSeen !== null && (

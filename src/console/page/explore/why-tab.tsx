@@ -122,7 +122,9 @@ function Difference({
     <li class="difference">
       <span class="muted clip">{isField ? visible(finding.field) : "pattern"}</span>
       <span class="what">
-        <span class="mono">{isField ? visible(finding.value) : <Template pattern={finding.pattern} />}</span>
+        <span class="mono">
+          {isField ? visible(finding.value) : <Template pattern={finding.signature ?? finding.pattern} />}
+        </span>
         {isOrigin && <span class="pill">origin</span>}
         {firstSeen !== null && <span class="pill">new since {minuteOf(firstSeen)}</span>}
       </span>
