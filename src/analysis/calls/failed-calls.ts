@@ -1,7 +1,8 @@
 /** Recognizes an error that reports a failed call, in the wording of common proxies, drivers and runtimes. */
 
 import { sqlString } from "../../base/sql-text.js";
-import type { CallOutcome } from "../series/why-model.js";
+import { windowSql } from "../series/time-windows.js";
+import type { CallOutcome, TimeWindow } from "../series/why-model.js";
 import { calledAddress, partsOf } from "./addresses.js";
 import { SERVERS, type Server, SQL_SERVER } from "./servers.js";
 
@@ -105,5 +106,10 @@ export const isUnanswered = ({ outcome }: FailedCall): boolean => outcome !== "r
 
 const SIGNS =
   "efused|REFUSED|onnect\\(\\) |to connect|ONNECTION FAIL|SERVER HAS FAILED| is (DOWN|UP|down|up)|Went (sick|healthy)|Back healthy|upstream timed out|timeout specified|ealth.check";
-/** Selects the records that may report a callee as down, or as up again. It is case-sensitive, which keeps its automaton small. */
-export const MAY_REPORT_OUTAGE = `_raw ~ ${sqlString(SIGNS)}`;
+
+/**
+ * Selects the records in a window that may report a callee as down, or as up again. It is case-sensitive, which keeps its automaton
+ * small. A scan may cover much more than the window, and only an argument that is NULL saves the search.
+ */
+export const mayReportOutageSql = (window: TimeWindow): string =>
+  `(CASE WHEN ${windowSql(window)} THEN _raw END) ~ ${sqlString(SIGNS)}`;

@@ -6,12 +6,13 @@ import { msOf } from "../../base/time-units.js";
 import { maskMessage } from "../../engine/front/formats.js";
 import { fieldTerm, visibleTerm } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
-import { MAY_REPORT_OUTAGE } from "../calls/failed-calls.js";
+import { mayReportOutageSql } from "../calls/failed-calls.js";
 import { lifeEventsOf, lifeEventsSql } from "../calls/lifecycle.js";
 import { Topology } from "../calls/topology.js";
 import { kindKey } from "../failures/error-kinds.js";
 import { DETAIL, foldLines, MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";
 import type { Services } from "../failures/services.js";
+import type { Answers } from "../run-named.js";
 import { whereClause } from "../series/buckets.js";
 import { sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
@@ -51,7 +52,10 @@ export async function errorChain(reader: Reader, outbreak: Outbreak, scope: stri
     fromMs: Math.max(outbreak.calmSinceMs, outbreak.fromMs - LEAD_MS),
     untilMs: outbreak.sampledUntilMs,
   };
-  const { scene, events } = await readScene(reader, outbreak, scope, sinceMs, sampled);
+  const queries = sceneQueries(reader, outbreak, scope, sinceMs, sampled);
+  // With no other await before it, the query for spans shares the scan for bystanders.
+  const answers = await reader.ask(queries, { fromMs: sinceMs, untilMs: outbreak.untilMs + LEAD_MS });
+  const { scene, events } = sceneOf(answers, outbreak, services);
   const spans = await sharedSpans(reader, events, sampled);
   const clues = { failures: events, spans, skewMs: outbreak.skewMs, services };
   const {
@@ -74,21 +78,35 @@ export async function errorChain(reader: Reader, outbreak: Outbreak, scope: stri
   };
 }
 
-async function readScene(reader: Reader, outbreak: Outbreak, scope: string, sinceMs: number, sampled: TimeWindow) {
-  const { ask, services, spans } = reader;
-  const { fromMs, untilMs, startMs, where, condition, rowCondition = condition, identity, lost } = outbreak;
+type SceneQueries = Readonly<Record<"errors" | "others" | "life" | "lines", string>>;
+
+function sceneQueries(
+  { services, spans }: Reader,
+  outbreak: Outbreak,
+  scope: string,
+  sinceMs: number,
+  sampled: TimeWindow,
+): SceneQueries {
+  const { fromMs, untilMs, where, condition, rowCondition = condition, identity } = outbreak;
   const isDetail = `_level IS NULL AND _message ~ ${sqlString(DETAIL.source)}`;
   const isOther = `(${rowCondition} OR _level IN ('trace', 'debug') OR contains(_pattern, '<path>')) IS NOT TRUE`;
-  const queries = {
+  return {
     errors: talliesSql(outbreak, services, { condition, kind: identity.sql, scope }),
     others: talliesSql(outbreak, services, { condition: isOther, kind: identity.sql, scope: "true" }),
     life: lifeEventsSql(services, sinceMs, { fromMs: fromMs - 2 * LEAD_MS, untilMs: untilMs + LEAD_MS }, where),
     lines: `SELECT ${services.sql}, _offset, min(_time), min(${identity.sql}), left(min(_message), ${MAX_MESSAGE_LENGTH}),
       min(${spans.trace ?? "''"}), ${endsSql("min(_raw)")}
-      FROM logs ${whereClause(windowSql(sampled), where, `${rowCondition} OR ${isDetail} OR ${MAY_REPORT_OUTAGE}`)}
+      FROM logs ${whereClause(windowSql(sampled), where, `${rowCondition} OR ${isDetail} OR ${mayReportOutageSql(sampled)}`)}
       GROUP BY 1, 2, 3, 4 ORDER BY 5, 4, 1 LIMIT ${MAX_LINES}`,
   };
-  const answers = await ask(queries, { fromMs: sinceMs, untilMs: untilMs + LEAD_MS });
+}
+
+function sceneOf(
+  answers: Answers<SceneQueries>,
+  outbreak: Outbreak,
+  services: Services,
+): { readonly scene: Scene; readonly events: readonly FailureEvent[] } {
+  const { fromMs, startMs, lost } = outbreak;
   const [errors, others] = [talliesOf(answers.errors.table, services), talliesOf(answers.others.table, services)];
   const life = lifeEventsOf(answers.life.table, services);
   const topology = new Topology(services, life, [...errors, ...others]);

@@ -4,7 +4,7 @@ import { fileCondition } from "../../base/sql-text.js";
 import { HOUR_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { calledAddress } from "../calls/addresses.js";
-import { MAY_REPORT_OUTAGE } from "../calls/failed-calls.js";
+import { mayReportOutageSql } from "../calls/failed-calls.js";
 import type { Failure } from "../chain/chain-model.js";
 import { eventOf, firstLine } from "../chain/failure-events.js";
 import { isExpressible } from "../failures/error-kinds.js";
@@ -40,7 +40,7 @@ export const reportedWindow = (timeline: Timeline): TimeWindow => ({
 export const reportsSql = (services: Services, { where }: Measures, timeline: Timeline): string =>
   `SELECT ${services.sql}, _pattern, min(_offset), left(min_by(_message, _offset), ${MAX_MESSAGE_LENGTH}),
     left(min_by(_raw, _offset), 4000), count(*), min(_time), max(_time), ${bucketSql(timeline.stepMs)}
-    FROM logs ${whereClause(where, windowSql(reportedWindow(timeline)), MAY_REPORT_OUTAGE)}
+    FROM logs ${whereClause(where, windowSql(reportedWindow(timeline)), mayReportOutageSql(reportedWindow(timeline)))}
     GROUP BY 1, 2, 3, 4, 11 ORDER BY 9 DESC, 5, 1 LIMIT ${MAX_ROWS}`;
 
 /** Takes the result of {@link reportsSql}. Returns the oldest first, and the time from which they are complete. */
