@@ -204,6 +204,8 @@ export interface MapPlan {
    * unparsed. Input that the filter excludes need not be read.
    */
   readonly withUnparsed?: true;
+  /** The formats were detected, so the records of a program that no sample shows count as parsed. See operators/stray-records.ts. */
+  readonly withStrays?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
   /** Additional plans that share the scan: other queries, or the other sides of joins. They cannot be nested. */

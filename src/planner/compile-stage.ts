@@ -1,6 +1,6 @@
 /** Compiles the next scan of a query, and resumes the query with the result of a scan that was not its last. */
 
-import { keyedSpecOf } from "../engine/front/formats.js";
+import { isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import {
   type CompileOptions,
   compileQuery,
@@ -68,12 +68,17 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
   }
 }
 
+/** `--format` makes every other line unparsed, and `records()` has all lines anyway. */
+const takesStrays = (state: QueryState, { withUnparsed }: MapPlan): boolean =>
+  withUnparsed !== true && isDetected(state.request.format) && hasFeature(state, "revisedFormats");
+
 /** Sets the record keys of each map phase and, in a join, its files. */
 function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan => {
     const formats = distinctFormats(state, from);
     const nested = [...nestedColumns(state, from, formats).keys, ...keysOfOtherFiles(state, from)];
-    return variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
+    const withKeys = variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
+    return takesStrays(state, map) ? { ...withKeys, withStrays: true } : withKeys;
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;

@@ -1,5 +1,5 @@
 /**
- * Gives `FROM records()` the canonical columns of lines that do not parse, but have a timestamp and a level. They come from a
+ * Reads the canonical columns of lines that do not parse, but have a timestamp and a level. They come from a
  * program that the sample of the file did not show, as gunicorn writes to Flask's log only when a worker starts or fails.
  */
 
@@ -12,6 +12,7 @@ import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
 import { FieldColumns } from "./field-columns.js";
+import { SavedRows } from "./saved-rows.js";
 import { noFailures } from "./step.js";
 
 const LEVEL = canonicalValue("_level");
@@ -24,32 +25,49 @@ function strayFormat({ zone }: Format): Format {
   return { ...timed, required: [{ kind: "not", text: "{" }, ...timed.required], ...(zone && { zone }) };
 }
 
-/** Returns those of a plan's fields that stray records can supply. The parser must then extract {@link RECORD_TEXT} too. */
-export function strayFieldsOf(format: Format, names: ReadonlySet<string>): readonly string[] {
+/** Whether a format is that of an application log, in which the records of other programs are rows. */
+export function mayHaveStrays(format: Format): boolean {
   const isTable = format.elements !== undefined || format.required.some(({ kind }) => kind === "csv");
-  if (format.isPrevious === true || format.isPlain === true || isTable || supplyOf(format) === "records") return [];
+  return format.isPrevious !== true && format.isPlain !== true && !isTable && supplyOf(format) !== "records";
+}
+
+/** The columns of a log that stray records supply besides the canonical ones, each with its source. */
+const OWN_COLUMNS: ReadonlyMap<string, string> = new Map([
+  ["message", canonicalValue("_message")],
+  ["level", "level"],
+  ["severity", "level"],
+]);
+
+/** Returns those of a plan's fields that stray records can supply. */
+export function strayFieldsOf(format: Format, names: ReadonlySet<string>): readonly string[] {
+  if (!mayHaveStrays(format)) return [];
   const isOwn = (name: string): boolean =>
     format.fields.some((field) => field.name === name && field.isHidden !== true);
   return [...names].filter((name) =>
-    name === "time" ? isTimeCanonical(format) : CANONICAL.test(name) && !isOwn(name),
+    name === "time" ? isTimeCanonical(format) : OWN_COLUMNS.has(name) || (CANONICAL.test(name) && !isOwn(name)),
   );
 }
 
-/** Returns a step for a batch in which some rows are not live, and have been set to NULL. It overwrites `live` and the lines. */
+/**
+ * Returns a step for a batch in which some rows are not live, and have been set to NULL. It overwrites `live` and the lines.
+ * `texts` must extract {@link RECORD_TEXT}.
+ */
 export function strayRecordsStep(
   batch: Batch,
   format: Format,
   main: FieldColumns,
   names: readonly string[],
+  texts: FieldColumns = main,
 ): (rows: number) => void {
   const { lines, records, live, kernels } = batch;
   const { call, memory } = kernels;
-  const text = main.find(RECORD_TEXT);
-  const compile = (texts: number): ((rows: number) => void) => {
-    const stray = new FieldColumns(batch, strayFormat(format), new Set([...names, LEVEL]));
+  const text = texts.find(RECORD_TEXT);
+  const compile = (vector: number): ((rows: number) => void) => {
+    const sourceOf = (name: string): string => OWN_COLUMNS.get(name) ?? name;
+    const stray = new FieldColumns(batch, strayFormat(format), new Set([...names.map(sourceOf), LEVEL]));
     const level = stray.column(LEVEL, "string");
     const copies = names.flatMap((name) => {
-      const [from, to] = [stray.find(name), main.find(name)];
+      const [from, to] = [stray.find(sourceOf(name)), main.find(name)];
       return from === undefined || from.type !== to?.type || to.isConstant === true ? [] : { from, to };
     });
     const [pending = 0, noneIgnored = 0] = [0, 1].map(() => batch.storeBytes(new Uint8Array(BATCH_ROWS)));
@@ -57,7 +75,7 @@ export function strayRecordsStep(
       call.copyMemory(pending, live, rows);
       call.invertLive(pending, noneIgnored, rows);
       memory.bytes.fill(0, lines, lines + rows * LINE_BYTES);
-      call.enterStrings(lines, rows, texts);
+      call.enterStrings(lines, rows, vector);
       call.keepPendingLines(lines, records, pending, rows);
       stray.run(rows, noFailures());
       call.keepOutcomes(level.vector, HAS_VALUE, live, rows);
@@ -79,33 +97,23 @@ export function strayRecordsStep(
  */
 export function strayDetector(batch: Batch, format: Format): (rows: number, parse: () => void) => boolean {
   const { memory } = batch.kernels;
-  const save = (rows: number): (() => void) => {
-    const sizes = [
-      [batch.lines, rows * LINE_BYTES],
-      [batch.records, rows * LINE_BYTES],
-      [batch.live, rows],
-    ] as const;
-    const copies = sizes.map(([at, length]) => [memory.bytes.slice(at, at + length), at] as const);
-    return () => {
-      for (const [bytes, at] of copies) memory.bytes.set(bytes, at);
-    };
-  };
+  const [beforeParsing, afterParsing] = [new SavedRows(batch), new SavedRows(batch)];
   const probe = lazy(() => {
     const texts = new FieldColumns(batch, format, new Set([RECORD_TEXT]));
     return { texts, findStrays: strayRecordsStep(batch, format, texts, []) };
   });
-  const mayHaveStrays = strayFieldsOf(format, new Set([LEVEL])).length > 0;
+  const applies = mayHaveStrays(format);
   return (rows, parse) => {
-    const rewind = mayHaveStrays ? save(rows) : undefined;
+    if (applies) beforeParsing.save(rows);
     parse();
-    if (rewind === undefined || !memory.bytes.subarray(batch.live, batch.live + rows).includes(0)) return false;
-    const restore = save(rows);
-    rewind();
+    if (!applies || !memory.bytes.subarray(batch.live, batch.live + rows).includes(0)) return false;
+    afterParsing.save(rows);
+    beforeParsing.restore(rows);
     probe().texts.run(rows, noFailures());
-    restore();
+    afterParsing.restore(rows);
     probe().findStrays(rows);
     const hasStrays = batch.hasLiveRow(rows);
-    restore();
+    afterParsing.restore(rows);
     return hasStrays;
   };
 }

@@ -31,6 +31,7 @@ import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js
 import type { ScanFailures, Step } from "../operators/step.js";
 import { storeNeedles } from "../operators/stored-needles.js";
 import { strayDetector, strayFieldsOf, strayRecordsStep } from "../operators/stray-records.js";
+import { takesStrayRows, withStrayRows } from "../operators/stray-rows.js";
 import { TextJoiner } from "../operators/text-joiner.js";
 import { collectFindings } from "../operators/type-checks.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
@@ -127,13 +128,14 @@ export class BatchProgram {
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
-    this.readsStrays = strayFields.length > 0;
+    const takesStrays = plan.withStrays === true && takesStrayRows(format);
+    this.readsStrays = takesStrays || strayFields.length > 0;
     this.readsUnparsedTraces =
       plan.withUnparsed === true && exceptionFieldsOf(withCanonicalFields(format), names).length > 0;
     this.#fields = new FieldColumns(
       batch,
       format,
-      this.readsStrays ? new Set([...names, RECORD_TEXT]) : names,
+      strayFields.length > 0 ? new Set([...names, RECORD_TEXT]) : names,
       this.#ignored,
     );
     const parseFields: Step =
@@ -142,12 +144,11 @@ export class BatchProgram {
         ignored: this.#ignored,
         readsAll: plan.withUnparsed === true,
       }) ?? ((rows, failures) => this.#fields.run(rows, failures));
-    const parse = withSampleChecks(batch, withCanonicalFields(format), this.#fields, parseFields);
-    const withStrays = lazy(() => strayDetector(batch, format));
-    this.#parse = (rows, failures) =>
-      this.recorder
-        ? this.recorder.record(() => withStrays()(rows, () => parse(rows, failures)), rows, failures)
-        : parse(rows, failures);
+    const checked = withSampleChecks(batch, withCanonicalFields(format), this.#fields, parseFields);
+    const parse = this.#recorded(format, checked);
+    this.#parse = takesStrays
+      ? withStrayRows(batch, { format, fields: this.#fields, names, ignored: this.#ignored, parse })
+      : parse;
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
     this.inheritedTimes = times && new InheritedTimes(batch, format, times);
     const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
@@ -172,12 +173,21 @@ export class BatchProgram {
       plans.some(hasNonAsciiText) &&
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
-    const strays = this.readsStrays ? strayRecordsStep(batch, format, this.#fields, strayFields) : undefined;
+    const strays = strayFields.length > 0 ? strayRecordsStep(batch, format, this.#fields, strayFields) : undefined;
     this.#keepUnparsed =
       plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns, strays) : undefined;
     const hasRecords = (this.records ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
+  }
+
+  /** Returns a step that runs `parse`, through the recorder while there is one. */
+  #recorded(format: Format, parse: Step): Step {
+    const withStrays = lazy(() => strayDetector(this.#batch, format));
+    return (rows, failures) =>
+      this.recorder
+        ? this.recorder.record(() => withStrays()(rows, () => parse(rows, failures)), rows, failures)
+        : parse(rows, failures);
   }
 
   /** Sets the `_file`, `_node`, `_zone` and pod fields for subsequent batches. */

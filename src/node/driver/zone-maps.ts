@@ -157,6 +157,8 @@ export class ZoneMaps {
 
 /** Stands among the fields of a scan of `records()`, which has other rows and counters, and thus zone maps of its own. */
 const ALL_RECORDS = "\0records";
+/** Likewise for a scan with `withStrays`. */
+const STRAY_RECORDS = "\0strays";
 
 /** By plan and format. */
 const knownFields = new WeakMap<MapPlan, Map<string, readonly string[]>>();
@@ -164,7 +166,8 @@ const knownFields = new WeakMap<MapPlan, Map<string, readonly string[]>>();
 function fieldsIn(manifest: Manifest, map: MapPlan, fileIndex: number): readonly string[] {
   const { format } = fileAt(manifest, fileIndex);
   const byFormat = knownFields.get(map) ?? new Map<string, readonly string[]>();
-  const fields = byFormat.get(format) ?? [...(map.withUnparsed ? [ALL_RECORDS] : []), ...fieldsReadBy(map, format)];
+  const marks = map.withUnparsed ? [ALL_RECORDS] : map.withStrays ? [STRAY_RECORDS] : [];
+  const fields = byFormat.get(format) ?? [...marks, ...fieldsReadBy(map, format)];
   knownFields.set(map, byFormat.set(format, fields));
   return fields;
 }
@@ -200,7 +203,8 @@ interface Content {
  */
 function zoneMapKey(content: VertexKey, fields: readonly string[], isClean: boolean): VertexKey {
   const time = timeFieldOf(fields);
-  if (isClean && !fields.includes(ALL_RECORDS)) return digestOf(content, time) as string as VertexKey;
+  const mark = fields.includes(STRAY_RECORDS) ? STRAY_RECORDS : "";
+  if (isClean && !fields.includes(ALL_RECORDS)) return digestOf(content, time + mark) as string as VertexKey;
   return digestOf(content, JSON.stringify(fields), time) as string as VertexKey;
 }
 

@@ -139,7 +139,22 @@ describe("a second program that no sample shows", () => {
     ["JSON", among(JSON_LINE, GUNICORN)],
     ["a container", among(FLASK, GUNICORN).map(inCri)],
   ])("has records with a time and a level in %s", async (_, lines) => {
-    expect((await query(lines, SQL)).rows).toEqual(["10:00|fatal|WORKER TIMEOUT (pid:90)"]);
+    const expected = ["10:00|fatal|WORKER TIMEOUT (pid:90)"];
+    expect((await query(lines, SQL)).rows).toEqual(expected);
+    expect(await query(lines, SQL.replace("FROM records()", ""))).toMatchObject({ rows: expected, unparsed: 0 });
+    expect((await query(lines, "SELECT count(*)")).rows).toEqual(["9000"]);
+    expect((await query(lines, "SELECT count(*) FROM unparsed()")).rows).toEqual(["0"]);
+  });
+
+  test("has the log's own columns for the level and the message", async () => {
+    const { rows } = await query(among(JSON_LINE, GUNICORN), "SELECT level, message WHERE level <> 'info'");
+    expect(rows).toEqual(["CRITICAL|WORKER TIMEOUT (pid:90)"]);
+  });
+
+  test("leaves other lines unparsed, and all of them with --format", async () => {
+    const lines = among(JSON_LINE, `${GUNICORN}\nShutting down`);
+    expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["9000"], unparsed: 1 });
+    expect(await query(lines, "SELECT count(*)", "json")).toMatchObject({ rows: ["8999"], unparsed: 2 });
   });
 
   test("is not confused with a damaged record", async () => {
