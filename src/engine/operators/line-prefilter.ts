@@ -4,7 +4,7 @@
  */
 
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
-import type { Format } from "../formats/model/format.js";
+import type { Format, RecordJoin } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import type { Expression, MapPlan } from "../plan.js";
@@ -34,9 +34,12 @@ export function prefilterOf(plan: MapPlan, format: Format): Needles {
   return format.joins === undefined ? needles : needles && wrappedNeedles(needles, format);
 }
 
+export const isNestedWrapper = (wrapper: RecordJoin["wrapper"]): boolean =>
+  wrapper.filter(({ kind }) => kind === "enter").length > 1;
+
 /** Whether lines may be split inside another wrapper, where their raw bytes do not show that. */
 export const hasNestedSplits = ({ joins }: Format): boolean =>
-  joins?.part !== undefined && joins.wrapper.filter(({ kind }) => kind === "enter").length > 1;
+  joins?.part !== undefined && isNestedWrapper(joins.wrapper);
 
 /** Converts the needles of a container's text to those of its raw lines. assembly/prefilter-wrapped.ts handles split lines. */
 function wrappedNeedles(needles: readonly Needle[], format: Format): Needles {

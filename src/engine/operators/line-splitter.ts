@@ -58,6 +58,8 @@ export interface RowJoiner {
   readonly partKind: number;
   /** Whether a record can continue after a line that is not partial. */
   readonly joinsFullLines: boolean;
+  /** Whether only partial lines continue a record, and their raw bytes show that they may be partial. */
+  readonly hasVisibleJoins: boolean;
   /** Replaces the first `rows` lines of the batch with their records, except those that cannot contain the `needle`. */
   join(rows: number, at: SplitLines, needle?: Address): JoinedRows;
 }
@@ -109,6 +111,8 @@ const MAX_ADDRESS = 0xffff_ffff;
 const MAX_JOINED_LINE_BYTES = 1024 * 1024;
 /** How much is joined from a candidate of the prefilter on. If its record is longer, a full batch follows. */
 const CANDIDATE_BYTES = 16 * 1024;
+/** In place of a `NeedleSet`. */
+const ONLY_PARTIAL_LINES: Address = 0;
 /** Keep in sync with assembly/split-csv.ts. */
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 
@@ -163,7 +167,9 @@ export class LineSplitter {
     const { view } = this.#kernels.memory;
     let { lineStart } = text;
     while (lineStart < Math.min(text.textEnd, text.rangeEnd)) {
-      const batchBytes = needle === undefined ? BATCH_TEXT_BYTES : this.#skipWrapped(text, joiner, needle, events);
+      // A record that starts before the range matters only if it can continue in it.
+      const sought = joiner.hasVisibleJoins && lineStart < text.rangeStart ? ONLY_PARTIAL_LINES : needle;
+      const batchBytes = sought === undefined ? BATCH_TEXT_BYTES : this.#skipWrapped(text, joiner, sought, events);
       if (batchBytes === 0) break;
       lineStart = this.#word(LINE_SPLIT.lineStart);
       const rows = this.#kernels.call.splitLines(this.#split, this.#lines, BATCH_ROWS, batchBytes);

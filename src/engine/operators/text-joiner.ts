@@ -9,6 +9,7 @@ import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, SPAN_BYTES, TEXT_JOIN } from "../kernels/layout.js";
 import { MAX_CLEANUP_GROWTH } from "./cleanup-steps.js";
 import { FieldColumns } from "./field-columns.js";
+import { isNestedWrapper } from "./line-prefilter.js";
 import type { JoinedRows, RowJoiner, SplitLines } from "./line-splitter.js";
 import { recordRule } from "./record-rule.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
@@ -23,6 +24,7 @@ export class TextJoiner implements RowJoiner {
   readonly reachBytes: number;
   readonly partKind: number;
   readonly joinsFullLines: boolean;
+  readonly hasVisibleJoins: boolean;
   readonly #batch: Batch;
   readonly #columns: FieldColumns;
   readonly #join: Address;
@@ -39,6 +41,7 @@ export class TextJoiner implements RowJoiner {
     this.reachBytes = reachBytes;
     this.partKind = part === undefined ? 0 : PART_KINDS[part.kind];
     this.joinsFullLines = startShapes !== undefined || entries !== undefined;
+    this.hasVisibleJoins = !this.joinsFullLines && cleanup === undefined && !isNestedWrapper(wrapper);
     const { memory } = batch.kernels;
     this.#batch = batch;
     this.#growth = 1 + (cleanup === undefined ? 1 : MAX_CLEANUP_GROWTH);

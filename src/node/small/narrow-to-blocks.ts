@@ -3,9 +3,10 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { microsOf } from "../../base/unix-time.js";
 import { withoutFieldSets } from "../../engine/front/format-spec.js";
+import { RECORD_TIME } from "../../engine/front/formats.js";
 import { fieldsOfMap } from "../../engine/front/sql.js";
 import type { MapPlan } from "../../engine/plan.js";
-import { excludesBefore, timeFieldOf } from "../../engine/plan-time.js";
+import { excludesBefore, timeSourceOf } from "../../engine/plan-time.js";
 import { segmentsOf } from "../../job/format-segments.js";
 import { type ManifestFile, type ScanHeader, seekOffsetOf } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
@@ -44,12 +45,15 @@ function blockFileOf(header: ScanHeader, file: ManifestFile): BlockFile | undefi
 }
 
 /** Returns the time before which a query that seeks needs no record, in Unix microseconds. */
-function sinceMicrosOf({ header, map }: BlockScan): bigint | undefined {
+function sinceMicrosOf({ header, map }: BlockScan, files: readonly BlockFile[]): bigint | undefined {
   const { seek, format } = header.request;
   // Blocks have the times of this release, without computed fields.
   if (seek?.sinceMs === undefined || !isCurrent(header) || withoutFieldSets(format) !== format) return undefined;
   const sinceMicros = microsOf(Math.floor(seek.sinceMs));
-  return timeFieldOf(fieldsOfMap(map)) === "_time" && excludesBefore(map, sinceMicros) ? sinceMicros : undefined;
+  const fields = fieldsOfMap(map);
+  const formats = [...new Set(files.map((file) => file.format))];
+  const isRecordTime = formats.every((one) => timeSourceOf(fields, one) === RECORD_TIME);
+  return isRecordTime && excludesBefore(map, sinceMicros) ? sinceMicros : undefined;
 }
 
 function remainingOf(
@@ -77,7 +81,7 @@ export function narrowToBlocks(
   const byPosition = scan.files.map((file) => blockFileOf(header, file));
   const files = byPosition.filter((file) => file !== undefined);
   const bytes = files.reduce((sum, { start, scanSize }) => sum + MIN_BYTES.perFile + scanSize - start, 0);
-  const sinceMicros = sinceMicrosOf(scan);
+  const sinceMicros = sinceMicrosOf(scan, files);
   if (catalog.searchBlocks === undefined || bytes < MIN_BYTES.total || (needles ?? sinceMicros) === undefined) {
     done({ ranges: [], ruledOutBytes: 0, oldBytes: 0 });
     return;

@@ -45,6 +45,20 @@ test("A search for the newest matches finds an ID that is far from the end of it
   }
 }, 300_000);
 
+test("A search for a common word skips the blocks before its start time", async () => {
+  const { node, path } = await serveLog();
+  // A line is found by its own time, even if it was written late.
+  appendFileSync(path, lineOf(10) + lineOf(7000));
+  const found: string[] = [];
+  const { bytes } = await searchLogs(
+    { inputs: ["web:"], node },
+    { search: parseSearch("paid"), limit: undefined, sinceMs: Date.parse(timeOf(6990)) },
+    { onRecords: (records) => void found.push(...records.map(({ raw }) => `${raw}\n`)) },
+  );
+  expect(found).toEqual(Array.from({ length: 11 }, (_, n) => lineOf(6990 + n)));
+  expect(bytes).toBeLessThan(2 ** 20);
+}, 300_000);
+
 test("A small query without a start time sees an edit in place that an append has followed", async () => {
   const { node, path } = await serveLog();
   const client = await openClient({ inputs: ["web:"], node, allowIncomplete: true, dropsHolders: true });

@@ -60,3 +60,16 @@ describe("records inside a container runtime's log", () => {
     );
   });
 });
+
+test("Lines that the runtime split match the reference implementation, although the full lines before a range are skipped", () => {
+  const { joins } = formatByName("cri:combined");
+  if (joins === undefined) throw new Error("expected partial lines");
+  const batch = new Batch(kernels);
+  const joiner = new TextJoiner(batch, joins, REACH_BYTES);
+  expect(joiner.hasVisibleJoins).toBe(true);
+  const readRecords = rangeReader(kernels, batch, { joiner }, (row, word) => {
+    const raw = word(batch.joinedRaws + row * 8);
+    return [raw, raw + word(batch.joinedRaws + row * 8 + 4)];
+  });
+  expectSameInAnySplit(text, readRecords, (lines) => joinWrapped(joins, lines, REACH_BYTES), 1000);
+});

@@ -15,12 +15,15 @@ const FULL_STDOUT: u64 = 0x462074756f647473;
 const FULL_STDERR: u64 = 0x4620727265647473;
 const SPACES = memory.data<u8>([0x20]);
 
-/** Returns the start of the first candidate, or else that of the line that contains `limit`. `from` starts a line. */
-export function findWrappedCandidate(from: usize, limit: usize, needles: NeedleSet, partKind: u32): usize {
+/**
+ * Returns the start of the first candidate, or else that of the line that contains `limit`. `from` starts a line. `needles` is a
+ * `NeedleSet`, or 0 to find only partial lines.
+ */
+export function findWrappedCandidate(from: usize, limit: usize, needles: usize, partKind: u32): usize {
   const end = startOfLine(from, limit);
   for (let at = from; at < end; ) {
     const until = findNewline(at + min(WINDOW_BYTES, end - 1 - at), end) + 1;
-    const match = findNeedles(at, until, needles);
+    const match = needles == 0 ? 0 : findNeedles(at, until, changetype<NeedleSet>(needles));
     let stop = match == 0 ? until : startOfLine(at, match);
     if (partKind == TAG) stop = endOfFullLines(at, stop);
     if (partKind == NO_LINE_END) stop = endOfShortLines(at, stop);
