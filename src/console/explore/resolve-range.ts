@@ -44,13 +44,16 @@ export async function withRange<Output>(
   { since = "1h", text = "", fit, lines, ...flags }: RangeRequest,
   use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
 ): Promise<Output> {
+  // The range must end before the files are listed, or the snapshot would lack its last lines. Those of the current second are
+  // still being written.
+  const nowMs = Math.floor(Date.now() / 1000) * 1000;
   // The margins cover the start of the histogram's first bucket, and an age in `until`, which is evaluated again.
   const extentFrom = ({ sinceMs, untilMs }: Extent): Extent | undefined =>
     extentOf({ sinceMs, untilMs: flags.until === undefined ? undefined : untilMs }, HOUR_MS, HOUR_MS);
   const attempt = async (extent: Extent | undefined): Promise<Output> => {
     const outcome = await withReachableLogs({ ...options, extent }, searchLabel("explore", text), async (snapshot) => {
       if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
-      const resolved = await resolveRange(snapshot, { since, ...flags }, lines);
+      const resolved = await resolveRange(snapshot, { since, ...flags }, nowMs, lines);
       if (!covers(extent, resolved.range ?? {})) return { wider: extentFrom(resolved.range ?? {}) };
       return { output: await use(snapshot, fit && isComplete ? await fitted(snapshot, resolved) : resolved) };
     });
@@ -82,11 +85,10 @@ async function fitted(snapshot: Snapshot, resolved: Resolved): Promise<Resolved>
 async function resolveRange(
   snapshot: Snapshot,
   { since, ...flags }: TimeFlags,
+  nowMs: number,
   lines: number | undefined,
 ): Promise<Resolved> {
   if (since === "all" || (snapshot.bytes > 0 && !snapshot.fields.has("_time"))) return { range: null, logsEndMs: null };
-  // Lines of the current second are still being written, and a command that is run later would count more of them.
-  const nowMs = Math.floor(Date.now() / 1000) * 1000;
   const { sinceMs = 0, untilMs } = timesOf({ ...flags, since, nowMs });
   const isAge = untilMs === undefined && timesOf({ ...flags, since, nowMs: nowMs + 1 }).sinceMs === sinceMs + 1;
   if (!isAge) {

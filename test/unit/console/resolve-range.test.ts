@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { withRange } from "../../../src/console/explore/resolve-range.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
@@ -40,4 +40,16 @@ test("A fitted range ends soon after a short log that stopped within the last ho
   writeFileSync(join(directory, "app.log"), `${lines.join("\n")}\n`);
   const { range } = await withRange({ inputs: [directory] }, { fit: true }, async (_snapshot, resolved) => resolved);
   expect(range).toEqual({ sinceMs: firstMs, untilMs: firstMs + 3 * MINUTE_MS });
+});
+
+test("A range ends before a slow listing, which lacks the lines that are written meanwhile", async () => {
+  const directory = temporaryDirectory("range");
+  onTestFinished(() => removeDirectory(directory));
+  const startMs = Date.parse("2026-03-02T10:00:00Z");
+  writeFileSync(join(directory, "app.log"), '{"time":"2026-03-02T09:59:00Z","message":"up"}\n');
+  vi.useFakeTimers({ toFake: ["Date"], now: startMs + 900 });
+  onTestFinished(() => void vi.useRealTimers());
+  const resolving = withRange({ inputs: [directory] }, {}, async (_snapshot, resolved) => resolved);
+  vi.setSystemTime(startMs + 2_000);
+  expect((await resolving).range?.untilMs).toBe(startMs);
 });
