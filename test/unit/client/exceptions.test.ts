@@ -5,6 +5,7 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { logPatterns } from "../../../src/client/log-patterns.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { whyLogs } from "../../../src/client/why-logs.js";
+import { automaticDashboard } from "../../../src/console/dashboards/automatic.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
 import { searchPredicate } from "../../../src/engine/search/search-sql.js";
 import { buildReport } from "../../../src/report/build-report.js";
@@ -155,6 +156,16 @@ describe("a new exception with the message of an old one", () => {
   test("a healthy run with the old exceptions does not excuse it", async () => {
     const { incidents } = (await whyLogs(logsUntil(3304), { baselineLogs: logsUntil(3000) })).value;
     expect(incidents).toMatchObject([{ window: { matches: 2 }, patterns: [{ signature: SIGNATURE }] }]);
+  });
+
+  test("the automatic dashboard lists exceptions apart from the other patterns", async () => {
+    const { panels } = await (await openClient(logs)).snapshot("dashboard", (snapshot) =>
+      automaticDashboard(snapshot, "app"),
+    );
+    const [exceptions, patterns] = panels.filter(({ title }) => title.startsWith("Top "));
+    expect(exceptions).toMatchObject({ title: "Top exceptions", by: "_exception_signature" });
+    expect(await countOf(exceptions?.search ?? "", logs)).toBe(160);
+    expect(await countOf(patterns?.search ?? "", logs)).toBe(3606);
   });
 
   test("a report lists it as a new error", async () => {
