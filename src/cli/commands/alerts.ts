@@ -73,7 +73,7 @@ export function alertsCommand(): Command {
           parseLabel,
         ),
       )
-      .option("--from <time>", "start later, such as 2030-01-31T22:00:00Z or now+2h")
+      .option("--from <time>", "start within a year, at a date and time or as in now+2h")
       .addOption(new Option("--end", "end the silence").conflicts("for"))
       .option("--id <id>", "select the silence that --end ends")
       .option("--comment <text>", "say why the rule is silenced")
