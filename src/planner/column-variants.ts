@@ -84,6 +84,10 @@ function typeInOperations({ type, sampled }: OwnColumn, isSearch: boolean): Gues
   return keepsKind ? lenientType(sampled) : type;
 }
 
+/** Whether text is read as timestamps or booleans. In a log without the column, that is only what other logs suggest. */
+const assumesKind = (value: Expression): boolean =>
+  value.kind === "field" && (value.holds === "times" || value.holds === "truths");
+
 export const isSearch = ({ request }: QueryState): boolean =>
   parseStatement(request.sql).logs.every(({ readsAll }) => readsAll);
 
@@ -286,6 +290,7 @@ export class VariedColumns {
         lacksColumn: meaning.own === undefined && value !== ofContainers,
         isSynonym: meaning.own?.isSynonym === true,
         ...this.#traitsOf(own),
+        ...(own === undefined && assumesKind(value) && { widened: fieldOf(name, "codes") }),
         isWhole: this.#findsNothing("fraction", idOf(group)) || this.#findsNothing("widening", idOf(group)),
         ...(isAlike &&
           valueIn(only).type === value.type && {

@@ -25,7 +25,7 @@ export interface ColumnVariant {
   /** True in the records of those formats. */
   readonly condition: Expression;
   readonly value: Expression;
-  /** Set if `value` has the sampled type, but a scan has found other values: the column in the type that fits those too. */
+  /** Set if `value` is read as timestamps or booleans, but may have other values: the column in a type that fits those too. */
   readonly widened?: Expression;
   /** The value as text that converts where an expression needs another type. */
   readonly asText: Expression;

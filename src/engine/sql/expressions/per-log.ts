@@ -229,8 +229,8 @@ export class PerLog {
 }
 
 /**
- * Logs that were widened together keep their sampled type in operations, because most of them may have only such values. Each value
- * of another kind is read as in the log that has it.
+ * Logs that were widened together keep their sampled type in operations, and logs without the column assume that of others. Each
+ * value of another kind is read as in the log that has it.
  */
 function withWidenedValues(
   result: Expression,
