@@ -61,6 +61,7 @@ describe("a search", () => {
     ["took:>1s", syslog("done took=1500ms"), json({ took: "1" })],
     ["took:1.5", syslog("done took=1.50"), json({ took: 7 })],
     ["time:<2026-03-01T00:00:00Z", json({ msg: "done time=042" }), ACCESS],
+    ["status:>200", "Completed 500 Internal Server Error in 14ms\n", json({ status: 200 })],
     ["code:5xx", json({ code: 503 }), json({ code: 0.5 })],
     ["container:web", syslog("stopped container:web"), json({ container: "db" })],
   ])("for %s finds what it finds in a log alone", async (text, log, other) => {

@@ -6,6 +6,7 @@
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import type { GuessedType, RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { unlabeledStatusOf } from "../canonical/embedded-columns.js";
 import { embeddedKeysOf, embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
 import { formatByName, innermostLines } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
@@ -115,7 +116,8 @@ function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format[
     const isInText = varies.mayBeInText && isLacking && hasFreeText(format) && !(embedded && mayEmbed(format, name));
     // Another format of a mixed file may have the column by position, and a custom format may rename a key.
     const isSpelled = own === undefined && !format.others && !synonymsOf(name).length && !sourceKeysOf(text).has(name);
-    const [word] = (isSpelled && /[A-Za-z\d]+$/.exec(name)) || [];
+    const mayLackLabel = name.toLowerCase() === "status" && unlabeledStatusOf(format) !== undefined;
+    const [word] = (isSpelled && !mayLackLabel && /[A-Za-z\d]+$/.exec(name)) || [];
     const column = { ownType: ownTypeOf(text, name), ...(isInText && { inText: EMBEDDED_PREFIX + name }) };
     return [[name, { ...column, ...(word && { word }) }] as const];
   });
