@@ -36,6 +36,11 @@ await build({
   sourcemap: true,
   chunkNames: "chunks/[name]-[hash]",
   outdir: "dist/scripts",
-  entryPoints: { ...tools, "sample-log": "scripts/generate/log/sample.ts" },
+  entryPoints: {
+    ...tools,
+    "sample-log": "scripts/generate/log/sample.ts",
+    "soak-client": "scripts/check/soak/children/client.ts",
+    "soak-proxy": "scripts/check/soak/children/proxy.ts",
+  },
 });
 run(process.execPath, [join(root, "dist/scripts/man-pages.js")]);

@@ -14,13 +14,14 @@ import { protocolWith } from "../../src/cluster/protocol.js";
 import { DEFAULT_LOG_OPTIONS } from "../../test/support/logs/generator/log-generator.js";
 import { ensureLog } from "../../test/support/logs/generator/write-log.js";
 import { WarmCluster } from "../bench/cluster/warm-cluster.js";
+import type { Percentiles } from "../bench/local/percentiles.js";
 import { textTable } from "../bench/local/text-table.js";
 import { byteSize, onSignals, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { Workspace } from "../demo/lib/workspace.js";
 import { type Burst, runBurst } from "./load/burst.js";
 import { runLoad } from "./load/clients.js";
 import { MemoryWatch } from "./load/memory-watch.js";
-import { fairnessOf, type Percentiles, Tally } from "./load/tally.js";
+import { fairnessOf, Tally } from "./load/tally.js";
 
 const HELP = `Usage: npm run tool -- load [options]
 

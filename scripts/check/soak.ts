@@ -7,6 +7,7 @@
 
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { whyNoCgroups } from "../../test/support/cgroups.js";
 import { temporaryDirectory } from "../../test/support/directories.js";
 import { hasSeaweed } from "../../test/support/servers/seaweed.js";
 import { nodeFile } from "../../test/support/spawn-node.js";
@@ -16,14 +17,15 @@ import { NODE_NAMES } from "./chaos/arena.js";
 import { enterNamespaces, insideDirectory, namespaceProblem, onOuterEnd } from "./chaos/enter-namespaces.js";
 import { openLoopback } from "./chaos/loopback-host.js";
 import { openNetwork } from "./soak/network.js";
-import { type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
+import { FULL_RUN_MINUTES, type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
 import { Recorder } from "./soak/recorder.js";
-import { FULL_RUN_MS, reportOf, targetsOf } from "./soak/report.js";
+import { reportOf } from "./soak/report.js";
 import { downloadNativeFiles, runSoak } from "./soak/run-soak.js";
+import { targetsOf } from "./soak/targets.js";
 
 const HELP = `Usage: npm run tool -- soak [options]
 
-  --minutes N      how long to run between the upgrade and the rollback (default 90)
+  --minutes N      how long to run between the upgrade and the rollback, without the overloads (default 90)
   --seed S         seed for the faults, requests and incidents (default 1)
   --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${SEARCHES_PER_MINUTE})
   --released DIR   a built checkout of the previous release (default: $LOGMR_PREVIOUS_RELEASE)
@@ -38,10 +40,19 @@ async function enterOrFallBack(plan: Plan, directory: string): Promise<Plan> {
     await downloadNativeFiles();
     process.exit(await enterNamespaces(directory));
   }
-  if (plan.durationMs >= FULL_RUN_MS)
+  if (plan.minutes >= FULL_RUN_MINUTES)
     throw new ScriptError(`a full run needs network namespaces (${problem}); install iproute2, and run it as root`);
   console.error(`Namespaces are unavailable, so all nodes run on loopback, and no port is blocked: ${problem}`);
   return { ...plan, faults: plan.faults.filter(({ kind }) => kind !== "block") };
+}
+
+/** Starving a node needs a cgroup. */
+function withoutUnavailableStarvation(plan: Plan): Plan {
+  const problem = whyNoCgroups();
+  if (problem === undefined) return plan;
+  if (plan.minutes >= FULL_RUN_MINUTES) throw new ScriptError(`a full run ${problem}; run it as root`);
+  console.error(`No node is starved, because that ${problem}`);
+  return { ...plan, faults: plan.faults.filter((fault) => fault.kind !== "overload" || fault.starved === undefined) };
 }
 
 await run("soak", async () => {
@@ -65,7 +76,7 @@ await run("soak", async () => {
   // In a checkout, the path of a node's admin socket could be too long.
   const directory = insideDirectory() ?? temporaryDirectory("soak");
   const isInside = insideDirectory() !== undefined;
-  const plan = isInside ? wanted : await enterOrFallBack(wanted, directory);
+  const plan = withoutUnavailableStarvation(isInside ? wanted : await enterOrFallBack(wanted, directory));
   const nodes = NODE_NAMES.length + 1;
   const host = await (isInside ? openNetwork(join(directory, "network"), nodes) : openLoopback(nodes));
   const recorder = new Recorder(directory, plan.retentionMs, console.error);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { percentilesOf } from "../bench/local/percentiles.js";
 import { growthOf } from "../check/load/memory-watch.js";
-import { fairnessOf, percentilesOf, Tally } from "../check/load/tally.js";
+import { fairnessOf, Tally } from "../check/load/tally.js";
 
 describe("Percentiles", () => {
   it("are measured values, by nearest rank", () => {

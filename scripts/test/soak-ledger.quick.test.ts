@@ -6,9 +6,10 @@ import { AlertLedger, type Notification } from "../check/soak/alert-ledger.js";
 import { Canaries } from "../check/soak/canaries.js";
 import { type Checkup, DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { type Answer, Ledger, RECOVERY_MS, type Row, type Selection } from "../check/soak/ledger.js";
+import { LineIndex } from "../check/soak/line-index.js";
 import { LogMetric } from "../check/soak/log-metric.js";
 import { maskVerdictOf } from "../check/soak/masked-user.js";
-import { type Finding, type Line, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
+import { type Finding, type Line, NEW_SECRET, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
 import { planOf } from "../check/soak/plan.js";
 import { Recorder } from "../check/soak/recorder.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
@@ -137,6 +138,27 @@ test.each<[string, number, Partial<Checkup["problems"][number]>[], string[]]>([
   expect(kindsOf(doctor.judge(doctor.faults))).toEqual(kinds);
 });
 
+test.each<[Checkup["problems"][number]["code"], number, string[]]>([
+  ["queries-refused", 10, []],
+  ["node-busy", 10, []],
+  ["node-down", 10, ["wrong diagnosis"]],
+  ["queries-refused", 200, ["overload"]],
+])("With a surge in the first minute, %s at second %i has the findings %j", (code, second, kinds) => {
+  const doctor = new DoctorLedger();
+  const problems = [{ code, node: "bert", source: null, text: "" }];
+  doctor.checkups.push({ fromMs: at(second), toMs: at(second + 1), problems });
+  expect(kindsOf(doctor.judge([], [{ fromMs: at(0), toMs: at(60) }]))).toEqual(kinds);
+});
+
+test("The index of lines finds those that arrive out of order, and drops only the old ones", () => {
+  const index = new LineIndex(10_000);
+  const numbersIn = (sinceMs: number, untilMs: number): number[] => index.between(sinceMs, untilMs).map(({ n }) => n);
+  for (const n of [5.5, 5.2, 3, 9]) index.add(line(n));
+  expect(numbersIn(at(3), at(5.5))).toEqual([3, 5.2]);
+  index.add(line(15));
+  expect(numbersIn(0, Number.POSITIVE_INFINITY)).toEqual([5.5, 5.2, 9, 15]);
+});
+
 test.each([
   [30, 0, []],
   [29, 0, ["unreported loss"]],
@@ -158,10 +180,12 @@ test.each([
   [{ stdout: `password=**** password=${passwordOf("bert")}` }, {}, "leaked"],
   [{ stderr: `cannot mask ${passwordOf("bert")}`, code: 5 }, {}, "leaked"],
   [{ stdout: "password=****" }, { mustFindNothing: true }, "leaked"],
+  [{ stdout: `password=**** ${NEW_SECRET.value}` }, {}, "masked"],
+  [{ stdout: `password=**** ${NEW_SECRET.value}` }, { hasNewRules: true }, "leaked"],
   [{}, {}, "inconclusive"],
   [{ stderr: "connection refused", code: 5 }, {}, "inconclusive"],
 ])("A masked user's output %j with %j counts as %s", (output, expected, verdict) => {
-  const expectation = { mustFindNothing: false, ...expected };
+  const expectation = { mustFindNothing: false, hasNewRules: false, ...expected };
   expect(maskVerdictOf({ code: 0, stdout: "", stderr: "", ...output }, expectation)).toBe(verdict);
 });
 

@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
+import type { Outcome as SearchOutcome } from "../bench/overload/console-search.js";
+import type { Phase } from "../bench/overload/phases.js";
 import { AlertLedger } from "../check/soak/alert-ledger.js";
+import { DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { CHECKS, VIOLATION_KINDS } from "../check/soak/model.js";
+import type { Outcome } from "../check/soak/outcome.js";
 import { planOf, STEADY_NODE } from "../check/soak/plan.js";
 import type { Attempt } from "../check/soak/recorder.js";
-import { type Outcome, targetsOf } from "../check/soak/report.js";
+import type { Sample } from "../check/soak/sampler.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
+import { targetsOf } from "../check/soak/targets.js";
+import { timelineOf } from "../check/soak/timeline.js";
 import type { Usage } from "../check/soak/usage.js";
 
 const attempts = (length: number, given: Partial<Attempt> = {}): Attempt[] =>
@@ -12,7 +18,10 @@ const attempts = (length: number, given: Partial<Attempt> = {}): Attempt[] =>
     kind: "search",
     atMs: 1,
     elapsedMs: 1,
+    generatorMs: 1,
+    isOpenEnded: true,
     inBucketOutage: false,
+    inOverload: false,
     isAnswered: true,
     isGood: true,
     isComplete: true,
@@ -20,7 +29,8 @@ const attempts = (length: number, given: Partial<Attempt> = {}): Attempt[] =>
     rows: 1,
     ...given,
   }));
-const ROLLBACK_MS = 90 * 60_000;
+const MINUTE_MS = 60_000;
+const ROLLBACK_MS = planOf(90, 1).durationMs;
 const OTHERS = [
   ...(["job", "dashboard", "doctor"] as const).flatMap((kind) => attempts(1, { kind })),
   ...[-1, ROLLBACK_MS].flatMap((atMs) => attempts(1, { atMs })),
@@ -30,20 +40,42 @@ const checks = new Map(CHECKS.map((check) => [check, 1]));
 const GOOD = [...attempts(3_000), ...OTHERS];
 const plus = (length: number, given: Partial<Attempt>) => ({ attempts: [...GOOD, ...attempts(length, given)] });
 
-function usageWith(last: Partial<Usage>): Usage[] {
-  const sizes = { residentBytes: 100, privateBytes: 100, peakBytes: 100, diskBytes: 100, cacheBytes: 1, heapBytes: 1 };
-  const middle = {
-    ...sizes,
-    atMs: 45 * 60_000,
-    openFiles: 100,
-    entries: {},
-    memoryCaches: {},
-    youngBytes: 1,
-    keptMs: 1,
-    cpuSeconds: 1,
+function sampleAt(minute: number, { diskBytes = 100, ...given }: Partial<Usage & { diskBytes: number }> = {}): Sample {
+  const sizes = { privateBytes: 100, peakBytes: 100, cacheBytes: 1, heapBytes: 1, youngBytes: 1, keptBytes: 1 };
+  const counts = { cpuSeconds: 1, readBytes: 1, scannedBytes: 1, smallQueries: 1, promotedQueries: 1, jobs: 1 };
+  const loop = { meanDelayMs: 1, maxDelayMs: 1, heapBytes: 1 };
+  return {
+    atMs: minute * MINUTE_MS,
+    node: { ...sizes, ...counts, openFiles: 100, memoryCaches: {}, keptMs: 1, ...given },
+    entries: { store: { bytes: diskBytes, files: 1 }, "audit.log": { bytes: minute * 1e6, files: 1 } },
+    ...{ logs: { bytes: 1, files: 1 }, threads: { main: 6 * minute }, processes: {}, machine: { busy: 1, stolen: 0 } },
+    ...{ generator: loop, client: loop, bucketBytes: 1, fixedTaskMs: 1 },
   };
-  return [middle, { ...middle, atMs: 75 * 60_000, ...last }];
 }
+
+const endingWith = (last: Parameters<typeof sampleAt>[1]): Partial<Outcome> => ({
+  samples: [sampleAt(45), sampleAt(75, last)],
+});
+
+/** The node is large and busy only from minute 50 to 52. */
+const SPIKE = [
+  ...[45, 49].map((minute) => sampleAt(minute)),
+  sampleAt(51, { privateBytes: 500e6, cpuSeconds: 500 }),
+  ...[53, 75].map((minute) => sampleAt(minute, { cpuSeconds: 1_000 })),
+];
+
+function overloadWith(outcomes: readonly SearchOutcome[], given: Partial<Phase>, starved?: string): Partial<Outcome> {
+  const searches = outcomes.map((outcome) => ({ startMs: 0, endMs: 6_000, outcome }));
+  const peak = { searches, lateGoodput: 1, ruleDelayMs: 1, ...given };
+  return { overloads: [{ starved, capacity: 1, peak, recovery: peak }] };
+}
+
+const outcomeOf = (given: Partial<Outcome>): Outcome => ({
+  ...{ plan: planOf(90, 1), startMs: 0, lines: 1, rotations: 1, checks, attempts: GOOD, findings: [] },
+  ...{ tail: new TailLedger(), alerts: new AlertLedger(), doctor: new DoctorLedger() },
+  ...{ samples: [sampleAt(45), sampleAt(75)], overloads: [], overloadPeriods: [] },
+  ...given,
+});
 
 test.each<[string, Partial<Outcome>, string[]]>([
   ["3 failed searches", { attempts: [...GOOD, ...attempts(3, { isGood: false })] }, []],
@@ -51,7 +83,9 @@ test.each<[string, Partial<Outcome>, string[]]>([
   ["1 failure in a bucket outage", plus(1, { isGood: false, inBucketOutage: true }), []],
   ["2 failures in a bucket outage", plus(2, { isGood: false, inBucketOutage: true }), ["in bucket outages"]],
   ["many incomplete searches", plus(200, { isComplete: false }), ["complete"]],
-  ["a slow median", plus(3_100, { elapsedMs: 251 }), ["p50"]],
+  ["a median at its bar", plus(3_100, { elapsedMs: 400, generatorMs: 900 }), []],
+  ["a slow median", plus(3_100, { elapsedMs: 401 }), ["p50"]],
+  ["late searches in a surge", plus(3_100, { elapsedMs: 30_000, isGood: false, inOverload: true }), []],
   ["a slow tail", plus(40, { elapsedMs: 8_001 }), ["p99"]],
   ["a slow rollback", plus(40, { elapsedMs: 30_000, isGood: false, atMs: ROLLBACK_MS }), []],
   ["a rollback without answers", plus(2, { isAnswered: false, atMs: ROLLBACK_MS }), ["rollback"]],
@@ -69,20 +103,24 @@ test.each<[string, Partial<Outcome>, string[]]>([
     { checks: new Map(checks).set(check, 0) },
     [check],
   ]),
-  ["growth", { usage: usageWith({ privateBytes: 109, openFiles: 111, diskBytes: 111 }) }, ["open files", "disk"]],
-  ["a large node", { usage: usageWith({ privateBytes: 301e6 }) }, ["memory", "peak"]],
-  ["a busy node", { usage: usageWith({ cpuSeconds: 1 + 0.21 * 30 * 60 }) }, ["CPU time"]],
-  ["no samples", { usage: [] }, ["memory", "open files", "disk", "peak", "CPU time"]],
+  ["growth", endingWith({ privateBytes: 109, openFiles: 111, diskBytes: 111 }), ["open files", "disk"]],
+  ["a large node", endingWith({ privateBytes: 321e6 }), ["memory", "peak"]],
+  ["a busy node", endingWith({ cpuSeconds: 1 + 0.23 * 30 * 60 }), ["CPU time"]],
+  ["a spike", { samples: SPIKE }, ["peak", "CPU time"]],
+  ["a spike in a surge", { samples: SPIKE, overloadPeriods: [{ fromMs: 50 * MINUTE_MS, toMs: 52 * MINUTE_MS }] }, []],
+  [
+    "a wrong answer in a surge",
+    { findings: [{ kind: "wrong answer", atMs: 2, text: "" }], overloadPeriods: [{ fromMs: 1, toMs: 3 }] },
+    ["wrong"],
+  ],
+  ["a surge without refusals", overloadWith(["complete"], {}), []],
+  ["a collapse", overloadWith(["timed out"], { lateGoodput: 0.7 }), ["goodput", "timeouts"]],
+  ["slow refusals and rules", overloadWith(["refused"], { ruleDelayMs: 16_000 }), ["refusals", "rules"]],
+  ["a starved node that is named", overloadWith(["incomplete"], { ruleDelayMs: 16_000 }, "bert"), []],
+  ["a starved node that blocks searches", overloadWith(["complete", "timed out"], {}, "bert"), ["starvation"]],
+  ["no samples", { samples: [] }, ["memory", "open files", "disk", "peak", "CPU time"]],
 ])("A full run with %s misses the right targets", (_, given, missed) => {
-  const totals = {
-    plan: planOf(90, 1),
-    startMs: 0,
-    lines: 1,
-    rotations: 1,
-    tail: new TailLedger(),
-    alerts: new AlertLedger(),
-  };
-  const targets = targetsOf({ ...totals, checks, attempts: GOOD, findings: [], usage: usageWith({}), ...given });
+  const targets = targetsOf(outcomeOf(given));
   expect(targets.filter(({ verdict }) => verdict !== "met").map(({ name }) => name)).toEqual(
     missed.map((part) => expect.stringContaining(part)),
   );
@@ -94,11 +132,36 @@ test.each([
   [60, ["search answers with every healthy node"]],
 ])("A short run in which %i of 60 searches omit a healthy node misses %j", (count, missed) => {
   const searches = [...attempts(60 - count), ...attempts(count, { isGood: false, omitsHealthyNode: true })];
-  const targets = targetsOf({
-    ...{ plan: planOf(3, 1), startMs: 0, lines: 1, rotations: 1, tail: new TailLedger(), alerts: new AlertLedger() },
-    ...{ attempts: [...searches, ...OTHERS], findings: [], usage: [], checks },
-  });
+  const targets = targetsOf(outcomeOf({ plan: planOf(3, 1), attempts: [...searches, ...OTHERS], samples: [] }));
   expect(targets.filter(({ verdict }) => verdict === "MISSED").map(({ name }) => name)).toEqual(missed);
+});
+
+test("The timeline has the latency and the CPU time of each ten minutes, without the overloads", () => {
+  const searches = [
+    ...attempts(3, { atMs: 5 * MINUTE_MS, elapsedMs: 200 }),
+    ...attempts(3, { atMs: 15 * MINUTE_MS, elapsedMs: 600 }),
+    ...attempts(9, { atMs: 16 * MINUTE_MS, elapsedMs: 9_000, inOverload: true }),
+  ];
+  const samples = [
+    sampleAt(1),
+    sampleAt(2, { cpuSeconds: 13 }),
+    sampleAt(17, { cpuSeconds: 900 }),
+    sampleAt(18, { cpuSeconds: 930 }),
+  ];
+  const overloadPeriods = [{ fromMs: 16 * MINUTE_MS, toMs: 16.5 * MINUTE_MS }];
+  const rows = timelineOf(outcomeOf({ attempts: searches, samples, overloadPeriods })).map((row) => row.slice(0, 4));
+  expect(rows).toContainEqual(["outside overloads, from minute", "0", "10", "20"]);
+  expect(rows).toContainEqual(["latency: p50, ms", "200", "600", "-"]);
+  expect(rows).toContainEqual(["anna: CPU, % of a core", "20", "50", "-"]);
+  expect(rows).toContainEqual(["anna: CPU of thread main, % of a core", "10", "10", "-"]);
+});
+
+test("The overloads of a full run are added to its 90 minutes and its 40 faults", () => {
+  const { faults, durationMs } = planOf(90, 1);
+  const overloads = faults.filter((fault) => fault.kind === "overload");
+  expect(overloads.map(({ starved }) => starved !== undefined)).toEqual([false, true, false]);
+  expect(faults.length - overloads.length).toBe(40);
+  expect(durationMs - overloads.reduce((sum, overload) => sum + overload.durationMs, 0)).toBe(90 * MINUTE_MS);
 });
 
 test.each([3, 17, 90])(
@@ -106,8 +169,8 @@ test.each([3, 17, 90])(
   (minutes) => {
     for (let seed = 0; seed < 20; seed += 1) {
       const { faults, durationMs } = planOf(minutes, seed);
-      expect(new Set(faults.map(({ kind }) => kind)).size).toBe(4);
-      expect(faults.map(({ target }) => target)).not.toContain(STEADY_NODE);
+      expect(new Set(faults.map(({ kind }) => kind)).size).toBe(5);
+      expect(faults.map(({ target, starved }) => target ?? starved)).not.toContain(STEADY_NODE);
       for (const [index, fault] of faults.entries())
         expect(fault.afterMs + fault.durationMs).toBeLessThan(faults[index + 1]?.afterMs ?? durationMs);
     }

@@ -57,6 +57,14 @@ export class Cgroup {
     writeFileSync(join(this.#child, "cgroup.procs"), String(pid));
   }
 
+  /** Moves the processes of a cgroup from {@link withOneCpu} back to the cgroup of the caller. */
+  release(): void {
+    const pattern = IS_V2 ? /^0::(.*)/m : /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)/m;
+    const own = join(this.#parent, "..", pattern.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1] ?? "");
+    for (const pid of readFileSync(join(this.#child, "cgroup.procs"), "utf8").split("\n").filter(Boolean))
+      writeFileSync(join(own, "cgroup.procs"), pid);
+  }
+
   /** Returns the arguments for `sh` that run Node.js in this cgroup. */
   shellArguments(nodeArguments: readonly string[]): readonly string[] {
     const script = 'echo $$ > "$0" && exec "$@"';
@@ -68,7 +76,7 @@ export class Cgroup {
     return Number(/^oom_kill (\d+)$/m.exec(readFileSync(file, "utf8"))?.[1]);
   }
 
-  /** Its processes must have exited. */
+  /** Its processes must have exited, or have been released. */
   remove(): void {
     rmdirSync(this.#child);
     rmdirSync(this.#parent);

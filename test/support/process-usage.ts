@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 type ProcessId = number | string | undefined;
 
 /** Linux uses this unit in /proc on every architecture. */
-const TICKS_PER_SECOND = 100;
+export const TICKS_PER_SECOND = 100;
 
 const read = (pid: ProcessId, file: string): string => readFileSync(`/proc/${pid}/${file}`, "utf8");
 

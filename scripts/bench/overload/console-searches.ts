@@ -4,45 +4,31 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { ListedRule } from "../../../src/cluster/alerts/listed-rule.js";
 import { ScriptError } from "../../command-line.js";
 import type { LiveCluster } from "../live/live-cluster.js";
+import { post, ruleDelayMs, type Search, searchConsole } from "./console-search.js";
+import type { Searcher } from "./phases.js";
 
-/** How long a client waits for its answer. */
-const TIMEOUT_MS = 20_000;
 const ERROR_RANGE_MS = 120_000;
 
-export const OUTCOMES = ["complete", "incomplete", "refused", "timed out", "failed"] as const;
-
-export interface Search {
-  /** Monotonic time. */
-  readonly startMs: number;
-  readonly endMs: number;
-  readonly outcome: (typeof OUTCOMES)[number];
-}
-
-type Post = (route: string, body: object, signal: AbortSignal) => Promise<Response>;
-
-async function startConsole(cluster: LiveCluster, build: string, turn: number): Promise<Post> {
+/** Returns the console's URL. */
+async function startConsole(cluster: LiveCluster, build: string, turn: number): Promise<string> {
   const words = ["ui", "--listen", "127.0.0.1:0", "--no-open", "--node", cluster.address(turn)];
   const child = spawn(process.execPath, [join(build, "dist/bin/logmr.js"), ...words], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   cluster.processes.adopt(child);
   const [line] = await once(createInterface(child.stdout), "line");
-  const url = new URL(JSON.parse(line).url);
-  const headers = { Authorization: `Bearer ${url.hash.slice("#token=".length)}` };
-  return (route, body, signal) =>
-    fetch(new URL(`api/v1/${route}`, url), { method: "POST", headers, body: JSON.stringify(body), signal });
+  return JSON.parse(line).url;
 }
 
-export class ConsoleSearches {
+export class ConsoleSearches implements Searcher {
   readonly #cluster: LiveCluster;
-  readonly #consoles: readonly Post[];
+  readonly #consoles: readonly string[];
   readonly #since: string;
   #turn = 0;
 
-  private constructor(cluster: LiveCluster, consoles: readonly Post[], since: string) {
+  private constructor(cluster: LiveCluster, consoles: readonly string[], since: string) {
     this.#since = since;
     this.#cluster = cluster;
     this.#consoles = consoles;
@@ -59,21 +45,9 @@ export class ConsoleSearches {
     const { machines } = this.#cluster;
     const holder = Math.floor(this.#turn++ / machines.length) % machines.length;
     const id = machines[holder]?.records.findLast(({ source }) => source === "system")?.id ?? "";
-    const startMs = performance.now();
-    const ended = (outcome: Search["outcome"]): Search => ({ startMs, endMs: performance.now(), outcome });
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const answer = await this.#post(via, "search", { text: id, since: this.#since, limit: 50 }, signal)
-      .then(async (response) => ({ response, text: await response.text() }))
-      .catch(() => undefined);
-    if (answer === undefined) return ended(signal.aborted ? "timed out" : "failed");
-    const { response, text } = answer;
-    if (!response.ok) return ended(response.headers.has("Retry-After") ? "refused" : "failed");
-    const missing = response.headers.get("Logmr-Missing");
-    const lines: readonly { readonly raw: string }[] = JSON.parse(text);
-    const isRight =
-      lines.length === 1 ? lines[0]?.raw.includes(id) : lines.length === 0 && missing?.includes(`node${holder + 1}`);
-    if (isRight !== true) throw new ScriptError(`a search for ${id} found ${lines.length} lines, and lacks ${missing}`);
-    return ended(missing === null ? "complete" : "incomplete");
+    const search = await searchConsole(this.#urlOf(via), { id, node: `node${holder + 1}`, since: this.#since });
+    if (search.outcome === "wrong") throw new ScriptError(search.problem);
+    return search;
   }
 
   /** Searches for the errors of an action in the last minutes. Throws if the answer is wrong or incomplete. */
@@ -82,7 +56,7 @@ export class ConsoleSearches {
     const sinceMs = untilMs - ERROR_RANGE_MS;
     const [since, until] = [sinceMs, untilMs].map((ms) => new Date(ms).toISOString());
     const request = { text: `${action} level:error`, since, until };
-    const response = await this.#post(this.#turn++, "search", request, AbortSignal.timeout(TIMEOUT_MS));
+    const response = await post(this.#urlOf(this.#turn++), "search", request);
     const lines: readonly unknown[] = JSON.parse(await response.text());
     const { length } = this.#cluster.machines.flatMap(({ records }) =>
       records.filter(
@@ -93,16 +67,11 @@ export class ConsoleSearches {
       throw new ScriptError(`a search for ${action} found ${lines.length} of ${length} errors`);
   }
 
-  /** Returns the longest time from a tick to its result, or 0 if the node does not say. */
-  async ruleDelayMs(): Promise<number> {
-    const rules: readonly Partial<ListedRule>[] = await this.#post(0, "alerts", {}, AbortSignal.timeout(TIMEOUT_MS))
-      .then(async (response) => (response.ok ? JSON.parse(await response.text()) : []))
-      .catch(() => []);
-    return Math.max(0, ...rules.map(({ delayMs = 0 }) => delayMs));
+  ruleDelayMs(): Promise<number> {
+    return ruleDelayMs(this.#urlOf(0));
   }
 
-  #post(via: number, ...request: Parameters<Post>): Promise<Response> {
-    const post = this.#consoles[via % this.#consoles.length];
-    return post === undefined ? Promise.reject(new ScriptError("there is no console")) : post(...request);
+  #urlOf(via: number): string {
+    return this.#consoles[via % this.#consoles.length] ?? "";
   }
 }

@@ -1,14 +1,8 @@
 /** Statistics of a load test: latencies, jobs per client, rejections and errors. */
 
-const SHOWN_ERRORS = 5;
+import { type Percentiles, percentilesOf } from "../../bench/local/percentiles.js";
 
-export interface Percentiles {
-  readonly count: number;
-  readonly p50: number;
-  readonly p90: number;
-  readonly p99: number;
-  readonly most: number;
-}
+const SHOWN_ERRORS = 5;
 
 export class Tally {
   refused = 0;
@@ -61,13 +55,6 @@ export class Tally {
   latencies(): Readonly<Record<string, Percentiles>> {
     return Object.fromEntries([...this.#durations].map(([name, durations]) => [name, percentilesOf(durations)]));
   }
-}
-
-/** Uses the nearest-rank method. */
-export function percentilesOf(values: readonly number[]): Percentiles {
-  const sorted = [...values].sort((left, right) => left - right);
-  const at = (share: number): number => sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
-  return { count: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99), most: at(1) };
 }
 
 /**

@@ -42,8 +42,9 @@ export interface Notification {
 }
 
 function isAbout({ rule, state, time }: Notification, incident: Incident): boolean {
+  if (state !== "firing" || rule !== incident.rule) return false;
   const ageMs = Date.parse(time) - incident.timeMs;
-  return state === "firing" && rule === incident.rule && ageMs >= 0 && ageMs <= WINDOW_MS;
+  return ageMs >= 0 && ageMs <= WINDOW_MS;
 }
 
 export class AlertLedger {

@@ -19,6 +19,8 @@ const ABSENCE: readonly ProblemCode[] = [
 /** These are true without any fault if the machine is overloaded, which the ledger cannot rule out. */
 const SLOWNESS: readonly ProblemCode[] = [
   "node-unresponsive",
+  "node-busy",
+  "queries-refused",
   "keeper-stalled",
   "keeping-behind",
   "rule-behind",
@@ -48,13 +50,15 @@ export class DoctorLedger {
     this.#firstNoiseMs = Math.min(this.#firstNoiseMs, line.timeMs);
   }
 
-  judge(outages: readonly Outage[]): readonly Finding[] {
+  /** A surge is a cause for slowness, but not for a node's absence. */
+  judge(outages: readonly Outage[], surges: readonly Period[] = []): readonly Finding[] {
     return this.checkups.flatMap((checkup) => {
       const isRecent = ({ fromMs, toMs }: Period): boolean =>
         fromMs <= checkup.toMs && checkup.fromMs <= toMs + DELAY_MS;
       const disturbed = new Set([
         ...outages.filter(isRecent).map(({ target }) => target),
         ...this.blocks.filter(isRecent).flatMap(({ source, target }) => [source, target]),
+        ...(surges.some(isRecent) ? ["surge"] : []),
       ]);
       const about = { atMs: checkup.fromMs, evidence: checkup };
       const unfounded = checkup.problems.filter((problem) => !this.#hasCause(problem, checkup, disturbed));

@@ -3,9 +3,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeClient } from "../../../src/client/remote/node-client.js";
+import { isCurrent, isOutdated, PREVIOUS_RELEASE, RELEASE } from "../../../src/job/releases.js";
 import { runClient } from "../../../test/support/node-process.js";
 import { eventually } from "../../../test/support/polling.js";
 import { BUCKET } from "../../../test/support/servers/seaweed.js";
+import { ThreadProbe } from "../../bench/search-cost/thread-probe.js";
 import { ScriptError } from "../../command-line.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { ChaosNode } from "../chaos/chaos-node.js";
@@ -17,7 +19,11 @@ import { type Plan, STEADY_NODE } from "./plan.js";
 import { logsOf } from "./traffic.js";
 import { scrape } from "./usage.js";
 
-const CONFIG_FILE = "node.yaml";
+export interface Release {
+  readonly name: typeof RELEASE | typeof PREVIOUS_RELEASE;
+  /** The words that run its `logmr-node`. */
+  readonly program: readonly string[];
+}
 
 /** Runs `logmr` and returns its output. Throws a {@link ScriptError} if it fails. */
 export const logmr = (...words: readonly string[]): Promise<string> => logmrWith({}, words);
@@ -33,26 +39,28 @@ export class Fleet {
   readonly nodes: readonly ChaosNode[];
   readonly restricted: ChaosNode;
   readonly host: Host;
-  /** The flags that full nodes get with the upgrade. */
-  readonly newFlags: readonly string[];
+  /** Applies to {@link STEADY_NODE}. */
+  readonly threadProbe: ThreadProbe;
+  /** By node: the release that it was last started with. */
+  readonly #releases = new Map<string, Release["name"]>();
   readonly #directory: string;
-  readonly #age: string;
   readonly #credentials: ArenaCredentials;
 
   constructor(directory: string, host: Host, credentials: ArenaCredentials, { retentionMs, cacheBytes }: Plan) {
     this.#directory = directory;
     this.#credentials = credentials;
-    this.#age = `${retentionMs / 1000}s`;
+    const age = `${retentionMs / 1000}s`;
     this.host = host;
-    this.newFlags = ["--metrics", join(directory, "metrics.yaml")];
+    mkdirSync(join(directory, "threads"));
+    this.threadProbe = new ThreadProbe(join(directory, "threads"));
     writeFileSync(join(directory, "metrics.yaml"), METRICS_FILE);
-    this.#writeConfig([]);
     mkdirSync(join(directory, "nodes"));
     this.nodes = NODE_NAMES.map((name, index) => {
       const flags = [
         ...[1, 2].flatMap((step) => ["--join", host.addressesOf((index + step) % NODE_NAMES.length).listen]),
         ...SOURCES.flatMap((source) => ["--logs", `${source}=${join(logsOf(directory, name), source)}`]),
-        ...["--config", join(directory, CONFIG_FILE)],
+        ...SOURCES.flatMap((source) => ["--keep", `${source}=${age}`]),
+        ...["--keep", `${NOISE.input}=${age}:${NOISE.quotaBytes}`, "--metrics", join(directory, "metrics.yaml")],
         ...["--keep-in", `s3://${BUCKET}/kept`, "--keep-min-free", "0", "--cache-size", `${cacheBytes}`],
         // One user sends the requests of many.
         ...["--trust", credentials.trust, "--threads", "1", "--max-jobs", "100"],
@@ -62,7 +70,7 @@ export class Fleet {
     this.restricted = this.#newNode(NODE_NAMES.length, RESTRICTED.name, [
       ...RESTRICTED.sources.flatMap((source) => [
         ...["--logs", `${source}=${join(logsOf(directory, RESTRICTED.name), source)}`],
-        ...["--keep", `${source}=${this.#age}`],
+        ...["--keep", `${source}=${age}`],
       ]),
       ...["--keep-in", "cluster", "--keep-min-free", "0", "--cache-size", `${cacheBytes}`],
       ...["--join", this.node(STEADY_NODE).listen, "--threads", "1"],
@@ -71,7 +79,9 @@ export class Fleet {
 
   #newNode(index: number, name: string, flags: readonly string[]): ChaosNode {
     const dataDir = join(this.#directory, "nodes", name);
-    const [addresses, command] = [this.host.addressesOf(index), this.host.commandOf(index)];
+    const addresses = this.host.addressesOf(index);
+    const probe = name === STEADY_NODE ? ["env", `NODE_OPTIONS=${this.threadProbe.variables.NODE_OPTIONS}`] : [];
+    const command = [...this.host.commandOf(index), ...probe];
     return new ChaosNode({ index, name, dataDir, logPath: `${dataDir}.log`, addresses, command, flags });
   }
 
@@ -86,15 +96,18 @@ export class Fleet {
     return this.nodes.map((_, index) => this.nodes[(index + turn) % this.nodes.length]?.grpc).join(",");
   }
 
-  /** Throws a {@link ScriptError} if the node exits instead. */
-  async start(node: ChaosNode, program = node.program): Promise<void> {
-    node.program = program;
-    if (!(await node.start())) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
+  /** Without `release`, the node keeps its own. Throws a {@link ScriptError} if the node exits instead. */
+  async start(node: ChaosNode, release?: Release, onceFlags: readonly string[] = []): Promise<void> {
+    if (release !== undefined) {
+      node.program = release.program;
+      this.#releases.set(node.name, release.name);
+    }
+    if (!(await node.start(onceFlags))) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
   }
 
-  async addRestricted(program: readonly string[]): Promise<void> {
+  async addRestricted(release: Release): Promise<void> {
     const token = await this.#token(["--restricted", "--sources", RESTRICTED.sources.join()]);
-    await this.start(this.restricted, [...program, "--token", token]);
+    await this.start(this.restricted, release, ["--token", token]);
     await this.converge();
   }
 
@@ -109,27 +122,22 @@ export class Fleet {
     return scrape(this.host.addressesOf(index).http, this.#credentials.client);
   }
 
-  /** Adds or removes the quota of the noisy namespace, and reloads all nodes. */
-  setQuota(hasQuota: boolean): void {
-    this.#writeConfig(hasQuota ? [`${NOISE.input}=${this.#age}:${NOISE.quotaBytes}`] : []);
-    for (const { pid } of this.nodes) if (pid !== undefined) process.kill(pid, "SIGHUP");
-  }
-
-  #writeConfig(globRules: readonly string[]): void {
-    const keep = [...SOURCES.map((source) => `${source}=${this.#age}`), ...globRules];
-    writeFileSync(join(this.#directory, CONFIG_FILE), JSON.stringify({ keep }));
-  }
-
-  /** Waits until every node lists all others as alive. */
+  /** Waits until every node lists all others as alive, and each full node with the release that it is meant to run. */
   async converge(): Promise<void> {
     const members = this.nodes.length + Number(this.restricted.isRunning);
     for (const { grpc } of this.nodes) {
       const client = new NodeClient(grpc, this.#credentials.client);
       await eventually(async () => {
-        const seen = (await client.members().catch(() => []))
-          .filter(({ state }) => state === "alive")
-          .map(({ name }) => name);
-        return { ...(seen.length === members && { found: true }), seen };
+        const alive = (await client.members().catch(() => [])).filter(({ state }) => state === "alive");
+        const seen = alive.map((member) => ({
+          name: member.name,
+          release: isCurrent(member) ? RELEASE : isOutdated(member) ? "older" : PREVIOUS_RELEASE,
+        }));
+        // The record of a restricted node has the release of its gateway.
+        const expected = seen.filter(
+          ({ name, release }) => name === RESTRICTED.name || release === this.#releases.get(name),
+        );
+        return { ...(expected.length === members && seen.length === members && { found: true }), seen };
       }).finally(() => client.close());
     }
   }

@@ -1,6 +1,7 @@
 /** Records every written line and every outage, and judges answers against them. It uses none of the product's logic. */
 
 import type { LogGap } from "../../../src/job/gaps.js";
+import { LineIndex } from "./line-index.js";
 import { clockText, type Finding, isNoise, type Line, type Source } from "./model.js";
 
 /** A node counts as healthy once it has been running again for this long. */
@@ -9,6 +10,8 @@ export const RECOVERY_MS = 10_000;
 export const MAX_REQUEST_MS = 120_000;
 /** A line can be lost only this close to a rotation or an outage: a keeper commits and uploads well within this time. */
 const AT_RISK_MS = { rotation: 5_000, outage: 30_000 };
+/** How far back a query may start, as a multiple of the retention. */
+export const QUERY_REACH = 1.1;
 const EVIDENCE_ITEMS = 50;
 
 /** The lines that a query selects. */
@@ -52,6 +55,9 @@ export interface Period {
   toMs: number;
 }
 
+export const overlaps = (left: Period, right: Period): boolean =>
+  left.fromMs <= right.toMs && right.fromMs <= left.toMs;
+
 /** `target` is a node's name, or `bucket`. */
 export type Outage = Period & { readonly target: string };
 
@@ -64,26 +70,22 @@ export class Ledger {
   readonly outages: Outage[] = [];
   /** The runs of logrotate, each with the replacement of pods that follows it. */
   readonly rotations: Period[] = [];
-  isRollingBack = false;
   readonly #retentionMs: number;
-  readonly #lines: Record<Source, Line[]> = { web: [], app: [], pods: [] };
+  readonly #lines: Readonly<Record<Source, LineIndex>>;
 
   constructor(retentionMs: number) {
     this.#retentionMs = retentionMs;
+    // A query may be judged long after it began, and a dashboard rounds its start down.
+    const keptMs = QUERY_REACH * retentionMs + 2 * MAX_REQUEST_MS;
+    this.#lines = { web: new LineIndex(keptMs), app: new LineIndex(keptMs), pods: new LineIndex(keptMs) };
   }
 
   add(line: Line): void {
-    const lines = this.#lines[line.source];
-    lines.push(line);
-    // No query reaches back that far.
-    if ((lines[0]?.timeMs ?? 0) < line.timeMs - 2 * this.#retentionMs - MAX_REQUEST_MS)
-      this.#lines[line.source] = lines.filter(
-        ({ timeMs }) => timeMs > line.timeMs - 1.5 * this.#retentionMs - MAX_REQUEST_MS,
-      );
+    this.#lines[line.source].add(line);
   }
 
   linesOf({ source, sinceMs, untilMs, matches }: Selection): readonly Line[] {
-    return this.#lines[source].filter((line) => line.timeMs >= sinceMs && line.timeMs < untilMs && matches(line));
+    return this.#lines[source].between(sinceMs, untilMs).filter(matches);
   }
 
   /** The caller sets `toMs` when the outage ends. */
@@ -95,7 +97,7 @@ export class Ledger {
 
   wasDown(target: string, { fromMs, toMs }: Period, graceMs = 0): boolean {
     return this.outages.some(
-      (outage) => outage.target === target && outage.fromMs <= toMs && fromMs <= outage.toMs + graceMs,
+      (outage) => outage.target === target && overlaps(outage, { fromMs: fromMs - graceMs, toMs }),
     );
   }
 
@@ -155,16 +157,17 @@ export class Ledger {
 
   #groupsOf(selection: Selection, { rows }: Answer): Iterable<Group> {
     const { stepMs } = selection;
-    const groups = new Map<string, Group>();
+    const groupsByNode = new Map<string, Map<number, Group>>();
     const groupOf = (node: string, key: number): Group => {
-      const group = groups.get(`${node} ${key}`) ?? { lines: [], rows: [] };
-      groups.set(`${node} ${key}`, group);
+      const groups = groupsByNode.get(node) ?? new Map<number, Group>();
+      const group = groups.get(key) ?? { lines: [], rows: [] };
+      groupsByNode.set(node, groups.set(key, group));
       return group;
     };
     for (const line of this.linesOf(selection))
       groupOf(line.node, stepMs === undefined ? line.n : line.timeMs - (line.timeMs % stepMs)).lines.push(line);
     for (const row of rows) groupOf(row.node, row.key).rows.push(row);
-    return groups.values();
+    return [...groupsByNode.values()].flatMap((groups) => [...groups.values()]);
   }
 }
 

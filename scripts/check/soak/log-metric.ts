@@ -1,10 +1,9 @@
 /** A metric from logs whose label is the time of the line, so that the ledger can judge it exactly, like a count over time. */
 
 import type { Answer, Selection } from "./ledger.js";
+import { LOSSLESS_LOG } from "./model.js";
 
 const NAME = "soak_lines_total";
-/** Its rotation loses no line. */
-const FILE = "app:compress.log";
 /** A metric has at most 1,000 label sets, which last for eight hours. */
 const STEP_MS = 30_000;
 const JUDGED_STEPS = 4;
@@ -15,7 +14,11 @@ const MAX_LAG_MS = 90_000;
 
 /** The file for `--metrics`. */
 export const METRICS_FILE = JSON.stringify([
-  { name: NAME, sources: [FILE], labels: { step: `epoch_ms(time_bucket('${STEP_MS / 1000} seconds', _time))` } },
+  {
+    name: NAME,
+    sources: [LOSSLESS_LOG],
+    labels: { step: `epoch_ms(time_bucket('${STEP_MS / 1000} seconds', _time))` },
+  },
 ]);
 
 export interface Scrape {
@@ -47,7 +50,7 @@ export class LogMetric {
     const sinceMs = (Math.floor(fromMs / STEP_MS) - JUDGED_STEPS) * STEP_MS;
     const selection: Selection = {
       ...{ source: "app", sinceMs, untilMs: Number.POSITIVE_INFINITY, settledMs, stepMs: STEP_MS },
-      matches: (line) => line.node === node && line.file === FILE,
+      matches: (line) => line.node === node && line.file === LOSSLESS_LOG,
     };
     return [selection, { rows: rows.filter(({ key }) => key >= sinceMs), absent: [], gaps: [], cutOffMs }];
   }

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { type Finished, runClient } from "../../../test/support/node-process.js";
 import type { Fleet } from "./fleet.js";
-import { PASSWORD_PREFIX } from "./model.js";
+import { type Check, NEW_SECRET, PASSWORD_PREFIX, type Stage } from "./model.js";
 import type { Recorder } from "./recorder.js";
 
 /** A filter that saw the original text would match these, although the printed line is masked. */
@@ -14,17 +14,26 @@ const COMMANDS = [
   PROBE,
 ];
 
+const CHECK_IN = {
+  upgrade: "masked answers during the upgrade",
+  "full load": "answers with masked passwords",
+  rollback: "masked answers during the rollback",
+} as const satisfies Record<Stage, Check>;
+
 export interface Expectation {
   readonly mustFindNothing: boolean;
+  /** Whether all nodes ran this release throughout the command. */
+  readonly hasNewRules: boolean;
 }
 
 /** Classifies the output of a masked user's command. A failure is `inconclusive`, and so is a result without a password. */
 export function maskVerdictOf(
   { stdout, stderr }: Finished,
-  { mustFindNothing }: Expectation,
+  { mustFindNothing, hasNewRules }: Expectation,
 ): "leaked" | "masked" | "inconclusive" {
   const hasRows = stdout.includes("password=");
-  if (`${stdout}${stderr}`.includes(PASSWORD_PREFIX) || (mustFindNothing && hasRows)) return "leaked";
+  const secrets = hasNewRules ? [PASSWORD_PREFIX, NEW_SECRET.value] : [PASSWORD_PREFIX];
+  if (secrets.some((secret) => `${stdout}${stderr}`.includes(secret)) || (mustFindNothing && hasRows)) return "leaked";
   return stdout.includes("password=***") ? "masked" : "inconclusive";
 }
 
@@ -43,16 +52,20 @@ export class MaskedUser {
     await this.#fleet.logIn(["--user", "masked", "--mask", "secrets"], this.#home);
   }
 
-  /** Runs one command, and records its verdict. */
-  async read(turn: number, isRollingBack = false): Promise<void> {
+  /** Runs one command through the node with the index `via`, and records its verdict. */
+  async read(turn: number, via = turn): Promise<void> {
+    const { stage } = this.#recorder;
     const command = COMMANDS[turn % COMMANDS.length] ?? [];
-    const words = [...command, "--since", "45s", "--output", "ndjson", "--node", this.#fleet.addresses(turn)];
+    const words = [...command, "--since", "45s", "--output", "ndjson", "--node", this.#fleet.addresses(via)];
     const [atMs, text] = [Date.now(), `masked user: ${words.join(" ")}`];
     const evidence = await runClient(words, this.#home);
-    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE });
+    const hasNewRules = stage === "full load" && this.#recorder.stage === stage;
+    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE, hasNewRules });
     this.#recorder.append("masked", { atMs, text, verdict, code: evidence.code, stderr: evidence.stderr });
     if (verdict === "leaked") this.#recorder.found({ kind: "leaked canary", atMs, text, evidence });
-    if (verdict === "masked")
-      this.#recorder.checked(isRollingBack ? "masked answers during the rollback" : "answers with masked passwords");
+    if (verdict !== "masked") return;
+    this.#recorder.checked(CHECK_IN[stage]);
+    if (hasNewRules && evidence.stdout.includes(`${NEW_SECRET.key}=***`))
+      this.#recorder.checked("answers masked by this release's rules");
   }
 }

@@ -19,6 +19,9 @@ export interface Line {
 
 export type LineName = Pick<Line, "node" | "source" | "n">;
 
+/** Its rotation loses no line. */
+export const LOSSLESS_LOG = "app:compress.log";
+
 /** The noisy namespace. `input` selects its logs. */
 export const NOISE = {
   namespace: "noisy",
@@ -30,23 +33,40 @@ export const NOISE = {
 
 export const isNoise = ({ file }: Line): boolean => file.startsWith(`pods:${NOISE.namespace}_`);
 
-/** The restricted node, which is a member only under the full load. */
+/** The restricted node, which is retired after the rollback. */
 export const RESTRICTED = { name: "edge", sources: ["app", "pods"], linesPerSecond: 10 } as const;
 
 export const PASSWORD_PREFIX = "plantedXq7Zk";
 /** Every error in a node's application and pod logs has its password. */
 export const passwordOf = (node: string): string => `${PASSWORD_PREFIX}${node}`;
 
+/** The same errors have this secret, in a form that the previous release does not mask. */
+export const NEW_SECRET = { key: "JWT_SECRET_PROD", value: "revisedKd4Wm" } as const;
+
+/** Every third error in the application and pod logs has this stack trace. */
+export const EXCEPTION = {
+  stack: "TypeError: no card\n    at charge (/srv/shop/pay.js:9:5)",
+  signature: "TypeError in charge (pay.js)",
+} as const;
+
 /** A run fails unless each of these has happened, because a check that has seen nothing finds no violation. */
 export const CHECKS = [
   "rows of the restricted node judged",
   "searches for a canary",
   "answers with masked passwords",
+  "answers masked by this release's rules",
+  "masked answers during the upgrade",
   "masked answers during the rollback",
+  "counts of exceptions judged",
   "values of the metric judged",
   "answers judged while a port was blocked",
+  "answers judged in a surge",
+  "answers judged while a node was starved",
 ] as const;
 export type Check = (typeof CHECKS)[number];
+
+/** The full load lasts from the end of the upgrade to the start of the rollback. */
+export type Stage = "upgrade" | "full load" | "rollback";
 
 export const VIOLATION_KINDS = [
   "wrong answer",
@@ -76,6 +96,7 @@ export interface Finding {
 }
 
 export const isError = (n: number): boolean => n % 13 === 0;
+export const hasException = (n: number): boolean => n % 39 === 0;
 
 /** Returns 32 hexadecimal digits that occur in only this line. */
 export const traceOf = ({ node, source, n }: LineName): string =>

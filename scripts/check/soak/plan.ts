@@ -11,6 +11,9 @@ export const STEADY_NODE = NODE_NAMES[0];
 /** 90 minutes then have over 3,000 searches outside bucket outages. */
 export const SEARCHES_PER_MINUTE = 41;
 
+/** A shorter run has too few searches, and its nodes are still warming up. Only its correctness is judged. */
+export const FULL_RUN_MINUTES = 90;
+
 export interface Load {
   /** Per node, without nginx's and the noise. */
   readonly linesPerSecond: number;
@@ -54,15 +57,29 @@ export interface PlannedBlock extends Omit<PlannedFault, "kind"> {
   readonly port: "grpc" | "listen";
 }
 
+/** A surge of searches, or a node that is short of CPU. Its duration includes the measurement of the capacity, and the recovery. */
+export interface PlannedOverload extends Pick<PlannedFault, "afterMs" | "durationMs"> {
+  readonly kind: "overload";
+  /** The node to starve. Without one, this is a surge. */
+  readonly starved?: string;
+}
+
+/** The parts of an overload, as shares of its duration. The rest is for the last answers. In a full run, the peak lasts a minute. */
+export const OVERLOAD_SHARES = { capacity: 1 / 6, peak: 1 / 2, recovery: 1 / 4 };
+
+export type Disturbance = PlannedFault | PlannedBlock | PlannedOverload;
+
 export interface Plan {
   readonly seed: number;
-  /** Without the upgrade and the rollback. */
+  /** The length of the full load without the overloads. */
+  readonly minutes: number;
+  /** The length of the full load with the overloads. */
   readonly durationMs: number;
   readonly retentionMs: number;
   readonly cacheBytes: number;
   readonly rotateEveryMs: number;
   readonly searchEveryMs: number;
-  readonly faults: readonly (PlannedFault | PlannedBlock)[];
+  readonly faults: readonly Disturbance[];
 }
 
 /** Of every six slots, the first ends with a blocked gRPC port, and the second with a blocked peer-to-peer port. */
@@ -75,6 +92,32 @@ function blocksOf(seed: number, slots: number, slotMs: number): readonly Planned
     const target = random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE && name !== source));
     return [{ kind: "block", source, target, port, afterMs: (slot + 0.68) * slotMs, durationMs: 0.3 * slotMs }];
   });
+}
+
+/** Puts the overloads between the slots, and postpones the later faults, so that no fault is dropped or shortened. */
+function withOverloads(
+  faults: readonly Disturbance[],
+  seed: number,
+  slots: number,
+  slotMs: number,
+): readonly Disturbance[] {
+  const starved = new RandomStream(seed, "overloads").pick(NODE_NAMES.filter((name) => name !== STEADY_NODE));
+  const kinds = slots < 10 ? [{}, { starved }] : [{}, { starved }, {}];
+  const durationMs = (2 * slotMs) / 3;
+  const startsMs = kinds.map((_, index) => Math.floor(((index + 1) * slots) / (kinds.length + 1)) * slotMs);
+  const overloads = startsMs.map(
+    (startMs, index): PlannedOverload => ({
+      kind: "overload",
+      ...kinds[index],
+      afterMs: startMs + index * durationMs,
+      durationMs,
+    }),
+  );
+  const postponed = faults.map((fault) => {
+    const earlier = startsMs.filter((startMs) => startMs <= fault.afterMs).length;
+    return { ...fault, afterMs: fault.afterMs + earlier * durationMs };
+  });
+  return [...overloads, ...postponed].sort((left, right) => left.afterMs - right.afterMs);
 }
 
 /** From three minutes on, a plan has every kind of fault. */
@@ -95,14 +138,16 @@ export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCH
       durationMs: random.integer(5_000, everyMs / 3),
     });
   }
+  const all = withOverloads([...faults, ...blocksOf(seed, faults.length, everyMs)], seed, faults.length, everyMs);
   return {
     seed,
-    durationMs,
+    minutes,
+    durationMs: all.reduce((sum, one) => sum + (one.kind === "overload" ? one.durationMs : 0), durationMs),
     retentionMs: Math.max(150_000, durationMs / 4),
     // A node accepts no smaller cache.
     cacheBytes: 64 * 2 ** 20,
     rotateEveryMs: 36_000,
     searchEveryMs: MINUTE_MS / searchesPerMinute,
-    faults: [...faults, ...blocksOf(seed, faults.length, everyMs)].sort((left, right) => left.afterMs - right.afterMs),
+    faults: all,
   };
 }

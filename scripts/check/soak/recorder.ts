@@ -6,19 +6,26 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../src/base/message-of.js";
 import { AlertLedger } from "./alert-ledger.js";
 import { DoctorLedger } from "./doctor-ledger.js";
-import { Ledger, MAX_REQUEST_MS } from "./ledger.js";
-import { type Check, clockText, type Finding, RESTRICTED } from "./model.js";
+import { Ledger, MAX_REQUEST_MS, overlaps, type Period } from "./ledger.js";
+import { type Check, clockText, type Finding, RESTRICTED, type Stage } from "./model.js";
+import type { Overload } from "./overloads.js";
 import type { Reply, Request } from "./requests.js";
+import type { Sample } from "./sampler.js";
 import { TailLedger } from "./tail-ledger.js";
-import type { Usage } from "./usage.js";
 
 export const MAX_SEARCH_MS = 20_000;
 
 export interface Attempt {
   readonly kind: "search" | "job" | "dashboard" | "doctor";
   readonly atMs: number;
+  /** For an answered search, as the client process measured it. */
   readonly elapsedMs: number;
+  /** Includes the delays of the load generator. */
+  readonly generatorMs: number;
+  /** Whether its time range has no end, so that it reads the live files. */
+  readonly isOpenEnded: boolean;
   readonly inBucketOutage: boolean;
+  readonly inOverload: boolean;
   readonly isAnswered: boolean;
   /** Answered without any finding. */
   readonly isGood: boolean;
@@ -35,7 +42,11 @@ export class Recorder {
   readonly doctor = new DoctorLedger();
   readonly attempts: Attempt[] = [];
   readonly findings: Finding[] = [];
-  readonly usage: Usage[] = [];
+  readonly samples: Sample[] = [];
+  /** The periods of the surges and of the starvation, from the first additional search to the last answer. */
+  readonly overloadPeriods: Period[] = [];
+  readonly overloads: Overload[] = [];
+  stage: Stage = "upgrade";
   readonly checks = new Map<Check, number>();
   readonly #directory: string;
   readonly #print: (line: string) => void;
@@ -77,33 +88,39 @@ export class Recorder {
     const timeout = sleep(MAX_REQUEST_MS, `timed out after ${MAX_REQUEST_MS / 1000} s`, { ref: false });
     const outcome: Reply | string = await Promise.race([request.send().catch(messageOf), timeout]);
     const period = { fromMs: atMs, toMs: Date.now() };
-    const elapsedMs = period.toMs - atMs;
+    const generatorMs = period.toMs - atMs;
     await settle();
-    const { parts = [], isComplete = false, evidence }: Partial<Reply> = typeof outcome === "string" ? {} : outcome;
+    const reply: Partial<Reply> = typeof outcome === "string" ? {} : outcome;
+    const { parts = [], isComplete = false, elapsedMs = generatorMs, evidence } = reply;
     const findings = parts.flatMap(([selection, answer]) => this.ledger.judge(selection, answer, period));
     if (typeof outcome === "string") findings.push({ kind: "no answer", atMs, text: outcome });
     else if (kind === "search" && elapsedMs > MAX_SEARCH_MS)
       findings.push({ kind: "late answer", atMs, text: `${elapsedMs} ms` });
     const inBucketOutage = this.ledger.wasDown("bucket", period);
+    const inOverload = this.overloadPeriods.some((overload) => overlaps(overload, period));
     for (const finding of findings) {
       const context = { request: request.text, period, reply: evidence };
       this.found(
         { ...finding, text: `${kind}: ${finding.text}` },
         context,
-        !inBucketOutage || finding.kind !== "no answer",
+        !(inBucketOutage || inOverload) || finding.kind !== "no answer",
       );
     }
     const rows = parts.flatMap(([, answer]) => answer.rows);
     // Other rows may come from a stand-in.
-    if (isComplete && !this.ledger.isRollingBack)
+    if (isComplete && this.stage !== "rollback")
       this.checked("rows of the restricted node judged", rows.filter(({ node }) => node === RESTRICTED.name).length);
     if (rows.length > 0 && this.doctor.blocks.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs))
       this.checked("answers judged while a port was blocked");
+    if (request.check !== undefined) this.checked(request.check, rows.length);
     const attempt = {
       kind,
       atMs,
       elapsedMs,
+      generatorMs,
+      isOpenEnded: parts.some(([{ untilMs }]) => !Number.isFinite(untilMs)),
       inBucketOutage,
+      inOverload,
       isAnswered: typeof outcome !== "string",
       isGood: findings.length === 0,
       isComplete,

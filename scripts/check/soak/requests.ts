@@ -3,13 +3,22 @@
 import type { QueryResult } from "../../../src/client/query-client.js";
 import { withNode } from "../../../src/client/remote/connect.js";
 import { runJob } from "../../../src/client/remote/jobs.js";
-import { searchLogs } from "../../../src/client/search/search-logs.js";
 import type { PanelsEvent, PanelsRequest } from "../../../src/console/dashboards/model.js";
-import { type LogRecord, parseSearch } from "../../../src/engine/front/search.js";
 import type { RunningConsole } from "../../../test/support/console-process.js";
 import type { RandomStream } from "../../../test/support/random-stream.js";
-import type { Answer, Ledger, Selection } from "./ledger.js";
-import { isError, type Line, nameOf, SOURCES, traceOf } from "./model.js";
+import type { Client } from "./children/client.js";
+import { type Answer, type Ledger, QUERY_REACH, type Selection } from "./ledger.js";
+import {
+  type Check,
+  EXCEPTION,
+  hasException,
+  isError,
+  type Line,
+  LOSSLESS_LOG,
+  nameOf,
+  SOURCES,
+  traceOf,
+} from "./model.js";
 import type { Plan } from "./plan.js";
 
 const STEP_MS = 5_000;
@@ -21,18 +30,23 @@ export interface Reply {
   /** One for each table of the result. */
   readonly parts: readonly (readonly [Selection, Answer])[];
   readonly isComplete: boolean;
+  /** Set if another process has timed the request. */
+  readonly elapsedMs?: number;
   /** What the product reported apart from the rows. */
   readonly evidence: unknown;
 }
 
 export interface Request {
   readonly text: string;
+  /** Each row of the reply counts toward this check. */
+  readonly check?: Check;
   send(): Promise<Reply>;
 }
 
 export interface RequestContext {
   readonly plan: Plan;
   readonly ledger: Ledger;
+  readonly client: Client;
   readonly random: RandomStream;
   /** The value of `--node`. */
   readonly node: string;
@@ -45,7 +59,7 @@ const isErrorLine = ({ n }: Line): boolean => isError(n);
 
 /** Half of the ranges are open-ended. The others are anywhere in the past, including segments that are expiring. */
 function drawSelection({ plan, random, firstMs, settledMs }: RequestContext, maxWidthMs: number): Selection {
-  const reachMs = Math.min(1.1 * plan.retentionMs, settledMs - firstMs);
+  const reachMs = Math.min(QUERY_REACH * plan.retentionMs, settledMs - firstMs);
   const widthMs = random.integer(2_000, Math.min(maxWidthMs, reachMs));
   const isOpen = random.chance(0.5);
   const sinceMs = settledMs - (isOpen ? widthMs : random.integer(widthMs, reachMs));
@@ -90,7 +104,7 @@ function replyOf(
 
 /** Searches for all lines of a few seconds, for errors, for the newest lines, or for one ID. */
 export function drawSearch(context: RequestContext): Request {
-  const { plan, random, ledger, node } = context;
+  const { plan, random, ledger, client, node } = context;
   const kind = random.pick(["all", "errors", "newest", "id"] as const);
   const drawn = drawSelection(
     context,
@@ -108,13 +122,8 @@ export function drawSearch(context: RequestContext): Request {
   return {
     text: `search '${text}' ${limit === undefined ? "" : `-n ${limit} `}${argumentsOf(drawn, node)}`,
     async send() {
-      const records: LogRecord[] = [];
-      // An observer of jobs would force a job for each query, which `logmr search` does not.
-      const summary = await searchLogs(
-        { inputs: [`${drawn.source}:`], node },
-        { search: parseSearch(text), limit, ...rangeOf(drawn) },
-        { onRecords: (batch) => void records.push(...batch) },
-      );
+      const order = { input: `${drawn.source}:`, node, text, limit, ...rangeOf(drawn) };
+      const { records, elapsedMs, ...summary } = await client.call("search", order);
       const rows = records.map((record) => ({
         node: record.node ?? "",
         key: nameOf(record)?.n ?? -1,
@@ -122,19 +131,42 @@ export function drawSearch(context: RequestContext): Request {
         file: record.file,
       }));
       const cutOffMs = records.length === limit ? Number(records[0]?.time) / 1000 : 0;
-      return replyOf({ ...drawn, matches }, { rows, cutOffMs }, summary);
+      return { ...replyOf({ ...drawn, matches }, { rows, cutOffMs }, summary), elapsedMs };
     },
   };
 }
 
-/** Counts lines over time. A count without a sum can come from stored columns. */
+/** A condition in SQL, and the lines that meet it. */
+interface Filter extends Pick<Selection, "matches"> {
+  readonly sql: string;
+}
+
+const ERRORS: Filter = { sql: "_level = 'error'", matches: isErrorLine };
+const EXCEPTIONS: Filter = {
+  sql: `_exception_signature = '${EXCEPTION.signature}'`,
+  matches: ({ n }) => hasException(n),
+};
+
+/** Counts all lines, or the errors, over time. */
 export function drawJob(context: RequestContext): Request {
-  const { plan, random, node } = context;
+  const { plan, random } = context;
   const drawn = drawSelection(context, MAX_ROTATIONS * plan.rotateEveryMs);
-  const [hasSum, hasFilter, allowIncomplete] = [random.chance(0.5), random.chance(0.5), random.chance(0.5)];
+  const [hasSum, hasFilter] = [random.chance(0.5), random.chance(0.5)];
+  return countJob(context, drawn, hasSum, hasFilter ? ERRORS : undefined);
+}
+
+/** Counts the lines with a stack trace, including those that the previous release has kept. All nodes must be upgraded. */
+export function drawExceptionJob(context: RequestContext): Request {
+  const drawn: Selection = { ...drawSelection(context, MAX_ROTATIONS * context.plan.rotateEveryMs), source: "app" };
+  return { ...countJob(context, drawn, true, EXCEPTIONS), check: "counts of exceptions judged" };
+}
+
+/** A count without a sum can come from stored columns. */
+function countJob({ random, node }: RequestContext, drawn: Selection, hasSum: boolean, filter?: Filter): Request {
+  const allowIncomplete = random.chance(0.5);
   const n = drawn.source === "web" ? "CAST(split_part(url, '/', 3) AS BIGINT)" : "n";
   const columns = `_node, time_bucket('${STEP_MS / 1000} seconds', _time), count(*)${hasSum ? `, sum(${n})` : ""}`;
-  const sql = `SELECT ${columns} FROM logs ${hasFilter ? "WHERE _level = 'error' " : ""}GROUP BY ALL`;
+  const sql = `SELECT ${columns} FROM logs ${filter === undefined ? "" : `WHERE ${filter.sql} `}GROUP BY ALL`;
   return {
     text: `query "${sql}" ${allowIncomplete ? "--allow-incomplete " : ""}${argumentsOf(drawn, node)}`,
     async send() {
@@ -152,7 +184,7 @@ export function drawJob(context: RequestContext): Request {
         count: Number(count),
         ...(hasSum && { sum: Number(sum) }),
       }));
-      const selection = { ...drawn, stepMs: STEP_MS, ...(hasFilter && { matches: isErrorLine }) };
+      const selection = { ...drawn, stepMs: STEP_MS, matches: (filter ?? drawn).matches };
       return replyOf(selection, { rows }, { status, notes: status.typedNotes }, jobs);
     },
   };
@@ -162,7 +194,7 @@ export function drawJob(context: RequestContext): Request {
 const PANELS = [
   { source: "web", glob: "", filter: "true", matches: () => true },
   { source: "web", glob: "", filter: "status >= 500", matches: isErrorLine },
-  { source: "app", glob: "compress.log*", filter: "true", matches: ({ file }: Line) => file === "app:compress.log" },
+  { source: "app", glob: "compress.log*", filter: "true", matches: ({ file }: Line) => file === LOSSLESS_LOG },
 ] as const;
 
 /** Sends the request of an open dashboard to the console. */

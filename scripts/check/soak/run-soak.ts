@@ -1,34 +1,35 @@
-/** Starts the previous release, upgrades it under load, injects the planned faults, and rolls back. */
+/** Starts the previous release, upgrades it under load, injects the planned faults and overloads, and rolls back. */
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "../../../src/base/message-of.js";
 import { packageVersion } from "../../../src/base/package-root.js";
+import { PREVIOUS_RELEASE, RELEASE } from "../../../src/job/releases.js";
 import { Processes } from "../../../test/support/node-process.js";
-import { type OutageProxy, startOutageProxy } from "../../../test/support/servers/outage-proxy.js";
 import { startSeaweed, useEndpoint } from "../../../test/support/servers/seaweed.js";
 import { nodeFile } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
 import { writePortableTree } from "../../release/package/file-trees.js";
 import { nativeFiles } from "../../release/package/native-files.js";
+import type { ChaosNode } from "../chaos/chaos-node.js";
 import { makeCredentials } from "../chaos/credentials.js";
 import type { Host } from "../chaos/host.js";
-import { Fleet } from "./fleet.js";
+import { startChild } from "./children/calls.js";
+import type { Client } from "./children/client.js";
+import type { BucketProxy } from "./children/proxy.js";
+import { Fleet, type Release } from "./fleet.js";
 import { isDropped, SERVICE_HOST } from "./network.js";
-import { NewFeatures } from "./new-features.js";
-import { type Plan, type PlannedBlock, type PlannedFault, STEADY_NODE } from "./plan.js";
+import type { Totals } from "./outcome.js";
+import { Overloads } from "./overloads.js";
+import type { Plan, PlannedBlock, PlannedFault } from "./plan.js";
 import type { Recorder } from "./recorder.js";
-import type { Totals } from "./report.js";
+import { SAMPLE_EVERY_MS, Sampler } from "./sampler.js";
+import { SideChecks } from "./side-checks.js";
 import { Traffic } from "./traffic.js";
-import { usageOf } from "./usage.js";
-import { Workload } from "./workload.js";
+import { type Parts, Workload } from "./workload.js";
 
 /** Long enough for the previous release to upload segments and evaluate the rules. */
 const PREVIOUS_RELEASE_MS = 15_000;
 const BETWEEN_RESTARTS_MS = 2_000;
-/** The retirement of the restricted node starts this long before the full load ends. */
-const RETIREMENT_MS = 10_000;
-const SAMPLE_EVERY_MS = 5_000;
 /** A run that takes this much longer than planned is aborted. On a slow machine, the upgrade and the rollback take eight minutes. */
 const OVERTIME_MS = 1_200_000;
 /** How long to wait for the pipes of killed processes to close. */
@@ -56,9 +57,80 @@ async function installPackage(directory: string): Promise<string> {
   return join(directory, "bin/logmr-node");
 }
 
+/** A cluster on the previous release, with everything that its load needs. */
+interface Setup {
+  readonly parts: Parts;
+  readonly releases: Readonly<Record<"previous" | "current", Release>>;
+  readonly bucket: BucketProxy;
+  readonly bucketPid: number | undefined;
+}
+
+async function setUp(soak: Soak, fleet: Fleet, processes: Processes): Promise<Setup> {
+  const { plan, directory, released, recorder, controller } = soak;
+  const onError = (error: unknown): void => controller.abort(error);
+  const [packaged, seaweed] = await Promise.all([
+    installPackage(join(processes.directory, "package")),
+    startSeaweed(processes),
+  ]);
+  const bucket: BucketProxy = await startChild("soak-proxy", processes, onError);
+  useEndpoint(await bucket.call("listen", seaweed.port, SERVICE_HOST), SERVICE_HOST);
+  const traffic = await Traffic.open(directory, processes, (line) => {
+    recorder.ledger.add(line);
+    recorder.tail.written(line);
+    recorder.doctor.written(line);
+  });
+  const previous: Release = { name: PREVIOUS_RELEASE, program: [process.execPath, nodeFile(released)] };
+  await Promise.all(fleet.nodes.map((node) => fleet.start(node, previous)));
+  await fleet.converge();
+  await fleet.signIn();
+  await fleet.addRestricted(previous);
+  const client: Client = await startChild("soak-client", processes, onError);
+  return {
+    parts: { plan, fleet, traffic, recorder, processes, client, onError },
+    releases: { previous, current: { name: RELEASE, program: [packaged] } },
+    bucket,
+    bucketPid: seaweed.pid,
+  };
+}
+
+async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<Totals> {
+  const { plan, directory, recorder } = soak;
+  const { parts, releases, bucket, bucketPid } = setup;
+  const { fleet, traffic } = parts;
+  const [checks, overloads] = [new SideChecks(directory, parts), await Overloads.start(directory, parts)];
+  await workload.start();
+  await checks.begin(workload);
+  workload.every(1_000, async () => recordCrashes(fleet, recorder));
+  await runPrevious(soak);
+  // A full node refuses a restricted node of an earlier release.
+  await restartAll(soak, fleet, [fleet.restricted, ...fleet.nodes], releases.current, checks);
+
+  await workload.beginFullLoad();
+  recorder.stage = "full load";
+  recorder.event(`all nodes run ${RELEASE}, and have the full load`);
+  const startMs = Date.now();
+  const sampler = new Sampler(directory, parts, { ...workload.pids, bucket: bucketPid, "bucket proxy": bucket.pid });
+  workload.every(SAMPLE_EVERY_MS, async () => Date.now() < startMs + plan.durationMs && sampler.record());
+  for (const fault of plan.faults) {
+    await pause(soak, startMs + fault.afterMs - Date.now());
+    if (fault.kind === "overload") await overloads.run(fault);
+    else if (fault.kind === "block") await block(soak, fault, fleet);
+    else await inject(soak, fault, fleet, bucket);
+  }
+  await pause(soak, startMs + plan.durationMs - Date.now());
+  await workload.endFullLoad();
+
+  recorder.stage = "rollback";
+  await restartAll(soak, fleet, [...fleet.nodes, fleet.restricted], releases.previous, checks);
+  await checks.retireRestricted();
+  await runPrevious(soak);
+  await workload.finish();
+  return { startMs, lines: traffic.lines, rotations: traffic.rotations };
+}
+
 /** Stops all processes before it returns or throws. */
 export async function runSoak(soak: Soak): Promise<Totals> {
-  const { plan, directory, host, released, recorder, controller } = soak;
+  const { plan, directory, host, recorder, controller } = soak;
   const credentials = await makeCredentials(directory);
   const [processes, fleet] = [new Processes(), new Fleet(directory, host, credentials, plan)];
   const aborted = new Promise<never>((_, reject) =>
@@ -67,51 +139,9 @@ export async function runSoak(soak: Soak): Promise<Totals> {
   setTimeout(() => controller.abort(new Error("the run is 20 minutes overdue")), plan.durationMs + OVERTIME_MS).unref();
   let workload: Workload | undefined;
   const run = async (): Promise<Totals> => {
-    const [packaged, seaweed] = await Promise.all([
-      installPackage(join(processes.directory, "package")),
-      startSeaweed(processes),
-    ]);
-    const bucket = await startOutageProxy(seaweed.port, SERVICE_HOST);
-    useEndpoint(bucket.port, SERVICE_HOST);
-    const traffic = await Traffic.open(directory, processes, (line) => {
-      recorder.ledger.add(line);
-      recorder.tail.written(line);
-      recorder.doctor.written(line);
-    });
-    const previous = [process.execPath, nodeFile(released)];
-    await Promise.all(fleet.nodes.map((node) => fleet.start(node, previous)));
-    await fleet.converge();
-    await fleet.signIn();
-    const parts = { plan, fleet, traffic, recorder, processes, onError: (error: unknown) => controller.abort(error) };
-    workload = new Workload(parts);
-    await workload.start();
-    workload.every(1_000, async () => recordCrashes(fleet, recorder));
-    await runPrevious(soak);
-    await restartAll(soak, fleet, "upgrading", [packaged, ...fleet.newFlags]);
-    const features = new NewFeatures(directory, parts);
-    const begun = features.begin(workload, [packaged]).catch(parts.onError);
-    await workload.beginFullLoad();
-    recorder.event("all nodes are upgraded, and have the full load");
-    const startMs = Date.now();
-    workload.every(SAMPLE_EVERY_MS, async () => Date.now() < startMs + plan.durationMs && sampleUsage(fleet, recorder));
-    await begun;
-    for (const fault of plan.faults) {
-      await pause(soak, startMs + fault.afterMs - Date.now());
-      await (fault.kind === "block" ? block(soak, fault, fleet) : inject(soak, fault, fleet, bucket));
-    }
-    await pause(soak, startMs + plan.durationMs - RETIREMENT_MS - Date.now());
-    await features.end();
-    await pause(soak, startMs + plan.durationMs - Date.now());
-    await workload.endFullLoad();
-    recorder.ledger.isRollingBack = true;
-    const maskedReads: Promise<void>[] = [];
-    await restartAll(soak, fleet, "rolling back", previous, (index) => {
-      // The requests enter at each node in turn, and so at both releases.
-      maskedReads.push(features.readMasked(3 * index));
-    });
-    await Promise.all([runPrevious(soak), ...maskedReads]);
-    await workload.finish();
-    return { startMs, lines: traffic.lines, rotations: traffic.rotations };
+    const setup = await setUp(soak, fleet, processes);
+    workload = new Workload(setup.parts);
+    return await runStages(soak, setup, workload);
   };
   try {
     return await Promise.race([run(), aborted]);
@@ -125,46 +155,38 @@ export async function runSoak(soak: Soak): Promise<Totals> {
 const pause = ({ controller: { signal } }: Soak, durationMs: number): Promise<void> =>
   sleep(Math.max(0, durationMs), undefined, { signal });
 
-async function sampleUsage(fleet: Fleet, recorder: Recorder): Promise<void> {
-  const node = fleet.node(STEADY_NODE);
-  try {
-    const usage = usageOf(node.pid, node.dataDir, await fleet.scrape(node));
-    recorder.usage.push(usage);
-    recorder.append("usage", usage);
-  } catch (error) {
-    recorder.event(`cannot sample ${STEADY_NODE}: ${messageOf(error)}`);
-  }
-}
-
 function recordCrashes({ nodes, restricted }: Fleet, recorder: Recorder): void {
   for (const { node, code, lastLines } of [...nodes, restricted].flatMap((one) => one.takeUnexpectedExits()))
     recorder.found({ kind: "crash", atMs: Date.now(), text: `${node} ended with ${code}`, evidence: lastLines });
 }
 
 async function runPrevious(soak: Soak): Promise<void> {
-  soak.recorder.event("all nodes run the previous release");
+  soak.recorder.event(`all nodes run ${PREVIOUS_RELEASE}`);
   await pause(soak, PREVIOUS_RELEASE_MS);
 }
 
+/** After each restart, a masked search enters the cluster at that node. */
 async function restartAll(
   soak: Soak,
   fleet: Fleet,
-  action: "upgrading" | "rolling back",
-  program: readonly string[],
-  onRestarted?: (index: number) => void,
+  nodes: readonly ChaosNode[],
+  release: Release,
+  checks: SideChecks,
 ): Promise<void> {
   const { recorder, controller } = soak;
-  for (const node of fleet.nodes) {
-    recorder.event(`${action} ${node.name}`);
+  const maskedReads: Promise<void>[] = [];
+  for (const node of nodes) {
+    recorder.event(`restarting ${node.name} on ${release.name}`);
     const outage = recorder.ledger.beginOutage(node.name, Date.now());
     await node.leave();
     controller.signal.throwIfAborted();
-    await fleet.start(node, program);
+    await fleet.start(node, release);
     outage.toMs = Date.now();
     await fleet.converge();
-    onRestarted?.(node.index);
-    if (node !== fleet.nodes.at(-1)) await pause(soak, BETWEEN_RESTARTS_MS);
+    maskedReads.push(checks.readMasked(node.index));
+    if (node !== nodes.at(-1)) await pause(soak, BETWEEN_RESTARTS_MS);
   }
+  await Promise.all(maskedReads);
 }
 
 /** The ledger gets no outage, because another member must relay the calls. */
@@ -186,13 +208,17 @@ async function inject(
   soak: Soak,
   { kind, target, durationMs }: PlannedFault,
   fleet: Fleet,
-  bucket: OutageProxy,
+  bucket: BucketProxy,
 ): Promise<void> {
   const { recorder } = soak;
   const { verb, begin, end } = {
     kill: { verb: "killing", begin: () => fleet.node(target).kill(), end: () => fleet.start(fleet.node(target)) },
     freeze: { verb: "freezing", begin: () => fleet.node(target).pause(), end: () => fleet.node(target).resume() },
-    bucket: { verb: "disconnecting the", begin: () => bucket.setDown(true), end: () => bucket.setDown(false) },
+    bucket: {
+      verb: "disconnecting the",
+      begin: () => bucket.call("setDown", true),
+      end: () => bucket.call("setDown", false),
+    },
   }[kind];
   recorder.event(`${verb} ${target} for ${Math.round(durationMs / 1000)} s`);
   const outage = recorder.ledger.beginOutage(target, Date.now());

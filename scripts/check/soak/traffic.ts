@@ -6,7 +6,21 @@ import type { Processes } from "../../../test/support/node-process.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { configureLogrotate, rotatedLogsIn } from "../keep/logrotate.js";
 import { type LogKind, type LogLayout, TimedWriter } from "../keep/timed-writer.js";
-import { isError, type Line, NOISE, passwordOf, RESTRICTED, SOURCES, type Source, traceOf, urlOf } from "./model.js";
+import {
+  EXCEPTION,
+  hasException,
+  isError,
+  type Line,
+  LOSSLESS_LOG,
+  NEW_SECRET,
+  NOISE,
+  passwordOf,
+  RESTRICTED,
+  SOURCES,
+  type Source,
+  traceOf,
+  urlOf,
+} from "./model.js";
 import { type Nginx, startNginx } from "./nginx.js";
 import { NoisyPod } from "./noise.js";
 import type { Load } from "./plan.js";
@@ -28,8 +42,10 @@ const layoutOf = (node: string): LogLayout => ({
       ? `pods/shop_api-${pod}_${traceOf({ node, source: "pods", n: -1 - pod })}/api/0.log`
       : `app/${kind}.log`,
   lineOf(kind, n, time) {
-    const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}${isError(n) ? ` password=${passwordOf(node)}` : ""}`;
-    const json = JSON.stringify({ time, level: isError(n) ? "error" : "info", n, msg });
+    const secrets = isError(n) ? ` password=${passwordOf(node)} ${NEW_SECRET.key}=${NEW_SECRET.value}` : "";
+    const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}${secrets}`;
+    const stack = hasException(n) ? EXCEPTION.stack : undefined;
+    const json = JSON.stringify({ time, level: isError(n) ? "error" : "info", n, msg, stack });
     return kind === "pod" ? `${time} stdout F ${json}\n` : `${json}\n`;
   },
 });
@@ -44,6 +60,10 @@ export class Traffic {
   readonly #writers = new Map<string, TimedWriter>();
   readonly #inFlight = new Set<Promise<unknown>>();
   readonly #noisy: NoisyPod[] = [];
+  /** By node: the newest line of {@link LOSSLESS_LOG}. */
+  readonly #newest = new Map<string, Line>();
+  /** The name of each path, so that the lines of a file share one string. */
+  readonly #files = new Map<string, string>();
   #requests = 0;
 
   /** Creates the sources and starts nginx, but writes no line yet. */
@@ -59,6 +79,7 @@ export class Traffic {
     this.#nginx = nginx;
     this.#onLine = (line) => {
       this.lines += 1;
+      if (line.file === LOSSLESS_LOG) this.#newest.set(line.node, line);
       onLine(line);
     };
     const logs = NODE_NAMES.flatMap((node) => [
@@ -112,13 +133,26 @@ export class Traffic {
     await Promise.all(this.#inFlight);
     // nginx logs a request after responding to it, but before it handles the next one.
     await this.#nginx.request("unlogged", "/");
+    this.#reportWrites();
+    return nowMs - (nowMs % 1000);
+  }
+
+  /** Returns the newest line of a node's {@link LOSSLESS_LOG}. */
+  newestLineOf(node: string): Line {
+    this.#reportWrites();
+    const line = this.#newest.get(node);
+    if (line === undefined) throw new Error(`${node} has logged nothing`);
+    return line;
+  }
+
+  #reportWrites(): void {
     for (const [node, { writes }] of this.#writers) {
       for (const { first, end, kind, path, atMs } of writes.splice(0)) {
-        const file = path.replace("/", ":");
+        const file = this.#files.get(path) ?? path.replace("/", ":");
+        this.#files.set(path, file);
         for (let n = first; n < end; n += 1) this.#onLine({ node, source: sourceOf(kind), n, file, timeMs: atMs });
       }
     }
-    return nowMs - (nowMs % 1000);
   }
 
   async rotate(): Promise<void> {

@@ -1,26 +1,16 @@
-/** Samples the memory, open files and disk space of a node. */
+/** Reads the resource usage of a node from /proc and from its metrics. */
 
-import { lstatSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { get } from "node:https";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Credential } from "../../../src/credentials/certificates.js";
-import { cpuSecondsOf, memoryBytesOf } from "../../../test/support/process-usage.js";
-import { timeFixedTask } from "./machine-speed.js";
+import { cpuSecondsOf, memoryBytesOf, readBytesOf } from "../../../test/support/process-usage.js";
 
 export interface Usage {
-  readonly atMs: number;
-  readonly residentBytes: number;
   /** Resident memory without mapped files. */
   readonly privateBytes: number;
   readonly peakBytes: number;
-  /** Since the node started. */
-  readonly cpuSeconds: number;
   readonly openFiles: number;
-  /** The data directory without the audit log. */
-  readonly diskBytes: number;
-  /** The same, by entry of the data directory. */
-  readonly entries: Readonly<Record<string, number>>;
   readonly cacheBytes: number;
   /** The estimated bytes of each in-memory cache. */
   readonly memoryCaches: Readonly<Record<string, number>>;
@@ -29,20 +19,17 @@ export interface Usage {
   readonly youngBytes: number;
   /** The age of the oldest kept line of the source `web`. */
   readonly keptMs: number;
-  /** Shows how fast the machine was. */
-  readonly fixedTaskMs: number;
-}
-
-/** Counts allocated blocks, because LMDB's files are sparse. */
-function diskBytesOf(path: string): number {
-  try {
-    const stats = lstatSync(path);
-    const names = stats.isDirectory() ? readdirSync(path) : [];
-    return names.reduce((sum, name) => sum + diskBytesOf(join(path, name)), stats.blocks * 512);
-  } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return 0;
-    throw error;
-  }
+  /** The size of its segments. */
+  readonly keptBytes: number;
+  /** The jobs that it stores. */
+  readonly jobs: number;
+  /** The remaining fields count from the node's start. */
+  readonly cpuSeconds: number;
+  readonly readBytes: number;
+  readonly scannedBytes: number;
+  /** The small queries that have entered at this node, and those of them that continued as jobs. */
+  readonly smallQueries: number;
+  readonly promotedQueries: number;
 }
 
 /** A node's certificate has the cluster's name instead of its address, so only the issuer is checked. */
@@ -60,21 +47,17 @@ export const scrape = (address: string, { certificate, key, issuer }: Credential
   });
 
 /** `scraped` is the node's `/metrics`. */
-export function usageOf(pid: number | undefined, dataDir: string, scraped: string): Usage {
+export function usageOf(pid: number | undefined, scraped: string): Usage {
   const metrics = scraped.split("\n");
-  const metric = (series: string): number =>
-    Number(metrics.find((line) => line.startsWith(`${series} `))?.slice(series.length));
-  const names = readdirSync(dataDir).filter((name) => !name.startsWith("audit."));
-  const entries = Object.fromEntries(names.map((name) => [name, diskBytesOf(join(dataDir, name))]));
+  /** Adds up the series of a metric. With labels, `name` selects one series. */
+  const metric = (name: string): number =>
+    metrics
+      .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`))
+      .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(" "))), 0);
   return {
-    atMs: Date.now(),
-    residentBytes: memoryBytesOf(pid, "VmRSS"),
     privateBytes: memoryBytesOf(pid, "RssAnon"),
     peakBytes: memoryBytesOf(pid, "VmHWM"),
-    cpuSeconds: cpuSecondsOf(pid).own,
     openFiles: readdirSync(`/proc/${pid}/fd`).length,
-    diskBytes: Object.values(entries).reduce((sum, bytes) => sum + bytes, 0),
-    entries,
     cacheBytes: metric('logmr_store_bytes{content="vertices"}'),
     memoryCaches: Object.fromEntries(
       metrics.flatMap((line) => {
@@ -85,6 +68,12 @@ export function usageOf(pid: number | undefined, dataDir: string, scraped: strin
     heapBytes: metric("nodejs_heap_size_used_bytes"),
     youngBytes: metric('nodejs_heap_space_size_total_bytes{space="new"}'),
     keptMs: metric('logmr_keep_oldest_age_seconds{source="web"}') * 1000,
-    fixedTaskMs: timeFixedTask(),
+    keptBytes: metric("logmr_keep_stored_bytes"),
+    jobs: metric("logmr_jobs"),
+    cpuSeconds: cpuSecondsOf(pid).own,
+    readBytes: readBytesOf(pid),
+    scannedBytes: metric("logmr_scanned_bytes_total"),
+    smallQueries: metric("logmr_small_queries_total"),
+    promotedQueries: metric('logmr_small_queries_total{outcome="job"}'),
   };
 }

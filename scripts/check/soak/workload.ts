@@ -15,19 +15,25 @@ import type { Processes } from "../../../test/support/node-process.js";
 import { RandomStream } from "../../../test/support/random-stream.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { type Notification, RULES, rulesFile, WEBHOOK_PATH } from "./alert-ledger.js";
+import type { Client } from "./children/client.js";
 import { type Fleet, logmr } from "./fleet.js";
 import { SOURCES } from "./model.js";
 import { SERVICE_HOST } from "./network.js";
 import { FULL_LOAD, LIGHT_LOAD, type Load, type Plan } from "./plan.js";
 import { MAX_SEARCH_MS, type Recorder } from "./recorder.js";
-import { drawJob, drawSearch, type Request, type RequestContext, refreshDashboard } from "./requests.js";
+import {
+  drawExceptionJob,
+  drawJob,
+  drawSearch,
+  type Request,
+  type RequestContext,
+  refreshDashboard,
+} from "./requests.js";
 import type { Traffic } from "./traffic.js";
 
 /** The intervals between requests, as multiples of that between searches. */
-const SPACING = { search: 1, job: 3.3, dashboard: 10.5 };
+const SPACING = { search: 1, job: 3.3, dashboard: 10.5, exceptions: 13.7 };
 const EVERY_MS = { incident: 13_000, request: 200, doctor: 7_000 };
-/** The nodes apply a new quota within this time. */
-const RELOAD_MS = 3_000;
 /** How long the last lines and notifications may take to arrive. */
 const DRAIN_MS = 120_000;
 /** Requests may pile up throughout the longest fault. */
@@ -42,11 +48,15 @@ export interface Parts {
   readonly traffic: Traffic;
   readonly recorder: Recorder;
   readonly processes: Processes;
+  /** Sends and times the searches. */
+  readonly client: Client;
   /** Receives an error of the harness itself. */
   readonly onError: (error: unknown) => void;
 }
 
 export class Workload {
+  /** The IDs of the processes that it has started, by their role. */
+  readonly pids: Record<string, number | undefined> = {};
   #load = LIGHT_LOAD;
   #webhook = "";
   readonly #parts: Parts;
@@ -90,27 +100,26 @@ export class Workload {
       recorder.event("rotated the logs", false);
     });
     const ui = await startConsole(processes, ["--node", fleet.addresses(2)]);
+    Object.assign(this.pids, { tail: this.#tail.process.pid, console: ui.pid });
     await this.#startAlerts();
     this.#repeat("search", firstMs, drawSearch);
     this.#repeat("job", firstMs, drawJob);
     this.#repeat("dashboard", firstMs, (context) => refreshDashboard(context, ui));
+    this.#repeat("exceptions", firstMs, drawExceptionJob);
     this.every(EVERY_MS.doctor, async (turn) => this.#load === FULL_LOAD && this.#runDoctor(fleet.addresses(turn)));
   }
 
   /** Call it once no node runs the previous release. */
   async beginFullLoad(): Promise<void> {
-    this.#parts.fleet.setQuota(true);
-    await sleep(RELOAD_MS);
     await this.#setLoad(FULL_LOAD);
     this.#parts.traffic.startNoise();
   }
 
-  /** Prepares a rollback as docs/upgrades.md says. */
+  /** Waits for the running requests, because some of them need this release on all nodes. */
   async endFullLoad(): Promise<void> {
     this.#parts.traffic.stopNoise();
     await this.#setLoad(LIGHT_LOAD);
     await Promise.all(this.#running);
-    this.#parts.fleet.setQuota(false);
   }
 
   async #setLoad(load: Load): Promise<void> {
@@ -155,7 +164,8 @@ export class Workload {
       await sleep(2_000);
       this.#collectGaps();
     } while (Date.now() < endMs && judge().some(({ kind }) => kind === "missed alert" || kind === "unreported loss"));
-    for (const finding of [...judge(), ...recorder.doctor.judge(recorder.ledger.outages)]) recorder.found(finding);
+    const diagnoses = recorder.doctor.judge(recorder.ledger.outages, recorder.overloadPeriods);
+    for (const finding of [...judge(), ...diagnoses]) recorder.found(finding);
     const code = this.#tail?.process.exitCode ?? this.#tail?.process.signalCode;
     if (code !== null)
       recorder.found({
@@ -175,22 +185,25 @@ export class Workload {
     for (const gap of this.#tail?.gaps.splice(0) ?? []) this.#parts.recorder.tail.gap(gap, Date.now());
   }
 
-  #repeat(kind: keyof typeof SPACING, firstMs: number, draw: (context: RequestContext) => Request): void {
-    const { plan, fleet, traffic, recorder } = this.#parts;
-    const intervalMs = SPACING[kind] * plan.searchEveryMs;
+  #repeat(name: keyof typeof SPACING, firstMs: number, draw: (context: RequestContext) => Request): void {
+    const { plan, fleet, traffic, recorder, client } = this.#parts;
+    const kind = name === "exceptions" ? "job" : name;
+    const intervalMs = SPACING[name] * plan.searchEveryMs;
     let open = 0;
     this.#thinned("query", intervalMs, async (turn) => {
+      if (name === "exceptions" && this.#load !== FULL_LOAD) return;
       // An unbounded backlog would keep an overloaded machine from recovering.
       if (open * intervalMs > MAX_BACKLOG_MS) {
         if (kind === "search") await recorder.attempt(kind, UNSENT, () => traffic.settle());
         return;
       }
       open += 1;
-      const random = new RandomStream(plan.seed, `${kind} ${turn}`);
+      const random = new RandomStream(plan.seed, `${name} ${turn}`);
       const request = draw({
         plan,
         random,
         firstMs,
+        client,
         ledger: recorder.ledger,
         node: fleet.addresses(turn),
         settledMs: await traffic.settle(),

@@ -18,6 +18,7 @@ export const BUCKET = "logs";
 
 export interface Seaweed {
   readonly port: number;
+  readonly pid: number | undefined;
   /** Stores bytes, or the content of a file. */
   put(key: string, content: Uint8Array | { readonly file: string }): Promise<void>;
 }
@@ -59,7 +60,8 @@ export async function startSeaweed(processes: Processes): Promise<Seaweed> {
     ...["-s3", "-s3.config=s3.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"],
     ...[...ports].map((port, index) => `-${names[index]}=${port}`),
   ];
-  processes.adopt(spawn("weed", flags, { cwd: directory, stdio: "ignore" }));
+  const server = spawn("weed", flags, { cwd: directory, stdio: "ignore" });
+  processes.adopt(server);
   const [port = 0] = ports;
   const tryUpload = (...given: Parameters<Seaweed["put"]>): Promise<{ found?: boolean; seen: string }> =>
     upload(port, ...given).then(
@@ -73,7 +75,7 @@ export async function startSeaweed(processes: Processes): Promise<Seaweed> {
   });
   // Soon after it starts, SeaweedFS fails some uploads with status 500.
   const put: Seaweed["put"] = async (key, content) => void (await eventually(() => tryUpload(key, content)));
-  return { port, put };
+  return { port, pid: server.pid, put };
 }
 
 function upload(port: number, key: string, content: Parameters<Seaweed["put"]>[1]): Promise<void> {

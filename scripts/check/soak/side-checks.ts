@@ -1,4 +1,4 @@
-/** Adds to the full load a restricted node, a masked user and a metric from logs. */
+/** Checks a restricted node, a masked user and a metric from logs, on both releases. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,15 +17,15 @@ import type { Parts, Workload } from "./workload.js";
 const EVERY_MS = { masked: 35_000, scrape: 6_000, canaries: 60_000 };
 /** How long the tail may take to print the restricted node's last lines. */
 const DRAIN_MS = 60_000;
-/** The restricted node's logs end this long before the full load, because a shutdown on a busy machine may not upload everything. */
+/** The restricted node's logs end this long before its retirement, because a shutdown on a busy machine may not upload everything. */
 const QUIET_MS = 25_000;
 
-export class NewFeatures {
+export class SideChecks {
   readonly #parts: Parts;
   readonly #user: MaskedUser;
   readonly #canaries: Canaries;
   readonly #metric = new LogMetric();
-  #isActive = true;
+  #isRetired = false;
   #hasStoredRow = false;
 
   constructor(directory: string, parts: Parts) {
@@ -41,38 +41,33 @@ export class NewFeatures {
     });
   }
 
-  /** Call it once no node runs the previous release. `program` runs `logmr-node`. */
-  async begin(workload: Workload, program: readonly string[]): Promise<void> {
-    const { plan, fleet, traffic, recorder } = this.#parts;
-    setTimeout(() => traffic.writeRestricted(0), plan.durationMs - QUIET_MS).unref();
-    const outage = recorder.ledger.beginOutage(RESTRICTED.name, Date.now());
-    await Promise.all([fleet.addRestricted(program), this.#user.signIn()]);
-    outage.toMs = Date.now();
-    recorder.event(`${RESTRICTED.name} has joined as a restricted node`);
-    traffic.writeRestricted(RESTRICTED.linesPerSecond);
-    workload.every(EVERY_MS.masked, async (turn) => this.#isActive && this.#user.read(turn));
-    workload.every(EVERY_MS.scrape, async (turn) => this.#isActive && this.#judgeMetric(turn));
-    workload.every(EVERY_MS.canaries, async () => this.#isActive && this.#searchCanaries());
+  async begin(workload: Workload): Promise<void> {
+    this.#parts.traffic.writeRestricted(RESTRICTED.linesPerSecond);
+    await this.#user.signIn();
+    workload.every(EVERY_MS.masked, (turn) => this.#user.read(turn));
+    workload.every(EVERY_MS.scrape, (turn) => this.#judgeMetric(turn));
+    workload.every(EVERY_MS.canaries, async () => this.#isRetired || this.#searchCanaries());
   }
 
-  /** Retires the restricted node. Its kept lines must remain in the answers. */
-  async end(): Promise<void> {
+  /** Its kept lines must remain in the answers. */
+  async retireRestricted(): Promise<void> {
     const { fleet, traffic, recorder } = this.#parts;
-    this.#isActive = false;
     traffic.writeRestricted(0);
+    await sleep(QUIET_MS);
     await traffic.settle();
     const endMs = Date.now() + DRAIN_MS;
     while (recorder.tail.awaits(RESTRICTED.name) && Date.now() < endMs) await sleep(200);
     recorder.event(`retiring ${RESTRICTED.name}`);
+    this.#isRetired = true;
     const outage = recorder.ledger.beginOutage(RESTRICTED.name, Date.now());
     await fleet.retireRestricted();
     outage.toMs = Date.now();
     await this.#searchCanaries();
   }
 
-  /** Call it while a member runs the previous release. */
-  async readMasked(turn: number): Promise<void> {
-    await this.#user.read(turn, true);
+  /** Sends a masked search that enters the cluster at the node with this index. */
+  async readMasked(index: number): Promise<void> {
+    await this.#user.read(0, index);
   }
 
   async #searchCanaries(): Promise<void> {

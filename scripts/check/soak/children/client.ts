@@ -1,0 +1,42 @@
+/** The process that sends searches and takes their times. It keeps no state, so the load generator's ledgers cannot slow it down. */
+
+import type { TimeRange } from "../../../../src/client/query-client.js";
+import { type SearchSummary, searchLogs } from "../../../../src/client/search/search-logs.js";
+import { type LogRecord, parseSearch } from "../../../../src/engine/front/search.js";
+import { searchConsole } from "../../../bench/overload/console-search.js";
+import { watchEventLoop } from "../event-loop.js";
+import { type Child, serve } from "./calls.js";
+
+interface SearchOrder extends Pick<TimeRange, "sinceMs" | "untilMs"> {
+  readonly input: string;
+  /** The value of `--node`. */
+  readonly node: string;
+  readonly text: string;
+  readonly limit: number | undefined;
+}
+
+interface TimedSearch extends Pick<SearchSummary, "status" | "notes"> {
+  readonly records: readonly Pick<LogRecord, "node" | "file" | "time" | "raw">[];
+  readonly elapsedMs: number;
+}
+
+async function search({ input, node, text, ...request }: SearchOrder): Promise<TimedSearch> {
+  const records: TimedSearch["records"][number][] = [];
+  const onRecords = (batch: readonly LogRecord[]): void => {
+    for (const record of batch)
+      records.push({ node: record.node, file: record.file, time: record.time, raw: record.raw });
+  };
+  const startMs = performance.now();
+  // An observer of jobs would force a job for each query, which `logmr search` does not.
+  const { status, notes } = await searchLogs(
+    { inputs: [input], node },
+    { search: parseSearch(text), ...request },
+    { onRecords },
+  );
+  return { records, status, notes, elapsedMs: Math.round(performance.now() - startMs) };
+}
+
+const operations = { search, searchConsole, eventLoop: watchEventLoop() };
+export type Client = Child<typeof operations>;
+
+serve(operations);
