@@ -14,6 +14,8 @@ import type { NodeAccess } from "./roaming-client.js";
 import { addressesOf, allSignedIn, markSuperseded, type SignedIn, saveNodes } from "./signed-in.js";
 
 const ISSUER_REPLACED = "your certificate is no longer valid because the cluster replaced its issuer; sign in again";
+const silentText = (address: string): string =>
+  `${address} does not respond; the machine may be frozen or overloaded, or the network too slow`;
 const MAX_ATTEMPTS = 3;
 const QUICK_FAILURE_MS = 2_000;
 
@@ -92,7 +94,9 @@ export class SignedAccess implements NodeAccess {
     const problem = await nodeProblem(address, signal);
     if (problem !== certificateRequiredText(address) || this.#signedIn.length === 0) return problem;
     const probe = await probeTls(address, undefined, signal);
-    const matching = this.#signedIn.find(({ cluster }) => "cluster" in probe && probe.cluster === cluster);
+    // The previous probe has recognized a node, so this one was dropped or has timed out.
+    if (probe.kind === "unrecognized") return silentText(address);
+    const matching = this.#signedIn.find(({ cluster }) => probe.cluster === cluster);
     return matching === undefined ? problem : await this.#secureProblem(address, matching, signal);
   }
 
@@ -119,8 +123,7 @@ export class SignedAccess implements NodeAccess {
       );
     }
     if (probe.cluster !== cluster) return `${address} belongs to cluster ${probe.cluster}, not to ${cluster}`;
-    if (probe.kind === "silent")
-      return `${address} does not respond; the machine may be frozen or overloaded, or the network too slow`;
+    if (probe.kind === "silent") return silentText(address);
     if (probe.kind === "refused") {
       return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
     }

@@ -1,6 +1,8 @@
 /** Which certificate a command presents to which node, and its error if none is suitable. */
 
+import { once } from "node:events";
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { defaultNode } from "../../../src/client/remote/default-node.js";
@@ -57,6 +59,24 @@ test("Each cluster gets its own certificate, even at new addresses, and an unsec
   const addresses = await Promise.all(files.map(nodeOf));
   for (const file of files) await signIn(file, []);
   for (const address of [...addresses, await nodeOf(undefined)]) expect(await membersAt(address)).toEqual([]);
+});
+
+test("A node that drops the probe for its cluster is reported as unresponsive, not as requiring a certificate", async () => {
+  const { file } = await makeCluster();
+  const port = Number((await nodeOf(file)).split(":")[1]);
+  let connections = 0;
+  // The first two connections of an attempt show that the node uses TLS, and the third asks for its cluster.
+  const proxy = createServer((client) => {
+    connections += 1;
+    if (connections % 3 === 0) return void client.destroy();
+    const upstream = connect(port, "127.0.0.1");
+    client.on("error", () => upstream.destroy()).pipe(upstream);
+    upstream.on("error", () => client.destroy()).pipe(client);
+  });
+  closers.push(() => void proxy.close());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  await signIn(file, []);
+  expect(await membersAt(`127.0.0.1:${(proxy.address() as AddressInfo).port}`)).toMatch(/does not respond/);
 });
 
 test("A secured cluster is never contacted in plaintext", async () => {
