@@ -118,6 +118,9 @@ export class Workload {
   /** Waits for the running requests, because some of them need this release on all nodes. */
   async endFullLoad(): Promise<void> {
     this.#parts.traffic.stopNoise();
+    // The rules are replaced only once they have caught up, which an overloaded machine never allows under the full load.
+    this.#load = LIGHT_LOAD;
+    this.#parts.traffic.write(LIGHT_LOAD);
     await this.#setLoad(LIGHT_LOAD);
     await Promise.all(this.#running);
   }
