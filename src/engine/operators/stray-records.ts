@@ -5,7 +5,7 @@
 
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
-import { canonicalValue, isTimeCanonical } from "../formats/canonical/canonical-fields.js";
+import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { CANONICAL, supplyOf } from "../formats/definitions/mixed-formats.js";
 import { plainFormat } from "../formats/definitions/plain.js";
 import type { Format } from "../formats/model/format.js";
@@ -33,6 +33,7 @@ export function mayHaveStrays(format: Format): boolean {
 
 /** The columns of a log that stray records supply besides the canonical ones, each with its source. */
 const OWN_COLUMNS: ReadonlyMap<string, string> = new Map([
+  ["time", "time"],
   ["message", canonicalValue("_message")],
   ["level", "level"],
   ["severity", "level"],
@@ -43,9 +44,7 @@ export function strayFieldsOf(format: Format, names: ReadonlySet<string>): reado
   if (!mayHaveStrays(format)) return [];
   const isOwn = (name: string): boolean =>
     format.fields.some((field) => field.name === name && field.isHidden !== true);
-  return [...names].filter((name) =>
-    name === "time" ? isTimeCanonical(format) : OWN_COLUMNS.has(name) || (CANONICAL.test(name) && !isOwn(name)),
-  );
+  return [...names].filter((name) => OWN_COLUMNS.has(name) || (CANONICAL.test(name) && !isOwn(name)));
 }
 
 /**

@@ -151,6 +151,11 @@ describe("a second program that no sample shows", () => {
     expect(rows).toEqual(["CRITICAL|WORKER TIMEOUT (pid:90)"]);
   });
 
+  test("has the log's own column for the time", async () => {
+    const sql = "SELECT strftime(time, '%H:%M'), count(*) WHERE time >= '2026-03-02' GROUP BY 1";
+    expect((await query(among(JSON_LINE, GUNICORN), sql)).rows).toEqual(["10:00|9000"]);
+  });
+
   test("leaves other lines unparsed, and all of them with --format", async () => {
     const lines = among(JSON_LINE, `${GUNICORN}\nShutting down`);
     expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["9000"], unparsed: 1 });
