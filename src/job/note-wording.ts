@@ -26,6 +26,9 @@ const describe = (lead: string, { remedy }: Note["parameters"]): string | undefi
   return remedy === "mapping" ? `${lead} with --formats FILE.` : undefined;
 };
 
+/** A regular expression cannot declare the order. */
+const DECLARE_LAYOUT = "Declare their layout, as in --format '%{%d/%m/%Y %H:%M:%S}t %{message}i'.";
+
 const withoutTime = ({ excludedBy }: Note["parameters"]): string =>
   `${excludedBy === undefined ? "_time is NULL for" : "--since and --until exclude"} lines without a time`;
 
@@ -37,7 +40,7 @@ const noTime: Wording = (names, parameters) => {
     case "ambiguous-date":
       return [
         `${effect}: dates in ${names} have an ambiguous order of day and month.`,
-        describe("Describe them", parameters),
+        parameters.remedy === "pattern" ? DECLARE_LAYOUT : describe("Describe them", parameters),
       ];
     case "no-column":
       return [

@@ -55,6 +55,14 @@ test("names files without timestamps among others", async () => {
   ]);
 });
 
+test("recommends a format that reads ambiguous dates in text", async () => {
+  const files = [hourly("ambiguous.log", (hour) => `02/03/2026 ${hour}:00:00 card declined`)];
+  const request = { sql: "SELECT min(_time)", files, threads: 1 };
+  const [, format] = /--format '(%[^']+)'/.exec(noteTexts((await runLocalQuery(request)).notes).join()) ?? [];
+  const { table } = await runLocalQuery({ ...request, format });
+  expect(table.rows).toEqual([[BigInt(Date.UTC(2026, 2, 2, 9)) * 1000n]]);
+});
+
 test("is rejected if no file has timestamps", async () => {
   await expect(runQuery([timeless])).rejects.toThrow(
     'a time range needs the column "time", which these files do not have',
