@@ -15,9 +15,16 @@ function absenceText(source: string, [node, watermarkMs]: Watermark, state: "dow
   return `${nameOfKeeper(node)} is ${state}. Its "${source}" logs ${kept}.`;
 }
 
-export function downNodeNote(source: string, watermark: Watermark): Note {
+/** `answers` are those of the stand-ins. The note names the one that reads the logs, because it holds only while that one responds. */
+export function downNodeNote(source: string, watermark: Watermark, answers: readonly HolderListing[]): Note {
   const [node, watermarkMs] = watermark;
-  const parameters = { node: nameOfKeeper(node), source, time: watermarkText(watermarkMs) };
+  const standIn = answers.find(({ listing }) => listing.watermarks?.some(({ keptNode }) => keptNode === node));
+  const parameters = {
+    node: nameOfKeeper(node),
+    source,
+    time: watermarkText(watermarkMs),
+    ...(standIn && { standIn: standIn.holder.name }),
+  };
   return noteOf("kept-until", absenceText(source, watermark, "down"), [], parameters);
 }
 

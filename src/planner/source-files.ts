@@ -295,7 +295,7 @@ export class SourceFinder {
         const listings = [...present, ...answers];
         const gaps = sourceGapsOf(source, listings.flatMap(gapsOf));
         const keptNotes = [
-          ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark)),
+          ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark, answers)),
           ...goneNodeNotes(source, gone),
           ...namesakeNotes(source, gone, present),
           ...gapNotes(gaps),

@@ -59,6 +59,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
   const unread = hasAll ? [] : state === "INCOMPLETE" ? entry.shown.missing : placement.unreadableFiles();
   const doneShare = bytesTotal === 0 ? 0 : (bytesDone / bytesTotal) * plannedFraction(manifest);
   const { inputs, sinceMs, untilMs, timeZone } = manifest.request;
+  const holders = holdersOf(manifest, unread, view);
   return {
     id: entry.id,
     state,
@@ -84,7 +85,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
       ...unread.flatMap((index) => fileNames(manifest.files[index])),
       ...skippedNames(manifest, skipped),
     ],
-    ...holdersOf(manifest, unread, view),
+    ...holders,
     ...((skipped.length > 0 || manifest.lacking?.parts.some(({ holder }) => holder === null)) && {
       hasUnreadableInput: true,
     }),
@@ -92,7 +93,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     unparsed: counters.unparsed,
     unfitting: mismatchedColumns(counters.findings, counters.malformedFields),
     ...storeNotes([
-      ...loadNotes(manifest),
+      ...loadNotes(manifest).filter((note) => !hasAbsentStandIn(note, holders.absentHolders)),
       ...(ended ? malformedNotes(counters, manifest.hasInferredTypes === true) : waitingNote(manifest, unread, view)),
       ...(ended ? contradictionNotes(counters.findings ?? [], loadNotes(manifest), onlyFileOf(manifest)) : []),
     ]),
@@ -107,6 +108,10 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...(!ended && phaseOf(entry, view, bytesDone >= bytesTotal)),
   };
 }
+
+/** Whether a note says that a node's kept logs are included, although the node that reads them has failed since. */
+const hasAbsentStandIn = ({ code, parameters: { standIn } }: Note, absentHolders: readonly string[]): boolean =>
+  code === "kept-until" && standIn !== undefined && absentHolders.includes(standIn);
 
 /** The scanned bytes can be newer than the activity. */
 function phaseOf(

@@ -1,4 +1,10 @@
 import { expect, test } from "vitest";
+import { shortfallOf } from "../../../src/analysis/shortfall.js";
+import { nodeId } from "../../../src/base/ids.js";
+import { createEntry } from "../../../src/cluster/job/job-entry.js";
+import { runningRecord } from "../../../src/cluster/job/job-record.js";
+import { statusOf } from "../../../src/cluster/job/job-status.js";
+import { loadNotes } from "../../../src/job/stored-notes.js";
 import { COUNT, clusterOf, expectManifest, file, NOW_MS } from "./planned-cluster.js";
 
 const SECOND_MS = NOW_MS - 60_000;
@@ -29,6 +35,27 @@ test.each([
 ])("with a watermark at %d ms, a range that ends at %d ms is complete", async (watermarkMs, untilMs) => {
   expect(expectManifest(await planWith(watermarkMs, untilMs)).notes ?? []).toEqual([]);
 });
+
+test.each([
+  ["a", []],
+  ["c", ["b"]],
+])(
+  "if a stands in for b, and %s fails during the query, the result includes the kept logs of %j",
+  async (name, nodes) => {
+    const kept = { files: [], watermarks: [{ keptNode: "b", timeMs: SECOND_MS }] };
+    const { plan, planner, view } = clusterOf([
+      { name: "a", own: ["web"], keptIn: "s3://logs", files: { web: [file("access.log")] }, kept },
+      { name: "b", own: ["web"], keptIn: "s3://logs", state: "dead", silent: true },
+      { name: "c", own: ["web"], files: { web: [file("access.log")] } },
+    ]);
+    const whole = expectManifest(await plan(COUNT, { allowIncomplete: true, dropsHolders: true }));
+    const rest = expectManifest(planner.dropHolders(whole, [{ source: "web", node: nodeId(name), name }], view));
+    const status = statusOf(createEntry(runningRecord(rest), 0), view, () => new Map());
+    const { absentNodes, keptUntil = [] } = shortfallOf(status, loadNotes(status));
+    expect(absentNodes).toEqual(["b", name]);
+    expect(keptUntil.map(({ node }) => node)).toEqual(nodes);
+  },
+);
 
 const HOUR_MS = 3_600_000;
 
