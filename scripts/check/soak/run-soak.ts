@@ -102,8 +102,7 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   await checks.begin(workload);
   workload.every(1_000, async () => recordCrashes(fleet, recorder));
   await runPrevious(soak);
-  // A full node refuses a restricted node of an earlier release.
-  await restartAll(soak, fleet, [fleet.restricted, ...fleet.nodes], releases.current, checks);
+  await restartAll(soak, fleet, [...fleet.nodes, fleet.restricted], releases.current, checks);
 
   await workload.beginFullLoad();
   recorder.stage = "full load";

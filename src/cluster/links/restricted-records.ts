@@ -3,7 +3,8 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { nodeId } from "../../base/ids.js";
-import { outdatedMembers, PREVIOUS_RELEASE, remedyFor } from "../../job/releases.js";
+import { clusterScope } from "../../job/features.js";
+import { isCurrent, outdatedMembers, PREVIOUS_RELEASE, RELEASE_REVISION, remedyFor } from "../../job/releases.js";
 import { computes, type Semantics, USER_CODE } from "../../job/revisions.js";
 import {
   fullView,
@@ -59,20 +60,30 @@ export function fullNameObjection({ members }: View, name: string): string | und
 }
 
 /**
- * A record has the gateway's own revisions, so that a claim can switch off no feature for other nodes. The node must have them all,
- * except that it never runs user code.
+ * A record has the gateway's own revisions, not those that the node claims. The node must have them all, except that it never runs user
+ * code, and that it may still run the previous release.
  */
-function semanticsOf({
-  semanticsVersion,
-  revisions: { [USER_CODE]: _, ...revisions } = {},
-}: Semantics): Required<Semantics> {
-  return { semanticsVersion, revisions };
+function semanticsOf(self: Semantics, node: Semantics = self): Required<Semantics> {
+  const omitted = isCurrent(node) ? [USER_CODE] : [USER_CODE, RELEASE_REVISION];
+  const revisions = Object.entries(self.revisions ?? {}).filter(([name]) => !omitted.includes(name));
+  return { semanticsVersion: self.semanticsVersion, revisions: Object.fromEntries(revisions) };
 }
 
-export const versionObjection = (status: LinkStatus, self: Member): string | undefined =>
-  computes(semanticsOf(self))(status)
+const isUpgraded = ({ members }: View): boolean => clusterScope(members).lacking === undefined;
+
+/**
+ * Returns why a node of this version cannot have a link, if there is a reason. The previous release is accepted only until the whole
+ * cluster is upgraded, so a false claim can delay new features, but cannot switch them off.
+ */
+export function versionObjection(status: LinkStatus, self: Member, view: View): string | undefined {
+  return computes(isUpgraded(view) ? semanticsOf(self) : semanticsOf(self, status))(status)
     ? undefined
     : `this node has version ${status.version}, but ${self.name} has ${self.version}; upgrade it`;
+}
+
+/** Whether the record of an upgraded node was written by a gateway of the previous release, and no such gateway remains. */
+export const lacksRelease = (view: View, known: Member, status: LinkStatus): boolean =>
+  isCurrent(status) && !isCurrent(known) && isUpgraded(fullView(view));
 
 /** Returns the digest of the `--keep-in` that has the segments of restricted nodes. All gateways choose the same one. */
 export const clusterDestination = (view: View, source: string): string | undefined =>
@@ -120,6 +131,7 @@ export function linkedRecord(node: CertifiedNode, status: LinkStatus, self: Memb
   const gateways = [...new Set([self.id, ...others])].slice(0, MAX_GATEWAYS).sort();
   return {
     ...base,
+    ...semanticsOf(self, status),
     incarnation,
     threads,
     zone,

@@ -71,6 +71,12 @@ export class MixedCluster {
     return this.start(name, variables);
   }
 
+  /** Restarts a node from another built checkout, by default this one. */
+  async restartFrom(name: string, build?: string): Promise<void> {
+    await this.stop(name, "SIGTERM");
+    this.nodes[name] = await this.processes.command(process.execPath, [nodeFile(build), ...(this.#flags[name] ?? [])]);
+  }
+
   async start(name: string, variables = {}): Promise<NodeProcess> {
     this.nodes[name] = await this.processes.command(
       process.execPath,
