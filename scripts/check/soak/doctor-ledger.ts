@@ -84,7 +84,8 @@ export class DoctorLedger {
       this.faults.some((fault) => fault.target === name && fault.fromMs + forMs <= fromMs && toMs <= fault.toMs);
     return NODE_NAMES.flatMap((node) => {
       if (isDown(node, 0)) return lacks(node, ...ABSENCE) ? `that ${node} is down` : [];
-      if (disturbed.has(node) || !lacks(node, ...ABSENCE, "keeper-stalled")) return [];
+      // These problems explain why a node has not reported its keepers.
+      if (disturbed.has(node) || !lacks(node, ...ABSENCE, "keeper-stalled", "node-busy")) return [];
       const mustEvict = (this.#noise.get(node)?.exceededMs ?? fromMs) + DELAY_MS <= fromMs;
       return [
         ...(isDown("bucket", DELAY_MS) && lacks(node, "upload-failing") ? [`that ${node} cannot upload`] : []),

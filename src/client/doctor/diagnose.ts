@@ -62,6 +62,9 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
   );
   const kept = [...new Set(keepers.map(({ source }) => source))].sort();
   const keepersOf = (name: string): readonly NodeKeeper[] => keepers.filter(({ source }) => source === name);
+  const unchecked = members.filter(({ id }) => !hasListedKeepers(reports.get(id))).flatMap(({ sources }) => sources);
+  // A glob may match only on a node that has not reported its keepers.
+  const fullyChecked = kept.filter((source) => !unchecked.some(({ name }) => name === source));
   const problems = worstFirst([
     ...memberProblems(members, probed),
     ...members.flatMap(twinProblems),
@@ -69,13 +72,11 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     ...members.filter(({ id }) => id === facts.restrictedSelf).map(restrictedProblem),
     ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
     ...members.flatMap(problemsOf),
-    ...kept.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
+    ...fullyChecked.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
     ...ruleProblems(rules, nowMs),
     ...certificateProblems(nodes, nowMs),
   ]);
   const affected = new Set(problems.map(({ node }) => node));
-  const hasListedKeepers = (health: NodeHealth | undefined): boolean =>
-    health?.stalledKeepers.length === 0 && health.load?.isStarved !== true;
   const offered = members.flatMap(({ id, sources }) => (hasListedKeepers(reports.get(id)) ? sources : []));
   return {
     nodes: {
@@ -88,6 +89,9 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     unkept: [...new Set(offered.flatMap(({ name }) => (kept.includes(name) ? [] : name)))].sort(),
   };
 }
+
+const hasListedKeepers = (health: NodeHealth | undefined): boolean =>
+  health?.stalledKeepers.length === 0 && health.load?.isStarved !== true;
 
 const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
   problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);

@@ -136,3 +136,24 @@ test.each([
     codes,
   );
 });
+
+test.each([
+  ["has reported", "pods", { id: "b" }, true],
+  ["is silent", "pods", undefined, false],
+  ["is silent, but lacks the source", "web", undefined, true],
+  ["has a stalled keeper", "pods", { id: "b", stalledKeepers: ["pods"] }, false],
+])("A glob that matches nothing on one node, while the other node %s", (_, source, other, isReported) => {
+  const quotas = [{ glob: "shop_*/**", ageMs: DAY_MS, isEvicting: false, isUnmatched: true }];
+  const keepers = [{ ...KeeperHealth.decode(EMPTY), source: "pods", quotas }];
+  const { problems } = diagnose({
+    members: Object.entries({ a: "pods", b: source }).map(([id, name]) => ({
+      ...memberFromWire({ ...Member.decode(EMPTY), id, name: id, state: MemberState.ALIVE }),
+      sources: [{ name, shared: false }],
+    })),
+    nodes: [{ id: "a", keepers }, other].flatMap((one) => (one ? { ...NodeHealth.decode(EMPTY), ...one } : [])),
+    outdated: [],
+    rules: [],
+    nowMs: 0,
+  });
+  expect(problems.some(({ code }) => code === "glob-unmatched")).toBe(isReported);
+});
