@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
@@ -63,6 +63,24 @@ async function scannedBytes({ http }: NodeProcess): Promise<number> {
   return Number(/^logmr_scanned_bytes_total (\d+)$/m.exec(metrics)?.[1]);
 }
 
+/** Kills a new node once it has scanned `bytes`, and restarts it. Returns the job's rows, and the bytes that each process has scanned. */
+async function interruptJob(sql: string, directory: string, bytes: number) {
+  const dataDirectory = mkdtempSync(join(processes.directory, "killed-"));
+  const flags = ["--data-dir", dataDirectory, "--shared-logs", `web=${directory}`, "--threads", "1"];
+  const first = await processes.node(flags);
+  const { stdout } = await runClient(["submit", sql, "--node", first.grpc]);
+  const before = await eventually(async () => {
+    const seen = await scannedBytes(first);
+    return seen >= bytes ? { found: seen, seen } : { seen };
+  });
+  first.process.kill("SIGKILL");
+  await first.ended;
+
+  const second = await processes.node(flags);
+  const result = await runClient(["result", stdout.trim(), "--node", second.grpc, "--output", "json"]);
+  return { rows: JSON.parse(result.stdout), before, after: await scannedBytes(second) };
+}
+
 test("A killed and restarted node rescans at most one span per thread", async () => {
   const directory = join(processes.directory, "long");
   mkdirSync(directory);
@@ -70,22 +88,13 @@ test("A killed and restarted node rescans at most one span per thread", async ()
   const lines = Array.from({ length: 800_000 }, (_, n) => line(n));
   const size = Buffer.byteLength(lines.join(""));
   writeFileSync(join(directory, "access.log"), lines.join(""));
-  const flags = ["--data-dir", join(processes.directory, "killed"), "--shared-logs", `web=${directory}`];
-  const first = await processes.node([...flags, "--threads", "1"]);
   // The function is evaluated per line, so that a span takes some time.
   const sql = "SELECT count(*) AS lines FROM 'web:*.log' WHERE regexp_extract(_raw, 'GET /([0-9]+)', 1) <> 'none'";
-  const { stdout } = await runClient(["submit", sql, "--node", first.grpc]);
-  const scannedFirst = await eventually(async () => {
-    const seen = await scannedBytes(first);
-    return seen >= size / 4 ? { found: seen, seen } : { seen };
+  // On a busy machine, the job can end before the node is killed. Such a run must be right too, but it has resumed nothing.
+  await eventually(async () => {
+    const seen = await interruptJob(sql, directory, size / 4);
+    expect(seen.rows).toEqual([{ lines: lines.length }]);
+    expect(seen.before + seen.after - size).toBeLessThanOrEqual(MIB);
+    return { found: seen.after > 0 || undefined, seen };
   });
-  first.process.kill("SIGKILL");
-  await first.ended;
-
-  const second = await processes.node([...flags, "--threads", "1"]);
-  const result = await runClient(["result", stdout.trim(), "--node", second.grpc, "--output", "json"]);
-  expect(JSON.parse(result.stdout)).toEqual([{ lines: lines.length }]);
-  const scannedSecond = await scannedBytes(second);
-  expect(scannedSecond).toBeGreaterThan(0);
-  expect(scannedFirst + scannedSecond - size).toBeLessThanOrEqual(MIB);
 });
