@@ -77,6 +77,14 @@ describe("a search", () => {
     expect(await search(text, [log, other])).toEqual({ files: ["a.log"], named: ["b.log"] });
   });
 
+  test.each(["took:>9ms", "took:[9ms TO 5s]"])("for %s matches no word, alone or beside durations", async (text) => {
+    const durations = json({ took: "1500ms" }, { took: "2ms" });
+    for (const words of [json({ took: "timeout" }, { took: "n/a" }), withLate({}, { took: "main" })]) {
+      expect((await search(text, [words])).files).toEqual([]);
+      expect((await search(text, [words, durations])).files).toEqual(["b.log"]);
+    }
+  });
+
   test("compares a number among timestamps as its log alone does, and other logs' timestamps as times", async () => {
     const odd = withLate({ due: "2026-03-01T10:00:00Z" }, { due: "500" });
     const early = json({ due: "2026-03-07T11:00:00+02:00" });

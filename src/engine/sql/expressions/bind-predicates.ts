@@ -1,12 +1,14 @@
 /** Binds comparisons, IN, LIKE and IS TRUE. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import { hasFeature } from "../../../job/features.js";
 import { columnOfValues } from "../../constant-table.js";
 import { QueryError } from "../../errors/query-error.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { castValue } from "../../functions/scalar/cast.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
 import { lookupTable } from "../../functions/scalar/lookup.js";
+import { hasClearUnit, quantityOf } from "../../functions/scalar/quantity.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { type Expression, innerName } from "../../plan.js";
 import { parseTimestamp } from "../../time/calendar.js";
@@ -24,6 +26,7 @@ import {
   hasNumbers,
   holding,
   holdsList,
+  holdsOf,
   isFlexible,
   isLongInteger,
   numberOfText,
@@ -53,7 +56,8 @@ export function bindComparison(
   refuseWithoutOrder(binder.context.sql, name, written);
   if (SWAPPED.has(name)) refuseListOrder(binder, written);
   refuseLevelLiterals(binder, written, SWAPPED.has(name));
-  const values = comparedValues(name, written[0].expression, written[1].expression);
+  const [column, constant] = [written[0].expression, written[1].expression];
+  const values = searchedQuantities(binder, name, column, constant) ?? comparedValues(name, column, constant);
   const operands = written
     .map((operand, index): Operand => ({ ...operand, expression: values[index] ?? operand.expression }))
     .map((operand, index, both) => (SWAPPED.has(name) ? operand : textIfCode(binder, operand, both[1 - index])))
@@ -65,6 +69,20 @@ export function bindComparison(
   if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, range);
   const result = compared(binder, name, unified, range);
   return name === "eq" ? connected("or", [result, ...sameNumberTests(binder, written)]) : result;
+}
+
+/** A search orders any text by value if the constant has a unit. As text, `timeout` would exceed `9ms`. */
+function searchedQuantities(
+  { context }: Binder,
+  name: string,
+  column: Expression,
+  constant: Expression,
+): readonly [Expression, Expression] | undefined {
+  const isPlainText = column.type === "string" && !isLiteral(column) && holdsOf(column) === undefined;
+  if (context.perLog?.isSearch !== true || !SWAPPED.has(name) || !isPlainText || !isLiteral(constant)) return undefined;
+  const text = String(constant.value);
+  if (!hasClearUnit(text) || !hasFeature(context, "revisedFormats")) return undefined;
+  return [call("quantity", "f64", column), literalOf("f64", quantityOf(text))];
 }
 
 const NUMERAL = String.raw`^-?(?:0|[1-9][0-9]{0,14})(?:\.[0-9]+)?$`;
