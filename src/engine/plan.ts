@@ -162,6 +162,8 @@ export interface RecordKey {
     readonly marksFindings: boolean;
     /** Whether it is also looked up as a field inside text where a sample lacks it, even in JSON, logfmt and CSV records. */
     readonly mayBeInText: boolean;
+    /** Set if `name` is how some logs spell the column, and the query spells it differently. */
+    readonly isLogSpelling?: true;
   };
 }
 

@@ -98,6 +98,7 @@ export class VariedColumns {
   readonly #isSearch: boolean;
   /** In lowercase, with synonyms. */
   readonly #named: ReadonlySet<string>;
+  readonly #written: ReadonlySet<string>;
   readonly #readings = new Map<string, ColumnReading | undefined>();
   readonly #convertsAmbiguous: boolean;
   #untrusted: ReadonlySet<string> | undefined;
@@ -116,6 +117,7 @@ export class VariedColumns {
     this.#isSearch = isSearch(state);
     this.#convertsAmbiguous = convertsAmbiguous;
     const names = queriesOf(state.request).flatMap(columnNamesOf);
+    this.#written = new Set(names);
     const isColumn = (name: string): boolean => this.#formats.some((format) => scannedColumnOf(format, name));
     // A query that names two columns that differ only in case means each exactly.
     const spellings = groupsOf(new Set(names), (name) => name.toLowerCase());
@@ -125,6 +127,11 @@ export class VariedColumns {
 
   isNamed(name: string): boolean {
     return this.#named.has(name.toLowerCase()) && !isOptionalColumn(name);
+  }
+
+  /** Whether the query has a name in exactly this spelling. */
+  isWritten(name: string): boolean {
+    return this.#written.has(name);
   }
 
   /** Takes the union of the formats' fields, and gives those that the query reads their common type and their variants. */

@@ -103,6 +103,7 @@ export class QueryVariants implements PerLogOptions {
         keepsOwnTypes: hasBranches,
         marksFindings: isNamed,
         mayBeInText: isNamed && !COLUMN_OF_ORIGIN.test(name),
+        ...(isNamed && !columns.isWritten(name) && { isLogSpelling: true }),
       };
       const typing = known?.embedded && { isInferred: true };
       keys.set(name, { ...known, name, type: hasBranches ? unsampled : common.type, ...typing, varies });

@@ -111,6 +111,13 @@ describe("a search", () => {
 });
 
 describe("SQL", () => {
+  test.each(["status", "STATUS"])("%s does not read a stray key that has the spelling of another log", async (name) => {
+    const stray = withLate({ status: "ok" }, { status: "ok", Status: "failed" });
+    const sql = `SELECT count(*) WHERE ${name} = 'failed'`;
+    expect((await query(sql, [stray])).values).toEqual([0n]);
+    expect((await query(sql, [stray, json({ Status: "failed" })])).values).toEqual([1n]);
+  });
+
   test.each([
     ["SELECT status // 100", [json({ status: "503" })], [5n]],
     ["SELECT (status + 1) // 100, coalesce(status, 0) // 100", [json({ status: "503" })], [5n, 5n]],

@@ -124,13 +124,16 @@ function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format[
   return new Map(entries);
 }
 
+const spellingsOf = ({ name, aliases = [], varies }: RecordKey): readonly string[] =>
+  varies?.isLogSpelling ? aliases : [name];
+
 /** If a format spells a name differently, the query's spelling is an alias of that column, as it is for such a log alone. */
 function withOwnSpellings(text: string, keys: readonly RecordKey[]): readonly RecordKey[] {
   const ownNameOf = ({ name, varies }: RecordKey): string =>
     (varies?.marksFindings === true && ownColumnOf(text, name)?.name) || name;
   return keys.flatMap((key) => {
     if (ownNameOf(key) !== key.name) return [];
-    const others = keys.flatMap((other) => (other !== key && ownNameOf(other) === key.name ? other.name : []));
+    const others = keys.flatMap((other) => (other !== key && ownNameOf(other) === key.name ? spellingsOf(other) : []));
     return others.length === 0 ? key : { ...key, aliases: [...(key.aliases ?? []), ...others] };
   });
 }
