@@ -3,8 +3,8 @@
  * ones, so SWIM can report a member as alive although no node can pull data from it.
  *
  * Each node checks one member per `reachIntervalMs`. It checks new members, and members that missed a call,
- * immediately. After a failure it retries and asks two other members to try; one that succeeds relays its
- * calls. After a second failure it notifies the member until the port is reachable, and the member publishes the
+ * immediately. After a failure it retries and asks two other members to try; one that succeeds, and that it
+ * can reach itself, relays its calls. After a second failure it notifies the member until the port is reachable, and the member publishes the
  * problem in its record.
  */
 
@@ -49,6 +49,8 @@ interface Failure {
   calls: Obstacle["calls"];
   /** Another member that can connect, and how many requests to confirm that it has not answered. */
   relay?: { readonly id: NodeId; unanswered: number } | undefined;
+  /** Members that can connect, and become the relay if this node's own check of them succeeds. */
+  readonly offers: Set<NodeId>;
 }
 
 interface UnreachableReport {
@@ -62,6 +64,8 @@ const HELPERS = 2;
 const MAX_UNANSWERED = 2;
 /** Approximate number of members that check a new member immediately. */
 const NEWCOMER_CHECKERS = 8;
+/** Maximum number of members that are checked at once when a connection to one has timed out. */
+const MAX_SWEPT = 16;
 /** A complaint expires if it is not repeated within this many intervals. */
 const REPORT_EXPIRY_INTERVALS = 4;
 
@@ -220,6 +224,8 @@ export class Reachability {
     const requesters = this.#requesters.get(id);
     this.#requesters.delete(id);
     if (problem?.port !== "gRPC") for (const to of requesters ?? []) this.#send(to, { kind: "reaches", target: id });
+    for (const [target, { offers }] of this.#failures)
+      if (offers.delete(id) && problem?.port !== "gRPC") this.#onOffer(id, target);
     if (problem === undefined || !this.#isTracked(id)) {
       this.#failures.delete(id);
       if (failure?.isReported === true) this.#send(id, { kind: "reached" });
@@ -231,10 +237,22 @@ export class Reachability {
     const calls =
       problem.port !== "gRPC" || isConnected ? "working" : nowMs - sinceMs < blockedAfterMs ? "failing" : "blocked";
     const retryAtMs = nowMs + (isFirst ? reachRetryMs : blockedAfterMs);
-    const next: Failure = { relay: failure?.relay, problem, retryAtMs, isReported: !isFirst, sinceMs, calls };
+    const { relay, offers = new Set<NodeId>() } = failure ?? {};
+    const next: Failure = { relay, offers, problem, retryAtMs, isReported: !isFirst, sinceMs, calls };
     this.#failures.set(id, next);
     if (!isFirst) this.#send(id, { kind: "unreached", ...problem });
     if (problem.port === "gRPC") this.#findRelay(id, next, random);
+    if (!isFirst || calls === "working") return;
+    // A check for an earlier missed call would end too soon to confirm the failure, and would postpone the one that does.
+    this.#next.delete(id);
+    if (problem.why === "timeout") this.#sweep(id, random);
+  }
+
+  /** A new firewall may block other members too. A query would otherwise find them one after another, each by a timeout. */
+  #sweep(first: NodeId, random: number): void {
+    if ([...this.#failures].some(([id, { calls }]) => id !== first && calls === "failing")) return;
+    const others = this.#shuffled(random).filter((id) => !this.#failures.has(id));
+    for (const id of others.slice(0, MAX_SWEPT)) this.#check(id, true);
   }
 
   /** Has the relay confirm that it still reaches the member, or asks others if there is none. */
@@ -244,7 +262,20 @@ export class Reachability {
     const helpers = failure.relay
       ? [failure.relay.id]
       : this.#shuffled(random).filter((id) => this.#mayRelay(id, target));
-    for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target });
+    for (const to of helpers.slice(0, HELPERS)) {
+      this.#send(to, { kind: "try", target });
+      // The request travels over the peer-to-peer port, so a reply does not show that this node can call the helper.
+      if (failure.relay === undefined) this.#check(to);
+    }
+  }
+
+  /** Handles the report of a helper that reaches the target. */
+  #onOffer(helper: NodeId, target: NodeId): void {
+    const failure = this.#failures.get(target);
+    if (failure === undefined || !this.#canCarry(helper)) return;
+    if (failure.relay?.id === helper) failure.relay.unanswered = 0;
+    else if (this.#inProgress.has(helper)) failure.offers.add(helper);
+    else if (this.relayFor(target) === undefined) failure.relay = { id: helper, unanswered: 0 };
   }
 
   /** An outdated member may be unable to carry calls. */
@@ -280,16 +311,9 @@ export class Reachability {
         this.#requesters.set(message.target, (this.#requesters.get(message.target) ?? new Set()).add(from));
         this.#check(message.target);
         return;
-      case "reaches": {
-        const failure = this.#failures.get(message.target);
-        if (
-          failure !== undefined &&
-          this.#canCarry(from) &&
-          (failure.relay?.id === from || this.relayFor(message.target) === undefined)
-        )
-          failure.relay = { id: from, unanswered: 0 };
+      case "reaches":
+        this.#onOffer(from, message.target);
         return;
-      }
       case "reached":
         this.#withdraw(from);
         return;

@@ -154,8 +154,11 @@ describe("A relay", () => {
     core.step(0, 0.5, { kind: "view", view: { self: N0, members: [memberOf(N0), target, older, current] } });
     return {
       fail: (isConnected: boolean) => core.step(0, 0.5, { kind: "checked", member: target.id, problem, isConnected }),
-      hear: ({ id }: Member) =>
-        core.step(0, 0.5, { kind: "message", from: id, message: { kind: "reaches", target: target.id } }),
+      /** This node reaches the member, which then reports that it reaches the target. */
+      hear: ({ id }: Member) => [
+        ...core.step(0, 0.5, { kind: "checked", member: id, problem: undefined }),
+        ...core.step(0, 0.5, { kind: "message", from: id, message: { kind: "reaches", target: target.id } }),
+      ],
     };
   }
 
@@ -186,6 +189,45 @@ describe("A relay", () => {
     expect(fail(false)).toContainEqual({ kind: "send", to: current.id, message: { kind: "try", target: target.id } });
     expect(hear(current)).toEqual(relayed("failing"));
     expect(hear(older)).toEqual([]);
+  });
+});
+
+describe("After a first failed check", () => {
+  const [target, ...others] = ["target", "a", "b", "c", "d"].map((id) => nodeId(id)) as [NodeId, ...NodeId[]];
+
+  /** Returns a node that has checked all members, and then finds that the target's port fails. */
+  function failedNode(why: string) {
+    const core = new Reachability(N0, protocolWith());
+    const step = (input: ReachInput) => core.step(0, 0.5, input);
+    const check = (member: NodeId, reason?: string) =>
+      step({ kind: "checked", member, problem: reason ? { port: "gRPC", address: member, why: reason } : undefined });
+    const ids = [target, ...others];
+    step({ kind: "view", view: { self: N0, members: [N0, ...ids].map(memberOf) } });
+    for (const _ of ids) step({ kind: "tick" });
+    for (const id of others) check(id);
+    step({ kind: "missed", member: target });
+    const checked = check(target, why).flatMap((effect) => (effect.kind === "check" ? effect.member.id : []));
+    return { core, step, check, checked };
+  }
+
+  test("the other members are checked after a timeout, and only the helpers after a refusal", () => {
+    expect(failedNode("timeout").checked.sort()).toEqual(others);
+    expect(failedNode("refused").checked).toHaveLength(2);
+  });
+
+  test("a helper becomes the relay only once this node has reached it", () => {
+    const { core, step, check, checked } = failedNode("refused");
+    const [blocked, open] = checked as [NodeId, NodeId];
+    for (const from of checked) step({ kind: "message", from, message: { kind: "reaches", target } });
+    expect(core.relayFor(target)).toBeUndefined();
+    check(blocked, "refused");
+    expect(core.relayFor(target)).toBeUndefined();
+    check(open);
+    expect(core.relayFor(target)?.id).toBe(open);
+  });
+
+  test("an earlier missed call does not start the retry early", () => {
+    expect(failedNode("timeout").step({ kind: "tick" })).toEqual([]);
   });
 });
 
