@@ -164,7 +164,7 @@ export const hasDeparted = ({ ephemeral, gone }: Member): boolean => ephemeral =
 export interface View {
   readonly self: NodeId;
   readonly members: readonly Member[];
-  /** Absent members that are expected back soon. Omitted if there are none. */
+  /** Absent members that are expected back soon. It may be empty or omitted. */
   readonly awaited?: ReadonlySet<NodeId>;
   /** The running members that this node cannot call directly. Omitted if there are none. */
   readonly obstacles?: ReadonlyMap<NodeId, Obstacle>;
@@ -208,6 +208,13 @@ export function blockedPortsOf({ self, obstacles }: View, { id, state, blocked =
 export function blockageOf({ obstacles }: Pick<View, "obstacles">, id: NodeId): PortProblem | undefined {
   const obstacle = obstacles?.get(id);
   return obstacle?.relay === undefined ? obstacle?.problem : undefined;
+}
+
+/** Tests whether this node cannot call a member at all. A restricted member is blocked if all of its gateways are. */
+export function isBlockedIn(view: View, id: NodeId): boolean {
+  if (view.obstacles === undefined) return false;
+  const gateways = memberIn(view, id)?.restricted?.gateways ?? [];
+  return (gateways.length > 0 ? gateways : [id]).every((called) => blockageOf(view, called) !== undefined);
 }
 
 /** Looks up a member to call. Returns undefined for a retired member, which has no addresses. */

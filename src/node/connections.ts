@@ -1,6 +1,6 @@
 /** How a node reaches its cluster. A full node has listeners, and a restricted one has links. */
 
-import type { Retirement } from "../cluster/member.js";
+import type { Member, Retirement } from "../cluster/member.js";
 import type { KeepSettings } from "../keep/keep-settings.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { MemberCheck } from "../ports/member-check.js";
@@ -36,7 +36,7 @@ export interface Connections {
   /** Whether a restricted node has no gateway. Absent on a full node. */
   readonly isUnlinked?: () => boolean;
   /** Returns the exchange. The ports check the replies of restricted members. */
-  exchangeWith(ports: Omit<InspectorPorts, "send">): Exchange;
+  exchangeWith(ports: Omit<InspectorPorts, "send">, onMissed: (member: Member) => void): Exchange;
   /** Takes the sources and their retention, at the start and on each reload. Returns the settings for the keepers, or throws a ConfigError. */
   configure(config: Pick<NodeConfig, "sources" | "keep">): KeepSettings;
   /** Sets the receiver of reports that another process has this node's identity. */

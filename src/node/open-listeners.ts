@@ -106,8 +106,8 @@ export async function openListeners(
   return {
     ...{ dialer: exchange.dialer, network: shared, sso, bound, serveTwins },
     memberCheck: new MemberCheckOverTcp(trust, exchange),
-    exchangeWith: (ports) => {
-      const router = new LinkRouter(gateway, (member) => exchange.channelTo(member));
+    exchangeWith: (ports, onMissed) => {
+      const router = new LinkRouter(gateway, (member) => exchange.channelTo(member), onMissed);
       const inspector = new Inspector({ ...ports, send: (...call) => router.send(...call) });
       segments.inspector = inspector;
       exchange.dialer.restricted = new GuardedServices(inspector);

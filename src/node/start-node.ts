@@ -155,8 +155,9 @@ async function assemble(
   const firstCall = new FirstCall(store, mayBeSkipped, () => driver.updateDescription({ isUntried: false }));
   const later = { node: (): NodeDriver => driver, small: (): SmallService => small };
   const planOf = (header: ScanHeader): QueryPlan => planning.planner.planOfHeader(header);
-  const exchange = connections.exchangeWith({ ...opened, vet: (request) => executor.vet(request), planOf });
-  const watched = watchedExchange(exchange, watchOf(firstCall, later.node));
+  const watch = watchOf(firstCall, later.node);
+  const exchange = connections.exchangeWith({ ...opened, vet: (asked) => executor.vet(asked), planOf }, watch.onMissed);
+  const watched = watchedExchange(exchange, watch);
   const planning = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
   const shared = { clock: processClock, network, store, protocol: protocolOf(config), trust, log };
   const { revocations, clocks, alerts } = openSideChannels({ ...shared, ...later }, config);

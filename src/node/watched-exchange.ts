@@ -1,5 +1,5 @@
 import { Lifetime } from "../base/lifetime.js";
-import { blockageOf, type Member, type View } from "../cluster/member.js";
+import { isBlockedIn, type Member, type View } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 import type { Listing } from "../ports/source-catalog.js";
@@ -18,7 +18,7 @@ interface Watch {
 
 /**
  * Wraps an exchange to observe which members are reachable. A call to a member that is known to be blocked fails at once, and a
- * listing fails once its holder is declared dead.
+ * listing fails once its holder is declared dead or blocked.
  */
 export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onCalled }: Watch): Exchange {
   const observe =
@@ -28,12 +28,12 @@ export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onC
       done(outcome);
     };
   const failIfBlocked = ({ id }: Member, fail: (outcome: "unreachable") => void): Cancel | undefined =>
-    blockageOf(view(), id) && clock.setTimer(0, () => fail("unreachable"));
+    isBlockedIn(view(), id) ? clock.setTimer(0, () => fail("unreachable")) : undefined;
   const relays = new RelayWait(clock, view);
   return {
     start: (handlers) => exchange.start(watchedHandlers(handlers, onCalled)),
     pull: (from, request, events) =>
-      failIfBlocked(from, (failure) => events.onFailure(failure, `${from.grpc} is blocked`)) ??
+      failIfBlocked(from, (failure) => events.onFailure(failure, `${from.grpc || from.name} is blocked`)) ??
       exchange.pull(from, request, {
         ...events,
         onFailure: (failure, detail) => {
@@ -71,7 +71,7 @@ function untilDead<Outcome>(
   const end = lifetime.endWith(done);
   const check = (): void => {
     const current = view().members.find(({ id }) => id === member.id);
-    if (current?.state === "dead" && current.away === undefined) end("unreachable");
+    if ((current?.state === "dead" && current.away === undefined) || isBlockedIn(view(), member.id)) end("unreachable");
     else stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
   };
   let stopTimer = clock.setTimer(DEATH_CHECK_MS, check);

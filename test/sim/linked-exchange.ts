@@ -6,8 +6,8 @@
 import { assert } from "../../src/base/assert.js";
 import { Lifetime } from "../../src/base/lifetime.js";
 import { orElse } from "../../src/base/or-else.js";
-import { RELINK_MS, routesTo } from "../../src/cluster/links/directory.js";
-import { isFull, type Member, memberIn } from "../../src/cluster/member.js";
+import { missGateways, RELINK_MS, routesTo } from "../../src/cluster/links/directory.js";
+import { isBlockedIn, isFull, type Member, memberIn } from "../../src/cluster/member.js";
 import { vertexKeysOf } from "../../src/job/vertex-key.js";
 import { excerptFor, holderRequestFor, questionFor } from "../../src/node/adapters/links/guard/outgoing.js";
 import type { Cancel } from "../../src/ports/clock.js";
@@ -121,6 +121,11 @@ export class LinkedExchange implements Exchange {
         else lifetime.own(clock.setTimer(startedMs + RELINK_MS - clock.nowMs(), () => beginRound(true)));
         return;
       }
+      const current = gateway?.currentView;
+      if (!(route instanceof SimulatedLink) && current !== undefined && isBlockedIn(current, route.id)) {
+        attempt(others, isLast);
+        return;
+      }
       let hasFrame = false;
       const events: CallEvents = {
         onFrame: lifetime.guard((frame: () => void) => {
@@ -137,7 +142,10 @@ export class LinkedExchange implements Exchange {
 
   #relay(gateway: Member, id: string, serve: Serve, { onFrame, onBroken }: CallEvents): Cancel {
     const lifetime = new Lifetime();
+    const { driver } = this.#node;
     const call = (server: SimulatedNode | string): void => {
+      if (typeof server === "string" && driver !== undefined)
+        missGateways(driver.view(), id, (missed) => driver.reach.take({ kind: "missed", member: missed.id }));
       if (typeof server === "string" || server.issuer !== this.#node.issuer) return void onBroken();
       const [near, far] = StreamEnd.pair(this.#links.world, this.#node, server);
       near.onClosed = onBroken;
@@ -153,7 +161,12 @@ export class LinkedExchange implements Exchange {
           });
       });
     };
-    this.#links.dial(this.#node, gateway.grpc, CONNECT_TIMEOUT_MS, lifetime.guard(call));
+    const dial = (from: SimulatedNode, to: Member, done: typeof call): void =>
+      this.#links.dial(from, to.grpc, CONNECT_TIMEOUT_MS, lifetime.guard(done));
+    // Like all calls to a full member, this one passes through the member's relay.
+    const relay = driver?.view().obstacles?.get(gateway.id)?.relay;
+    if (relay === undefined) dial(this.#node, gateway, call);
+    else dial(this.#node, relay, (near) => (typeof near === "string" ? call(near) : dial(near, gateway, call)));
     return lifetime.end;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { blockageOf, type View } from "../member.js";
+import { isBlockedIn, type View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { JobInput } from "./job-events.js";
@@ -74,7 +74,7 @@ export class AbsentHolders {
     }
     if (nowMs - this.#awayUntilMs >= this.#protocol.silentHolderMs) return false;
     const mayAnswer = (id: NodeId): boolean =>
-      isAwaited(id) || members.some((member) => member.id === id && isPlaced(member) && !blockageOf(view, id));
+      isAwaited(id) || members.some((member) => member.id === id && isPlaced(member) && !isBlockedIn(view, id));
     return groups.every((group) => group.some(mayAnswer));
   }
 }

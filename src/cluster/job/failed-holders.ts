@@ -6,7 +6,7 @@
 import type { NodeId } from "../../base/ids.js";
 import { type FailedHolder, mayDropHolders } from "../../job/dropped-holders.js";
 import { computes } from "../../job/revisions.js";
-import { blockageOf, type Member, type View } from "../member.js";
+import { isBlockedIn, type Member, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
 import { holderNames, membersOfHolder, neededHolders } from "./job-holders.js";
@@ -29,8 +29,10 @@ export class FailedHolders {
     this.#failsAtMs.clear();
     for (const { id, state } of view.members) {
       if (state === "alive" && this.#view.awaited?.has(id)) this.#returnedAtMs.set(id, nowMs);
-      if ((state === "alive" && !blockageOf(view, id)) || view.awaited?.has(id)) continue;
-      const atMs = state === "suspect" ? nowMs + this.#protocol.failedHolderMs : nowMs;
+      if ((state === "alive" && !isBlockedIn(view, id)) || view.awaited?.has(id)) continue;
+      // A port counts as blocked only after it has failed for a while, so a job that is younger has received nothing through it.
+      const failedMs = state === "alive" ? nowMs - this.#protocol.blockedAfterMs : nowMs;
+      const atMs = state === "suspect" ? nowMs + this.#protocol.failedHolderMs : failedMs;
       this.#failsAtMs.set(id, Math.min(atMs, before.get(id) ?? atMs));
     }
     for (const [id, atMs] of this.#returnedAtMs)
@@ -62,7 +64,7 @@ export class FailedHolders {
     { record, changedAtMs, progressedAtMs, stalled }: JobEntry,
   ): boolean {
     const { failedHolderMs, stalledHolderMs } = this.#protocol;
-    if (state === "alive" && !blockageOf(this.#view, id)) {
+    if (state === "alive" && !isBlockedIn(this.#view, id)) {
       const sinceMs = Math.max(progressedAtMs, this.#returnedAtMs.get(id) ?? progressedAtMs);
       return stalled.includes(id) && nowMs - sinceMs >= stalledHolderMs;
     }

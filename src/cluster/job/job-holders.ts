@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { type Holder, holderOf, isDropped, type Manifest } from "../../job/manifest.js";
-import { blockageOf, type Member, type View } from "../member.js";
+import { blockageOf, isBlockedIn, type Member, type View } from "../member.js";
 import { blockageRemedy, blockageText } from "../reachability/blocked-port.js";
 
 /** Both are cached, because every tick of a stalled job needs them. */
@@ -38,7 +38,7 @@ export const holderNames = (holder: Holder, view: View): string =>
 /** Tests whether the job needs files that no alive and reachable member has. */
 export const lacksHolder = (manifest: Manifest, view: View): boolean =>
   neededHolders(manifest).some((holder) =>
-    membersOfHolder(holder, view).every(({ id, state }) => state !== "alive" || blockageOf(view, id)),
+    membersOfHolder(holder, view).every(({ id, state }) => state !== "alive" || isBlockedIn(view, id)),
   );
 
 /** Describes the first private holder of a job that this node cannot call, with the remedy. */

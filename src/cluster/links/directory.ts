@@ -48,3 +48,11 @@ export function routesTo<Link>(view: View, id: string, own: Link | undefined): r
     .sort((left, right) => Number(left.state !== "alive") - Number(right.state !== "alive"));
   return own === undefined ? gateways : [own, ...gateways];
 }
+
+/**
+ * Reports that a gateway accepted no connection. A firewall often blocks the others too, so all of the member's gateways are checked
+ * at once, instead of each after its own timeout.
+ */
+export function missGateways(view: View, id: string, onMissed: (gateway: Member) => void): void {
+  for (const gateway of routesTo<never>(view, id, undefined)) onMissed(gateway);
+}

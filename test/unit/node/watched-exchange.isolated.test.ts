@@ -47,3 +47,16 @@ test.each([
   vi.runAllTimers();
   expect(outcomes).toEqual([expected]);
 });
+
+test("a listing ends when its holder is found blocked", () => {
+  vi.useFakeTimers({ now: 0 });
+  const obstacles = new Map();
+  setTimeout(() => obstacles.set(member("b").id, { problem: {}, calls: "blocked" }), 900);
+  const silent = { describe: (_from, _request, answer) => setTimeout(answer, 4000, "unreachable") };
+  const view = () => ({ self: member("a").id, members: [member("a"), member("b")], obstacles });
+  const { describe } = watchedExchange(silent, { clock: processClock, view, onMissed: vi.fn(), onCalled: vi.fn() });
+  const outcomes = [];
+  describe(member("b"), {}, (outcome) => outcomes.push([outcome, Date.now()]));
+  vi.runAllTimers();
+  expect(outcomes).toEqual([["unreachable", 1000]]);
+});

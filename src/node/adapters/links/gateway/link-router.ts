@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChannelInterface as Channel, credentials } from "@grpc/grpc-js";
 import type { NodeId } from "../../../../base/ids.js";
-import { RELINK_MS, routesTo } from "../../../../cluster/links/directory.js";
-import { type Member, memberIn } from "../../../../cluster/member.js";
+import { missGateways, RELINK_MS, routesTo } from "../../../../cluster/links/directory.js";
+import { isBlockedIn, type Member, memberIn } from "../../../../cluster/member.js";
 import { LinkClient, type LinkFrame } from "../../../../generated/logmr/v1/link.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { framesOf } from "../../../../wire/frames.js";
-import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
+import { cancelUnlessConnected, isConnected } from "../../grpc/peers/dialer.js";
 import type { Gateway } from "./gateway.js";
 import { Link } from "./link.js";
 
@@ -17,9 +17,11 @@ const CONNECT_TIMEOUT_MS = 4_000;
 export class LinkRouter {
   readonly #gateway: Gateway;
   readonly #channelTo: (member: Member) => Channel;
+  readonly #onMissed: (member: Member) => void;
 
-  /** `channelTo` returns the exchange's connection to a full member. */
-  constructor(gateway: Gateway, channelTo: (member: Member) => Channel) {
+  /** `channelTo` returns the exchange's connection to a full member. `onMissed` has that member's ports checked. */
+  constructor(gateway: Gateway, channelTo: (member: Member) => Channel, onMissed: (member: Member) => void) {
+    this.#onMissed = onMissed;
     this.#gateway = gateway;
     this.#channelTo = channelTo;
   }
@@ -29,6 +31,8 @@ export class LinkRouter {
     const startedMs = monotonicMs();
     for (const isLastRound of [false, true]) {
       for (const route of routesTo(this.#gateway.view, id, this.#gateway.linkOf(id))) {
+        // A gateway may have been found blocked during the earlier attempts.
+        if (!(route instanceof Link) && isBlockedIn(this.#gateway.view, route.id)) continue;
         const frames = route instanceof Link ? route.call(call, signal) : this.#relay(route, id, call, signal);
         const first = await frames.next().then(
           ({ value }) => value,
@@ -62,6 +66,9 @@ export class LinkRouter {
       for (const data of framesOf(call)) stream.write({ member, data });
       stream.end();
       for await (const { frame } of stream) yield frame;
+    } catch (error) {
+      if (!signal.aborted && !isConnected(client)) missGateways(this.#gateway.view, member, this.#onMissed);
+      throw error;
     } finally {
       signal.removeEventListener("abort", cancel);
       stopTimer();
