@@ -5,7 +5,7 @@
 
 import type { VertexKey } from "../../base/ids.js";
 import { childrenOf, filesOf, spansOf, type Vertex } from "../../job/tree.js";
-import type { View } from "../member.js";
+import { isBlockedIn, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { Attempt } from "./fetching/attempt.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
@@ -16,7 +16,11 @@ import { MAX_LOSSES, refetched } from "./lost-values.js";
 interface CoverState {
   readonly view: View;
   readonly nowMs: number;
-  readonly options: { readonly protocol: Protocol; readonly hasValue: (key: VertexKey) => boolean };
+  readonly options: {
+    readonly protocol: Protocol;
+    readonly hasValue: (key: VertexKey) => boolean;
+    readonly latestView?: () => View;
+  };
 }
 
 export class Cover {
@@ -78,17 +82,29 @@ export class Cover {
 
   /**
    * A span is late at its deadline, or when all holders refuse it. A higher vertex is also late as soon as it stalls.
+   * Neither waits for holders that are blocked.
    */
   #isLate(fetch: VertexFetch): boolean {
     const { nowMs, view, options } = this.#state;
     const { attempts, bytes } = fetch;
     if (attempts.length === 0 && options.hasValue(fetch.key)) return false;
     if (nowMs >= (this.#untilMs.get(fetch) ?? 0)) return true;
+    if (this.#isBlocked(fetch.vertex) && !options.hasValue(fetch.key)) return true;
     if (fetch.isSpan) return attempts.length === 0 && fetch.candidates(view).every((node) => fetch.isRefusedBy(node));
     // A node that has all the children is merging, and reports no progress meanwhile.
     const isStalled = ({ advancedAtMs, progress }: Attempt): boolean =>
       nowMs - advancedAtMs >= options.protocol.coverStallMs && (progress?.doneBytes ?? 0) < bytes;
     return attempts.length > 0 && attempts.every(isStalled);
+  }
+
+  /** Tests whether this node can call no holder of some span at or below the vertex. */
+  #isBlocked(vertex: Vertex): boolean {
+    const latest = this.#state.options.latestView?.();
+    if (latest?.obstacles === undefined) return false;
+    const placement = this.context.placement(this.#state.view);
+    return spansOf(this.context.shape, vertex).some((span) =>
+      placement.candidatesOf(span).every((node) => isBlockedIn(latest, node)),
+    );
   }
 
   get doneBytes(): number {

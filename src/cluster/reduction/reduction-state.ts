@@ -33,6 +33,8 @@ export interface ReductionOptions {
   readonly executorActivity: () => number;
   /** Tests whether the driver has a value in memory or in the store. */
   readonly hasValue: (key: VertexKey) => boolean;
+  /** Returns the current view, which has the obstacles. Placement uses the stable view, which does not. */
+  readonly latestView?: () => View;
   /**
    * Returns the metadata of a local value, or undefined if it is incomplete or cannot be partitioned by hash. With a
    * manifest, it includes that job's top-k candidates if they are cheap to compute.

@@ -91,6 +91,7 @@ export class NodeDriver implements NodeService {
       scanSlots: config.scanSlots,
       failFast: ports.peerNetwork === null,
       executorActivity: () => ports.executor.activity?.() ?? Math.round(ports.clock.nowMs()),
+      latestView: () => this.view(),
       hasValue: (key) => worker.values.has(key),
       sizeOf: (key, manifest) => worker.sizeOf(key, manifest),
       finishOf: (manifest) => worker.plans.finishOf(manifest),
