@@ -1,6 +1,7 @@
 /** One command of a user: it opens a snapshot on a random node, runs a few queries, and fails over like the real client. */
 
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
+import { jobIdOf } from "../../src/job/request.js";
 import type { RandomStream } from "../support/random-stream.js";
 import { InvariantError } from "./invariants.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
@@ -36,6 +37,7 @@ export class SearchClient {
   node: SimulatedNode;
   #queriesLeft: number;
   #failovers = 0;
+  #progress = { job: "", bytes: 0, atMs: 0 };
 
   constructor(cluster: SimulatedCluster, name: string, command: Command, node?: SimulatedNode) {
     this.name = name;
@@ -57,6 +59,16 @@ export class SearchClient {
       command.endsWith("report") ? report : undefined,
     );
     this.#begin("open");
+  }
+
+  /** Returns when the client's node last showed more bytes of its job as done. Each call takes a sample. */
+  sampleProgressMs(): number {
+    const { jobKey } = this.#snapshot;
+    const job = jobKey === undefined ? "" : jobIdOf(jobKey, undefined);
+    const bytes = this.node.driver?.jobs().find(({ id }) => id === job)?.bytesDone ?? 0;
+    if (bytes > (job === this.#progress.job ? this.#progress.bytes : 0))
+      this.#progress = { job, bytes, atMs: this.#cluster.time.nowMs };
+    return this.#progress.atMs;
   }
 
   #pickNode(): SimulatedNode {

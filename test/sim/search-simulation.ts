@@ -30,7 +30,10 @@ export const WITH_RESTRICTED = { ...WITH_SEARCHES, restrictedNodes: 2 } as const
 /** After the last fault, a query may still wait a minute for a member that is expected back, and then run. */
 const QUERY_GRACE_MS = 100_000;
 const VIEW_GRACE_MS = 35_000;
-/** With a firewall as the only fault, a search ends within 30 s, and a job within 15 s of its deadline. */
+/**
+ * With a firewall as the only fault, a search ends within 30 s, and a job within 15 s of its deadline. A deadline limits the time
+ * without progress, so the limit of a report counts from the last progress of its job.
+ */
 const BLOCKED_LIMIT_MS = { search: 30_000, report: REPORT_DEADLINE_MS + 15_000 };
 /** Time for a node that has missed a call to find a relay, or to conclude that there is none. */
 const REROUTE_MS = 15_000;
@@ -137,7 +140,7 @@ class SearchSimulation {
     const random = cluster.stream("firewall");
     network.options = NO_NUISANCE;
     // A member that is expected back is awaited for longer than these limits.
-    this.#isBehindFirewall = cluster.remaining.every(({ driver }) => driver?.view().awaited === undefined);
+    this.#isBehindFirewall = cluster.remaining.every(({ driver }) => (driver?.view().awaited?.size ?? 0) === 0);
     time.schedule(random.pick([0, 10, 100, 1000]) * random.next(), () => raiseFirewall(cluster, kind, random));
     for (const command of ["search", "report"] as const)
       this.#clients.push(new SearchClient(cluster, `early ${command}`, command));
@@ -196,13 +199,18 @@ class SearchSimulation {
     const { time, options } = this.#cluster;
     for (const endMs = time.nowMs + durationMs; time.nowMs < endMs && !isOver(); ) {
       time.runUntil(Math.min(endMs, time.nowMs + STEP_MS));
-      for (const { name, command, end, waitingSinceMs = time.nowMs } of this.#clients) {
-        const limitMs = this.#isBehindFirewall
-          ? BLOCKED_LIMIT_MS[command.endsWith("report") ? "report" : "search"]
-          : QUERY_GRACE_MS;
+      for (const client of this.#clients) {
+        const { name, command, end, waitingSinceMs = time.nowMs } = client;
+        const enforce = (limitMs: number, progressMs = 0): void => {
+          if (time.nowMs - Math.max(waitingSinceMs, options.faultsEndMs, progressMs) > limitMs)
+            throw new InvariantError(`a query of ${name} has not ended after ${limitMs} ms`);
+        };
         if (end?.code === "invalid-query") throw new InvariantError(`${name} was refused: ${end.message}`);
-        if (end === undefined && time.nowMs - Math.max(waitingSinceMs, options.faultsEndMs) > limitMs)
-          throw new InvariantError(`a query of ${name} has not ended after ${limitMs} ms`);
+        if (end !== undefined) continue;
+        enforce(QUERY_GRACE_MS);
+        if (!this.#isBehindFirewall) continue;
+        if (command.endsWith("report")) enforce(BLOCKED_LIMIT_MS.report, client.sampleProgressMs());
+        else enforce(BLOCKED_LIMIT_MS.search);
       }
     }
   }

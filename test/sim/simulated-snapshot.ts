@@ -38,6 +38,8 @@ type Done = (outcome: QueryOutcome) => void;
 
 export class SimulatedSnapshot {
   readonly machine: SnapshotMachine;
+  /** The client key of the last job. */
+  jobKey: string | undefined;
   readonly #connection: Connection;
   readonly #key: string;
   readonly #listing: JobRequest;
@@ -75,19 +77,24 @@ export class SimulatedSnapshot {
     else if (step.kind === "rewrite") done(step);
     else if (step.kind === "call") this.#call(step, key, request, (outcome) => (outcome ? done(outcome) : proceed()));
     else if (step.kind === "wait")
-      runJob(this.#connection, this.#nextKey(), this.#listing, (outcome) => {
+      this.#runJob(this.#nextKey(), this.#listing, (outcome) => {
         if (outcome.kind !== "result" || outcome.job.table === undefined) return done(outcome);
         machine.waited();
         proceed();
       });
     else
-      runJob(this.#connection, key, { ...this.#listing, ...request, ...step.fields }, (outcome) => {
+      this.#runJob(key, { ...this.#listing, ...request, ...step.fields }, (outcome) => {
         if (outcome.kind === "result") machine.jobEnded(outcome.job.status.id);
         if (outcome.kind !== "refused" || outcome.code !== "invalid-argument" || step.fields.series)
           return done(outcome);
         machine.handoverLost();
         this.#step(this.#nextKey(), request, steps + 1, done);
       });
+  }
+
+  #runJob(key: string, request: JobRequest, done: Done): void {
+    this.jobKey = key;
+    runJob(this.#connection, key, request, done);
   }
 
   #call(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterSimulation } from "./cluster-simulation.js";
 import { simulate, WITH_RESTRICTED, WITH_SEARCHES } from "./search-simulation.js";
+import { CALM } from "./sim-options.js";
 import { Tally } from "./tally.js";
 
 const SEEDS = 300;
@@ -41,6 +42,20 @@ describe("A simulated cluster", () => {
 
   it("links a restricted node to three gateways, after one that had lost its disk listed only itself", () => {
     expect(simulate(163, {}, WITH_RESTRICTED).failure).toBeUndefined();
+  });
+
+  it.each([
+    ["no gateway of a restricted holder accepts connections", 349374237, {}],
+    ["the members that offer to relay are blocked too", 11, {}],
+    ["the cover of a job needs a blocked holder", 17, { ...CALM, searches: 1, faultsEndMs: 1000 }],
+  ])("ends every query behind a firewall in time if %s", (_, seed, options) => {
+    expect(simulate(seed, {}, { ...WITH_RESTRICTED, ...options }).failure).toBeUndefined();
+  });
+
+  it("applies the shorter limits behind a firewall", () => {
+    const options = { ...CALM, ...WITH_SEARCHES, firewall: "only-gossip", rejects: false } as const;
+    const run = simulate(1, { protocol: { blockedAfterMs: 60_000, durabilityMs: 60_000 } }, options);
+    expect(run.failure).toMatch(/has not ended after (25|30)000 ms/);
   });
 
   it("hit every kind of fault and every failpoint, and checked results", () => {
