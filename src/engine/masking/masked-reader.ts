@@ -64,7 +64,7 @@ class MaskedReader implements ByteReader {
   /** The most context that a block has needed. A file can read more of it again, but a stream cannot. */
   #leadBytes = USUAL_LEAD_BYTES;
   /** The last block that a read did not use up. */
-  #held = { start: -1, bytes: Buffer.alloc(0) };
+  #held: { readonly start: number; readonly bytes: Buffer } = { start: -1, bytes: Buffer.alloc(0) };
 
   constructor(reader: ByteReader, mask: ScanMask, format: string | undefined, size: number) {
     this.#raw = new RawWindow(reader, size);
@@ -78,12 +78,21 @@ class MaskedReader implements ByteReader {
     const isHeld = this.#held.start === start;
     const block = isHeld ? this.#held.bytes : this.#maskBlock(start);
     const part = block.subarray(position - start, position - start + target.length);
-    if (!isHeld && part.length < block.length) this.#held = { start, bytes: Buffer.from(block) };
+    if (!isHeld && part.length < block.length) this.#hold(start, block);
     return part.length === 0 ? 0 : Buffer.from(target.buffer, target.byteOffset, part.length).fill(part).length;
   };
 
   /** The owner of the underlying reader closes it. */
   readonly close = (): void => undefined;
+
+  /** `fill` copies from shared memory much faster than `Buffer.from` does. */
+  #hold(start: number, block: Buffer): void {
+    const { bytes } = this.#held;
+    this.#held = {
+      start,
+      bytes: (bytes.length === block.length ? bytes : Buffer.allocUnsafe(block.length)).fill(block),
+    };
+  }
 
   #maskBlock(start: number): Buffer {
     const raw = this.#raw;

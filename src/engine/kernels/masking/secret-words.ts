@@ -91,7 +91,10 @@ export const ALPHABETS = ["uppercase", "alphanumeric", "urlSafe", "dotted", "par
 
 type TokenShape = readonly [prefixes: string, alphabet: (typeof ALPHABETS)[number], minLength: number];
 
-/** The minimum length is that of the random part. A token must start with 15 letters, digits, dots, dashes and underscores. */
+/**
+ * The minimum length is that of the random part. A token must start with 15 letters, digits, dots, dashes and underscores,
+ * and a prefix needs at least three characters.
+ */
 export const TOKENS: Readonly<Record<string, TokenShape>> = {
   "JSON Web Token": ["eyJ", "parts", 30],
   AWS: ["AKIA ASIA", "uppercase", 16],

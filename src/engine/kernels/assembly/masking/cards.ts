@@ -3,7 +3,7 @@
 import { isDigit, isLetter } from "../ascii";
 import {
   byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, digitsEnd, DOT, hasWord, inRange, isAlphanumeric, isLower, isUpper,
-  NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, SPACE, splat, STAR, UNDERSCORE, ZERO,
+  NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, slide, SPACE, splat, STAR, UNDERSCORE, ZERO,
 } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 
@@ -97,9 +97,9 @@ export function maskCards(): void {
   for (let at = textStart; at < end + 15; ) {
     let starts: u64;
     do {
-      for (const stop = at + 48; at < stop; at += 16) {
-        digits = (digits >> 16) | (u64(i8x16.bitmask(inRange(v128.load(at), digitShift, digitLimit))) << 48);
-      }
+      const first = inRange(v128.load(at), digitShift, digitLimit), second = inRange(v128.load(at, 16), digitShift, digitLimit);
+      digits = slide(digits, first, second, inRange(v128.load(at, 32), digitShift, digitLimit));
+      at += 48;
       let fours = digits & (digits >> 1);
       fours &= fours >> 2;
       starts = fours & (fours >> 5) & ~(digits << 1) & 0x1fffffffffffe;

@@ -105,3 +105,15 @@ export function splat(byte: u32): v128 {
 export function inRange(bytes: v128, shift: v128, limit: v128): v128 {
   return i8x16.gt_s(limit, i8x16.add(bytes, shift));
 }
+
+/** Returns a bit for each byte of a comparison's result. */
+@inline
+export function bitsOf(matches: v128): u64 {
+  return u64(u32(i8x16.bitmask(matches)));
+}
+
+/** Moves a window of 64 bits forward by 48 bytes, given the results of a comparison of those bytes. */
+@inline
+export function slide(window: u64, first: v128, second: v128, third: v128): u64 {
+  return (window >> 48) | (bitsOf(first) << 16) | (bitsOf(second) << 32) | (bitsOf(third) << 48);
+}

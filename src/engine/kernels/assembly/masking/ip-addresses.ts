@@ -3,7 +3,7 @@
 import { isDigit, isHex, isLetter } from "../ascii";
 import {
   byteAt, COLON, DASH, digitsEnd, DOT, EQUALS, GREATER, hasWord, hexValue, inRange, isAlphanumeric, isLower, isNameByte, isQuote,
-  isUpper, OPEN_PAREN, SLASH, SPACE, splat, ZERO,
+  isUpper, OPEN_PAREN, SLASH, slide, SPACE, splat, ZERO,
 } from "./characters";
 import { directTarget, endsLine, hexDigit, replace, textEnd, textStart } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
@@ -226,12 +226,11 @@ export function maskIpAddresses(settings: MaskSettings): void {
   // One bit for each of the 64 bytes before `at`.
   let digits: u64 = 0, dots: u64 = 0, colons: u64 = 0;
   for (let at = textStart; at < end + 15; ) {
-    for (const stop = at + 48; at < stop; at += 16) {
-      const bytes = v128.load(at);
-      digits = (digits >> 16) | (u64(i8x16.bitmask(inRange(bytes, digitShift, digitLimit))) << 48);
-      dots = (dots >> 16) | (u64(i8x16.bitmask(inRange(bytes, dashShift, dashLimit))) << 48);
-      colons = (colons >> 16) | (u64(i8x16.bitmask(i8x16.eq(bytes, colon))) << 48);
-    }
+    const first = v128.load(at), second = v128.load(at, 16), third = v128.load(at, 32);
+    digits = slide(digits, inRange(first, digitShift, digitLimit), inRange(second, digitShift, digitLimit), inRange(third, digitShift, digitLimit));
+    dots = slide(dots, inRange(first, dashShift, dashLimit), inRange(second, dashShift, dashLimit), inRange(third, dashShift, dashLimit));
+    colons = slide(colons, i8x16.eq(first, colon), i8x16.eq(second, colon), i8x16.eq(third, colon));
+    at += 48;
     let runs = digits | dots;
     runs &= runs >> 1;
     runs &= runs >> 2;

@@ -2,8 +2,9 @@
 
 import { isLetter } from "../ascii";
 import { afterTypeOrAddress, afterVisibility, isBlockIndicator } from "./annotations";
+import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
 import {
-  AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord, inRange,
+  AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord,
   isAlphanumeric, isLower, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
   QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, UNDERSCORE, ZERO,
 } from "./characters";
@@ -25,6 +26,8 @@ import { backtickEnd, closesString, MAX_JUDGED_BYTES, opensString, quotedEnd, st
 const MAX_TAG_BYTES: usize = 256;
 const MAX_SPACES: usize = 64;
 const MAX_PROSE_WORD_BYTES: usize = 14;
+/** `@`, an apostrophe, `=` and `>`, by their low four bits. */
+const SIGNS = memory.data<u8>([0x40, 0, 0, 0, 0, 0, 0, 0x27, 0, 0, 0, 0, 0, 0x3d, 0x3e, 0]);
 /** By the low four bits of the last letter of `bearer`, `values` and `password`, the fourth letter from its end. */
 const FOURTH_LETTERS = memory.data<u8>([0, 0, 0x61, 0x6c, 0x77, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 
@@ -299,29 +302,44 @@ function isOrdinaryPair(keys: usize, separator: usize): bool {
   return matches == 0 && isLower(byteAt(last)) && byteAt(separator) - COLON <= EQUALS - COLON;
 }
 
+/** Returns a bit for each candidate in 16 bytes. The other arguments are constants, which the caller keeps in registers. */
+@inline
+function candidateBits(
+  at: usize, signs: v128, fourthLetters: v128, nibble: v128, fold: v128, colon: v128, dash: v128, atSign: v128, digitShift: v128, digitLimit: v128,
+): u32 {
+  const bytes = v128.load(at), before = v128.load(at - 1);
+  const afterDigits = i8x16.gt_s(digitLimit, i8x16.max_s(i8x16.add(before, digitShift), i8x16.add(v128.load(at - 2), digitShift)));
+  let found = v128.andnot(i8x16.eq(bytes, colon), afterDigits);
+  found = v128.or(found, i8x16.eq(bytes, i8x16.swizzle(signs, v128.and(bytes, nibble))));
+  found = v128.or(found, v128.and(v128.andnot(i8x16.eq(bytes, dash), i8x16.gt_s(before, dash)), i8x16.gt_s(v128.load(at + 1), atSign)));
+  const fourth = i8x16.swizzle(fourthLetters, v128.and(before, nibble));
+  return i8x16.bitmask(v128.or(found, v128.and(i8x16.gt_s(dash, bytes), i8x16.eq(fourth, v128.or(v128.load(at - 4), fold)))));
+}
+
 /** The candidates are `:`, `=`, `>`, `@`, an apostrophe, the dash before an option, and the end of a word like `Bearer`, `password` or `values`. */
-export function maskKeyedValues(settings: MaskSettings): void {
-  const colon = splat(COLON), sign = splat(AT), dash = splat(DASH), apostrophe = splat(APOSTROPHE);
-  const equalsShift = splat(0x80 - EQUALS), equalsLimit = splat(0x80 + 2), fold = splat(0x20), nibble = splat(15);
-  const fourthLetters = v128.load(FOURTH_LETTERS);
+function listCandidates(batch: usize, end: usize, hasNamedKeys: bool): usize {
+  const signs = v128.load(SIGNS), fourthLetters = v128.load(FOURTH_LETTERS);
+  const nibble = splat(15), fold = splat(0x20), colon = splat(COLON), dash = splat(DASH), atSign = splat(AT);
   // Most colons are in timestamps. Only a named key may end with two digits.
-  const digitShift = splat(0x80 - ZERO), digitLimit = splat((settings.kinds & NAMED_KEYS) == 0 ? 0x80 + 10 : 0x80);
-  const end = textEnd;
+  const digitShift = splat(0x80 - ZERO), digitLimit = splat(hasNamedKeys ? 0x80 : 0x80 + 10);
+  let top = CANDIDATES;
+  for (let at = batch; at < end; at += 64) {
+    let low = candidateBits(at, signs, fourthLetters, nibble, fold, colon, dash, atSign, digitShift, digitLimit);
+    low |= candidateBits(at + 16, signs, fourthLetters, nibble, fold, colon, dash, atSign, digitShift, digitLimit) << 16;
+    let high = candidateBits(at + 32, signs, fourthLetters, nibble, fold, colon, dash, atSign, digitShift, digitLimit);
+    high |= candidateBits(at + 48, signs, fourthLetters, nibble, fold, colon, dash, atSign, digitShift, digitLimit) << 16;
+    top = addCandidates(top, at - batch, u64(low) | (u64(high) << 32));
+  }
+  return top;
+}
+
+export function maskKeyedValues(settings: MaskSettings): void {
   const keys = settings.keys;
   let next: usize = 0;
-  for (let at = textStart; at < end; at += 64) {
-    let bits: u64 = 0;
-    for (let part = at; part < at + 64; part += 16) {
-      const bytes = v128.load(part), before = v128.load(part - 1);
-      const colons = v128.andnot(i8x16.eq(bytes, colon), v128.and(inRange(before, digitShift, digitLimit), inRange(v128.load(part - 2), digitShift, digitLimit)));
-      const signs = v128.or(inRange(bytes, equalsShift, equalsLimit), v128.or(i8x16.eq(bytes, sign), i8x16.eq(bytes, apostrophe)));
-      const dashes = v128.and(v128.andnot(i8x16.eq(bytes, dash), i8x16.gt_s(before, dash)), i8x16.gt_s(v128.load(part + 1), sign));
-      const fourth = i8x16.swizzle(fourthLetters, v128.and(before, nibble));
-      const words = v128.and(i8x16.gt_s(dash, bytes), i8x16.eq(fourth, v128.or(v128.load(part - 4), fold)));
-      bits = (bits >> 16) | (u64(i8x16.bitmask(v128.or(v128.or(colons, signs), v128.or(dashes, words)))) << 48);
-    }
-    for (; bits != 0; bits &= bits - 1) {
-      const candidate = at + usize(ctz(bits));
+  for (let batch = textStart; batch < textEnd; batch += BATCH_BYTES) {
+    const top = listCandidates(batch, min(textEnd, batch + BATCH_BYTES), (settings.kinds & NAMED_KEYS) != 0);
+    for (let entry = CANDIDATES; entry < top; entry += 2) {
+      const candidate = batch + usize(load<u16>(entry));
       if (candidate >= next && !isOrdinaryPair(keys, candidate)) next = maskCandidate(settings, candidate);
     }
   }

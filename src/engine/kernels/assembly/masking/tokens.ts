@@ -1,7 +1,8 @@
 /** Secrets that are recognized by their own text: tokens with a vendor's prefix, and long random words after a label. */
 
 import { isDigit } from "../ascii";
-import { byteAt, DASH, DOT, inRange, isAlphanumeric, isBase64, isLower, isUpper, PLUS, SLASH, splat, STAR, TILDE, UNDERSCORE, ZERO } from "./characters";
+import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
+import { bitsOf, byteAt, DASH, DOT, inRange, isAlphanumeric, isBase64, isLower, isUpper, PLUS, splat, STAR, TILDE, UNDERSCORE, ZERO } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 import { maskLongWord } from "./labeled-words";
 import { MaskSettings, nextState, ROOT, stateValue } from "./settings";
@@ -51,37 +52,64 @@ export function maskBearerToken(start: usize): void {
   fill(start, bodyEnd(start, BASE64, 12), STAR);
 }
 
+/** Whether a byte joins the next word to a name, a path or Base64: `+`, `-`, `.`, `/` or `_`. It needs no branch. */
+@inline
+function continuesWord(byte: u32): bool {
+  return (u32(byte - DASH < 3) | u32(byte == PLUS) | u32(byte == UNDERSCORE)) != 0;
+}
+
+@inline
+function wordBytes(bytes: v128, lower: v128, letterShift: v128, letterLimit: v128, digitShift: v128, digitLimit: v128): v128 {
+  return v128.or(inRange(v128.or(bytes, lower), letterShift, letterLimit), inRange(bytes, digitShift, digitLimit));
+}
+
+/** Returns a bit for each byte that is in a word, or is a dot, a dash or an underscore. */
+@inline
+function joinedBits(bytes: v128, words: v128, underscore: v128, dashShift: v128, dashLimit: v128): u64 {
+  return bitsOf(v128.or(words, v128.or(inRange(bytes, dashShift, dashLimit), i8x16.eq(bytes, underscore))));
+}
+
 /** A candidate is the start of a word that is followed by at least 15 letters, digits, dots, dashes and underscores. */
-export function maskTokens(settings: MaskSettings): void {
+function listCandidates(batch: usize, end: usize): usize {
   const lower = splat(0x20), underscore = splat(UNDERSCORE);
   const letterShift = splat(0x80 - 0x61), letterLimit = splat(0x80 + 26);
   const digitShift = splat(0x80 - ZERO), digitLimit = splat(0x80 + 10);
   const dashShift = splat(0x80 - DASH), dashLimit = splat(0x80 + 2);
-  const end = textEnd;
+  // One bit for each of the 64 bytes from `at - 1` on. The last 16 become the first 16 of the next block.
+  const head = v128.load(batch - 1);
+  const headWords = wordBytes(head, lower, letterShift, letterLimit, digitShift, digitLimit);
+  let words: u64 = bitsOf(headWords) << 48;
+  let joined: u64 = joinedBits(head, headWords, underscore, dashShift, dashLimit) << 48;
+  let top = CANDIDATES;
+  for (let at = batch; at < end; at += 48) {
+    const first = v128.load(at, 15), second = v128.load(at, 31), third = v128.load(at, 47);
+    let part = wordBytes(first, lower, letterShift, letterLimit, digitShift, digitLimit);
+    words = (words >> 48) | (bitsOf(part) << 16);
+    joined = (joined >> 48) | (joinedBits(first, part, underscore, dashShift, dashLimit) << 16);
+    part = wordBytes(second, lower, letterShift, letterLimit, digitShift, digitLimit);
+    words |= bitsOf(part) << 32;
+    joined |= joinedBits(second, part, underscore, dashShift, dashLimit) << 32;
+    part = wordBytes(third, lower, letterShift, letterLimit, digitShift, digitLimit);
+    words |= bitsOf(part) << 48;
+    joined |= joinedBits(third, part, underscore, dashShift, dashLimit) << 48;
+    let runs = joined & (joined >> 1);
+    runs &= runs >> 2;
+    runs &= runs >> 4;
+    top = addCandidates(top, at - batch, ((runs & (runs >> 7) & words & ~(words << 1)) >> 1) & 0xffffffffffff);
+  }
+  return top;
+}
+
+export function maskTokens(settings: MaskSettings): void {
   const prefixes = settings.prefixes;
-  // One bit for each of the 64 bytes before `at`.
-  let words: u64 = 0;
-  let joined: u64 = 0;
-  for (let at = textStart; at < end + 15; ) {
-    let starts: u64;
-    do {
-      for (const stop = at + 48; at < stop; at += 16) {
-        const bytes = v128.load(at);
-        const word = v128.or(inRange(v128.or(bytes, lower), letterShift, letterLimit), inRange(bytes, digitShift, digitLimit));
-        const joint = v128.or(inRange(bytes, dashShift, dashLimit), i8x16.eq(bytes, underscore));
-        words = (words >> 16) | (u64(i8x16.bitmask(word)) << 48);
-        joined = (joined >> 16) | (u64(i8x16.bitmask(v128.or(word, joint))) << 48);
-      }
-      let runs = joined & (joined >> 1);
-      runs &= runs >> 2;
-      runs &= runs >> 4;
-      starts = runs & (runs >> 7) & words & ~(words << 1) & 0x1fffffffffffe;
-    } while (starts == 0 && at < end + 15);
-    for (const wholeStarts = starts & ~(joined << 1); starts != 0; starts &= starts - 1) {
-      const start = at - 64 + usize(ctz(starts));
-      if (nextState(prefixes, nextState(prefixes, ROOT, byteAt(start)), byteAt(start + 1)) != 0) maskToken(prefixes, start);
-      const before = byteAt(start - 1);
-      if ((wholeStarts & starts & -starts) != 0 && before != SLASH && before != PLUS && byteAt(start) != STAR) maskLongWord(settings, start);
+  for (let batch = textStart; batch < textEnd; batch += BATCH_BYTES) {
+    const top = listCandidates(batch, min(textEnd, batch + BATCH_BYTES));
+    for (let entry = CANDIDATES; entry < top; entry += 2) {
+      const start = batch + usize(load<u16>(entry));
+      // Every prefix has at least three characters.
+      const second = nextState(prefixes, nextState(prefixes, ROOT, byteAt(start)), byteAt(start + 1));
+      if (nextState(prefixes, second, byteAt(start + 2)) != 0) maskToken(prefixes, start);
+      if (!continuesWord(byteAt(start - 1)) && byteAt(start) != STAR) maskLongWord(settings, start);
     }
   }
 }
