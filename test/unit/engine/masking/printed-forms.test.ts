@@ -138,3 +138,8 @@ test.each([
   "Mozilla/5.0 (X11) Chrome/121.3.99.5 Safari/537.36 Tool/2.1.0.7",
   "app-2026-03-02-10-15.log.gz 26-03-02-10.tar.gz ip-10-1-2-3.ec2.internal 11-22-33-44",
 ])("A version, a date or a private name is not an address: %s", (form) => check(form, "ips"));
+
+test.each([" ", "=", "a "])("Secrets are found around the end of a batch of candidates, after %j", (filler) => {
+  for (let length = 3000; length < 3140; length += 1)
+    check(`${"".padEnd(length, filler)}\npassword=«abc» «ghp_§§» the token is «§»`);
+});
