@@ -1,14 +1,13 @@
-/** Masks the samples of files, so that formats, notes and errors depend only on masked text. */
+/** Masks the samples of files, so that formats, notes and errors quote only masked text. */
 
 import { orElse } from "../../base/or-else.js";
 import { layersOf, masksOf, type ScanMask } from "../../job/masks.js";
-import { shortName } from "../formats/definitions/formats.js";
 import { type FormatSample, resolveFormat } from "../formats/detection/detect-format.js";
-import { isMaskable } from "../kernels/masking/masker.js";
-import { columnLayoutOf } from "./column-layout.js";
 import { formatAt, maskBytes } from "./mask-lines.js";
+import { maskedFormat } from "./masked-format.js";
 
 const OPEN_BRACE = 0x7b;
+const NO_BYTES = new Uint8Array(0);
 
 interface Sample {
   readonly bytes: Uint8Array;
@@ -36,22 +35,29 @@ export function maskSample<Whole extends Sample>(sample: Whole, mask: ScanMask |
 }
 
 /**
- * Masks a sample whose format is not yet known. Only the places of the columns come from the original text. `resolve` returns the
- * format of the masked sample, and throws like `resolveFormat`.
+ * Masks a sample whose format is not yet known. `resolve` returns its format, and throws like `resolveFormat`. The original text
+ * decides which format applies, and where its columns are. See `maskedFormat`.
  */
 export function maskUnknownSample(
   original: FormatSample,
   requested: string | undefined,
 ): { readonly sample: FormatSample; readonly resolve: () => string } {
   const mask = sampleMaskOf(requested);
+  const resolveOwn = (): string | undefined => orElse(() => resolveFormat(requested, original).format, undefined);
   const hasColumns = mask !== undefined && original.bytes[0] !== OPEN_BRACE;
-  const own = hasColumns ? orElse(() => resolveFormat(requested, original).format, undefined) : undefined;
-  const sample = maskSample(original, mask, own);
+  const columns = hasColumns ? resolveOwn() : undefined;
+  const sample = maskSample(original, mask, columns);
+  const own = hasColumns || isSame(sample, original) ? columns : resolveOwn();
   const resolve = (): string => {
     const { format } = resolveFormat(requested, sample);
-    if (mask === undefined || own === undefined || shortName(format) === shortName(own)) return format;
-    // In another format, a scan would not find the columns that are masked by name.
-    return columnLayoutOf(formatAt(own, 0), mask).hasNames && !isMaskable(own, mask) ? own : format;
+    if (mask === undefined || own === undefined || format === own) return format;
+    return maskedFormat(mask, { sample: original, format: own }, { sample, format });
   };
   return { sample, resolve };
 }
+
+const isSame = (left: Sample, right: Sample): boolean =>
+  left === right ||
+  (["bytes", "middle", "end"] as const).every(
+    (part) => Buffer.compare(left[part] ?? NO_BYTES, right[part] ?? NO_BYTES) === 0,
+  );

@@ -32,7 +32,7 @@ import type { Prefix } from "../model/format-spec.js";
 import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import type { SampleLines } from "../model/traits.js";
 import { detectionAmong, preferCustom } from "./detect-custom.js";
-import { detectLines } from "./detect-lines.js";
+import { detectLines, detectLinesLike } from "./detect-lines.js";
 import { withOtherFormats } from "./detect-others.js";
 import { fitOf } from "./format-fit.js";
 
@@ -57,16 +57,25 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const cleanup = cleanupOf(partsOf(sample));
   const lines = linesOf(sample, cleanup);
   const { format, parsed, reason } = detectLines(lines);
+  return { format: withDetails(format, sample, cleanup), lines: lines.sampled.length, parsed, reason };
+}
+
+/** Like {@link detectFormat}, but keeps the wrappers, the kind and the zone of `model`. See {@link detectLinesLike}. */
+export function detectFormatLike(model: string, sample: FormatSample): string | undefined {
+  clearSampleCaches();
+  const cleanup = cleanupOf(partsOf(sample));
+  const format = detectLinesLike(parseSpec(model), linesOf(sample, cleanup));
+  return format && withZone(splitZone(withDetails(format, sample, cleanup)).format, splitZone(model).zone);
+}
+
+/** Adds the other formats of a mixed file, the year, the cleanup and the zone. */
+function withDetails(format: string, sample: FormatSample, cleanup: readonly Cleanup[]): string {
+  const lines = linesOf(sample, cleanup);
   const dated = withYearOfSample(withValueRules(withOtherFormats(format, startOf(lines)), lines), sample);
-  return {
-    format: withZone(
-      withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)),
-      unparsedZone(dated, lines.sampled),
-    ),
-    lines: lines.sampled.length,
-    parsed,
-    reason,
-  };
+  return withZone(
+    withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)),
+    unparsedZone(dated, lines.sampled),
+  );
 }
 
 /** Adds what only the values show: where the records have their time, or that the messages have codes with a severity. */

@@ -15,9 +15,9 @@ import { runFieldProgram } from "../interpreter/field-program.js";
 import { classifyLine } from "../lines/classify-line.js";
 import { hasShape } from "../lines/record-shapes.js";
 import { GIVE_UP_LINES, SAMPLED_LINES, spread, withoutComments } from "../lines/sample-lines.js";
-import { MAX_WRAPPERS } from "../model/format-spec.js";
+import { type FormatSpec, innerSpec, MAX_WRAPPERS } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
-import { parseSpec, printPrefix, splitPrefix } from "../model/spec-syntax.js";
+import { parseSpec, printBase, printPrefix, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import { type Priority, type SampleLines, SCORED_PRIORITIES } from "../model/traits.js";
 import type { Wrapper } from "../model/wrapper.js";
 import { withCheckedName } from "./bare-names.js";
@@ -69,6 +69,30 @@ export function detectLines(sample: SampleLines, depth = 0, plainFormat = inferP
     parsed: sampled.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
+}
+
+/**
+ * Returns a format with the wrappers and the kind of `model`, but takes all keys, columns and shapes from the lines. Returns undefined
+ * if the lines do not supply them.
+ */
+export function detectLinesLike(model: FormatSpec, sample: SampleLines, isWrapped = false): string | undefined {
+  const [prefix] = model.prefixes;
+  if (prefix?.kind === "custom") return undefined;
+  if (prefix?.kind === "wrapper") {
+    const wrapper = wrapperByName(printPrefix(prefix));
+    const [head = [], sampled = []] = [sample.head, sample.sampled].map((lines) => unwrapLines(wrapper, lines));
+    const inner = detectLinesLike(innerSpec(model), { ...sample, head, sampled: withoutComments(sampled) }, true);
+    return inner && withPrefix(prefix, inner);
+  }
+  if (prefix !== undefined) return detectLinesLike(innerSpec(model), sample, isWrapped);
+  if (model.base.kind === "plain") return inferPlain(sample);
+  const base = printBase(model.base);
+  if (model.base.kind === "named" || model.base.kind === "yearless")
+    return formatByName(base).takesPairs === true ? withPairs(formatByName(base), sample.sampled) : base;
+  const proposed = proposals(["certain", "declared", ...SCORED_PRIORITIES], sample, { isWrapped });
+  const alike = [...proposed].filter((format) => shortName(format) === shortName(base));
+  const best = bestFit(alike, sample.sampled);
+  return best && refined(best.format, sample.sampled);
 }
 
 const candidates = (priorities: readonly Priority[], sample: SampleLines, depth: number): Iterable<string> =>
