@@ -28,6 +28,13 @@ function quotesOf({ prefixes, base }: FormatSpec): readonly string[] {
   return isFixed ? outer : [...outer, printBase(base)];
 }
 
+/** Whether a format has a word without a value as a key of logfmt. Only its line shows whether that word is a secret. */
+export function hasBareKeys({ prefixes, base }: FormatSpec): boolean {
+  const isLogfmt = base.kind === "records" && base.records.kind === "logfmt";
+  if (isLogfmt && base.records.columns.some(({ type }) => type === "nothing")) return true;
+  return prefixes.some((prefix) => prefix.kind === "mixed" && prefix.others.some(hasBareKeys));
+}
+
 const parsedLines = (format: string, sample: FormatSample): number => fitOf(format, linesOf(sample).sampled, 0).parsed;
 
 /** Returns the format in which a masked file is read, given the formats that were detected before and after masking. */
