@@ -6,4 +6,4 @@ export { columnTestOf, keyOfColumn } from "../masking/column-tests.js";
 export { contextOf, KEY_LEAD_BYTES, type ReadRange } from "../masking/mask-context.js";
 export { maskBytes } from "../masking/mask-lines.js";
 export { maskSample, maskUnknownSample, sampleMaskOf } from "../masking/mask-sample.js";
-export { hasBareKeys } from "../masking/masked-format.js";
+export { quotesFreeText } from "../masking/masked-format.js";

@@ -3,10 +3,13 @@
 import { orElse } from "../../base/or-else.js";
 import { layersOf, masksOf, type ScanMask } from "../../job/masks.js";
 import { type FormatSample, resolveFormat } from "../formats/detection/detect-format.js";
+import { FormatError } from "../formats/model/format-error.js";
 import { formatAt, maskBytes } from "./mask-lines.js";
-import { maskedFormat } from "./masked-format.js";
+import { maskedFormat, quotesMaskedText } from "./masked-format.js";
 
 const OPEN_BRACE = 0x7b;
+const UNREACHABLE_COLUMNS =
+  "the detected format contains a masked value, so the columns to mask cannot be located; set the format with --format";
 const NO_BYTES = new Uint8Array(0);
 
 interface Sample {
@@ -51,7 +54,15 @@ export function maskUnknownSample(
   const resolve = (): string => {
     const { format } = resolveFormat(requested, sample);
     if (mask === undefined || own === undefined || format === own) return format;
-    return maskedFormat(mask, { sample: original, format: own }, { sample, format });
+    const detected = { sample: original, format: own };
+    const chosen = maskedFormat(mask, detected, { sample, format });
+    if (
+      chosen !== own &&
+      quotesMaskedText(detected, sample) &&
+      showsMore(maskSample(original, mask, chosen), sample, original)
+    )
+      throw new FormatError("bad-template", UNREACHABLE_COLUMNS);
+    return chosen;
   };
   return { sample, resolve };
 }
@@ -61,3 +72,7 @@ const isSame = (left: Sample, right: Sample): boolean =>
   (["bytes", "middle", "end"] as const).every(
     (part) => Buffer.compare(left[part] ?? NO_BYTES, right[part] ?? NO_BYTES) === 0,
   );
+
+/** Whether `candidate` has a byte of the original text that `expected` has masked. */
+const showsMore = (candidate: Sample, expected: Sample, original: Sample): boolean =>
+  candidate.bytes.some((byte, at) => byte === original.bytes[at] && byte !== expected.bytes[at]);

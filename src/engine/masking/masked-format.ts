@@ -28,11 +28,34 @@ function quotesOf({ prefixes, base }: FormatSpec): readonly string[] {
   return isFixed ? outer : [...outer, printBase(base)];
 }
 
-/** Whether a format has a word without a value as a key of logfmt. Only its line shows whether that word is a secret. */
-export function hasBareKeys({ prefixes, base }: FormatSpec): boolean {
-  const isLogfmt = base.kind === "records" && base.records.kind === "logfmt";
-  if (isLogfmt && base.records.columns.some(({ type }) => type === "nothing")) return true;
-  return prefixes.some((prefix) => prefix.kind === "mixed" && prefix.others.some(hasBareKeys));
+/**
+ * Whether a format has words that were inferred from unquoted text, such as the keys of logfmt. Only its line shows whether such a word
+ * is a secret: `Bearer TOKEN==` reads as the key `TOKEN`.
+ */
+export function quotesFreeText(spec: FormatSpec): boolean {
+  const { prefixes, base } = spec;
+  if (prefixes.some((prefix) => prefix.kind === "mixed" && prefix.others.some(quotesFreeText))) return true;
+  const hasNames = base.kind === "columns" || (base.kind === "records" && base.records.kind !== "logfmt");
+  const rest = {
+    prefixes: prefixes.filter(({ kind }) => kind !== "mixed"),
+    base: hasNames ? ({ kind: "named", name: base.kind } as const) : base,
+  };
+  return quotesOf(rest).length > 0;
+}
+
+/** Shorter words may be the syntax of a format string. */
+const LONG_WORD = /[a-z\d]{8,}/g;
+
+const textOf = ({ bytes, middle, end }: FormatSample): string =>
+  Buffer.concat([bytes, middle, end].flatMap((part) => part ?? []))
+    .toString("latin1")
+    .toLowerCase();
+
+/** Whether a format has a word of its sample that the mask has removed. */
+export function quotesMaskedText({ format, sample }: Detected, masked: FormatSample): boolean {
+  const words = quotesOf(parseSpec(format)).join(" ").toLowerCase().match(LONG_WORD) ?? [];
+  const [before, after] = [textOf(sample), textOf(masked)];
+  return words.some((word) => !after.includes(word) && before.includes(word));
 }
 
 const parsedLines = (format: string, sample: FormatSample): number => fitOf(format, linesOf(sample).sampled, 0).parsed;
@@ -42,7 +65,8 @@ export function maskedFormat(mask: ScanMask, original: Detected, masked: Detecte
   const own = original.format;
   const isSameKind = shortName(own) === shortName(masked.format);
   // In another format, a scan would not find the columns that are masked by name.
-  if (!isSameKind && columnLayoutOf(formatAt(own, 0), mask).hasNames && !isMaskable(own, mask)) return own;
+  const isNeeded = !isSameKind && columnLayoutOf(formatAt(own, 0), mask).hasNames;
+  if (isNeeded && !isMaskable(own, mask) && !quotesMaskedText(original, masked.sample)) return own;
   const visible = new Set(quotesOf(parseSpec(masked.format)));
   const isVisible = quotesOf(parseSpec(own)).every((quote) => visible.has(quote));
   const format = isVisible ? own : isSameKind ? undefined : detectFormatLike(own, masked.sample);

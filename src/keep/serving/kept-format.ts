@@ -1,7 +1,7 @@
 /** The format in which a query reads a stream. The keeper has stored it, unless the query asks for another. */
 
 import { type DirectiveLine, directiveOf, formatFrom, parseSpec } from "../../engine/front/formats.js";
-import { hasBareKeys, isMaskable, sampleMaskOf } from "../../engine/front/masking.js";
+import { isMaskable, quotesFreeText, sampleMaskOf } from "../../engine/front/masking.js";
 import { withoutMasks } from "../../job/masks.js";
 import type { ReadAt } from "../../sources/files/read-at.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
@@ -28,7 +28,7 @@ export async function formatOfKept(kept: Readonly<KeptStream>, requested: string
     mask !== undefined &&
     stream.format !== undefined &&
     (isMaskable(`${stream.format.format} ${stream.format.doubts}`, mask) ||
-      hasBareKeys(parseSpec(stream.format.format)));
+      quotesFreeText(parseSpec(stream.format.format)));
   const stored = stream.format?.requested === withoutMasks(requested) && !isRevealing ? stream.format : undefined;
   if (stored !== undefined && (stored.encoding !== undefined || directiveOf(stored.format) === undefined))
     return stored;

@@ -36,3 +36,19 @@ test("The keys of a format come from the masked text, also if the original text 
   expect(detect(lines, MASKED)).toContain("*".repeat(key.length));
   expect(detect(lines, MASKED)).not.toContain(SECRET);
 });
+
+/** The token is the same in each line, so it looks like the label of a value. */
+const WITH_TOKEN = [1, 2, 3, 4].map(
+  (n) =>
+    `10.0.0.${n} - ann [02/Mar/2026:10:00:0${n} +0000] "GET /a HTTP/1.1" h=Bearer ${SECRET}== 200 12 sessionid=ok${n}`,
+);
+
+test("A template that has a secret is not used, even if one of its columns is masked by name", () => {
+  expect(detect(WITH_TOKEN)).toContain(SECRET);
+  expect(detect(WITH_TOKEN, MASKED).toLowerCase()).not.toContain(SECRET.toLowerCase());
+});
+
+test("A log is refused if only a template that has a secret can locate a masked column", () => {
+  const masked = withMasks(undefined, { requested: parseMask("secrets,key:remote_addr") });
+  expect(() => detect(WITH_TOKEN, masked)).toThrow("set the format with --format");
+});

@@ -137,6 +137,7 @@ test.each([
   '{"version":"4.8.1.0","appVersion": "12.45.1.7"} <FileVersion>6.1.7.2</FileVersion> build=45.1.2.3',
   "Mozilla/5.0 (X11) Chrome/121.3.99.5 Safari/537.36 Tool/2.1.0.7",
   "app-2026-03-02-10-15.log.gz 26-03-02-10.tar.gz ip-10-1-2-3.ec2.internal 11-22-33-44",
+  "=ERROR REPORT==== 2-Mar-2026::10:15:30 === 12-Dec-2026::09:05:00.123456",
 ])("A version, a date or a private name is not an address: %s", (form) => check(form, "ips"));
 
 test.each([" ", "=", "a "])("Secrets are found around the end of a batch of candidates, after %j", (filler) => {

@@ -191,6 +191,13 @@ function v6Start(colon: usize): usize {
   return start;
 }
 
+/** Whether the text is the end of a date as Erlang writes it, such as `2-Mar-2026::10:15:30`. */
+function isErlangTime(start: usize, end: usize): bool {
+  return end - start == 14 && byteAt(start - 1) == DASH && isLower(byteAt(start - 2)) && byteAt(start - 5) == DASH
+    && digitsEnd(start) == start + 4 && byteAt(start + 5) == COLON && digitsEnd(start + 6) == start + 8
+    && digitsEnd(start + 9) == start + 11 && digitsEnd(start + 12) == end;
+}
+
 /** Masks the address around a colon, and returns its end. It keeps its first digit and the leading zeros of its groups. */
 function maskV6(settings: MaskSettings, colon: usize): usize {
   const start = v6Start(colon);
@@ -200,6 +207,7 @@ function maskV6(settings: MaskSettings, colon: usize): usize {
   const isLocal = first == ZERO || (isFullGroup && first == 0x66 && (byteAt(start + 1) | 0x20) >= 0x63);
   // Outside 2000::/3, a short address is more likely a name in C++.
   if (end == 0 || isLocal || (end - start < MIN_UNUSUAL_V6_BYTES && !(isFullGroup && (first | 1) == 0x33))) return end;
+  if (isErlangTime(start, end)) return end;
   for (let pass = 0; pass < 2; pass++) {
     let count: u32 = 0;
     let isLeading: u32 = 0;
