@@ -47,7 +47,7 @@ describe("A simulated cluster", () => {
   it.each([
     ["no gateway of a restricted holder accepts connections", 349374237, {}],
     ["the members that offer to relay are blocked too", 11, {}],
-    ["the cover of a job needs a blocked holder", 17, { ...CALM, searches: 1, faultsEndMs: 1000 }],
+    ["the cover of a job needs a blocked holder", 92, { ...CALM, searches: 1, faultsEndMs: 1000 }],
   ])("ends every query behind a firewall in time if %s", (_, seed, options) => {
     expect(simulate(seed, {}, { ...WITH_RESTRICTED, ...options }).failure).toBeUndefined();
   });
