@@ -35,7 +35,7 @@ import { withPodColumns } from "../sources/model/pod-columns.js";
 import { type CommonType, commonTypeOf, isAmbiguous, orderOf } from "./common-type.js";
 import { allComputedNames, queriesOf } from "./computed-fields.js";
 import { misfitLookup, probeRows } from "./probe-results.js";
-import { withContainerColumns } from "./query-containers.js";
+import { isFileColumn, withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 
@@ -232,8 +232,12 @@ export class VariedColumns {
   /** Returns the condition for the logs whose samples lack a column, or undefined if there are none. */
   #lackingOf({ name, definition }: FieldName, meanings: readonly Meaning[]): Expression | undefined {
     const ofPods = definition !== undefined && this.#containerColumn(name) !== undefined;
-    const lacking = meanings.filter(({ own, ownType }) =>
-      own === undefined ? ownType === NO_COLUMN || this.#containerColumn(name) === undefined : own.sampled === "none",
+    // Pods have the column `pod`, but Docker's containers do not.
+    const isOfFiles = (formats: readonly string[]): boolean =>
+      this.#containerColumn(name) !== undefined &&
+      (name.startsWith("_") || formats.every((format) => isFileColumn(format, name.toLowerCase())));
+    const lacking = meanings.filter(({ own, ownType, formats }) =>
+      own === undefined ? ownType === NO_COLUMN || !isOfFiles(formats) : own.sampled === "none",
     );
     if (lacking.length === 0) return undefined;
     const condition = lacking.length === meanings.length ? literalOf("bool", true) : isOneOf(name, lacking);
@@ -247,7 +251,7 @@ export class VariedColumns {
     const ofPods = withPodColumns([], this.#formats, podColumnsOf(state));
     const placeholder = { name: name.toLowerCase(), type: "string" } as const;
     const columns = withContainerColumns([placeholder, ...ofPods], [], state);
-    return columns.find((column) => column.name === name || column.name === placeholder.name)?.definition;
+    return columns.findLast((column) => column.name === name || column.name === placeholder.name)?.definition;
   }
 
   #variantsOf(name: string, meanings: readonly Meaning[], reading: ColumnReading): readonly ColumnVariant[] {

@@ -107,9 +107,10 @@ test("The columns describe each container, and a filter reads only its files", a
   lone.write("hello");
   mkdirSync(join(root, "kube_dns-0_0d1f/core"), { recursive: true });
   writeFileSync(join(root, "kube_dns-0_0d1f/core/0.log"), readFileSync(lone.log, "utf8").replace("hello", "lookup"));
+  // The key `namespace` of one log does not change what that name means for the pod.
   const sql = 'SELECT container, _workload, _namespace, _pod, _image, "label.tier", namespace ORDER BY 1';
   expect((await rowsOf("query", sql, root)).map(Object.values)).toEqual([
-    ["core", "dns", "kube", "dns-0", null, null, null],
+    ["core", "dns", "kube", "dns-0", null, null, "kube"],
     ["lone", "lone", null, null, "busybox:1", null, null],
     ["shop-api-1", "api", "shop", null, "api:1", "api-tier", "billing"],
   ]);

@@ -1,7 +1,7 @@
 /** One log must not change what a search or an expression means for another. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
@@ -83,6 +83,25 @@ describe("a search", () => {
       expect((await search(text, [words])).files).toEqual([]);
       expect((await search(text, [words, durations])).files).toEqual(["b.log"]);
     }
+  });
+
+  test("for a pod reads no other pod, and finds the term as text in Docker's logs", async () => {
+    const directory = write([`{"log":"saw pod:api-9\\n","stream":"stdout","time":"2026-03-02T10:00:00Z"}\n`]);
+    for (const pod of ["api-1", "web-1"]) {
+      mkdirSync(join(directory, `pods/shop_${pod}_0d1f/main`), { recursive: true });
+      writeFileSync(
+        join(directory, `pods/shop_${pod}_0d1f/main/0.log`),
+        "2026-03-02T10:00:00Z stdout F saw pod:api-9\n",
+      );
+    }
+    const filesIn = async (input: string): Promise<readonly string[]> => {
+      const files: string[] = [];
+      const onRecords = (records) => void files.push(...records.map(({ file }) => relative(directory, file)));
+      await searchLogs({ inputs: [input], threads: 1 }, { search: parseSearch("pod:api-*") }, { onRecords });
+      return files.sort();
+    };
+    expect(await filesIn(join(directory, "pods"))).toEqual(["pods/shop_api-1_0d1f/main/0.log"]);
+    expect(await filesIn(directory)).toEqual(["a.log", "pods/shop_api-1_0d1f/main/0.log"]);
   });
 
   test("compares a number among timestamps as its log alone does, and other logs' timestamps as times", async () => {
