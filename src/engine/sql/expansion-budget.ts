@@ -5,6 +5,7 @@
 
 import { QueryError } from "../errors/query-error.js";
 import type { Expression } from "../plan.js";
+import { MAX_NESTING } from "./parsing/token-cursor.js";
 
 /** Limit on one expression, in nodes. A query of the maximum length has about half as many before any expansion. */
 export const MAX_EXPRESSION_NODES = 65_536;
@@ -34,6 +35,7 @@ export class ExpansionBudget {
   readonly #sql: string;
   #totalNodes = 0;
   #depth = 0;
+  #deepest = 0;
 
   constructor(sql: string) {
     this.#sql = sql;
@@ -43,8 +45,13 @@ export class ExpansionBudget {
   nested<Result>(position: number, bind: () => Result): Result {
     if (this.#depth >= MAX_DEPTH) throw this.#exceeded(position, "nested too deeply");
     this.#depth += 1;
+    this.#deepest = Math.max(this.#deepest, this.#depth);
     try {
       return bind();
+    } catch (error) {
+      // The stack can run out before the limit is reached. Only the outermost level is sure to have room to build an error.
+      const isOverflow = error instanceof RangeError && this.#deepest > MAX_NESTING;
+      throw isOverflow && this.#depth === 1 ? this.#exceeded(position, "nested too deeply") : error;
     } finally {
       this.#depth -= 1;
     }

@@ -215,7 +215,13 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped without a build)", () => {
     expect(JSON.parse(run(["detect", "--output", "json", LOG]).stdout)).toEqual([
       {
         ...{ file: LOG, format: "combined", lines: 9, parsed: 8 },
-        canonical: { _time: ["time"], _level: ["status"], _message: [] },
+        canonical: {
+          _time: ["time"],
+          _level: ["status"],
+          _message: [],
+          _client: ["remote_addr"],
+          _user: ["remote_user"],
+        },
         columns: expect.arrayContaining([
           { name: "time", type: "timestamp", example: expect.stringMatching(/^2.*Z$/) },
           { name: "status", type: "i64", example: 200 },
