@@ -28,7 +28,6 @@ import {
   type NewSilence,
 } from "../../cluster/alerts/silence-changes.js";
 import type { Protocol } from "../../cluster/protocol.js";
-import { issuerHash } from "../../credentials/cluster-file.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import { type Mask, masksOf, withMasks, withoutMasks } from "../../job/masks.js";
 import { outdatedMembers, remedyFor } from "../../job/releases.js";
@@ -233,8 +232,7 @@ export class NodeAlerts {
   #editorOf({ submitter, revocationCount: count, allowsAllJobs: isAdmin, mask }: Permit): Editor {
     const { trust } = this.#options;
     return {
-      applier: submitter &&
-        trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer), ...definedOnly({ mask }) },
+      applier: submitter && trust && { ...submitter, count, issuer: trust.issuerHash, ...definedOnly({ mask }) },
       isAdmin,
     };
   }
@@ -259,7 +257,7 @@ export class NodeAlerts {
     const { trust } = this.#options;
     if (applier === undefined || trust === undefined) return undefined;
     const { name, count, issuer } = applier;
-    if (issuer === issuerHash(trust.file.issuer) && count >= trust.revocationList.countOf(name)) return undefined;
+    if (issuer === trust.issuerHash && count >= trust.revocationList.countOf(name)) return undefined;
     return `stopped because ${name} was revoked; apply the rule again`;
   }
 }

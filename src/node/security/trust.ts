@@ -27,6 +27,8 @@ export interface Trust {
   readonly cluster: string;
   /** The current cluster file. `onRenewed` reports changes. */
   readonly file: ClusterFile;
+  /** The {@link issuerHash} of the current issuer. */
+  readonly issuerHash: string;
   readonly credential: Credential;
   /** Proves membership on libp2p connections. */
   readonly pass: string;
@@ -87,6 +89,7 @@ class NodeTrust implements Trust {
   readonly firstSeen: FirstSeen;
   readonly users: FirstSeen;
   #file: ClusterFile;
+  #issuerHash: string;
   #credential: Credential;
   #pass: string;
 
@@ -95,9 +98,10 @@ class NodeTrust implements Trust {
     this.id = id;
     this.tokens = new TokenRegistry(id, () => performance.now());
     this.#file = file;
+    this.#issuerHash = issuerHash(file.issuer);
     this.#credential = credential;
     this.#pass = passFor(file, id);
-    this.revocationList = new RevocationList(join(trustDirectory(dataDir), REVOCATIONS_FILE), issuerHash(file.issuer));
+    this.revocationList = new RevocationList(join(trustDirectory(dataDir), REVOCATIONS_FILE), this.#issuerHash);
     this.firstSeen = new FirstSeen(join(trustDirectory(dataDir), "first-seen.json"));
     this.users = new FirstSeen(join(trustDirectory(dataDir), "users.json"));
     this.revocationList.onRevoked((name) => this.tokens.revoke(name));
@@ -105,6 +109,10 @@ class NodeTrust implements Trust {
 
   get file(): ClusterFile {
     return this.#file;
+  }
+
+  get issuerHash(): string {
+    return this.#issuerHash;
   }
 
   get credential(): Credential {
@@ -123,10 +131,11 @@ class NodeTrust implements Trust {
     const before = this.#file;
     saveClusterFile(this.#dataDir, file);
     this.#file = file;
+    this.#issuerHash = issuerHash(file.issuer);
     this.#credential = credential;
     this.#pass = passFor(file, this.id);
     this.tokens.revoke();
-    this.revocationList.reset(issuerHash(file.issuer));
+    this.revocationList.reset(this.#issuerHash);
     for (const listener of this.#listeners) listener(before);
   }
 
