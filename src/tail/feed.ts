@@ -33,6 +33,7 @@ import { readsJson } from "../sources/reading/encodings.js";
 import { SAMPLE_BYTES, sampleOf } from "../sources/reading/sample.js";
 import { CONTINUATION_MS, FinalRecords, type Outlook } from "./complete-records.js";
 import type { FeedMetrics, FeedTally } from "./feed-tally.js";
+import { PollPace } from "./poll-pace.js";
 import { RecordMatcher } from "./record-matcher.js";
 import { valueToWire } from "./wire-values.js";
 
@@ -50,15 +51,8 @@ export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" 
   readonly tally?: FeedTally | undefined;
 }
 
-const POLL_MS = 100;
 /** Nobody waits for a count, and no record has to fit in a message. */
 export const COUNTING = { pollMs: 1_000, chunkBytes: 512 * 1024 };
-/** Once this many polls in a row have found new text, a node polls less often. A batch costs far more than a line. */
-const STEADY = { polls: 20, pollMs: 300 };
-/** With many files, polls are spaced so that they take at most this share of the time. */
-const MAX_POLL_SHARE = 0.1;
-/** The weight of the latest sample in the moving average of the lag. */
-const LAG_WEIGHT = 0.1;
 /** Polling continues during a backlog, so that files are opened before rotation removes them. */
 const MAX_READ_MS = 1_000;
 /** Even if every byte is a line, the records of a chunk fit in one gRPC message. */
@@ -131,22 +125,15 @@ class Feed {
   }
 
   async *batches(signal?: AbortSignal): AsyncGenerator<FeedBatch, void> {
-    // The average time by which the timer is late. Without a free CPU, fewer and larger batches cost less.
-    let lagMs = 0;
-    let busyPolls = 0;
     const { source, tally } = this.#request;
+    const pace = new PollPace(source !== undefined);
     for (let isFirst = true; signal?.aborted !== true; isFirst = false) {
       await takeTurn();
       const [startMs, polledMs] = [performance.now(), Date.now()];
       await this.#follower.poll();
-      const costMs = Math.max(performance.now() - startMs, lagMs);
-      busyPolls = this.#follower.files.some(({ unreadBytes }) => unreadBytes > 0) ? busyPolls + 1 : 0;
-      const pollMs = tally
-        ? COUNTING.pollMs
-        : source !== undefined && busyPolls > STEADY.polls
-          ? STEADY.pollMs
-          : POLL_MS;
-      const intervalMs = Math.min(Math.max(pollMs, costMs / MAX_POLL_SHARE), MAX_READ_MS);
+      const hasNewText = this.#follower.files.some(({ unreadBytes }) => unreadBytes > 0);
+      pace.polled({ startMs, endMs: performance.now(), hasNewText });
+      const intervalMs = tally ? COUNTING.pollMs : pace.intervalMs;
       const { length } = this.#follower.files;
       if (length > MAX_FILES) {
         const problem = `the inputs have ${length} files, and tail follows at most ${MAX_FILES}; name fewer files`;
@@ -162,7 +149,7 @@ class Feed {
       if (hasChanges(rest) || tally !== undefined) yield rest;
       const dueMs = Math.max(performance.now(), startMs + intervalMs);
       await setTimeout(Math.max(0, dueMs - performance.now()));
-      lagMs += LAG_WEIGHT * (Math.min(performance.now() - dueMs, POLL_MS) - lagMs);
+      pace.wokeLate(performance.now() - dueMs);
     }
   }
 
