@@ -63,6 +63,8 @@ export interface JobEntry {
   readonly sentAtMs: Map<NodeId, number>;
   /** The successors that were asked during the current repair whether they store this version. */
   offers?: Map<NodeId, { readonly generation: number; attempts: number; isMissing: boolean }> | undefined;
+  /** The other outcomes that peers have announced, by version, and when each was last fetched. */
+  rivals?: Map<string, { readonly from: NodeId; readonly atMs: number }> | undefined;
   /** When the terminal record became visible here. */
   endedAtMs: number | undefined;
   /**

@@ -22,6 +22,7 @@ import {
 } from "./job-messages.js";
 import { compareStates, recordVersion } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
+import { CALL_TIMEOUT_MS } from "./replica-flow-control.js";
 
 export class JobGossip {
   readonly #table: JobTable;
@@ -148,8 +149,27 @@ export class JobGossip {
     }
     // Keep an outcome that was shown here. Otherwise a later request could get a stale answer from a peer.
     const concerned = entry.kept || entry.rootHere || entry.clients.length > 0 || isTerminal(entry.shown.state);
-    if (running || concerned) this.#fetchFrom(from, message.jobId);
-    else this.#table.drop(entry);
+    if (!running && !concerned) this.#table.drop(entry);
+    else if (running || isRunning(entry)) this.#fetchFrom(from, message.jobId);
+    else this.#fetchRival(nowMs, from, entry, message.version);
+  }
+
+  /**
+   * Fetches another outcome of a finished job, unless it is in transit or has just lost. Each declined replica causes an
+   * announcement, and fetching a large result for each of them would overload the nodes.
+   */
+  #fetchRival(nowMs: number, from: NodeId, entry: JobEntry, version: string): void {
+    entry.rivals ??= new Map();
+    const fetched = entry.rivals.get(version);
+    if (fetched !== undefined && nowMs - fetched.atMs < CALL_TIMEOUT_MS) return;
+    entry.rivals.set(version, { from, atMs: nowMs });
+    this.#fetchFrom(from, entry.id);
+  }
+
+  /** Called when a fetch returns no record, so that the next announcement is acted on. */
+  notFetched(id: JobId, from: NodeId): void {
+    const rivals = this.#table.get(id)?.rivals;
+    for (const [version, fetched] of rivals ?? []) if (fetched.from === from) rivals?.delete(version);
   }
 
   /** Records the replicas that a peer reports for the local version. */

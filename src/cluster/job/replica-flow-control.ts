@@ -14,7 +14,9 @@ const RECORD_BYTES = 2048;
 /** A full queue adds this many `replicateMs` intervals to the retry timeout. */
 const STRETCH = 4;
 /** No call lasts longer than this, so older entries no longer count as in flight. */
-const CALL_TIMEOUT_MS = 60_000;
+export const CALL_TIMEOUT_MS = 60_000;
+/** A replica may still be in transit for as long as it takes at this rate. Sending it again would slow a busy peer down further. */
+const SLOW_BYTES_PER_MS = 256;
 /** Maximum backoff from a peer that refuses replicas. */
 const MAX_BACKOFF_MS = 60_000;
 
@@ -63,7 +65,7 @@ export class ReplicaFlowControl {
     const lane = this.#lanes.get(to) ?? { sent: new Map<JobId, Sent>(), bytes: 0, hasBacklog: false };
     this.#lanes.set(to, lane);
     const before = lane.sent.get(id);
-    if (before?.version === version && nowMs - before.sentAtMs < this.#retryTimeoutMs(lane)) return false;
+    if (before?.version === version && nowMs - before.sentAtMs < this.#retryTimeoutMs(lane, before)) return false;
     this.#forgetLost(lane, nowMs);
     remove(lane, id);
     const bytes = resultBytes + RECORD_BYTES;
@@ -103,9 +105,10 @@ export class ReplicaFlowControl {
     }
   }
 
-  #retryTimeoutMs({ bytes }: Lane): number {
+  #retryTimeoutMs(lane: Lane, sent: Sent): number {
     const { replicateMs, copiesBytes } = this.#protocol;
-    return replicateMs * (1 + Math.min(STRETCH, Math.floor((STRETCH * bytes) / copiesBytes)));
+    const queueMs = replicateMs * (1 + Math.min(STRETCH, Math.floor((STRETCH * lane.bytes) / copiesBytes)));
+    return Math.max(queueMs, Math.min(CALL_TIMEOUT_MS, sent.bytes / SLOW_BYTES_PER_MS));
   }
 
   #forgetLost(lane: Lane, nowMs: number): void {

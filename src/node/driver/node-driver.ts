@@ -6,7 +6,6 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { JobCore } from "../../cluster/job/job-core.js";
-import type { JobMessage } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { decodeRecord } from "../../cluster/job/record-codec.js";
 import { decodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
@@ -17,7 +16,7 @@ import type { DescriptionChanges, LinkChanges } from "../../cluster/membership/m
 import { ReductionCore } from "../../cluster/reduction/reduction-core.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
-import { isTerminal, type JobState, type JobStatus } from "../../job/status.js";
+import type { JobState, JobStatus } from "../../job/status.js";
 import type { Cancel } from "../../ports/clock.js";
 import type {
   Backlog,
@@ -357,18 +356,13 @@ export class NodeDriver implements NodeService {
       case "job":
         for (const effect of this.#jobs.step(nowMs, input)) {
           this.#jobEffects.run(effect);
-          if (effect.kind === "publish") this.#noteEnd(effect.message);
+          if (effect.kind === "publish" && effect.ends !== undefined) this.#config.onJobEnd?.(effect.ends);
         }
         return;
       case "reduction":
         for (const effect of this.#reduction.step(nowMs, input)) this.#reductionEffects.run(effect);
         return;
     }
-  }
-
-  /** The node that computed a job's result is the first to announce its end. */
-  #noteEnd(message: JobMessage): void {
-    if (message.kind === "announce" && isTerminal(message.state)) this.#config.onJobEnd?.(message.jobId);
   }
 
   /**
