@@ -116,11 +116,10 @@ export class SignedAccess implements NodeAccess {
     if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     if (signal.aborted) return undefined;
     if (probe.kind === "unrecognized") {
-      // Either nothing is listening, or the server does not use TLS.
-      return (
-        (await nodeProblem(address, signal)) ??
-        `${address} does not use TLS, but cluster ${cluster} is secured; no request was sent`
-      );
+      // Either nothing is listening, the server does not use TLS, or an overloaded node has dropped the probe.
+      const problem = await nodeProblem(address, signal);
+      if (problem === certificateRequiredText(address)) return silentText(address);
+      return problem ?? `${address} does not use TLS, but cluster ${cluster} is secured; no request was sent`;
     }
     if (probe.cluster !== cluster) return `${address} belongs to cluster ${probe.cluster}, not to ${cluster}`;
     if (probe.kind === "silent") return silentText(address);

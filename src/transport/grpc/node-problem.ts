@@ -21,6 +21,7 @@ export async function nodeProblem(address: string, signal: AbortSignal): Promise
 }
 
 const SECURED = Symbol("secured");
+const SILENT = "it accepts connections but does not respond; the machine may be frozen or overloaded";
 
 async function reasonAt(address: string, signal: AbortSignal): Promise<string | typeof SECURED | undefined> {
   const greeting = await probePort(address, HTTP2_PREFACE, signal);
@@ -29,7 +30,7 @@ async function reasonAt(address: string, signal: AbortSignal): Promise<string | 
     case "unconnected":
       return connectionProblem(address, greeting.code);
     case "silent":
-      return "it accepts connections but does not respond; the machine may be frozen or overloaded";
+      return SILENT;
     case "answer":
       if (greeting.bytes[3] === SETTINGS_FRAME) return undefined;
       return greeting.bytes.toString("latin1").startsWith("HTTP/1.")
@@ -37,11 +38,12 @@ async function reasonAt(address: string, signal: AbortSignal): Promise<string | 
         : "the service there is not a logmr node";
     case "closed": {
       if (isSocketAddress(address)) return "the service there is not a logmr node";
-      if ((await probeTls(address, undefined, signal)).kind !== "unrecognized") return SECURED;
+      const tls = await probeTls(address, undefined, signal);
+      if (tls.kind !== "unrecognized") return SECURED;
       const peer = await probePort(address, LIBP2P_PREFACE, signal);
-      return peer.kind === "answer" && matchesPrefix(peer.bytes, LIBP2P_PREFACE)
-        ? "this is a peer-to-peer port, used for --join; --node takes the gRPC port, 7401 by default"
-        : "the service there is not a logmr node";
+      if (peer.kind === "answer" && matchesPrefix(peer.bytes, LIBP2P_PREFACE))
+        return "this is a peer-to-peer port, used for --join; --node takes the gRPC port, 7401 by default";
+      return tls.isLate ? SILENT : "the service there is not a logmr node";
     }
   }
 }

@@ -19,7 +19,8 @@ export type TlsProbeResult =
   | { readonly kind: "refused"; readonly cluster: string; readonly issuerNumber: number }
   /** A node of `cluster` completed the handshake, and then timed out. */
   | { readonly kind: "silent"; readonly cluster: string }
-  | { readonly kind: "unrecognized" };
+  /** `isLate`: the handshake timed out, or was cut off so late that an overloaded node may have done it. */
+  | { readonly kind: "unrecognized"; readonly isLate?: true };
 
 /** Without a credential, only determines the cluster. Aborting `signal` resolves as `unrecognized`. */
 export function probeTls(
@@ -40,7 +41,9 @@ export function probeTls(
       if (holder?.kind === "node") [cluster, issuerNumber] = [holder.cluster, issuerNumberOf(certificate)];
       if (cluster === undefined || credential === undefined || !socket.authorized) end();
     });
-    const timeout = setTimeout(() => end(cluster === undefined ? undefined : { kind: "silent", cluster }), TIMEOUT_MS);
+    const onLate = (): void =>
+      end(cluster === undefined ? { kind: "unrecognized", isLate: true } : { kind: "silent", cluster });
+    const timeout = setTimeout(onLate, TIMEOUT_MS);
     const end = (result?: TlsProbeResult): void => {
       clearTimeout(timeout);
       signal.removeEventListener("abort", onAbort);
@@ -59,8 +62,7 @@ export function probeTls(
     });
     // A node also closes a connection whose handshake is too slow, whatever the certificate.
     const lateAtMs = performance.now() + HANDSHAKE_TIMEOUT_MS;
-    const onClosed = (): void =>
-      end(cluster !== undefined && performance.now() >= lateAtMs ? { kind: "silent", cluster } : undefined);
+    const onClosed = (): void => (performance.now() >= lateAtMs ? onLate() : end());
     socket.once("close", onClosed).on("error", onClosed);
   });
 }

@@ -79,6 +79,32 @@ test("A node that drops the probe for its cluster is reported as unresponsive, n
   expect(await membersAt(`127.0.0.1:${(proxy.address() as AddressInfo).port}`)).toMatch(/does not respond/);
 });
 
+test("A node at a saved address that drops the first probe is reported as unresponsive too", async () => {
+  const { file } = await makeCluster();
+  const port = Number((await nodeOf(file)).split(":")[1]);
+  let followsPlaintext = false;
+  // Only the diagnosis gets through: a plaintext probe, and then a TLS probe without a certificate.
+  const proxy = createServer((client) =>
+    client
+      .on("error", () => undefined)
+      .once("data", (first) => {
+        const isPlaintext = first.toString("latin1").startsWith("PRI ");
+        const passes = isPlaintext || followsPlaintext;
+        followsPlaintext = isPlaintext;
+        if (!passes) return void client.destroy();
+        const upstream = connect(port, "127.0.0.1");
+        upstream.write(first);
+        client.on("close", () => upstream.destroy()).pipe(upstream);
+        upstream.on("error", () => client.destroy()).pipe(client);
+      }),
+  );
+  closers.push(() => void proxy.close());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  await signIn(file, [address]);
+  expect(await membersAt(address)).toMatch(/does not respond/);
+});
+
 test("A secured cluster is never contacted in plaintext", async () => {
   const { file } = await makeCluster();
   const address = await nodeOf(undefined);

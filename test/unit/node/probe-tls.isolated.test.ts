@@ -1,9 +1,10 @@
 import { once } from "node:events";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { createServer } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { makeCluster } from "../../../src/credentials/cluster-file.js";
 import { secureContextOf } from "../../../src/credentials/secure-context.js";
+import { nodeProblem } from "../../../src/transport/grpc/node-problem.js";
 import { probeTls } from "../../../src/transport/grpc/probe-tls.js";
 import { credentialOf, removeTrusts, trustOf } from "../../support/secured-node.js";
 
@@ -29,4 +30,27 @@ test.each([
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await probeTls(address, user, new AbortController().signal)).toMatchObject({ kind, cluster: node.cluster });
+});
+
+test.each([
+  [5_000, /may be frozen or overloaded/],
+  [0, /is not a logmr node/],
+])("A port that closes a TLS handshake after %i ms is diagnosed as %s", async (delayMs, diagnosis) => {
+  const TLS_HANDSHAKE = 0x16;
+  const server = createTcpServer((socket) =>
+    socket
+      .on("error", () => undefined)
+      .once("data", (first) => {
+        if (first[0] === TLS_HANDSHAKE) vi.advanceTimersByTime(delayMs);
+        socket.destroy();
+      }),
+  );
+  onTestFinished(() => {
+    vi.useRealTimers();
+    server.close();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await nodeProblem(address, new AbortController().signal)).toMatch(diagnosis);
 });
