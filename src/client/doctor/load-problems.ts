@@ -22,7 +22,10 @@ export function silentButBusy(
   const responding = new Set(probes.flatMap(({ id, outcome }) => (outcome === ProbeOutcome.RUNNING ? id : [])));
   const isBusy = ({ id, state, blocked = [] }: ListedMember): boolean => {
     if (!degraded.has(id) || blocked.length > 0) return false;
-    return state === "alive" ? !reported.has(id) : state === "suspect" && (reported.has(id) || responding.has(id));
+    if (state !== "alive") return state === "suspect" && (reported.has(id) || responding.has(id));
+    // A busy member can freeze too, and it takes the others a while to suspect it.
+    const ignoresProbes = probes.some((probe) => probe.id === id) && !responding.has(id);
+    return !reported.has(id) && !ignoresProbes;
   };
   return new Map(members.filter(isBusy).map(({ id, name }) => [id, busyProblem(name, "It responds very slowly.")]));
 }

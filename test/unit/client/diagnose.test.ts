@@ -100,6 +100,7 @@ test.each([
 
 const CALM = { isStarved: false, refusedQueries: 0, lateMembers: [], degradedMembers: [] };
 const RESPONDS = [{ id: "b", outcome: ProbeOutcome.RUNNING }];
+const SILENT = [{ id: "b", outcome: ProbeOutcome.FROZEN }];
 
 test.each([
   ["is short of CPU", "ALIVE", {}, { isStarved: true }, ["node-busy"]],
@@ -114,6 +115,20 @@ test.each([
     { degradedMembers: ["b"], probes: RESPONDS },
     undefined,
     ["node-busy"],
+  ],
+  [
+    "lags and only responds to a probe",
+    "ALIVE",
+    { degradedMembers: ["b"], probes: RESPONDS },
+    undefined,
+    ["node-busy"],
+  ],
+  [
+    "lagged, and has just frozen",
+    "ALIVE",
+    { degradedMembers: ["b"], probes: SILENT },
+    undefined,
+    ["node-unresponsive"],
   ],
   ["lagged before it froze", "SUSPECT", { degradedMembers: ["b"] }, undefined, ["node-unresponsive"]],
   ["lagged before it died", "DEAD", { degradedMembers: ["b"], lateMembers: ["b"] }, undefined, ["node-down"]],
