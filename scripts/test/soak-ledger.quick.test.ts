@@ -12,6 +12,7 @@ import { maskVerdictOf } from "../check/soak/masked-user.js";
 import { type Finding, type Line, NEW_SECRET, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
 import { planOf } from "../check/soak/plan.js";
 import { Recorder } from "../check/soak/recorder.js";
+import { skippedNodes } from "../check/soak/skipped-nodes.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
 
 const START_MS = Date.UTC(2026, 2, 2);
@@ -238,6 +239,17 @@ describe("A tail", () => {
     expect(tail.judge()).toEqual([]);
   });
 
+  test.each([
+    ["bert", []],
+    ["cleo", ["unreported loss"]],
+  ])("may report a gap late only after an interruption of its node (%s)", (node, kinds) => {
+    const tail = tailOf(2);
+    tail.gap({ ...gap, node, kind: "unreachable", lost: false }, at(5));
+    tail.gap({ ...gap, node, kind: "resumed", lost: false }, at(195));
+    tail.gap(gap, at(200));
+    expect(kindsOf(tail.judge())).toEqual(kinds);
+  });
+
   test("must attribute a line to its node", () => {
     const tail = tailOf(1, 2);
     tail.received({ ...record(3), node: "cleo" }, at(5));
@@ -268,4 +280,14 @@ test.each<[string, Partial<Notification>[], string[]]>([
   };
   alerts.notifications.push(...sent.map((one) => ({ ...firing, ...one })));
   expect(kindsOf(alerts.judge())).toEqual(kinds);
+});
+
+test.each([
+  ['pods on edge: the "pods" logs of edge were skipped, because it did not list its files within 30 s', ["edge"]],
+  ["app:**, because edge did not list its files within 30 s", ["edge"]],
+  ["app:**, because edge has logs that changed: app:a.log", ["edge"]],
+  ["app:**, because edge sent an invalid reply", []],
+  ["app:**", []],
+])("The text %j excuses the lines of %j", (text, nodes) => {
+  expect(skippedNodes([text]).map(({ node }) => node)).toEqual(nodes);
 });

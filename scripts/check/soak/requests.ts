@@ -20,6 +20,7 @@ import {
   traceOf,
 } from "./model.js";
 import type { Plan } from "./plan.js";
+import { skippedNodes } from "./skipped-nodes.js";
 
 const STEP_MS = 5_000;
 const LIMIT = 200;
@@ -94,6 +95,7 @@ function replyOf(
       .time;
     return { node, keptUntilMs: time === undefined ? 0 : Date.parse(time) };
   });
+  if (!isComplete) absent.push(...skippedNodes([...notes.map(({ text }) => text), ...(status.missing ?? [])]));
   const gaps = notes.flatMap((note) => note.gaps ?? []);
   const evicted = notes.flatMap(({ code, parameters: { since = "", until = "" } }) =>
     code === "evicted" ? { fromMs: Date.parse(since), toMs: Date.parse(until) } : [],
@@ -226,6 +228,7 @@ export function refreshDashboard({ plan, settledMs }: RequestContext, ui: Runnin
           node,
           keptUntilMs: keptUntil.find((kept) => kept.node === node)?.timeMs ?? 0,
         }));
+        if (result.coverage.missing.length > 0) absent.push(...skippedNodes(result.coverage.notes));
         return [
           { source, matches, settledMs, stepMs, ...result.range },
           { rows, absent, gaps: [], ...missingParts(result.coverage.missing) },

@@ -1,9 +1,10 @@
 /** Checks that a tail prints every line once, or reports a gap for it. */
 
 import type { TailGap } from "../../../src/client/library/types.js";
+import type { Period } from "./ledger.js";
 import { clockText, type Finding, type Line, type LineName, nameOf } from "./model.js";
 
-/** A tail's gap has no times. It accounts for the lines of this period before its arrival, which covers the longest fault. */
+/** A tail's gap has no times. It accounts for the lines of this period before its arrival, or before the interruption that delayed it. */
 const GAP_REACH_MS = 120_000;
 
 const keyOf = ({ node, source, n }: LineName): string => `${node} ${source} ${n}`;
@@ -19,6 +20,8 @@ export class TailLedger {
   /** Lines that were printed more often than written. A line may be printed before its write is reported. */
   readonly #surplus = new Map<string, Line[]>();
   readonly #gaps: (TailGap & { readonly atMs: number })[] = [];
+  /** The periods in which the tail has said that it does not follow a node. */
+  readonly #interruptions: (Period & { readonly node: TailGap["node"] })[] = [];
   readonly #garbled: Finding[] = [];
 
   written(line: Line): void {
@@ -41,6 +44,10 @@ export class TailLedger {
 
   gap(gap: TailGap, atMs: number): void {
     this.#gaps.push({ ...gap, atMs });
+    const open = this.#interruptions.find(({ node, toMs }) => node === gap.node && !Number.isFinite(toMs));
+    if (gap.kind === "resumed" && open !== undefined) open.toMs = atMs;
+    else if (gap.kind === "unreachable" && open === undefined)
+      this.#interruptions.push({ node: gap.node, fromMs: atMs, toMs: Number.POSITIVE_INFINITY });
   }
 
   /** Includes the lines in reported gaps. */
@@ -72,8 +79,14 @@ export class TailLedger {
         gap.node === node &&
         covers(gap.file ?? file, file) &&
         timeMs <= gap.atMs &&
-        gap.atMs <= timeMs + GAP_REACH_MS,
+        gap.atMs - this.#interruptedMs(node, { fromMs: timeMs, toMs: gap.atMs }) <= timeMs + GAP_REACH_MS,
     );
+  }
+
+  #interruptedMs(node: string, { fromMs, toMs }: Period): number {
+    return this.#interruptions
+      .filter((one) => one.node === node)
+      .reduce((sum, one) => sum + Math.max(0, Math.min(toMs, one.toMs) - Math.max(fromMs, one.fromMs)), 0);
   }
 
   /** Returns one finding per file and minute, at the time of its last line. */
