@@ -12,7 +12,7 @@ import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-
 import { LiveCluster } from "./live/live-cluster.js";
 import { ACTIONS, LiveLogs } from "./live/live-logs.js";
 import { ConsoleSearches } from "./overload/console-searches.js";
-import { stacksOf, stageOf } from "./search-cost/stages.js";
+import { printRow, printStages, totalsOf } from "./search-cost/breakdown.js";
 import { type ThreadCost, ThreadProbe } from "./search-cost/thread-probe.js";
 
 const HELP = `Usage: npm run tool -- bench-search-cost [options]
@@ -132,26 +132,6 @@ async function measureSparse(
   return { quiet: totals("quiet"), busy: totals("busy") };
 }
 
-/** Adds up the costs of each key, and returns them per search and node, the largest first. */
-function totalsOf(costs: readonly (readonly [string, number])[]): readonly (readonly [string, number])[] {
-  const totals = new Map<string, number>();
-  for (const [key, ms] of costs) totals.set(key, (totals.get(key) ?? 0) + ms / searches / nodes);
-  return [...totals].sort(([, left], [, right]) => right - left);
-}
-
-const printRow = (indent: number, [name, ms]: readonly [string, number]): void =>
-  console.log(`${ms.toFixed(1).padStart(8)}${" ".repeat(indent)}${name}`);
-
-/** Divides the time that a thread took in the `busy` phase, including keeping, in the proportions of its profiles. */
-function printStages(thread: string, busy: Phase, profiled: Phase): void {
-  const [own, sampled] = [busy, profiled].map(({ threads }) => threads.filter(({ name }) => name === thread));
-  const cpuMs = own?.reduce((sum, one) => sum + one.cpuMs, 0) ?? 0;
-  const stacks = stacksOf(sampled?.flatMap(({ profile }) => profile ?? []) ?? [], cpuMs);
-  for (const stage of totalsOf(stacks.map(([stack, ms]) => [stageOf(stack), ms]))) printRow(4, stage);
-  const calls = stacks.flatMap(([stack, ms]) => Array.from(new Set(stack.slice(1)), (place) => [place, ms] as const));
-  for (const call of totalsOf(calls).slice(0, functions)) printRow(6, call);
-}
-
 /** Returns the milliseconds per search and node. */
 function report({ build, cluster }: Subject, quiet: Phase, busy: Phase, profiled: Phase | undefined): number {
   const share = busy.ms / quiet.ms;
@@ -165,9 +145,10 @@ function report({ build, cluster }: Subject, quiet: Phase, busy: Phase, profiled
     ...busy.threads.map(({ name, cpuMs }) => [name, cpuMs] as const),
     ...quiet.threads.map(({ name, cpuMs }) => [name, -share * cpuMs] as const),
   ];
-  for (const thread of totalsOf(costs)) {
+  const count = searches * nodes;
+  for (const thread of totalsOf(costs, count)) {
     printRow(2, thread);
-    if (profiled !== undefined) printStages(thread[0], busy, profiled);
+    if (profiled !== undefined) printStages(thread[0], busy.threads, profiled.threads, { count, functions });
   }
   return totalMs;
 }

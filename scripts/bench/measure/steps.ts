@@ -66,6 +66,7 @@ export const STEPS: readonly Step[] = [
   step("calm-days", "check-calm-days --first-seed 101"),
   step("anomalies", "check-nab --data", "nab"),
   step("patterns", "check-patterns --loghub", "loghub"),
+  step("job-cost", "bench-job-cost"),
   step("search-cost", "bench-search-cost"),
   step("search-cost-files", "bench-search-cost --nodes 1 --files 500 --searches 9 --every 10"),
   step("search-cost-pause", "bench-search-cost --searches 4 --every 60"),

@@ -165,12 +165,11 @@ export class LimitedCluster {
     const readBefore = this.bytesRead();
     const cpuBefore = this.#cpuSeconds();
     const startMs = performance.now();
-    const { status, table } = await this.#answerTo(sql);
+    const { status, table } = await this.answerTo(sql);
     const seconds = (performance.now() - startMs) / 1000;
     const cpuAfter = this.#cpuSeconds();
     const readAfter = this.bytesRead();
     const receivedAfter = this.#received();
-    if (status.state !== "COMPLETED") throw new BenchError(`the job ended ${status.state}: ${status.error}`);
     const job = { spans: status.chunksTotal, bytes: table.counters.bytes };
     return {
       seconds,
@@ -184,9 +183,13 @@ export class LimitedCluster {
     };
   }
 
-  async #answerTo(sql: string): Promise<ResultOfJob> {
+  /** Runs a job. Throws a {@link BenchError} if it does not complete. */
+  async answerTo(sql: string): Promise<ResultOfJob> {
     try {
-      return await this.client.result(await this.submit(sql));
+      const result = await this.client.result(await this.submit(sql));
+      const { state, error } = result.status;
+      if (state !== "COMPLETED") throw new BenchError(`the job ended ${state}: ${error}`);
+      return result;
     } catch (error) {
       if (!(error instanceof NodeClientError)) throw error;
       throw new BenchError([error.message, ...this.nodes.map((node) => node.report())].join("\n"));

@@ -20,6 +20,9 @@ const STAGES: Readonly<Record<"outermost" | "innermost", readonly (readonly [str
   innermost: [
     ["reading and scanning", /^src\/engine\/(?:range-scanner|operators|pipeline)/],
     ["merging and finishing", /^src\/engine\/(?:finish|partial)/],
+    ["job records", /^src\/cluster\/job\//],
+    ["the reduction tree", /^src\/cluster\/(?:reduction|placement)\//],
+    ["storing", /^src\/node\/adapters\/lmdb\//],
     ["scheduling scans", /^src\/(?:executor|node\/driver)\//],
     ["opening and verifying files", /^src\/sources\/catalog\//],
     ["listing files", /^src\/sources\/(?:table|discover|duplicates|gaps)/],
