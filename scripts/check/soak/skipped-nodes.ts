@@ -1,4 +1,4 @@
-/** Reads from a result which restricted nodes it lacks although they are running. */
+/** Finds the running restricted nodes that a result omits. */
 
 import type { Answer } from "./ledger.js";
 

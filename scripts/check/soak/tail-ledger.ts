@@ -20,7 +20,7 @@ export class TailLedger {
   /** Lines that were printed more often than written. A line may be printed before its write is reported. */
   readonly #surplus = new Map<string, Line[]>();
   readonly #gaps: (TailGap & { readonly atMs: number })[] = [];
-  /** The periods in which the tail has said that it does not follow a node. */
+  /** The periods in which the tail reported a node, or with null the whole cluster, as unreachable. */
   readonly #interruptions: (Period & { readonly node: TailGap["node"] })[] = [];
   readonly #garbled: Finding[] = [];
 
@@ -45,7 +45,7 @@ export class TailLedger {
   gap(gap: TailGap, atMs: number): void {
     this.#gaps.push({ ...gap, atMs });
     const open = this.#interruptions.find(({ node, toMs }) => node === gap.node && !Number.isFinite(toMs));
-    if (gap.kind === "resumed" && open !== undefined) open.toMs = atMs;
+    if (["resumed", "left"].includes(gap.kind) && open !== undefined) open.toMs = atMs;
     else if (gap.kind === "unreachable" && open === undefined)
       this.#interruptions.push({ node: gap.node, fromMs: atMs, toMs: Number.POSITIVE_INFINITY });
   }
@@ -79,14 +79,15 @@ export class TailLedger {
         gap.node === node &&
         covers(gap.file ?? file, file) &&
         timeMs <= gap.atMs &&
-        gap.atMs - this.#interruptedMs(node, { fromMs: timeMs, toMs: gap.atMs }) <= timeMs + GAP_REACH_MS,
+        gap.atMs - this.#longestInterruptionMs(node, { fromMs: timeMs, toMs: gap.atMs }) <= timeMs + GAP_REACH_MS,
     );
   }
 
-  #interruptedMs(node: string, { fromMs, toMs }: Period): number {
-    return this.#interruptions
-      .filter((one) => one.node === node)
-      .reduce((sum, one) => sum + Math.max(0, Math.min(toMs, one.toMs) - Math.max(fromMs, one.fromMs)), 0);
+  #longestInterruptionMs(node: string, { fromMs, toMs }: Period): number {
+    const overlaps = this.#interruptions
+      .filter((one) => (one.node ?? node) === node && Number.isFinite(one.toMs))
+      .map((one) => Math.min(toMs, one.toMs) - Math.max(fromMs, one.fromMs));
+    return Math.max(0, ...overlaps);
   }
 
   /** Returns one finding per file and minute, at the time of its last line. */

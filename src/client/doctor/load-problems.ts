@@ -24,8 +24,7 @@ export function silentButBusy(
     if (!degraded.has(id) || blocked.length > 0) return false;
     if (state !== "alive") return state === "suspect" && (reported.has(id) || responding.has(id));
     // A busy member can freeze too, and it takes the others a while to suspect it.
-    const ignoresProbes = probes.some((probe) => probe.id === id) && !responding.has(id);
-    return !reported.has(id) && !ignoresProbes;
+    return !reported.has(id) && !probes.some((probe) => probe.id === id && probe.outcome === ProbeOutcome.FROZEN);
   };
   return new Map(members.filter(isBusy).map(({ id, name }) => [id, busyProblem(name, "It responds very slowly.")]));
 }

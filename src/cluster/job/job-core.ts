@@ -276,7 +276,7 @@ export class JobCore {
   }
 
   #onFetched(nowMs: number, { jobId, from, outcome }: Input<"fetched">): void {
-    if (outcome === "unreachable" || outcome === undefined) this.#gossip.notFetched(jobId, from);
+    this.#gossip.fetched(nowMs, jobId, from, outcome === "unreachable" ? undefined : outcome);
     if (outcome === "unreachable") {
       this.#lookups.unanswered(jobId, from);
       return;

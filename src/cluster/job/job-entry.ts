@@ -10,6 +10,7 @@ import type { Protocol } from "../protocol.js";
 import type { Caller, ClientAction } from "./job-events.js";
 import { type AnnouncedReplica, announcementFor, type JobAnnouncement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, recordVersion } from "./job-record.js";
+import type { OutcomeFetches } from "./outcome-fetches.js";
 import { replicaPlacementKey } from "./replica-placement-key.js";
 
 /** A durable replica: the record version, and the incarnation of the node that confirmed it. */
@@ -63,8 +64,8 @@ export interface JobEntry {
   readonly sentAtMs: Map<NodeId, number>;
   /** The successors that were asked during the current repair whether they store this version. */
   offers?: Map<NodeId, { readonly generation: number; attempts: number; isMissing: boolean }> | undefined;
-  /** The other outcomes that peers have announced, by version, and when each was last fetched. */
-  rivals?: Map<string, { readonly from: NodeId; readonly atMs: number }> | undefined;
+  /** Set once a peer has announced an outcome that is not here. */
+  outcomeFetches?: OutcomeFetches;
   /** When the terminal record became visible here. */
   endedAtMs: number | undefined;
   /**

@@ -188,10 +188,10 @@ export type JobEffect =
   /** `record` is set if the announcement included it. */
   | { readonly kind: "fetch"; readonly from: NodeId; readonly jobId: JobId; readonly record?: string }
   /**
-   * `record` is attached to the message if it is small, since every node needs it. `ends` is set for the first announcement
-   * of an outcome that this node has computed.
+   * `record` is attached to the message if it is small, since every node needs it. `endedJob` is set when an outcome that this
+   * node replicates becomes visible.
    */
-  | { readonly kind: "publish"; readonly message: JobMessage; readonly record?: JobRecord; readonly ends?: JobId }
+  | { readonly kind: "publish"; readonly message: JobMessage; readonly record?: JobRecord; readonly endedJob?: JobId }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: JobMessage }
   /** Reports whether a peer's replica was stored. `declined`: the job has a different outcome here, or has expired. */
   | { readonly kind: "confirm"; readonly caller: Caller; readonly durable: boolean | "declined" }

@@ -20,8 +20,9 @@ import {
   type JobMessage,
   type ReplicaOffer,
 } from "./job-messages.js";
-import { compareStates, recordVersion } from "./job-record.js";
+import { compareStates, type JobRecord, recordVersion } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
+import { OutcomeFetches } from "./outcome-fetches.js";
 import { CALL_TIMEOUT_MS } from "./replica-flow-control.js";
 
 export class JobGossip {
@@ -149,27 +150,22 @@ export class JobGossip {
     }
     // Keep an outcome that was shown here. Otherwise a later request could get a stale answer from a peer.
     const concerned = entry.kept || entry.rootHere || entry.clients.length > 0 || isTerminal(entry.shown.state);
-    if (!running && !concerned) this.#table.drop(entry);
-    else if (running || isRunning(entry)) this.#fetchFrom(from, message.jobId);
-    else this.#fetchRival(nowMs, from, entry, message.version);
+    if (running) this.#fetchFrom(from, message.jobId);
+    else if (concerned) this.#fetchOutcome(nowMs, from, entry, message.version);
+    else this.#table.drop(entry);
   }
 
-  /**
-   * Fetches another outcome of a finished job, unless it is in transit or has just lost. Each declined replica causes an
-   * announcement, and fetching a large result for each of them would overload the nodes.
-   */
-  #fetchRival(nowMs: number, from: NodeId, entry: JobEntry, version: string): void {
-    entry.rivals ??= new Map();
-    const fetched = entry.rivals.get(version);
-    if (fetched !== undefined && nowMs - fetched.atMs < CALL_TIMEOUT_MS) return;
-    entry.rivals.set(version, { from, atMs: nowMs });
-    this.#fetchFrom(from, entry.id);
+  #fetchOutcome(nowMs: number, from: NodeId, entry: JobEntry, version: string): void {
+    // The clients of a running job must not wait long for a peer that has frozen.
+    const pauseMs = isRunning(entry) ? this.#protocol.replicateMs : CALL_TIMEOUT_MS;
+    entry.outcomeFetches ??= new OutcomeFetches();
+    if (entry.outcomeFetches.begin(version, from, nowMs, pauseMs)) this.#fetchFrom(from, entry.id);
   }
 
-  /** Called when a fetch returns no record, so that the next announcement is acted on. */
-  notFetched(id: JobId, from: NodeId): void {
-    const rivals = this.#table.get(id)?.rivals;
-    for (const [version, fetched] of rivals ?? []) if (fetched.from === from) rivals?.delete(version);
+  /** Asks another peer if a fetch has not returned the outcome that was announced. */
+  fetched(nowMs: number, id: JobId, from: NodeId, record: JobRecord | undefined): void {
+    const fetches = this.#table.get(id)?.outcomeFetches;
+    for (const next of fetches?.end(from, record && recordVersion(record), nowMs) ?? []) this.#fetchFrom(next, id);
   }
 
   /** Records the replicas that a peer reports for the local version. */

@@ -50,7 +50,7 @@ function show(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, ef
   if (!isRunning(entry) && awaitsSecondZone(entry, view, protocol, nowMs)) return;
   entry.shown = entry.record;
   if (isTerminal(entry.shown.state) && entry.isOriginator) {
-    effects.push({ kind: "publish", message: announcementOf(entry, view), ends: entry.id });
+    effects.push({ kind: "publish", message: announcementOf(entry, view), endedJob: entry.id });
   }
 }
 

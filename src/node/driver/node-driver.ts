@@ -356,7 +356,7 @@ export class NodeDriver implements NodeService {
       case "job":
         for (const effect of this.#jobs.step(nowMs, input)) {
           this.#jobEffects.run(effect);
-          if (effect.kind === "publish" && effect.ends !== undefined) this.#config.onJobEnd?.(effect.ends);
+          if (effect.kind === "publish" && effect.endedJob !== undefined) this.#config.onJobEnd?.(effect.endedJob);
         }
         return;
       case "reduction":

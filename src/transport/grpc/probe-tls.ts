@@ -19,7 +19,7 @@ export type TlsProbeResult =
   | { readonly kind: "refused"; readonly cluster: string; readonly issuerNumber: number }
   /** A node of `cluster` completed the handshake, and then timed out. */
   | { readonly kind: "silent"; readonly cluster: string }
-  /** `isLate`: the handshake timed out, or was cut off so late that an overloaded node may have done it. */
+  /** `isLate`: the handshake timed out, or ended so late that an overloaded node may have closed the connection. */
   | { readonly kind: "unrecognized"; readonly isLate?: true };
 
 /** Without a credential, only determines the cluster. Aborting `signal` resolves as `unrecognized`. */

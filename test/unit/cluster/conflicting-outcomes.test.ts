@@ -3,17 +3,17 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { announcementFor } from "../../../src/cluster/job/job-messages.js";
-import { failedRecord, mergeRecords } from "../../../src/cluster/job/job-record.js";
+import { failedRecord, mergeRecords, runningRecord } from "../../../src/cluster/job/job-record.js";
 import { JOB, kinds, submitted } from "./job-node.js";
 
 const failureOf = (message: string) => ({ code: "SCAN_FAILED", message }) as const;
 
-/** A node that has ended the job with the outcome that wins or loses against `rival`. */
+/** A node that has ended the job with the outcome that wins or loses against `other`. */
 function nodeWhoseOutcome(fate: "wins" | "loses") {
   const node = submitted();
   const running = node.record();
   const [first, second] = ["one", "two"].map((message) => failedRecord(running, failureOf(message)));
-  const [own, rival] =
+  const [own, other] =
     (mergeRecords(first, second) === first) === (fate === "wins") ? [first, second] : [second, first];
   const effects = [
     ...node.step({ kind: "root-failed", jobId: JOB, manifestDigest: own.manifestDigest, failure: own.failure }),
@@ -21,12 +21,12 @@ function nodeWhoseOutcome(fate: "wins" | "loses") {
     ...node.copied(own, "b"),
   ];
   const fetches = (from: string): boolean =>
-    kinds(node.step({ kind: "message", from: nodeId(from), message: announcementFor(JOB, rival) })).includes("fetch");
+    kinds(node.step({ kind: "message", from: nodeId(from), message: announcementFor(JOB, other) })).includes("fetch");
   const receives = (from: string, outcome) => node.step({ kind: "fetched", jobId: JOB, from: nodeId(from), outcome });
-  return { ...node, effects, rival, fetches, receives };
+  return { ...node, effects, other, fetches, receives };
 }
 
-describe("Another outcome of a finished job", () => {
+describe("Another outcome of a job", () => {
   it("is fetched once, however many peers announce it", () => {
     expect(["b", "b", "c"].map(nodeWhoseOutcome("loses").fetches)).toEqual([true, false, false]);
   });
@@ -34,7 +34,7 @@ describe("Another outcome of a finished job", () => {
   it("is not fetched again after it has lost", () => {
     const node = nodeWhoseOutcome("wins");
     expect(node.fetches("b")).toBe(true);
-    node.receives("b", node.rival);
+    node.receives("b", node.other);
     expect(node.fetches("c")).toBe(false);
   });
 
@@ -43,6 +43,24 @@ describe("Another outcome of a finished job", () => {
     node.fetches("b");
     node.receives("b", outcome);
     expect(node.fetches("c")).toBe(true);
+  });
+
+  it.each(["unreachable", "running"])("is fetched from the next peer that announced it if the first is %s", (reply) => {
+    const node = nodeWhoseOutcome("loses");
+    ["b", "c"].forEach(node.fetches);
+    const effects = node.receives("b", reply === "running" ? runningRecord(node.other.manifest) : reply);
+    expect(effects.filter(({ kind }) => kind === "fetch")).toMatchObject([{ from: "c" }]);
+    expect(kinds(node.receives("c", "unreachable"))).not.toContain("fetch");
+  });
+
+  it("is fetched at most every two seconds while the job still runs here", () => {
+    const node = submitted();
+    const message = announcementFor(JOB, failedRecord(node.record(), failureOf("one")));
+    const fetchesAt = (ms: number): boolean => {
+      node.at(ms);
+      return kinds(node.step({ kind: "message", from: nodeId("b"), message })).includes("fetch");
+    };
+    expect([0, 1_000, 2_000].map(fetchesAt)).toEqual([true, false, true]);
   });
 
   it("is fetched again after a minute without a reply", () => {
@@ -54,9 +72,9 @@ describe("Another outcome of a finished job", () => {
 
   it("is announced repeatedly after it has won, but only the node's own outcome counts as an end", () => {
     const node = nodeWhoseOutcome("loses");
-    const published = (effects) => effects.filter(({ kind }) => kind === "publish").map(({ ends }) => ends);
+    const published = (effects) => effects.filter(({ kind }) => kind === "publish").map(({ endedJob }) => endedJob);
     expect(published(node.effects)).toEqual([JOB]);
-    node.receives("b", node.rival);
+    node.receives("b", node.other);
     expect(published([1_000, 30_000].flatMap(node.at))).toEqual([undefined, undefined]);
   });
 });
