@@ -23,7 +23,7 @@ const HELP = `Usage: npm run tool -- bench-job-cost [options]
   --functions N  with --stages, also list the N most expensive functions of each thread, with their callees
 `;
 
-/** For all nodes together. Scanning this takes no time to speak of. */
+/** For all nodes together. The time to scan this is negligible. */
 const LOG_BYTES = 256 * 1024;
 /** The jobs on limited nodes. */
 const LIMITED = { jobs: 15, cores: 0.22, pauseMs: 500 };

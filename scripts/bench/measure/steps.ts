@@ -54,7 +54,8 @@ export const STEPS: readonly Step[] = [
   ...["groups", "shuffle", "cores", "repeat", "private", "shared", "surge"].map((only) =>
     step(`scale-${only}`, `${SCALE} --only ${only}`),
   ),
-  step("scale-workloads", "bench-scale --only workloads --trials 3"),
+  step("scale-workloads", "bench-scale --only workloads --nodes 1,8 --trials 3"),
+  step("scale-workloads-large", "bench-scale --only workloads --nodes 1,8 --trials 3 --size 16GiB"),
   step("scale-pauses", "bench-scale --only pauses --trials 3"),
   step("alerts", "bench-alerts --size 1GiB --every 10"),
   step("members", "sim-scale --members 10,100 --nodes 0"),

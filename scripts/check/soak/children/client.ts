@@ -5,6 +5,7 @@ import { type SearchSummary, searchLogs } from "../../../../src/client/search/se
 import { type LogRecord, parseSearch } from "../../../../src/engine/front/search.js";
 import { searchConsole } from "../../../bench/overload/console-search.js";
 import { watchEventLoop } from "../event-loop.js";
+import { MAX_REQUEST_MS } from "../ledger.js";
 import { type Child, serve } from "./calls.js";
 
 interface SearchOrder extends Pick<TimeRange, "sinceMs" | "untilMs"> {
@@ -27,9 +28,11 @@ async function search({ input, node, text, ...request }: SearchOrder): Promise<T
       records.push({ node: record.node, file: record.file, time: record.time, raw: record.raw });
   };
   const startMs = performance.now();
+  // The generator gives up after this time. A user would then press Ctrl-C, which ends the search on all nodes.
+  const caller = { isAdmitted: false, signal: AbortSignal.timeout(MAX_REQUEST_MS) };
   // An observer of jobs would force a job for each query, which `logmr search` does not.
   const { status, notes } = await searchLogs(
-    { inputs: [input], node },
+    { inputs: [input], node, caller },
     { search: parseSearch(text), ...request },
     { onRecords },
   );
