@@ -6,6 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { packageRoot } from "../../src/base/package-root.js";
 import { onSignals, readFlags, run, wholeNumber } from "../command-line.js";
 import { Workspace } from "../demo/lib/workspace.js";
+import { printRow, printStages, totalsOf } from "./cpu-cost/breakdown.js";
+import { type ThreadCost, ThreadProbe } from "./cpu-cost/thread-probe.js";
 import { Inputs } from "./local/inputs.js";
 import { median } from "./local/measure.js";
 import { CpuGroups } from "./scale/cpu-groups.js";
@@ -13,8 +15,6 @@ import { ALL_FILES, cutLog, privateSource } from "./scale/input-files.js";
 import { rotatingWorkloads } from "./scale/jobs.js";
 import type { LimitedCluster } from "./scale/limited-cluster.js";
 import { NODES, startCluster } from "./scale/series.js";
-import { printRow, printStages, totalsOf } from "./search-cost/breakdown.js";
-import { type ThreadCost, ThreadProbe } from "./search-cost/thread-probe.js";
 
 const HELP = `Usage: npm run tool -- bench-job-cost [options]
 

@@ -9,11 +9,11 @@ import { packageRoot } from "../../src/base/package-root.js";
 import { MINUTE_MS } from "../../src/base/time-units.js";
 import { cpuSecondsOf, memoryBytesOf } from "../../test/support/process-usage.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { printRow, printStages, totalsOf } from "./cpu-cost/breakdown.js";
+import { type ThreadCost, ThreadProbe } from "./cpu-cost/thread-probe.js";
 import { LiveCluster } from "./live/live-cluster.js";
 import { ACTIONS, LiveLogs } from "./live/live-logs.js";
 import { ConsoleSearches } from "./overload/console-searches.js";
-import { printRow, printStages, totalsOf } from "./search-cost/breakdown.js";
-import { type ThreadCost, ThreadProbe } from "./search-cost/thread-probe.js";
 
 const HELP = `Usage: npm run tool -- bench-search-cost [options]
 

@@ -7,7 +7,7 @@ import { isCurrent, isOutdated, PREVIOUS_RELEASE, RELEASE } from "../../../src/j
 import { runClient } from "../../../test/support/node-process.js";
 import { eventually } from "../../../test/support/polling.js";
 import { BUCKET } from "../../../test/support/servers/seaweed.js";
-import { ThreadProbe } from "../../bench/search-cost/thread-probe.js";
+import { ThreadProbe } from "../../bench/cpu-cost/thread-probe.js";
 import { ScriptError } from "../../command-line.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { ChaosNode } from "../chaos/chaos-node.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { messageOf } from "../../../src/base/message-of.js";
 import { orElse } from "../../../src/base/or-else.js";
 import { cpuSecondsOf, readBytesOf } from "../../../test/support/process-usage.js";
-import type { ThreadCost } from "../../bench/search-cost/thread-probe.js";
+import type { ThreadCost } from "../../bench/cpu-cost/thread-probe.js";
 import { type CpuSeconds, CpuTotals, machineCpuSeconds } from "./cpu-usage.js";
 import { type DiskUsage, diskUsageOf, entriesOf } from "./disk-usage.js";
 import { type EventLoop, watchEventLoop } from "./event-loop.js";

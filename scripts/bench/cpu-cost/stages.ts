@@ -1,4 +1,4 @@
-/** Divides the CPU time of a thread among the stages of a search, by the source files of the functions in its profile. */
+/** Divides the CPU time of a thread among the stages of a search or a job, by the source files of the functions in its profile. */
 
 import { readFileSync } from "node:fs";
 import type { Profiler, Runtime } from "node:inspector";
