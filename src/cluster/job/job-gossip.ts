@@ -11,7 +11,7 @@ import { fullView, generationOf } from "../member.js";
 import { isOverloaded } from "../placement/overload.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
-import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
+import { announcementOf, isRunning, isTimeDependent, type JobEntry } from "./job-entry.js";
 import {
   type BeaconEntry,
   beaconsOf,
@@ -156,8 +156,8 @@ export class JobGossip {
   }
 
   #fetchOutcome(nowMs: number, from: NodeId, entry: JobEntry, version: string): void {
-    // The clients of a running job must not wait long for a peer that has frozen.
-    const pauseMs = isRunning(entry) ? this.#protocol.replicateMs : CALL_TIMEOUT_MS;
+    // Until an outcome is shown, its clients must not wait long for a peer that has frozen. They might get the losing one.
+    const pauseMs = isTimeDependent(entry) ? this.#protocol.replicateMs : CALL_TIMEOUT_MS;
     entry.outcomeFetches ??= new OutcomeFetches();
     if (entry.outcomeFetches.begin(version, from, nowMs, pauseMs)) this.#fetchFrom(from, entry.id);
   }

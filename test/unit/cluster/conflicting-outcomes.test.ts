@@ -63,6 +63,18 @@ describe("Another outcome of a job", () => {
     expect([0, 1_000, 2_000].map(fetchesAt)).toEqual([true, false, true]);
   });
 
+  it("is fetched from a second peer before the node shows its own, if the first peer has frozen", () => {
+    const node = submitted();
+    const running = node.record();
+    node.step({ kind: "root-failed", jobId: JOB, manifestDigest: running.manifestDigest, failure: failureOf("one") });
+    const message = announcementFor(JOB, failedRecord(running, failureOf("two")));
+    const fetches = (from: string): boolean =>
+      kinds(node.step({ kind: "message", from: nodeId(from), message })).includes("fetch");
+    expect(fetches("b")).toBe(true);
+    node.at(2_000);
+    expect(fetches("c")).toBe(true);
+  });
+
   it("is fetched again after a minute without a reply", () => {
     const node = nodeWhoseOutcome("loses");
     node.fetches("b");
