@@ -28,7 +28,7 @@ import { JobIndex } from "./job-index.js";
 import type { JobAnnouncement, Retirement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, mergeRecords, recordVersion, runningRecord } from "./job-record.js";
 import { type DoneByNode, statusOf } from "./job-status.js";
-import { ReplicaFlowControl } from "./replica-flow-control.js";
+import { ReplicaFlowControl, type ReplicaIdentity } from "./replica-flow-control.js";
 import { replicaPlacementKey } from "./replica-placement-key.js";
 import type { RetentionState } from "./retention-state.js";
 import { isRootDue } from "./root-watch.js";
@@ -407,7 +407,7 @@ export class JobTable {
   }
 
   /** Handles a reply or failed call for a replica, which may free capacity for the next one. */
-  answered(nowMs: number, by: NodeId, id: JobId, isAccepted: boolean): void {
-    if (this.flowControl.end(by, id, isAccepted, nowMs)) this.checkReplicas(nowMs, CHECKED_PER_REPLY);
+  answered(nowMs: number, by: NodeId, replica: ReplicaIdentity, isAccepted: boolean): void {
+    if (this.flowControl.end(by, replica, isAccepted, nowMs)) this.checkReplicas(nowMs, CHECKED_PER_REPLY);
   }
 }

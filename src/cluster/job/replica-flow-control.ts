@@ -20,9 +20,12 @@ const SLOW_BYTES_PER_MS = 256;
 /** Maximum backoff from a peer that refuses replicas. */
 const MAX_BACKOFF_MS = 60_000;
 
-export interface PendingReplica {
+export interface ReplicaIdentity {
   readonly id: JobId;
   readonly version: string;
+}
+
+export interface PendingReplica extends ReplicaIdentity {
   readonly resultBytes: number;
   /** A client is waiting for the job's acknowledgment or result. */
   readonly isUrgent: boolean;
@@ -82,10 +85,12 @@ export class ReplicaFlowControl {
   }
 
   /** Records a reply or a failed call. Returns true if another record is waiting to be sent. */
-  end(to: NodeId, id: JobId, isAccepted: boolean, nowMs: number): boolean {
+  end(to: NodeId, { id, version }: ReplicaIdentity, isAccepted: boolean, nowMs: number): boolean {
     this.#updateBackoff(to, isAccepted, nowMs);
     const lane = this.#lanes.get(to);
-    if (lane === undefined || !remove(lane, id)) return false;
+    // A late reply to an older version says nothing about the one in flight.
+    if (lane === undefined || lane.sent.get(id)?.version !== version) return false;
+    remove(lane, id);
     const { hasBacklog } = lane;
     if (lane.sent.size === 0) this.#lanes.delete(to);
     return hasBacklog;
@@ -119,7 +124,7 @@ export class ReplicaFlowControl {
   }
 }
 
-function remove(lane: Lane, id: JobId): boolean {
+function remove(lane: Lane, id: JobId): void {
   lane.bytes -= lane.sent.get(id)?.bytes ?? 0;
-  return lane.sent.delete(id);
+  lane.sent.delete(id);
 }

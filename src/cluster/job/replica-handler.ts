@@ -64,7 +64,7 @@ export class ReplicaHandler {
       else entry.refusals.add(to);
       this.#table.settle(nowMs, entry);
     }
-    this.#table.answered(nowMs, to, jobId, durable === true || durable === "declined");
+    this.#table.answered(nowMs, to, { id: jobId, version }, durable === true || durable === "declined");
   }
 
   #recordReplica(entry: JobEntry, by: NodeId, copy: Replica): void {

@@ -165,13 +165,15 @@ describe("A node with many finished jobs", () => {
     expect(next[0]?.jobId).not.toBe(jobId);
   });
 
-  it("does not resend a large record that may still be in transit, unless its call has failed", () => {
+  it("does not resend a large record that may still be in transit, unless its own call has failed", () => {
     const copies = new ReplicaFlowControl(protocolWith());
     const [to, id] = [nodeId("b"), jobIdOf("large")];
     const begins = (nowMs: number): boolean =>
       copies.begin(to, { id, version: "", resultBytes: 20_000_000, isUrgent: true }, nowMs);
     expect([0, 10_000, 59_000, 60_000, 61_000].map(begins)).toEqual([true, false, false, true, false]);
-    copies.end(to, id, false, 62_000);
+    copies.end(to, { id, version: "older" }, true, 61_500);
+    expect(begins(61_500)).toBe(false);
+    copies.end(to, { id, version: "" }, false, 62_000);
     expect(begins(62_000)).toBe(true);
   });
 
