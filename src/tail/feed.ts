@@ -63,6 +63,8 @@ const MAX_FILES = 10_000;
 const STALL_MS = 60_000;
 /** The incomplete last line of a rotated file is delivered after this time. */
 const ROTATED_IDLE_MS = 10_000;
+/** A rotated file that has grown within this time keeps the polls frequent. */
+const JUST_ROTATED_MS = 1_000;
 /** `raw` has the whole text. */
 const MAX_MESSAGE_LENGTH = 64 * 1024;
 
@@ -132,7 +134,8 @@ class Feed {
       const [startMs, polledMs] = [performance.now(), Date.now()];
       await this.#follower.poll();
       const hasNewText = this.#follower.files.some(({ unreadBytes }) => unreadBytes > 0);
-      pace.polled({ startMs, endMs: performance.now(), hasNewText });
+      const hasRotated = this.#follower.files.some(({ wasRotated, idleMs }) => wasRotated && idleMs < JUST_ROTATED_MS);
+      pace.polled({ startMs, endMs: performance.now(), hasNewText, hasRotated });
       const intervalMs = tally ? COUNTING.pollMs : pace.intervalMs;
       const { length } = this.#follower.files;
       if (length > MAX_FILES) {

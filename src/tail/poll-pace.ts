@@ -17,6 +17,8 @@ export interface Poll {
   readonly startMs: number;
   readonly endMs: number;
   readonly hasNewText: boolean;
+  /** A log has just rotated. If it rotates quickly, slow polls could miss a whole file. */
+  readonly hasRotated: boolean;
 }
 
 export class PollPace {
@@ -40,9 +42,10 @@ export class PollPace {
   }
 
   polled(poll: Poll): void {
-    const { startMs, hasNewText } = poll;
+    const { startMs, hasNewText, hasRotated } = poll;
     this.#last = poll;
-    if (hasNewText) this.#growth = { fromMs: this.#growth?.fromMs ?? startMs, toMs: startMs };
+    if (hasRotated) this.#growth = undefined;
+    else if (hasNewText) this.#growth = { fromMs: this.#growth?.fromMs ?? startMs, toMs: startMs };
     else if (this.#growth !== undefined && startMs - this.#growth.toMs >= INTERVAL_MS.steady) this.#growth = undefined;
   }
 

@@ -25,6 +25,13 @@ describe("the pace of a tail", () => {
     expect(intervalAfter(new PollPace(true), writesMs, endMs)).toBe(intervalMs);
   });
 
+  it("speeds up when a steady log rotates, so that it misses no short-lived file", () => {
+    const pace = new PollPace(true);
+    expect(intervalAfter(pace, every(20, 5_000), 5_000)).toBe(500);
+    pace.polled({ startMs: 5_500, endMs: 5_500, hasNewText: true, hasRotated: true });
+    expect(pace.intervalMs).toBe(100);
+  });
+
   it("does not slow down for steady local logs", () => {
     expect(intervalAfter(new PollPace(false), every(20, 5_000), 5_000)).toBe(100);
   });
