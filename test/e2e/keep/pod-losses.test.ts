@@ -116,6 +116,8 @@ test("A rollout of the node's own pod causes no note and no problem, even if a l
 });
 
 test("A pod that came and went during a restart is a gap only for queries that could match it", async () => {
+  // A gap starts a second early, so it would include the changes of the previous test.
+  await sleep(2_000);
   await restart({ meanwhile: () => startPod("batch", "unseen").remove() });
   await expect
     .poll(() => notesOf("started"), LONG)
