@@ -189,6 +189,7 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   #sendPods(): void {
+    clearTimeout(this.#podsTimer);
     this.#podsTimer = undefined;
     if (this.#pods !== undefined)
       void this.#callNow("setPods", { entries: this.#pods.entries(), unobserved: this.#pods.unobserved });
@@ -313,6 +314,8 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   async #describeOwn(request: DescribeRequest, attempt = 1): Promise<Listing> {
+    // The notes of this listing depend on the workloads.
+    if (this.#podsTimer !== undefined) this.#sendPods();
     if (storedGlobOf(request.glob) !== undefined)
       return orFailure(await this.#call("describeStored", this.#inZone(request)));
     if (this.#inner.locationOf(request.source) !== undefined) return await this.#describeJournal(request);

@@ -81,7 +81,8 @@ class RequestedLogs {
   inEviction(eviction: Eviction): readonly AffectedLogs[] {
     const { prefix, path, pods } = eviction;
     if (!this.#mayRead(prefix) && (path === undefined || !this.#reads(path, eviction))) return [];
-    return path !== undefined && this.#permitted.matches(path) ? [{ pods }] : [{}];
+    if (path === undefined || !this.#permitted.matches(path)) return [{}];
+    return [{ pods: pods && (this.#losses.pods?.correctedScope(pods, path) ?? pods) }];
   }
 
   /** A gap has the path from when it occurred, and the lines around it have moved on since, so it counts for every file of its log. */

@@ -49,6 +49,14 @@ export class StreamPods {
     return scopeOfPath(path, this.#podOf({ path })?.workload);
   }
 
+  /** Corrects a workload that was guessed before the API reported it. `path` is a log of one of the pods in `scope`. */
+  correctedScope(scope: PodScope, path: string): PodScope {
+    const workload = this.#podOf({ path })?.workload;
+    if (workload === undefined || workload === scope.workload) return scope;
+    // Pods with the same guess may belong to different workloads.
+    return scope.pod === undefined ? { namespace: scope.namespace } : { ...scope, workload };
+  }
+
   /** Updates the streams of the next commit, or all streams if the pods have changed. */
   applyTo(table: StreamTable): void {
     if (this.#pods === undefined) return;
