@@ -15,6 +15,7 @@ import { type EncodedFrame, writeSegment } from "./segments/write-segment.js";
 import { SteadyTime } from "./steady-time.js";
 import type { Copier } from "./streams/copier.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
+import type { StreamPods } from "./streams/stream-pods.js";
 import type { StreamTable } from "./streams/stream-table.js";
 
 const MAX_PENDING_BYTES = 8 * 2 ** 20;
@@ -44,7 +45,7 @@ export class Commits {
   #lastCommit = 0;
   #committedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: KeeperOptions, table: StreamTable) {
+  constructor(options: KeeperOptions, table: StreamTable, pods: StreamPods) {
     this.#options = options;
     this.#clock = options.clock;
     this.#table = table;
@@ -58,7 +59,7 @@ export class Commits {
       const { isGone, units } = table.copies.get(id)?.stream ?? {};
       return isGone === false && units === undefined;
     };
-    this.evictions = new Evictions(options.archive.set, () => this.#time, hasFile);
+    this.evictions = new Evictions(options.archive.set, () => this.#time, hasFile, pods);
   }
 
   get time(): SteadyTime {

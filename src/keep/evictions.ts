@@ -4,12 +4,13 @@
  */
 
 import { unrotatedPath } from "../base/rotated-names.js";
-import { commonScope, scopeName, scopeOfPath } from "../job/pods.js";
+import { commonScope, scopeName } from "../job/pods.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import type { Limits } from "./retention.js";
 import type { Eviction, KeeperState } from "./segments/segment-format.js";
 import type { KeptFrame, SegmentSet } from "./segments/segment-set.js";
 import type { SteadyTime } from "./steady-time.js";
+import type { StreamPods } from "./streams/stream-pods.js";
 
 const MAX_GROUPS = 128;
 
@@ -55,13 +56,15 @@ export class Evictions {
   readonly #set: SegmentSet;
   readonly #time: () => SteadyTime;
   readonly #hasFile: (stream: string) => boolean;
+  readonly #pods: StreamPods;
   readonly #byStream = new Map<string, Eviction>();
   #groups: readonly Eviction[] = [];
 
-  constructor(set: SegmentSet, time: () => SteadyTime, hasFile: (stream: string) => boolean) {
+  constructor(set: SegmentSet, time: () => SteadyTime, hasFile: (stream: string) => boolean, pods: StreamPods) {
     this.#set = set;
     this.#time = time;
     this.#hasFile = hasFile;
+    this.#pods = pods;
   }
 
   /** The records that have not expired. Those with a `stream` are not missing from results yet. */
@@ -124,10 +127,10 @@ export class Evictions {
       const leftMs = ageMs - time.ageOf(segment);
       const stream = leftMs > 0 ? this.#set.streams.get(id)?.stream : undefined;
       if (stream === undefined || stream.withdrawn !== undefined) continue;
-      const { path, log, pod, units } = stream;
+      const { path, log, units } = stream;
       const [[fromMs, toMs], evictedMs] = [times ?? [segment.startMs, segment.endMs], time.nowMs()];
       // The globs of a journal select units, not paths.
-      const logs = units ? { prefix: "" } : { prefix: log, path, pods: scopeOfPath(path, pod?.workload) };
+      const logs = units ? { prefix: "" } : { prefix: log, path, pods: this.#pods.scopeToStore(stream) };
       const eviction = { ...logs, stream: id, glob, maxBytes, fromMs, toMs, evictedMs, expiresMs: evictedMs + leftMs };
       this.#byStream.set(id, joined(this.#byStream.get(id), eviction));
       [this.hasChanges, this.latestMs] = [true, evictedMs];

@@ -89,7 +89,7 @@ export class Keeper<Input extends Copier = Copier> {
     this.damage = new DamageCheck(options.archive);
     this.#pause = new Pause(options);
     this.#startedAtMs = options.clock.nowMs();
-    this.#commits = new Commits(options, this.#table);
+    this.#commits = new Commits(options, this.#table, this.pods);
     this.#schedule = new PollSchedule(POLLS, (onChange) => options.files.watch(onChange), options.clock);
     this.#downtime = new Downtime(options.files, options.clock);
     this.#upkeep = new Upkeep({

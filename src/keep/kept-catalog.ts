@@ -314,8 +314,6 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   async #describeOwn(request: DescribeRequest, attempt = 1): Promise<Listing> {
-    // The notes of this listing depend on the workloads.
-    if (this.#podsTimer !== undefined) this.#sendPods();
     if (storedGlobOf(request.glob) !== undefined)
       return orFailure(await this.#call("describeStored", this.#inZone(request)));
     if (this.#inner.locationOf(request.source) !== undefined) return await this.#describeJournal(request);
@@ -336,6 +334,8 @@ export class KeptCatalog implements SourceCatalog {
         ...(generation && { generation }),
       }));
     const listing = { files, seenChange, startedMs, moved, duplicates: own.duplicates ?? [] };
+    // Send pending pod changes first, because notes use their workloads.
+    if (this.#podsTimer !== undefined) this.#sendPods();
     const kept = await this.#call("describe", { ...this.#ownRequest(request), ...listing });
     if (kept instanceof Error) return joinListings([own, keptFailure(kept.message)]);
     if (kept.isStale && attempt < MAX_LISTINGS) return await this.#describeOwn(request, attempt + 1);

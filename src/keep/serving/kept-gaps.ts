@@ -82,7 +82,7 @@ class RequestedLogs {
     const { prefix, path, pods } = eviction;
     if (!this.#mayRead(prefix) && (path === undefined || !this.#reads(path, eviction))) return [];
     if (path === undefined || !this.#permitted.matches(path)) return [{}];
-    return [{ pods: pods && (this.#losses.pods?.correctedScope(pods, path) ?? pods) }];
+    return [{ pods: this.#losses.pods?.scopeOfEviction(eviction) ?? pods }];
   }
 
   /** A gap has the path from when it occurred, and the lines around it have moved on since, so it counts for every file of its log. */

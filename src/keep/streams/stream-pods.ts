@@ -5,7 +5,7 @@ import { type GapTimes, overlaps } from "../../job/gaps.js";
 import type { PodMetadata } from "../../job/pods.js";
 import { type PodScope, parsePodPath, scopeOfPath } from "../../job/pods.js";
 import type { KnownPods, PodEntry, PodTable } from "../../sources/model/pod-table.js";
-import type { Stream } from "../segments/segment-format.js";
+import type { Eviction, Stream } from "../segments/segment-format.js";
 import { lookupKey } from "../segments/stream-pack.js";
 import type { StreamTable } from "./stream-table.js";
 
@@ -49,12 +49,20 @@ export class StreamPods {
     return scopeOfPath(path, this.#podOf({ path })?.workload);
   }
 
-  /** Corrects a workload that was guessed before the API reported it. `path` is a log of one of the pods in `scope`. */
-  correctedScope(scope: PodScope, path: string): PodScope {
+  /** Returns the scope to store for a stream. While the API may still report the workload, a guess could hide a note, so it has none. */
+  scopeToStore({ path, pod }: Pick<Stream, "path" | "pod">): PodScope | undefined {
+    const workload = (pod ?? this.#podOf({ path }))?.workload;
+    const scope = scopeOfPath(path, workload);
+    const isAwaited = workload === undefined && this.#pods !== undefined;
+    return scope && isAwaited ? { namespace: scope.namespace, pod: scope.pod } : scope;
+  }
+
+  /** Returns the scope of an eviction, with the workload that the API has reported since. Only a UID in its prefix proves that it is of one pod. */
+  scopeOfEviction({ prefix, path = "", pods }: Eviction): PodScope | undefined {
+    const key = parsePodPath(path)?.key;
+    if (pods?.workload !== undefined || key === undefined || !prefix.includes(`_${key}/`)) return pods;
     const workload = this.#podOf({ path })?.workload;
-    if (workload === undefined || workload === scope.workload) return scope;
-    // Pods with the same guess may belong to different workloads.
-    return scope.pod === undefined ? { namespace: scope.namespace } : { ...scope, workload };
+    return workload === undefined ? pods : scopeOfPath(path, workload);
   }
 
   /** Updates the streams of the next commit, or all streams if the pods have changed. */

@@ -1,34 +1,73 @@
-/** Lines can be evicted before the Kubernetes API has reported their pod, so their record has a guessed workload. */
+/** Lines can be evicted before the Kubernetes API has reported their pod. A search for their workload must still have the note. */
 
 import { expect, test } from "vitest";
-import { scopeOfPath } from "../../../src/job/pods.js";
+import { Evictions } from "../../../src/keep/evictions.js";
 import { SegmentSet } from "../../../src/keep/segments/segment-set.js";
 import { describeKeptGaps } from "../../../src/keep/serving/kept-gaps.js";
 import { StreamPods } from "../../../src/keep/streams/stream-pods.js";
 import { PodTable } from "../../../src/sources/model/pod-table.js";
 
-const UID = "a698dffd-8e1b-467d-852c-73ecb1a5d4e2";
-const PATH = `batch_migrate-one_${UID}/app/0.log`;
+const uidOf = (number) => `a698dffd-8e1b-467d-852c-${String(number).padStart(12, "0")}`;
+const inPods = (name, number) => `batch_${name}_${uidOf(number)}/app/0.log`;
+const inContainers = (name, number) => `${name}_batch_app-${String(number).padStart(64, "0")}.log`;
 
-/** Returns the scopes of the note. `workload` is what the API reports by now. */
-function notedScopes(recorded, workload) {
-  const [table, pods] = [new PodTable(), new StreamPods()];
-  if (workload !== undefined) table.set({ uid: UID, name: "batch/migrate-one", metadata: { workload, labels: {} } });
-  pods.replace(table, []);
-  const times = { fromMs: 1, toMs: 2, evictedMs: 3, expiresMs: 4 };
-  const evictions = [{ prefix: PATH, path: PATH, pods: recorded, maxBytes: 1, ...times }];
-  const request = { source: "pods", glob: "**", detail: "versions" } as const;
-  return describeKeptGaps({ set: new SegmentSet(), gaps: [], evictions, pods }, request, []).map((gap) => gap.pods);
+/**
+ * Evicts each `[path, workload known by then]`, and then has the API report each `[name, number, workload]`.
+ * Returns the workloads that have the note, where `*` is any. Without `reported`, the node does not read the API.
+ */
+function notedWorkloads(logs, reported) {
+  const [streams, table, pods] = [new Map(), new PodTable(), new StreamPods()];
+  if (reported !== undefined) pods.replace(new PodTable(), []);
+  const time = { nowMs: () => 1_000, ageOf: () => 0 };
+  const evictions = new Evictions(
+    { streams },
+    () => time,
+    () => false,
+    pods,
+  );
+  for (const [path, workload] of logs) {
+    streams.set(path, { stream: { path, log: path, pod: workload && { workload, labels: {} } } });
+    evictions.record([{ stream: path, segment: { startMs: 1, endMs: 2 } }], { ageMs: 1e9, maxBytes: 1 });
+  }
+  for (const [name, number, workload] of reported ?? [])
+    table.set({ uid: uidOf(number), name: `batch/${name}`, metadata: { workload, labels: {} } });
+  if (reported !== undefined) pods.replace(table, []);
+  const losses = { set: new SegmentSet(), gaps: [], evictions: evictions.all, pods };
+  const summaries = describeKeptGaps(losses, { source: "pods", glob: "**", detail: "versions" }, []);
+  return [...new Set(summaries.map((summary) => summary.pods?.workload ?? "*"))].sort();
 }
 
-test("The workload from the API replaces the guess", () => {
-  expect(notedScopes(scopeOfPath(PATH), "migrate")).toMatchObject([{ namespace: "batch", workload: "migrate" }]);
+test("The note is for the workload that the API reports later", () => {
+  const path = inPods("migrate-one", 1);
+  const reported = [["migrate-one", 1, "migrate"]];
+  expect(notedWorkloads([[path]], reported)).toEqual(["migrate"]);
+  expect(notedWorkloads([[path], [path, "migrate"]], reported)).toEqual(["migrate"]);
 });
 
-test("A wrong guess for several pods leaves only their namespace", () => {
-  expect(notedScopes({ namespace: "batch", workload: "guess" }, "migrate")).toEqual([{ namespace: "batch" }]);
+test("Pods whose names suggest one workload keep their own workloads, in either order", () => {
+  const logs = [[inPods("etl-1", 1)], [inPods("etl-0", 2), "etl"]];
+  const reported = [
+    ["etl-1", 1, "nightly"],
+    ["etl-0", 2, "etl"],
+  ];
+  expect(notedWorkloads(logs, reported)).toEqual(["etl", "nightly"]);
+  expect(notedWorkloads(logs.toReversed(), reported)).toEqual(["etl", "nightly"]);
 });
 
-test("The recorded workload stays if the API has no record of the pod", () => {
-  expect(notedScopes(scopeOfPath(PATH, "migrate"), undefined)).toMatchObject([{ workload: "migrate" }]);
+test("A pod that reuses a name does not take over the note", () => {
+  const reported = [
+    ["runner", 1, "old"],
+    ["runner", 2, "new"],
+  ];
+  expect(notedWorkloads([[inContainers("runner", 1), "old"]], reported)).toEqual(["old"]);
+  expect(notedWorkloads([[inContainers("runner", 1)]], reported)).toEqual(["*"]);
+  expect(notedWorkloads([[inPods("runner", 1)], [inPods("runner", 2)]], reported)).toEqual(["*"]);
+});
+
+test("A pod that the API has not reported may belong to any workload", () => {
+  expect(notedWorkloads([[inPods("etl-1", 1)]], [])).toEqual(["*"]);
+});
+
+test("Without the API, the workload is guessed like the column", () => {
+  expect(notedWorkloads([[inPods("etl-1", 1)]], undefined)).toEqual(["etl"]);
 });
