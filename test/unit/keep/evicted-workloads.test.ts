@@ -15,7 +15,7 @@ const inContainers = (name, number) => `${name}_batch_app-${String(number).padSt
  * Evicts each `[path, workload known by then]`, and then has the API report each `[name, number, workload]`.
  * Returns the workloads that have the note, where `*` is any. Without `reported`, the node does not read the API.
  */
-function notedWorkloads(logs, reported) {
+function notedWorkloads(logs, reported, sources = "all") {
   const [streams, table, pods] = [new Map(), new PodTable(), new StreamPods()];
   if (reported !== undefined) pods.replace(new PodTable(), []);
   const time = { nowMs: () => 1_000, ageOf: () => 0 };
@@ -33,7 +33,11 @@ function notedWorkloads(logs, reported) {
     table.set({ uid: uidOf(number), name: `batch/${name}`, metadata: { workload, labels: {} } });
   if (reported !== undefined) pods.replace(table, []);
   const losses = { set: new SegmentSet(), gaps: [], evictions: evictions.all, pods };
-  const summaries = describeKeptGaps(losses, { source: "pods", glob: "**", detail: "versions" }, []);
+  const summaries = describeKeptGaps(
+    losses,
+    { source: "pods", glob: "**", detail: "versions", submitter: { sources } },
+    [],
+  );
   return [...new Set(summaries.map((summary) => summary.pods?.workload ?? "*"))].sort();
 }
 
@@ -70,4 +74,12 @@ test("A pod that the API has not reported may belong to any workload", () => {
 
 test("Without the API, the workload is guessed like the column", () => {
   expect(notedWorkloads([[inPods("etl-1", 1)]], undefined)).toEqual(["etl"]);
+});
+
+test("The note names a workload only to a user who may read the evicted log", () => {
+  const [logs, reported] = [[[inPods("migrate-one", 1)]], [["migrate-one", 1, "migrate"]]];
+  expect(notedWorkloads(logs, reported, ["pods:batch_*/**"])).toEqual(["migrate"]);
+  expect(notedWorkloads(logs, reported, ["pods:batch_*/sidecar*"])).not.toContain("migrate");
+  expect(notedWorkloads(logs, reported, ["pods:batch_*/app/1*"])).not.toContain("migrate");
+  expect(notedWorkloads(logs, reported, ["pods:shop_*/**"])).toEqual([]);
 });
