@@ -49,7 +49,7 @@ export class StreamPods {
     return scopeOfPath(path, this.#podOf({ path })?.workload);
   }
 
-  /** Returns the scope to store for a stream. While the API may still report the workload, a guess could hide a note, so it has none. */
+  /** Returns the scope to store for a stream. It omits a workload that the API has yet to report, because a wrong guess would hide a note. */
   scopeToStore({ path, pod }: Pick<Stream, "path" | "pod">): PodScope | undefined {
     const workload = (pod ?? this.#podOf({ path }))?.workload;
     const scope = scopeOfPath(path, workload);
@@ -57,7 +57,7 @@ export class StreamPods {
     return scope && isAwaited ? { namespace: scope.namespace, pod: scope.pod } : scope;
   }
 
-  /** Returns the scope of an eviction, with the workload that the API has reported since. Only a UID in its prefix proves that it is of one pod. */
+  /** Returns the scope of an eviction, with the workload that the API has reported since. Only a UID in its prefix proves that it covers a single pod. */
   scopeOfEviction({ prefix, path = "", pods }: Eviction): PodScope | undefined {
     const key = parsePodPath(path)?.key;
     if (pods?.workload !== undefined || key === undefined || !prefix.includes(`_${key}/`)) return pods;
