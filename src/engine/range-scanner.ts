@@ -2,7 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import type { BundledFile } from "../job/bundled-files.js";
-import { type DroppedValues, droppedField } from "../job/dropped-values.js";
+import { droppedField } from "../job/dropped-values.js";
 import { type Finding, fromClauseFinding, isContradiction } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
@@ -60,10 +60,6 @@ function formatFor(name: string, plans: readonly MapPlan[]): Format {
   const keys = new Map(plans.flatMap(({ recordKeys = [] }) => recordKeys).map((key) => [key.name, key]));
   return formatWithKeys(name, [...keys.values()]);
 }
-
-/** The previous release cannot read dropped values in a partial. */
-const droppedIn = ({ isPrevious }: VertexRange, dropped: readonly DroppedValues[]): Pick<ScanCounters, "dropped"> =>
-  isPrevious === true ? {} : droppedField(dropped);
 
 export class RangeScanner {
   readonly #batch: Batch;
@@ -200,7 +196,7 @@ export class RangeScanner {
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;
     const { unparsed, malformedFields: malformed } = failures;
     const findings = this.#attributed(failures.findings, range);
-    const dropped = droppedIn(range, failures.dropped);
+    const dropped = droppedField(failures.dropped);
     this.#totals.addCounters(
       { lines, bytes, unparsed, malformedFields: malformed, findings, ...dropped },
       coverageBytes,
@@ -208,7 +204,7 @@ export class RangeScanner {
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
     if (program.zoneMap !== undefined && !tally.isPartial && failures.findings.length === 0) {
       const { times, malformedFields } = program.zoneMap;
-      const parsed = droppedIn(range, program.zoneMap.dropped);
+      const parsed = droppedField(program.zoneMap.dropped);
       events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times, ...parsed });
     }
     return answered;
@@ -309,7 +305,7 @@ export class RangeScanner {
     smallFiles.read(sizes, program, { onBatch, read });
     const { unparsed, malformedFields } = failures;
     const findings = this.#attributed(failures.findings, fileAt(0));
-    const dropped = droppedIn(fileAt(0), failures.dropped);
+    const dropped = droppedField(failures.dropped);
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields, findings, ...dropped }, doneBytes);
     return answered;
   }

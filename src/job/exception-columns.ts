@@ -1,4 +1,4 @@
-/** The names of the columns that describe a record's exception. Beside a node of the previous release, no log has them. */
+/** The names of the columns that describe a record's exception. */
 
 export const EXCEPTION_COLUMNS = {
   type: "_exception",

@@ -15,17 +15,8 @@ interface FeatureDefinition {
 
 export const FEATURES = {
   revisedFormats: {
-    release: "0.8",
+    release: "0.9",
     without: "logs are read as in the previous version, which misses or misreads some values",
-  },
-  ownTypes: {
-    release: "0.8",
-    without: "// keeps the fraction for numeric strings, as in the previous version",
-  },
-  /** Each node applies its own rules, because imitating the previous ones would show secrets. Only a note depends on this. */
-  revisedMasks: {
-    release: "0.8",
-    without: "Older nodes, and results that they have cached, miss some values that this version masks",
   },
 } as const satisfies Record<string, FeatureDefinition>;
 

@@ -18,12 +18,6 @@ export interface Finding {
   readonly position: number;
 }
 
-/**
- * How a type that one format declares applies to the same column of other logs, where a restricted node may have chosen it.
- * A `tentative` type applies to values that probably fit. If some do not, all types become `widened` to fit every log.
- */
-export type DeclaredTypes = "tentative" | "widened";
-
 /** The finding for a value inside an array, which no format lists. */
 export const ELEMENT_MISFIT: Finding = { field: "an array", tokenClass: 0, position: 0 };
 

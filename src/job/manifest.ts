@@ -10,7 +10,6 @@ import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { LackingFeatures } from "./features.js";
-import type { DeclaredTypes } from "./findings.js";
 import type { SourceGaps } from "./gap-summaries.js";
 import {
   encodeEntry,
@@ -63,10 +62,6 @@ export interface FileKind
   readonly isUntrusted?: boolean;
   /** Set in all kinds if the job has more than one file. */
   readonly hasSeveralLogs?: boolean;
-  /** Set in all kinds if a restricted node has written any of the job's files, while the feature `ownTypes` is off. */
-  readonly declaredTypes?: DeclaredTypes;
-  /** The columns that are read as text from logs whose formats do not list them. It is the same in all kinds. */
-  readonly textColumns?: readonly string[];
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];
 }

@@ -6,8 +6,8 @@
 import { nameList } from "../base/name-list.js";
 
 /** The release that this build is, or will become. To raise it, see docs/internals/testing.md#starting-the-next-release. */
-export const RELEASE = "0.8";
-export const PREVIOUS_RELEASE = "0.7";
+export const RELEASE = "0.9";
+export const PREVIOUS_RELEASE = "0.8";
 
 export const RELEASE_PREFIX = "release:";
 
@@ -26,6 +26,7 @@ export const SETTLED_IN_JOBS = {
   "release:0.5": 1,
   "release:0.6": 1,
   "release:0.7": 1,
+  "release:0.8": 1,
 };
 
 /** The rest of those features. A member record still lists them, because older nodes and clients test for each. */

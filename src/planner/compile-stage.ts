@@ -29,7 +29,6 @@ import { withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { QueryVariants } from "./query-variants.js";
-import { withValuesOfAllLogs } from "./revisions/previous-types.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
 
@@ -70,7 +69,7 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
 
 /** `--format` makes every other line unparsed, and `records()` has all lines anyway. */
 const takesStrays = (state: QueryState, { withUnparsed }: MapPlan): boolean =>
-  withUnparsed !== true && isDetected(state.request.format) && hasFeature(state, "revisedFormats");
+  withUnparsed !== true && isDetected(state.request.format);
 
 /** Sets the record keys of each map phase and, in a join, its files. */
 function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan): QueryPlan {
@@ -183,7 +182,7 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
       ...embeddedFieldColumns(state, formats),
       ...variants.resolve(from, [
         ...nestedColumns(state, from, formats).columns,
-        ...withValuesOfAllLogs(withContainerColumns(files.fields, formats, state), formats, state),
+        ...withContainerColumns(files.fields, formats, state),
       ]),
     ],
   };

@@ -35,9 +35,8 @@ import {
   unreachedNotes,
   versionNotes,
 } from "./missing-files.js";
-import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
+import { type FilesByFrom, formatsToScan, mergeSelections } from "./query-state.js";
 import { withRestrictions } from "./restricted-scans.js";
-import { withDeclaredTypes } from "./revisions/previous-types.js";
 import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 import { hasUntrustedFiles, withTrust } from "./untrusted-files.js";
@@ -87,8 +86,7 @@ export function draftManifest(
     isUntrusted ||
     explicit.length < found.length ||
     found.some(({ node, holders }) => node !== null && !holders.every(isFull));
-  const withText = withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
-  const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom, ...jobScope(header) });
+  const formats = isListed ? scanned : withTextForBlanks(scanned, (file) => found[file]?.description?.doubts);
   const tables = joinedTables(request.sql, filesByFrom, (file) => {
     const listed = found[file]?.list?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
     return listed ?? (found[file]?.isEmpty ? undefined : formats[file]);
@@ -171,15 +169,12 @@ function withKinds(
   found: readonly Match[],
   { view }: PlanJob,
 ): ManifestDraft {
-  let kinds = given;
-  if (hasFeature(jobScope(draft), "ownTypes")) {
-    const hasSeveralLogs = draft.files.reduce((sum, entry) => sum + fileCountOf(entry), 0) > 1;
-    kinds = withTrust(given, found, view).map((kind) => (hasSeveralLogs ? { ...kind, hasSeveralLogs } : kind));
-  } else if (hasUntrustedFiles(found, view)) kinds = withDeclaredTypes(given, "tentative");
+  const hasSeveralLogs = draft.files.reduce((sum, entry) => sum + fileCountOf(entry), 0) > 1;
+  const kinds = withTrust(given, found, view).map((kind) => (hasSeveralLogs ? { ...kind, hasSeveralLogs } : kind));
   const listed = { ...draft, kinds };
   const state = stateOf(listed);
   const formats = withTextForBlanks(state.formats, (file) => state.traitsOf(file).doubts);
-  return withFormats(listed, unifyFormats({ ...state, formats }));
+  return withFormats(listed, formats);
 }
 
 const QUERY_NOTES: readonly string[] = ["upgrade-pending", "missing-unit", "mixed-types"] satisfies NoteCode[];

@@ -16,7 +16,6 @@ import {
 import { columnNamesOf, compileQuery, type FieldName, queryFactsOf, scaledMeasureOf } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan } from "../engine/plan.js";
-import { hasFeature } from "../job/features.js";
 import type { Note } from "../job/note.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
@@ -57,8 +56,7 @@ function emptyFieldPattern(name: string): string {
 /** Whether a record can have the field without its name. */
 const mayLackLabel = ({ state, from, name }: Lookup): boolean =>
   name.toLowerCase() === "status" &&
-  distinctFormats(state, from).some((format) => unlabeledStatusOf(formatByName(format)) !== undefined) &&
-  hasFeature(state, "revisedFormats");
+  distinctFormats(state, from).some((format) => unlabeledStatusOf(formatByName(format)) !== undefined);
 
 /** The test of `_raw` lets the prefilter and the index skip most records. With `findsEmpty`, an empty field yields an empty string. */
 export function valueSearch(lookup: Lookup, findsEmpty = false): QueryPlan {

@@ -12,9 +12,8 @@ import {
 } from "../engine/front/formats.js";
 import { columnNamesOf, compileQuery } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
-import { hasFeature } from "../job/features.js";
 import type { Lookup } from "./probe-results.js";
-import { filesOf, hasDeclaredColumns, hasSeveralLogs, replaceFormats, unifyFormats } from "./query-state.js";
+import { filesOf, hasDeclaredColumns, hasSeveralLogs, replaceFormats } from "./query-state.js";
 
 /** Maximum number of characters of a key that the text search matches. */
 const MAX_SUFFIX_LENGTH = 32;
@@ -65,7 +64,7 @@ export function formatsWithKey(
   const object = key.slice(0, key.lastIndexOf(".") + 1).toLowerCase();
   const isWanted = (name: string): boolean =>
     isSameKey(name, key) || (object !== "" && name.startsWith(object) && named.has(name));
-  const isMarked = hasSeveralLogs(state) && hasFeature(state, "ownTypes");
+  const isMarked = hasSeveralLogs(state);
   const withKey = (format: string): string => {
     const columns = columnsInLines(format, lines, Number.POSITIVE_INFINITY);
     const wanted = columns
@@ -73,8 +72,7 @@ export function formatsWithKey(
       .map((column) => (isMarked ? { ...column, sampled: "none" as const } : column));
     return wanted.some((column) => isSameKey(columnName(column), key)) ? withColumns(format, wanted) : format;
   };
-  const formats = replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => distinct.map(withKey));
-  return formats === state.formats ? formats : unifyFormats({ ...state, formats });
+  return replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => distinct.map(withKey));
 }
 
 const isSameKey = (left: string, right: string): boolean => left.toLowerCase() === right.toLowerCase();

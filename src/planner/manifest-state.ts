@@ -64,8 +64,6 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
     ...jobScope(manifest),
     ...(kinds?.some(({ hasRestrictedHolder }) => hasRestrictedHolder) && { maxListValues: 0 }),
     hasSeveralLogs: kinds?.[0]?.hasSeveralLogs,
-    declaredTypes: kinds?.[0]?.declaredTypes,
-    textColumns: kinds?.[0]?.textColumns,
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
 }

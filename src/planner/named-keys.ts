@@ -52,14 +52,13 @@ export function withRecordKeys(
     if (field === undefined) return nested.filter((key) => key.name === name).slice(0, 1);
     if (field.name !== name || field.type === "interval") return [];
     const guessed = inferred.get(name);
-    const listed = guessed !== undefined && valueTypeOf(guessed) === field.type ? guessed : field.type;
-    const type = state.textColumns?.includes(name) ? "string" : listed;
+    const type = guessed !== undefined && valueTypeOf(guessed) === field.type ? guessed : field.type;
     const aliases = written.filter((other) => other !== name && (fields.get(other) ?? fields.synonym(other)) === field);
     // `SELECT *` shows only what a format itself has.
     const isNamed = written.includes(name) || aliases.length > 0 || nested.some((key) => key.name === name);
     const embedded = isNamed && isInText(name) ? "text" : undefined;
     if (!isKeyed && embedded === undefined) return [];
-    const mayWiden = type === guessed || foundInText.has(name) || state.declaredTypes !== undefined;
+    const mayWiden = type === guessed || foundInText.has(name);
     const isInferred = !hasDeclaredColumns(state.request) && mayWiden;
     const typing = embedded && { isInferred, typesOthers: true };
     return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }), ...typing }];

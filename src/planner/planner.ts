@@ -19,7 +19,7 @@ import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/droppe
 import { covers, type Extent } from "../job/extent.js";
 import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
-import { hasElementMisfit, mismatchedColumns } from "../job/findings.js";
+import { hasElementMisfit } from "../job/findings.js";
 import { forbiddenReading } from "../job/job-sources.js";
 import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing, type ManifestListing } from "../job/manifest-entry.js";
@@ -48,7 +48,6 @@ import { readRefusal } from "./read-refusal.js";
 import { withinOrderedFiles } from "./restricted-files.js";
 import { isPrivatePart, withPartLimits } from "./restricted-scans.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
-import { withoutQuotedNumbers, withoutTentativeTypes, withTextColumns } from "./revisions/previous-types.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
 import { foundFor, unionOf } from "./selections.js";
@@ -110,7 +109,7 @@ export class SourcePlanner implements Planner {
     return this.#stageOf(manifest).plan;
   }
 
-  widen(manifest: Manifest, findings: readonly Finding[], malformedFields = 0): Manifest | PlanRefusal | undefined {
+  widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
     // A restricted node could report a misfit forever.
     if (hasElementMisfit(findings) && !manifest.parts?.some(({ id }) => id === MISFIT_PART)) {
       const answer = Buffer.from(encodeResult({ columns: [], rows: [], counters: NO_COUNTERS })).toString();
@@ -119,13 +118,8 @@ export class SourcePlanner implements Planner {
         parts: [...(manifest.parts ?? []), { id: MISFIT_PART, answer, counters: NO_COUNTERS }],
       });
     }
-    const typed = malformedFields > 0 ? withoutTentativeTypes(manifest) : manifest;
-    const [state, plan] = [stateOf(typed), this.queryPlanOf(manifest)];
-    const misfits = withoutQuotedNumbers(findings, state, plan.from);
-    const formats = widenFormats(state, fromClausesOf(plan), misfits);
-    if (formats !== undefined) return restart(withFormats(typed, formats));
-    const asText = withTextColumns(manifest, plan.map, mismatchedColumns(misfits, malformedFields));
-    return asText && restart(withFormats(asText, state.formats));
+    const formats = widenFormats(stateOf(manifest), fromClausesOf(this.queryPlanOf(manifest)), findings);
+    return formats && restart(withFormats(manifest, formats));
   }
 
   proceed(manifest: Manifest, answer: LazyResultTable): Manifest | PlanRefusal | undefined {

@@ -8,17 +8,10 @@
  * After step 2 or 3, the query returns to step 1. Each step is a pure function, so every node arrives at the same plan.
  */
 
-import {
-  isDetected,
-  isInferred,
-  unifyTypes,
-  widenOwnTypes,
-  widenTypes,
-  withJournalMessages,
-} from "../engine/front/formats.js";
+import { isDetected, isInferred, widenOwnTypes, withJournalMessages } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
-import { hasFeature, type LackingFeatures } from "../job/features.js";
-import { type DeclaredTypes, type Finding, findingsOf } from "../job/findings.js";
+import type { LackingFeatures } from "../job/features.js";
+import { type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -70,10 +63,6 @@ export interface QueryState {
   readonly maxListValues?: number | undefined;
   /** Set if `formats` has an entry for each kind of file, and there are several files. */
   readonly hasSeveralLogs?: boolean | undefined;
-  /** See `FileKind.declaredTypes`. */
-  readonly declaredTypes?: DeclaredTypes | undefined;
-  /** See `FileKind.textColumns`. */
-  readonly textColumns?: readonly string[] | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;
   /** The features that some member of the cluster lacks. */
@@ -82,7 +71,7 @@ export interface QueryState {
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
 
-type Files = Pick<QueryState, "formats" | "filesByFrom" | "declaredTypes" | "lacking" | "hasSeveralLogs">;
+type Files = Pick<QueryState, "formats" | "filesByFrom" | "hasSeveralLogs">;
 
 export const hasSeveralLogs = (files: Files): boolean => files.hasSeveralLogs === true || files.formats.length > 1;
 
@@ -99,15 +88,6 @@ export const formatsToScan = (formats: readonly string[], requested: string | un
   isDetected(requested)
     ? replaceFormats(formats, [...formats.keys()], (distinct) => distinct.map(withJournalMessages))
     : formats;
-
-/** While formats cannot keep their own types, gives each column one type across all files that are read together. */
-export const unifyFormats = (files: Files): readonly string[] =>
-  hasFeature(files, "ownTypes")
-    ? files.formats
-    : fileGroups(files).reduce(
-        (formats, group) => replaceFormats(formats, group, (texts) => unifyTypes(texts, files.declaredTypes)),
-        files.formats,
-      );
 
 /** Returns the indexes of the files that a plan scans, in order. */
 export function scannedFiles(files: Files, plan: QueryPlan): readonly number[] {
@@ -127,9 +107,7 @@ export function widenFormats(
     const group = fileGroups(state).find((files) => files.includes(scanned)) ?? [];
     const found = findingsOf(findings, from);
     return replaceFormats(known, group, (texts) =>
-      hasFeature(state, "ownTypes")
-        ? texts.map((text) => widenOwnTypes(text, found, hasSeveralLogs(state)))
-        : (widenTypes(texts, found, state.declaredTypes) ?? texts),
+      texts.map((text) => widenOwnTypes(text, found, hasSeveralLogs(state))),
     );
   }, state.formats);
   return formats === state.formats ? undefined : formats;

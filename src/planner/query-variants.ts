@@ -11,7 +11,6 @@ import {
   type Scope,
 } from "../engine/front/sql.js";
 import { columnOfOwnType, type MapPlan, type RecordKey } from "../engine/plan.js";
-import { hasFeature } from "../job/features.js";
 import { isSearch, VariedColumns } from "./column-variants.js";
 import { queriesOf } from "./computed-fields.js";
 import { fractionMisfitsOf, lossOf } from "./misfits.js";
@@ -32,7 +31,7 @@ export class QueryVariants implements PerLogOptions {
   constructor(state: QueryState, avoided?: QueryError) {
     this.#state = state;
     this.#avoided = avoided;
-    this.#applies = hasSeveralLogs(state) && hasFeature(state, "ownTypes") && !hasDeclaredColumns(state.request);
+    this.#applies = hasSeveralLogs(state) && !hasDeclaredColumns(state.request);
   }
 
   get isSearch(): boolean {

@@ -3,7 +3,6 @@
 import type { JobId } from "../base/ids.js";
 import { CONTAINER_NAME, containerOf } from "../job/containers.js";
 import { EXCEPTION_COLUMNS, isExceptionColumn } from "../job/exception-columns.js";
-import { hasFeature, jobScope } from "../job/features.js";
 import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
@@ -45,7 +44,7 @@ export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): Snap
   return {
     fields: [
       ...[...fields].filter((name) => name !== CONTAINER_NAME && !isExceptionColumn(name)),
-      ...(hasFeature(jobScope(manifest), "revisedFormats") ? Object.values(EXCEPTION_COLUMNS) : []),
+      ...Object.values(EXCEPTION_COLUMNS),
       ...(hasContainers ? [CONTAINER_NAME] : []),
     ],
     traits,

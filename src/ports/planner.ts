@@ -43,10 +43,10 @@ export interface Planner {
   queryPlanOf(manifest: Manifest): QueryPlan;
   /**
    * Returns the manifest with its types widened to fit the findings, or undefined if no type changes. Returns a refusal
-   * if the query is invalid with the wider types. `malformedFields` counts the values that became NULL.
+   * if the query is invalid with the wider types.
    * Depends only on its arguments.
    */
-  widen(manifest: Manifest, findings: readonly Finding[], malformedFields: number): Manifest | PlanRefusal | undefined;
+  widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined;
   /**
    * If `answer` is a subquery result, returns the manifest that continues with it. Returns undefined if it is the final
    * result. Depends only on its arguments.

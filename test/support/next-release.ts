@@ -35,9 +35,9 @@ export function buildNextRelease(root: string): string {
 
 /**
  * Turns the previous release into one that is too old, in `root`, which it returns. Its nodes lack the revision of their release,
- * so beside other nodes they plan as version 0.6 does.
+ * so beside other nodes they plan as version 0.7 does.
  */
 export function buildOutdatedRelease(previous: string, root: string): string {
-  buildPatched(previous, root, "0.6.0", [[/="0\.7"(?=,[\w$]+="0\.6",[\w$]+="release:")/, '="none"']]);
+  buildPatched(previous, root, "0.7.0", [[/="0\.8"(?=,[\w$]+="0\.7",[\w$]+="release:")/, '="none"']]);
   return root;
 }

@@ -34,7 +34,6 @@ import { openedFromWire } from "../../wire/wire-snapshot.js";
 import { provenSkewMs } from "./client-clock.js";
 import { ResultCollector } from "./result-collector.js";
 import type { RunCall, ServiceClass } from "./service-call.js";
-import { withUpgradeHint } from "./upgrade-hint.js";
 
 /** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond, and `busy` that it is overloaded. */
 export type NodeRefusal =
@@ -66,7 +65,7 @@ export class NodeClientError extends Error {
     const info = cause instanceof Error ? errorInfoOf((cause as Partial<ServiceError>).metadata) : undefined;
     const queryError =
       queryErrorFromMetadata(info?.metadata) ?? (refusal === "invalid" ? parseLegacyQueryError(message) : undefined);
-    super(withUpgradeHint(message, queryError), { cause });
+    super(message, { cause });
     this.reason = info?.reason;
     this.causeCode = info?.metadata?.cause ?? parseLegacyRefusal(message);
     this.elsewhere = info?.metadata?.elsewhere;

@@ -31,7 +31,7 @@ export interface ListedRule {
   /** The name of the node that evaluated it. */
   readonly evaluatedBy: string | null;
   readonly elapsedMs: number | null;
-  /** From the latest tick to its result, or from the next tick to now if that is longer. Version 0.7 does not report it. */
+  /** From the latest tick to its result, or from the next tick to now if that is longer. */
   readonly delayMs?: number;
   readonly alerts: readonly ListedAlert[];
   /** The receivers that do not accept the rule's notifications. */

@@ -72,7 +72,6 @@ export {
   isInferred,
   mayWiden,
   unifyTypes,
-  widenTypes,
   withTextForBlanks,
 } from "../formats/inference/unify-types.js";
 export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
@@ -97,7 +96,7 @@ export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../f
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
-export { contentOfType, FINAL_TYPES, TOKEN_CLASS, valueTypeOf, widerType } from "../formats/model/guessed-types.js";
+export { contentOfType, FINAL_TYPES, valueTypeOf, widerType } from "../formats/model/guessed-types.js";
 export { withoutColors } from "../formats/model/levels.js";
 export {
   CONTAINER_TEXT,
@@ -108,7 +107,6 @@ export {
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
 export { previousFormatString } from "../formats/model/previous-spec.js";
-export { previousInferredFormat } from "../formats/model/previous-template.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
-export { resolveField, synonymsOf } from "../formats/model/synonyms.js";
+export { synonymsOf } from "../formats/model/synonyms.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";

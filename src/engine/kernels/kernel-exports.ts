@@ -268,7 +268,7 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
-  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, isPrevious: number): number;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, out: number, rows: number): void;

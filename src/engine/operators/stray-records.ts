@@ -28,7 +28,7 @@ function strayFormat({ zone }: Format): Format {
 /** Whether a format is that of an application log, in which the records of other programs are rows. */
 export function mayHaveStrays(format: Format): boolean {
   const isTable = format.elements !== undefined || format.required.some(({ kind }) => kind === "csv");
-  return format.isPrevious !== true && format.isPlain !== true && !isTable && supplyOf(format) !== "records";
+  return format.isPlain !== true && !isTable && supplyOf(format) !== "records";
 }
 
 /** The columns of a log that stray records supply besides the canonical ones, each with its source. */

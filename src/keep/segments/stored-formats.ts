@@ -4,7 +4,7 @@ import { previousFormatString } from "../../engine/front/formats.js";
 
 /** Each version since 0.4 has added a key for its own format strings. The newest key that is present counts. */
 type NewerFormats = Partial<
-  Readonly<Record<"revisedFormat" | "format05" | "format06" | "format07" | "format08", string>>
+  Readonly<Record<"revisedFormat" | "format05" | "format06" | "format07" | "format08" | "format09", string>>
 >;
 
 interface Formatted {
@@ -14,9 +14,9 @@ interface Formatted {
 /** Returns a stream as a footer stores it. */
 export function storeFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
-  const format08 = stream.format.format;
-  const format = previousFormatString(format08);
-  return format === format08 ? stream : { ...stream, format: { ...stream.format, format, format08 } };
+  const format09 = stream.format.format;
+  const format = previousFormatString(format09);
+  return format === format09 ? stream : { ...stream, format: { ...stream.format, format, format09 } };
 }
 
 /** The inverse of {@link storeFormat}, also for the footers of every earlier release. */
@@ -28,7 +28,8 @@ export function loadFormat<Stream extends Formatted>(stream: Stream): Stream {
     format06 = format05,
     format07 = format06,
     format08 = format07,
+    format09 = format08,
     ...stored
   } = stream.format;
-  return format08 === undefined ? stream : { ...stream, format: { ...stored, format: format08 } };
+  return format09 === undefined ? stream : { ...stream, format: { ...stored, format: format09 } };
 }

@@ -266,8 +266,8 @@ export class ReductionEffects {
   }
 
   /** Returns true if values did not fit the manifest's types. The job then restarts with wider types, or fails. */
-  #handleWidening(manifest: Manifest, { counters: { findings = [], malformedFields } }: LazyResultTable): boolean {
-    const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings, malformedFields);
+  #handleWidening(manifest: Manifest, { counters: { findings = [] } }: LazyResultTable): boolean {
+    const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings);
     if (wider === undefined) return false;
     if ("files" in wider) this.#inbox.job({ kind: "root-void", ...identityOf(manifest), wider });
     else this.failJob(manifest, invalidQuery(wider));

@@ -60,7 +60,7 @@ export class QueryHolders {
     this.#hasAsked = true;
     const onReply = lifetime.endWith((reply: HolderReply) => {
       const answered = new Set(reply.holders.map(({ holder }) => holder));
-      // A relay of the previous release does not pass `late` on.
+      // A reply that has a scan omits only the holders that were late.
       const isLate = (holder: NodeId): boolean =>
         typeof reply.scan !== "string" || reply.late?.includes(holder) === true;
       const late = tasks.map(({ holder }) => holder).filter((holder) => !answered.has(holder) && isLate(holder));

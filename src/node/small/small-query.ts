@@ -248,10 +248,9 @@ export class SmallQuery {
   #finish(manifest: Manifest, { partials, ...omitted }: Scanned): void {
     const { planner, executor } = this.#context;
     const onDone = this.#then((table: LazyResultTable) => {
-      const { findings = [], malformedFields } = table.counters;
+      const { findings = [] } = table.counters;
       const next =
-        (findings.length === 0 ? undefined : planner.widen(manifest, findings, malformedFields)) ??
-        planner.proceed(manifest, table);
+        (findings.length === 0 ? undefined : planner.widen(manifest, findings)) ?? planner.proceed(manifest, table);
       if (next === undefined) return this.#answer(manifest, table, omitted);
       if ("files" in next) return { name: "scanning", manifest: next };
       return next.code === "invalid-query" ? ended({ kind: "refused", refusal: next }) : this.#asJob(manifest);

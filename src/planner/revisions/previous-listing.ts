@@ -1,20 +1,13 @@
 /** Keeps newer format strings out of listings while a node of the previous release is a member, since it may plan or run any job. */
 
 import type { Member } from "../../cluster/member.js";
-import { previousFormatString, previousInferredFormat, shortName } from "../../engine/front/formats.js";
+import { previousFormatString, shortName } from "../../engine/front/formats.js";
 import { clusterScope } from "../../job/features.js";
-import { withoutMasks } from "../../job/masks.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
 
-function previousFormatOf(format: string, requested: string): string {
-  const unmasked = withoutMasks(format) ?? "";
-  const masks = format.slice(0, format.length - unmasked.length);
-  return previousFormatString(masks + previousInferredFormat(unmasked, withoutMasks(requested) ?? ""));
-}
-
 /** `lacking` is the message of the feature that the log needs. */
-function withPreviousFormat(file: FileDescription, requested: string, lacking: string): FileDescription {
-  const format = previousFormatOf(file.format, requested);
+function withPreviousFormat(file: FileDescription, lacking: string): FileDescription {
+  const format = previousFormatString(file.format);
   if (format === file.format || file.problem !== undefined) return file;
   const name = file.encoding === "parquet" ? "Parquet" : shortName(file.format);
   const note = `Until all nodes are upgraded, ${name} ${lacking}.`;
@@ -27,7 +20,7 @@ export const hasNewerFormats = (
   { format: requested = "" }: DescribeRequest,
   { lists = [] }: Listing,
 ): boolean =>
-  lists.some(({ kinds }) => kinds.some(({ format }) => previousFormatOf(format, requested) !== format)) &&
+  lists.some(({ kinds }) => kinds.some(({ format }) => previousFormatString(format) !== format)) &&
   previousFormatString(requested) === requested &&
   clusterScope(members).lacking?.revisedFormats !== undefined;
 
@@ -40,6 +33,6 @@ export function listingFor(
   const lacking = clusterScope(members).lacking?.revisedFormats;
   if (lacking === undefined || previousFormatString(requested) !== requested) return listing;
   const lists = listing.lists?.map((list) => ({ ...list, sampleFormat: previousFormatString(list.sampleFormat) }));
-  const files = listing.files.map((file) => withPreviousFormat(file, requested, lacking));
+  const files = listing.files.map((file) => withPreviousFormat(file, lacking));
   return { ...listing, ...(lists && { lists }), files };
 }

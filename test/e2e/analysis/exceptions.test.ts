@@ -100,7 +100,7 @@ test("tail follows the records of one exception", async () => {
 });
 
 test.skipIf(RELEASED === undefined)(
-  "Beside the previous release, the analyses group by pattern, and a query fails (skipped without LOGMR_PREVIOUS_RELEASE)",
+  "Beside the previous release, either node reads exceptions (skipped without LOGMR_PREVIOUS_RELEASE)",
   async () => {
     await cluster.processes.command(process.execPath, [
       ...[nodeFile(RELEASED), ...freeListeners(), "--name", "old", "--threads", "1", "--data-dir", cluster.path("old")],
@@ -109,16 +109,16 @@ test.skipIf(RELEASED === undefined)(
     ]);
     for (const node of ["full", "old"]) {
       await cluster.members((all) => ["full", "edge", "old"].every((name) => all[name]?.state === "alive"), node);
-      const [first] = await jsonOf(["patterns", "app:app.log"], node);
-      expect(first).toMatchObject({ pattern: "Exception on <*>", lines: 3 * 68 });
+      const patterns = await jsonOf(["patterns", "app:app.log"], node);
+      const traced = patterns.filter(({ signature }) => signature);
+      expect(traced.reduce((sum, { lines }) => sum + lines, 0)).toBe(3 * 68);
       expect((await jsonOf(["why", "app:app.log"], node)).incidents).toMatchObject([{ kind: "errors" }]);
-      expect(await outputOf(["report", "app:app.log", "--output", "json"], node)).toContain("Exception on <*>");
+      expect(await outputOf(["report", "app:app.log", "--output", "json"], node)).toContain(traced[0].signature);
     }
     // The job's ID decides which node plans it, so several queries reach both releases.
     for (const limit of [1, 2, 3, 4, 5, 6]) {
-      const { code, stderr } = await cluster.run(["query", `SELECT _exception FROM 'app:app.log' LIMIT ${limit}`]);
-      expect(code).toBe(2);
-      expect(stderr).toContain('Logs have no column "_exception" while a node of 0.7 is a member. Upgrade');
+      const sql = `SELECT count(_exception) AS n FROM 'app:app.log' LIMIT ${limit}`;
+      expect(await jsonOf(["query", sql], "full")).toEqual([{ n: 3 * 68 }]);
     }
   },
 );

@@ -35,7 +35,7 @@ test.skipIf(RELEASED === undefined)(
     });
     expect(await cluster.run("new", ["forget", "n:3", "web:", "--yes"])).toMatchObject({
       code: 4,
-      stderr: expect.stringMatching(/old.* runs a version older than 0\.7/),
+      stderr: expect.stringMatching(/old.* runs a version older than 0\.8/),
     });
 
     await cluster.kill("old", "SIGTERM");

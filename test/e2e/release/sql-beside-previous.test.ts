@@ -107,8 +107,8 @@ describe.skipIf(RELEASED === undefined)(
     test("the new node advertises every revision of the old one", async () => {
       const members = await withNode(current.grpc, (client) => client.members());
       const [own, previous] = ["new", "old"].map((node) => members.find(({ name }) => name === node)?.revisions);
-      expect(previous).toHaveProperty(["release:0.7"], 1);
-      expect(own).toMatchObject({ ...previous, "release:0.8": 1 });
+      expect(previous).toHaveProperty(["release:0.8"], 1);
+      expect(own).toMatchObject({ ...previous, "release:0.9": 1 });
     });
 
     test("a query, a search and a rule can have computed fields", async () => {

@@ -6,7 +6,7 @@ import { expect, onTestFinished } from "vitest";
 import { sqlName, sqlString } from "../../../src/base/sql-text.js";
 import { type ByteReader, Kernels } from "../../../src/engine/front/bytes.js";
 import { VertexAccumulator } from "../../../src/engine/front/execution.js";
-import { formatByName, resolveFormat, widenTypes, withCanonicalFields } from "../../../src/engine/front/formats.js";
+import { formatByName, resolveFormat, widenOwnTypes, withCanonicalFields } from "../../../src/engine/front/formats.js";
 import { QueryError } from "../../../src/engine/front/sql.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
@@ -198,7 +198,7 @@ export function runHistory(log: ColumnLog, name: string, steps: number): { compa
         const { reads, findings } = log.compare(sql, options);
         counts.compared += 1;
         counts.withoutText += Number(reads === 0 && range.start === undefined);
-        if (random.chance(0.2)) log.format = widenTypes([log.format], findings)?.[0] ?? log.format;
+        if (random.chance(0.2)) log.format = widenOwnTypes(log.format, findings, false);
       }
     } catch (error) {
       if (!(error instanceof QueryError || error instanceof ScanError)) throw error;

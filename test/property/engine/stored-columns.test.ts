@@ -3,7 +3,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { resolveFormat, widenTypes } from "../../../src/engine/front/formats.js";
+import { resolveFormat, widenOwnTypes } from "../../../src/engine/front/formats.js";
 import { formatsToScan } from "../../../src/planner/query-state.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { ColumnLog, runHistory } from "./column-log.js";
@@ -67,7 +67,7 @@ test("Findings are replayed, and a widened type invalidates only its own column"
   log.build();
   const { reads, findings } = log.compare(sql);
   expect([reads, findings]).toMatchObject([0, [{ field: "price" }]]);
-  log.format = widenTypes([log.format], findings)?.[0] ?? "";
+  log.format = widenOwnTypes(log.format, findings, false);
   expect(["SELECT sum(n), max(_time)", sql, sql].map((one) => log.compare(one).reads > 0)).toEqual([
     false,
     true,

@@ -1,7 +1,7 @@
 /** A label outranks a position, a labeled value ends where it should, and a guess that has a rival gets a note. */
 
 import { describe, expect, test } from "vitest";
-import { actorOrigins, formatByName, previousFormatString } from "../../../src/engine/front/formats.js";
+import { actorOrigins, formatByName } from "../../../src/engine/front/formats.js";
 import { ACCESS, query } from "./query-lines.js";
 
 const postgres = (...messages: readonly string[]): readonly string[] =>
@@ -115,14 +115,6 @@ test("Django's verbose format joins a traceback to its record", async () => {
   ];
   const { rows } = await query(lines, "SELECT _level, logger, pid, message");
   expect(rows).toEqual(["fatal|log|4711|Internal Server Error: /pay\nKeyError: 5", "info|views|4711|paid"]);
-});
-
-test.each([
-  ["pairs(a#,#1):combined", "pairs(a#,#):combined"],
-  ["pairs(#rt):combined", "pairs(#):combined"],
-  ["docker:django-verbose", 'docker:plain:{"time":"iso","reach":30,"level":"marked","begins":["<text>"]}'],
-])("the previous release reads %s as %s", (format, previous) => {
-  expect(previousFormatString(format)).toBe(previous);
 });
 
 describe("a second program that no sample shows", () => {

@@ -1,8 +1,6 @@
 /** Records that are written differently from the first ones of their log keep their time and level. */
 
 import { expect, test } from "vitest";
-import { previousFormat } from "../../../src/engine/formats/canonical/previous-format.js";
-import { formatByName } from "../../../src/engine/front/formats.js";
 import { query } from "./query-lines.js";
 
 const SQL = "SELECT strftime(_time, '%H:%M'), _level";
@@ -21,12 +19,6 @@ test.each([
 test("a rarer name does not replace the time of an XML record", async () => {
   const record = EVENT.replace("<msg>", "<ts>1772449200000</ts><msg>");
   expect((await query([EVENT, record], SQL, "xml:Event,time,level,msg")).rows).toEqual(["10:00|info", "10:00|info"]);
-});
-
-test("the rarer names of XML do not apply next to the previous release", () => {
-  const format = formatByName("xml:Event,time,level,msg");
-  expect(JSON.stringify(format)).toContain("eventtime");
-  expect(JSON.stringify(previousFormat(format))).not.toContain("eventtime");
 });
 
 test.each([

@@ -27,6 +27,7 @@ export const OLDER_RELEASES = {
     "keep/copying/saved-files.ts",
     "keep/copying/tracked-file.ts",
     "keep/forgetting/rewrite-segment.ts",
+    "keep/segments/keeper-store.ts",
     "keep/segments/segment-format.ts",
     "keep/segments/stored-formats.ts",
     "planner/missing-files.ts",

@@ -38,8 +38,8 @@ const viewOf = (...nodes: FakeNode[]) => ({ self: nodeId("new"), members: nodes.
 
 describe("A planner", () => {
   test.each([
-    ["alive", /^old .* does not support sharing work .*\. Upgrade old to 0\.7 or later or pass --allow-incomplete$/],
-    ["dead", /^old .* is not responding.*\. Upgrade old to 0\.7 or later, .* run: logmr members retire old$/],
+    ["alive", /^old .* does not support sharing work .*\. Upgrade old to 0\.8 or later or pass --allow-incomplete$/],
+    ["dead", /^old .* is not responding.*\. Upgrade old to 0\.8 or later, .* run: logmr members retire old$/],
   ] as const)("refuses a query over the logs of an outdated member that is %s", async (state, message) => {
     const { plan, asked } = clusterOf([current, { ...old, state }]);
     expect(await plan(COUNT)).toMatchObject({ code: "holders-missing", message: expect.stringMatching(message) });
@@ -152,7 +152,7 @@ test("A node removes nothing for an outdated member that forwards a search inste
     const request = { query, thisNodeOnly: true, standsInFor: [], members: [], selection };
     return new Promise((resolve) => handler({ request } as never, resolve));
   };
-  expect(await send()).toMatchObject({ details: expect.stringMatching(/older than 0\.7.*upgrade it/) });
+  expect(await send()).toMatchObject({ details: expect.stringMatching(/older than 0\.8.*upgrade it/) });
   expect(forget).not.toHaveBeenCalled();
   expect(await send({ streams: [] })).toBeNull();
   expect(forget).toHaveBeenCalledOnce();
@@ -166,6 +166,6 @@ test("A tail does not follow an outdated member, and says why", async () => {
   const request = { query: { inputs: [] }, ageMs: undefined, cursors: new Cursors() };
   await new ClusterTail(request, { view, allowsSource: () => true, send, follow }).run(stop.signal);
   expect(follow).not.toHaveBeenCalled();
-  const feeds = [{ node: "old", problem: expect.stringMatching(/older than 0\.7.*upgrade it/) }];
+  const feeds = [{ node: "old", problem: expect.stringMatching(/older than 0\.8.*upgrade it/) }];
   expect(send.mock.calls).toMatchObject([[{ part: { value: { feeds } } }]]);
 });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { casesOf, digestsOf, type Recording } from "./recordings.js";
 
-const RECORDINGS = join(import.meta.dirname, "fixtures/0.7/plans.ndjson");
+const RECORDINGS = join(import.meta.dirname, "fixtures/0.8/plans.ndjson");
 const THIS_CHECKOUT = join(import.meta.dirname, "../../..");
 
 beforeAll(async () => {

@@ -1,6 +1,5 @@
 /** Adds the fields inside a format's text to its columns. interpreter/embedded-fields.ts defines their syntax. */
 
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import type { EmbeddedColumn } from "../model/format-spec.js";
 import { contentOfType, valueTypeOf } from "../model/guessed-types.js";
@@ -57,7 +56,7 @@ function derivationsOf(format: Format, { name, type, isInferred }: EmbeddedColum
       syntax,
       isDecoded: isInJson || syntax === "xml" || from !== WHOLE_TEXT,
     } as const;
-    derivations.push(corrected<Derivation>(step, [{ ...step, isPrevious: true as const }]));
+    derivations.push(step);
     return field;
   };
   const firstOf = (fields: readonly string[]): string =>
@@ -81,7 +80,7 @@ function derivationsOf(format: Format, { name, type, isInferred }: EmbeddedColum
   const other = key.toLowerCase() === "status" ? unlabeledStatusOf(format) : undefined;
   if (other !== undefined) {
     const field = nextField();
-    derivations.push(corrected<Derivation>({ kind: "either", from, other, field }, [{ kind: "same", from, field }]));
+    derivations.push({ kind: "either", from, other, field });
     from = field;
   }
   const valueType = valueTypeOf(type);

@@ -1,12 +1,15 @@
 /** Adds the columns that describe the root cause of a record's stack trace. The trace may be anywhere in the record. */
 
 import { EXCEPTION_COLUMNS } from "../../../job/exception-columns.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { RECORD_TEXT } from "../model/pick.js";
 
-const fieldOf = (name: string, description: string): FieldSpec =>
-  corrected<FieldSpec>({ name, type: "string", description, isHidden: true });
+const fieldOf = (name: string, description: string): FieldSpec => ({
+  name,
+  type: "string",
+  description,
+  isHidden: true,
+});
 
 /** Like `_client` and `_user`, these yield to a log's own key. */
 export const EXCEPTION_FIELDS: readonly FieldSpec[] = [
@@ -18,14 +21,14 @@ export const EXCEPTION_FIELDS: readonly FieldSpec[] = [
 export function withExceptionColumns(format: Format): Format {
   const added = EXCEPTION_FIELDS.filter(({ name }) => !format.fields.some((own) => own.name.toLowerCase() === name));
   const outputOf = (name: string): string => (added.some((field) => field.name === name) ? name : `record ${name}`);
-  const step = corrected<Derivation>({
+  const step: Derivation = {
     kind: "exception",
     from: RECORD_TEXT,
     type: outputOf(EXCEPTION_COLUMNS.type),
     message: outputOf(EXCEPTION_COLUMNS.message),
     signature: outputOf(EXCEPTION_COLUMNS.signature),
     isJoined: format.joins !== undefined,
-  });
+  };
   return { ...format, fields: [...format.fields, ...added], derivations: [...format.derivations, step] };
 }
 

@@ -19,9 +19,6 @@ const MAX_POSITION = 10;
 /** nginx reads its clock once per event, so an upstream time can exceed the request time a little. */
 const TOLERANCE_SECONDS = 0.0045;
 
-/** The previous release takes the last of several quoted times. */
-export const PREVIOUS_SECONDS = `(?: ${QUOTED})* ${CAPTURED}`;
-
 /** Returns the pattern for the value after this many others. Without a position, it is the first time after any quoted values. */
 export const secondsPattern = (position: number | undefined): string =>
   position === undefined ? FIRST_SECONDS : `(?: ${WORD}){${position}} ${CAPTURED}`;

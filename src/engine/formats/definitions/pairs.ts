@@ -5,7 +5,6 @@
  */
 
 import { isResponseTimeKey } from "../canonical/response-times.js";
-import { corrected } from "../model/corrected-steps.js";
 import {
   COMMON_FIELDS,
   type Conversion,
@@ -18,7 +17,7 @@ import {
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
 import { withPrefix } from "../model/spec-syntax.js";
-import { bareSecondsOf, PREVIOUS_SECONDS, QUOTED, secondsPattern } from "./bare-seconds.js";
+import { bareSecondsOf, QUOTED, secondsPattern } from "./bare-seconds.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
@@ -164,8 +163,7 @@ export function pairsFormat(list: string, base: Format): Format {
     const pattern = /^\d?$/.test(place)
       ? secondsPattern(place ? Number(place) : undefined)
       : `(?:(?:[^ "]|${QUOTED})* )*?${place}: ?([^ ,]*)`;
-    const step: Derivation = { kind: "match", from: TAIL, pattern, field: "bare seconds" };
-    derivations.push(corrected(step, [{ ...step, pattern: PREVIOUS_SECONDS }]));
+    derivations.push({ kind: "match", from: TAIL, pattern, field: "bare seconds" });
     add(standardColumn("request_time", "bare seconds"));
   }
   const hidden = base.fields.filter(

@@ -10,7 +10,6 @@ import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
 import { type Derivation, type ElementRule, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -42,7 +41,7 @@ const LOG4J_TIMES = ["timeMillis", "epochSecond"];
 const INSTANT = "instant of the element";
 /** A record that lacks a field of the sample may have one of these. */
 const USUAL_NAMES = { time: ["time", "timestamp"], level: ["level", "severity"], message: ["message", "msg"] } as const;
-/** The last resort, which the previous release lacks. They are looked up only in records without the sample's field. */
+/** The last resort. They are looked up only in records without the sample's field. */
 const RARER_NAMES = {
   time: ["ts", "datetime", "eventtime", "logtime"],
   level: ["lvl", "loglevel", "log_level"],
@@ -138,15 +137,10 @@ export function xmlFormat(list: string): Format {
       `"xml:${list}" is not a valid format; write xml or xml:ELEMENT,TIME,LEVEL,MESSAGE`,
     );
   const isPerLine = element === "*";
-  const previous: ElementRule = {
-    element: isPerLine ? undefined : element,
-    times: namesOf("time", time),
-    details: [...namesOf("level", level), ...namesOf("message", message)],
-  };
   const rule: ElementRule = {
-    ...previous,
-    times: [...previous.times, ...rarerNamesOf("time", time)],
-    details: [...previous.details, ...rarerNamesOf("level", level)],
+    element: isPerLine ? undefined : element,
+    times: [...namesOf("time", time), ...rarerNamesOf("time", time)],
+    details: [...namesOf("level", level), ...namesOf("message", message), ...rarerNamesOf("level", level)],
   };
   const headers = outer === undefined ? [] : [`<${outer}>`];
   const opening = (tag: string): FieldOperation => ({
@@ -164,12 +158,12 @@ export function xmlFormat(list: string): Format {
     description: "XML records",
     mixing: "none",
     ...(!isPerLine && { startShapes: [...startShapes, ...["<?xml ", "<!DOCTYPE ", ...headers].map(literal)] }),
-    elements: corrected(rule, [previous]),
+    elements: rule,
     required: [
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      isPerLine ? opening("[A-Za-z_]") : corrected(opening(anyTag(rule)), [opening(anyTag(previous))]),
+      opening(isPerLine ? "[A-Za-z_]" : anyTag(rule)),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
     derivations: derivationsOf(time, level, message),
@@ -199,14 +193,12 @@ function derivationsOf(time: string, level: string, message: string): readonly D
   const firstOf = (role: Role, own: string): readonly Derivation[] => [
     find(own, `${role} as text`),
     ...othersOf(role, own).map((name) => find(name, `${name} of the element`)),
-    ...rarerNamesOf(role, own).map((name) =>
-      corrected({ ...find(name, `${name} of the element`), unless: `${role} as text` }),
-    ),
+    ...rarerNamesOf(role, own).map((name) => ({ ...find(name, `${name} of the element`), unless: `${role} as text` })),
   ];
   const sourcesOf = (role: Role, own: string, scale?: LevelScale): readonly FieldSource[] => [
     { field: `${role} as text`, ...(scale && { scale }) },
     ...othersOf(role, own).map((name) => ({ field: `${name} of the element` })),
-    ...rarerNamesOf(role, own).map((name) => corrected({ field: `${name} of the element` })),
+    ...rarerNamesOf(role, own).map((name) => ({ field: `${name} of the element` })),
   ];
   const isLog4j = LOG4J_TIMES.includes(time);
   const instant = isLog4j ? [{ field: INSTANT }] : [];

@@ -4,17 +4,15 @@
  * that fits both.
  */
 
-import type { DeclaredTypes, Finding } from "../../../job/findings.js";
 import type { GuessedType } from "../../plan.js";
 import { ADDED_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { embeddedKeysOf, withEmbeddedKeys } from "../definitions/embedded-keys.js";
 import { formatByName } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
-import { FINAL_TYPES, widened, widerType } from "../model/guessed-types.js";
+import { FINAL_TYPES, widerType } from "../model/guessed-types.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { synonymsOf } from "../model/synonyms.js";
 import { blankDoubt } from "./blank-columns.js";
-import { typeForName } from "./identifiers.js";
 
 /** Whether a format's fields and types were inferred from a sample. */
 export const isInferred = (text: string): boolean => recordSpecOf(text) !== undefined;
@@ -81,19 +79,8 @@ export function withTextForBlanks(
   });
 }
 
-/** The declared types to which text of each inferred type usually converts. */
-const CONVERSIONS: Readonly<Partial<Record<GuessedType, readonly GuessedType[]>>> = {
-  numbers: ["i64", "f64"],
-  decimals: ["f64"],
-  times: ["timestamp"],
-  truths: ["bool"],
-};
-
-const probablyFits = (name: string, inferred: GuessedType, declared: GuessedType): boolean =>
-  CONVERSIONS[inferred]?.includes(declared) === true || (name === "time" && declared === "timestamp");
-
 /** Rewrites format strings so that their types agree, preserving their order. */
-export function unifyTypes(texts: readonly string[], declaredTypes?: DeclaredTypes): readonly string[] {
+export function unifyTypes(texts: readonly string[]): readonly string[] {
   const distinct = [...new Set(texts)];
   if (distinct.length < 2) return texts;
   const fixed = new Map<string, GuessedType>();
@@ -101,39 +88,13 @@ export function unifyTypes(texts: readonly string[], declaredTypes?: DeclaredTyp
   for (const text of distinct) {
     for (const [name, type] of typesOf(text)) {
       if (isInferred(text)) inferred.set(name, widerType(inferred.get(name) ?? type, type));
-      else fixed.set(name, declaredTypes ? widerType(fixed.get(name) ?? type, type) : type);
+      else fixed.set(name, type);
     }
   }
   const typeOf = (column: RecordColumn): GuessedType => {
     const name = columnName(column);
-    const [declared, own] = [fixed.get(name), inferred.get(name) ?? column.type];
-    if (declared === undefined || declaredTypes === undefined) return declared ?? own;
-    return declaredTypes === "tentative" && probablyFits(name, own, declared) ? declared : widerType(own, declared);
+    return fixed.get(name) ?? inferred.get(name) ?? column.type;
   };
   const unified = new Map(distinct.map((text) => [text, retyped(text, typeOf)]));
   return texts.map((text) => unified.get(text) ?? text);
-}
-
-/**
- * Widens the types in format strings to fit a scan's findings. Returns undefined if nothing changes. A declared type is
- * never widened.
- */
-export function widenTypes(
-  texts: readonly string[],
-  findings: readonly Finding[],
-  declaredTypes?: DeclaredTypes,
-): readonly string[] | undefined {
-  const classes = new Map<string, number>();
-  for (const { field, tokenClass } of findings) classes.set(field, (classes.get(field) ?? 0) | tokenClass);
-  const typeOf = (column: RecordColumn, kind: RecordKind): GuessedType => {
-    const type = widened(column.type, classes.get(columnName(column)) ?? 0);
-    return type === column.type ? type : typeForName(kind, { ...column, type });
-  };
-  // Even thousands of files have few distinct formats.
-  const wider = new Map([...new Set(texts)].map((text) => [text, retypedInText(retyped(text, typeOf), typeOf)]));
-  const widenedTexts = unifyTypes(
-    texts.map((text) => wider.get(text) ?? text),
-    declaredTypes,
-  );
-  return widenedTexts.every((text, index) => text === texts[index]) ? undefined : widenedTexts;
 }

@@ -78,14 +78,12 @@ class FieldScanner {
   #depthCursor = 0;
   #openBrackets = 0;
   readonly #readsClauses: boolean;
-  readonly #isPrevious: boolean;
   #labelCount = 0;
   readonly #text: string;
   #isCef = false;
   #pairs = 0;
 
-  constructor(text: string, syntax: FieldSyntax, wanted = "", isPrevious = false) {
-    this.#isPrevious = isPrevious;
+  constructor(text: string, syntax: FieldSyntax, wanted = "") {
     this.#readsClauses = syntax !== "pairs";
     this.#words = this.#readsClauses && wanted.includes(" ") ? wanted : undefined;
     this.#text = text;
@@ -157,7 +155,7 @@ class FieldScanner {
     const text = this.#text;
     const followsComma = text.endsWith(", ", start);
     if (!followsComma) {
-      const isLabel = startsClause(text, start) || (!this.#isPrevious && isFailedStatement(text, start));
+      const isLabel = startsClause(text, start) || isFailedStatement(text, start);
       if (!this.#readsClauses || this.#labelCount === MAX_LABELS || !isLabel) return;
       this.#labelCount += 1;
     }
@@ -168,12 +166,10 @@ class FieldScanner {
       return;
     }
     const label = { start, end: keyEnd, value };
-    const found = this.#readsClauses
-      ? labeledValue(text, label, this.#isPrevious)
-      : text.slice(value, this.#after(LABELED_VALUE, value));
+    const found = this.#readsClauses ? labeledValue(text, label) : text.slice(value, this.#after(LABELED_VALUE, value));
     if (found === "") return;
     const token = { kind: "text", text: found } as const;
-    if (this.#readsClauses && !this.#isPrevious && precedesStatement(text, label))
+    if (this.#readsClauses && precedesStatement(text, label))
       this.#fields.push({ name, token, depth: -1, isLabel: false });
     else this.#add(name, token, !followsComma);
   }
@@ -309,17 +305,11 @@ export function embeddedFieldsOf(text: string): readonly EmbeddedField[] {
 }
 
 /** Returns the value of a field that takes precedence, ignoring the case of ASCII letters. */
-export function findEmbeddedField(
-  text: string,
-  name: string,
-  syntax: FieldSyntax = "pairs",
-  isPrevious = false,
-): RecordToken | undefined {
+export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs"): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
   if (!text.toLowerCase().includes(wanted.slice(wanted.lastIndexOf(".") + 1).toLowerCase())) return undefined;
   const pair = (): RecordToken | undefined =>
-    new FieldScanner(text, syntax, wanted, isPrevious).fields.findLast((field) => asciiLowerCase(field.name) === wanted)
-      ?.token;
+    new FieldScanner(text, syntax, wanted).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
   const element = (): RecordToken | undefined => findXmlField(text, wanted, syntax === "own-xml")?.token;
   if (syntax === "pairs") return pair();
   return syntax === "clauses" ? (pair() ?? element()) : (element() ?? pair());

@@ -88,16 +88,6 @@ function endOfClause(text: string, start: number, isSql: boolean): number {
   return fallback ?? at;
 }
 
-/** The previous release ends a value at any comma before a space. */
-function previousEndOfClause(text: string, start: number): number {
-  let [at, depth] = [start, 0];
-  for (; at < text.length && text[at] !== "\n" && !text.startsWith(", ", at); at += 1) {
-    depth += depthChange(text.charAt(at));
-    if (depth < 0 || (depth === 0 && endsClause(text, at))) break;
-  }
-  return at;
-}
-
 /** PostgreSQL writes this label after any prefix, for the statement that caused an error. */
 export const isFailedStatement = (text: string, start: number): boolean => text.startsWith("STATEMENT:  ", start);
 
@@ -132,9 +122,9 @@ function endOfValue(text: string, label: Label): number {
   return endOfDuration(text, label.value) ?? endOfClause(text, label.value, isSql);
 }
 
-/** Returns the value of a label, without enclosing apostrophes. With `isPrevious`, it ends as in the previous release. */
-export function labeledValue(text: string, label: Label, isPrevious: boolean): string {
-  let end = isPrevious ? previousEndOfClause(text, label.value) : endOfValue(text, label);
+/** Returns the value of a label, without enclosing apostrophes. */
+export function labeledValue(text: string, label: Label): string {
+  let end = endOfValue(text, label);
   while (end > label.value && text.charAt(end - 1) <= " ") end -= 1;
   return text.slice(label.value, end).replace(/^'([^']*)'$/, "$1");
 }

@@ -32,8 +32,6 @@ export type TextDerivation =
       readonly syntax?: FieldSyntax;
       /** If set, the field is looked up only in the rows where this one is NULL. */
       readonly unless?: string;
-      /** Labeled values end as in the previous release. */
-      readonly isPrevious?: true;
       readonly field: string;
     }
   /** The client or the user that the first line of a message names. See interpreter/find-client.ts and find-user.ts. */

@@ -27,8 +27,6 @@ const IN_CEF: u32 = 0xff;
 const BACKSLASH: u32 = 0x5c;
 
 let readsClauses: bool = false;
-/** Whether labeled values end as in the previous release. */
-let hasPreviousLabels: bool = false;
 /** Whether the name is a label of several words. */
 let hasSpaces: bool = false;
 /** What the scan has seen of the text so far. */
@@ -54,8 +52,7 @@ let bestDepth: u32 = 0;
  * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
  * Returns the size of the values that need `decodeFieldValues`.
  */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32, isPrevious: u32): u32 {
-  hasPreviousLabels = isPrevious != 0;
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
   let encodedBytes: u32 = 0;
   readsClauses = syntax >= CLAUSES;
   useName(load<u64>(name));
@@ -201,15 +198,15 @@ function scanWords(key: usize): void {
 
 function scanLabel(key: usize, keyEnd: usize): void {
   const followsComma = byteAt(key - 1) == SPACE && byteAt(key - 2) == COMMA;
-  if (!followsComma && (!readsClauses || !(startsClause(key) || (!hasPreviousLabels && isFailedStatement(key))) || ++labels > MAX_LABELS)) return;
+  if (!followsComma && (!readsClauses || !(startsClause(key) || isFailedStatement(key)) || ++labels > MAX_LABELS)) return;
   if (!isName(nameStart, key, keyEnd)) return;
   let value = keyEnd + 2;
   while (readsClauses && byteAt(value) == SPACE) value++;
   if (byteAt(value) == QUOTE) {
     keep(ESCAPED, value + 1, closingQuote(value));
   } else if (readsClauses) {
-    keepLabeledValue(key, keyEnd, value, hasPreviousLabels);
-    isFirm = !hasPreviousLabels && precedesStatement(value);
+    keepLabeledValue(key, keyEnd, value);
+    isFirm = precedesStatement(value);
   } else {
     let end = value;
     while (isInLine(end) && !(byteAt(end) == COMMA && byteAt(end + 1) == SPACE)) end++;

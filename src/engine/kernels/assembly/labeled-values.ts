@@ -151,15 +151,6 @@ function endOfClause(start: usize, isSql: bool): usize {
   return fallback == 0 ? at : fallback;
 }
 
-function previousEndOfClause(start: usize): usize {
-  let at = start;
-  for (let depth = 0; isInLine(at) && !(byteAt(at) == COMMA && byteAt(at + 1) == SPACE); at++) {
-    depth += depthChange(at);
-    if (depth < 0 || (depth == 0 && endsClause(at))) break;
-  }
-  return at;
-}
-
 @inline
 function isGapAt(at: usize): bool {
   return byteAt(at) == SPACE && byteAt(at + 1) == SPACE;
@@ -198,8 +189,8 @@ function endOfValue(key: usize, keyEnd: usize, value: usize): usize {
 }
 
 /** Keeps the value at `start` of the label from `key` to `keyEnd`, without enclosing apostrophes. */
-export function keepLabeledValue(key: usize, keyEnd: usize, start: usize, isPrevious: bool): void {
-  const end = trimEnd(start, isPrevious ? previousEndOfClause(start) : endOfValue(key, keyEnd, start));
+export function keepLabeledValue(key: usize, keyEnd: usize, start: usize): void {
+  const end = trimEnd(start, endOfValue(key, keyEnd, start));
   let close = start + 1;
   if (byteAt(start) == APOSTROPHE) while (close < end && byteAt(close) != APOSTROPHE) close++;
   const quote = usize(byteAt(start) == APOSTROPHE && close == end - 1);

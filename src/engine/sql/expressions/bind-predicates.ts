@@ -1,7 +1,6 @@
 /** Binds comparisons, IN, LIKE and IS TRUE. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { hasFeature } from "../../../job/features.js";
 import { columnOfValues } from "../../constant-table.js";
 import { QueryError } from "../../errors/query-error.js";
 import { literalValue } from "../../functions/literal-value.js";
@@ -81,7 +80,7 @@ function searchedQuantities(
   const isPlainText = column.type === "string" && !isLiteral(column) && holdsOf(column) === undefined;
   if (context.perLog?.isSearch !== true || !SWAPPED.has(name) || !isPlainText || !isLiteral(constant)) return undefined;
   const text = String(constant.value);
-  if (!hasClearUnit(text) || !hasFeature(context, "revisedFormats")) return undefined;
+  if (!hasClearUnit(text)) return undefined;
   return [call("quantity", "f64", column), literalOf("f64", quantityOf(text))];
 }
 

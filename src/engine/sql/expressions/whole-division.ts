@@ -3,7 +3,6 @@
  * can tell whether any of them has a fraction.
  */
 
-import { hasFeature } from "../../../job/features.js";
 import { expressionText } from "../../operators/expression-text.js";
 import { convertedValue } from "../../operators/plan-for-format.js";
 import type { AggregateCall, Expression } from "../../plan.js";
@@ -56,7 +55,7 @@ function stringsOf({ context }: Binder, operands: readonly Expression[]): readon
     return operand.type === "f64" && found?.length === 0 ? undefined : found;
   });
   const all = strings.flatMap((some) => some ?? []);
-  return strings.includes(undefined) || all.length === 0 || !hasFeature(context, "ownTypes") ? undefined : all;
+  return strings.includes(undefined) || all.length === 0 ? undefined : all;
 }
 
 /** Binds `//` for numeric strings without fractions. Returns undefined for any other operands. */

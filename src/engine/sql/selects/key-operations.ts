@@ -4,7 +4,6 @@
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { hasFeature } from "../../../job/features.js";
 import { conversionsIn } from "../../operators/dropped-conversions.js";
 import { type AggregateCall, type Expression, isInnerName } from "../../plan.js";
 import { asFilter, connected, flattened, TRUE } from "../canonical.js";
@@ -89,7 +88,7 @@ export function conversionChecks(
   const converts = (expression: Expression): boolean => textsOf(expression).some((text) => !inKeys.has(text));
   const conditions = having === null ? [] : flattened("and", having).filter(readsOnlyRow);
   const parts = [...selected, ...(having === null ? [] : [having])].flatMap(rowPartsOf).filter(converts);
-  if (parts.length === 0 || !hasFeature(context, "ownTypes")) return [];
+  if (parts.length === 0) return [];
   const filter = asFilter(connected("and", [TRUE, ...conditions.filter((condition) => !converts(condition))]));
   const checks = parts.map((argument): AggregateCall => ({ function: "count", argument, filter }));
   const known = new Set(context.aggregates.map((aggregate) => canonicalJson(aggregate)));

@@ -4,7 +4,6 @@
  */
 
 import type { ValueType } from "../../../plan.js";
-import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   type Derivation,
@@ -70,8 +69,8 @@ class ProgramBuilder {
     this.#addRequestParts();
     this.#addForwardedClient();
     const aliases = [...this.#positional].filter(([name]) => !this.#names.includes(name));
-    for (const [field, from] of aliases) this.#derivations.push(corrected<Derivation>({ kind: "same", from, field }));
-    const hidden = aliases.map(([name]) => corrected({ ...fieldNamed(name), isHidden: true, isAlias: true }));
+    for (const [field, from] of aliases) this.#derivations.push({ kind: "same", from, field });
+    const hidden = aliases.map(([name]) => ({ ...fieldNamed(name), isHidden: true, isAlias: true }));
     return {
       name: this.#template,
       description: "a template",

@@ -96,8 +96,9 @@ const kind = object<FileKind>({
   ...{ hasUnlistedKeys: optional(flag), isEmpty: optional(flag), hasInvalidUtf8: optional(flag) },
   paths: list(text(), MAX_PATHS),
   // The planner sets these.
-  ...{ listedAs: rule.fixed("" as Digest), clauses: dropped, hasRestrictedHolder: dropped, declaredTypes: dropped },
-  textColumns: dropped,
+  listedAs: rule.fixed("" as Digest),
+  clauses: dropped,
+  hasRestrictedHolder: dropped,
   isUntrusted: dropped,
   hasSeveralLogs: dropped,
 });
