@@ -1,6 +1,6 @@
 /**
  * Finds the stack trace in the text of a record, and its root cause. This directory is the reference implementation of
- * `kernels/assembly/traces`, which has a file of the same name for each reader. docs/limits/exceptions.md summarizes the rules.
+ * `kernels/assembly/traces`, which has a file of the same name for each reader. docs/reference/parsing.md#exceptions summarizes the rules.
  */
 
 import { AT_FRAMES } from "./at-frames.js";

@@ -7,5 +7,5 @@ const QUIET_MS = 10_000;
 
 export const isBeingWritten = (mtimeMs: number, wallMs: number): boolean => wallMs - mtimeMs < QUIET_MS;
 
-/** The longest time for which a file that has grown is presumed to have no edit in place. docs/limits/search.md states it. */
+/** The longest time for which a file that has grown is presumed to have no edit in place. docs/search.md states it. */
 export const MAX_PRESUMED_MS = 5 * 60_000;

@@ -91,7 +91,7 @@ async function change(logs: BusyLogs, random: RandomStream, clearCache: () => Pr
   if (kind === "remove") logs.remove();
   if (kind.startsWith("edit")) await sleep(CLOCK_TICK_MS).then(() => logs.edit());
   if (kind !== "edit") logs.append();
-  // Blocks may be stale for some minutes after such an edit (docs/limits/search.md).
+  // Blocks may be stale for some minutes after such an edit (docs/search.md).
   if (kind === "edit and append") await clearCache();
 }
 

@@ -27,13 +27,13 @@ export class Oracle {
 
   /** `isPruned` says that the storage may omit the records outside the time range. */
   async judge(written: readonly LogRecord[], check: Check, ours: Answer | Error, isPruned: boolean): Promise<Judgment> {
-    // A key that no record has is an error (docs/limits/formats.md#structured-logs). The check has run anyway, in case that is cached.
+    // A key that no record has is an error (docs/reference/parsing.md#structured-logs). The check has run anyway, in case that is cached.
     if (NAMES_NEW_KEY.test(check.ours) && written.every(({ values }) => values[NEW_KEY] === null))
       return { verdict: "skipped" };
     const range = "range" in check ? check.range : "range" in ours ? ours.range : {};
     const { sinceMs = 0, untilMs = Infinity }: Range = range;
     const records = written.filter(({ timeMs }) => timeMs >= sinceMs && timeMs < untilMs);
-    // In kept logs and the journal, so is a key that no record of the time range has (docs/limits/formats.md#structured-logs).
+    // In kept logs and the journal, so is a key that no record of the time range has (docs/reference/parsing.md#structured-logs).
     const unknown = ours instanceof Error ? mistakeOf(ours)?.column : undefined;
     if (isPruned && unknown !== undefined && records.every(({ values }) => values[unknown] === null))
       return { verdict: "skipped" };

@@ -76,7 +76,7 @@ async function replyTo({ watched: { name }, check, asJob }: Asked<unknown>, node
   };
   if (check.command !== "query") return (await answerOf(check, { client, name, changedMs: 0, seeks: true })).rows;
   return await (await openClient(client)).query({ sql: check.ours, ...check.range }, async ({ table, notes }) => {
-    // Only a node that was running can have recorded a gap (docs/limits/keeping.md#gaps).
+    // Only a node that was running can have recorded a gap (docs/reference/kept-logs.md#gaps).
     const codes = notes.flatMap(({ code }) => (code === "gaps" ? [] : code));
     return [[table.columns.map((column) => `${column.name} ${column.type}`).join()], [codes.join()], ...table.rows];
   });

@@ -25,7 +25,7 @@ export const ZONES = { UTC: 0, "Asia/Tokyo": 540, "Asia/Kolkata": 330, "-03:00":
 
 export interface LogRecord {
   readonly id: number;
-  /** Distinct, because the names of files break ties (docs/limits/sql.md#differences-from-duckdb). */
+  /** Distinct, because the names of files break ties (docs/reference/sql.md#differences-from-duckdb). */
   readonly timeMs: number;
   readonly level: (typeof LEVELS)[number];
   /** The first word of the message. */
@@ -152,7 +152,7 @@ function drawStorage(random: RandomStream): Storage {
   const wrapper = hasLines ? random.pick(["none", "none", "none", "cri", "docker"] as const) : "none";
   const rotation = isOutside ? "none" : random.pick(["none", "none", "rename", "gzip"] as const);
   const clocks = ["offset", "local", "local", wrapper === "none" ? "unix" : "wrapper"] as const;
-  // Only its first 128 KiB make a file mixed (docs/limits/formats.md#mixed-files).
+  // Only its first 128 KiB make a file mixed (docs/formats.md#mixed-files).
   const staysSmall = laterFormat !== format && rotation === "none";
   // Parquet cannot be kept (docs/formats.md#parquet).
   const isKept = format !== "parquet" && random.chance(0.85);
@@ -174,12 +174,12 @@ function drawStorage(random: RandomStream): Storage {
 function remarkOf(message: Cell, { format }: Storage): Cell {
   // In a line of text, this phrase would name the user (docs/formats.md#clients-and-users).
   const text = message?.toString().replace("user '", "reader '") ?? null;
-  // The text of an element is trimmed, and an empty one is NULL (docs/limits/formats.md#xml).
+  // The text of an element is trimmed, and an empty one is NULL (docs/reference/parsing.md#xml).
   return format === "xml" ? text?.trim() || null : text;
 }
 
 function drawRecords(random: RandomStream, endMs: number, storage: Storage): readonly LogRecord[] {
-  // A time range can miss a journal's entries that are out of order (docs/limits/inputs.md#limits-of-the-journal).
+  // A time range can miss a journal's entries that are out of order (docs/inputs.md#limits-of-the-journal).
   const lateShare = storage.format === "journal" ? 0 : random.pick([0, 0.05, 0.3]);
   const { fields, rows } = recordLog("json", random);
   const gapMs = Math.floor((random.pick([40, 90, 1800]) * 60_000) / rows.length);

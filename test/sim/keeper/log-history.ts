@@ -228,7 +228,7 @@ export class LogHistory {
   /** Unless the file `wasSeen`, no keeper can report the lines that a truncation destroys. */
   *#rotate(file: LogFile, wasSeen = true): Calls {
     // Unless it is seen in between, a file that is truncated and gets the same text again has not changed.
-    // Without timestamps, neither does anything link a copy with a file that was never seen (docs/limits/keeping.md#limits).
+    // Without timestamps, neither does anything link a copy with a file that was never seen (docs/reference/kept-logs.md#limits).
     const isRenamed = (this.style === "rerun" && !this.isWatched) || (this.style === "untimed" && !wasSeen);
     const modes = isRenamed ? ["create"] : ["create", "kubelet", "renamecopy", "copytruncate"];
     const mode = this.#script.text("mode", "create", () => this.#random.pick(modes));
@@ -355,7 +355,7 @@ export class LogHistory {
     yield this.#disk.remove(merged.path);
   }
 
-  /** Without a stream of the log, a keeper gives a temporary file its rule only if it sees the rename (docs/limits/keeping.md#limits). */
+  /** Without a stream of the log, a keeper gives a temporary file its rule only if it sees the rename (docs/reference/kept-logs.md#limits). */
   get #mayGoUnseen(): boolean {
     return this.allowsUnseenEdits && this.isWatched && this.team !== this.#ledger.offTeam;
   }
@@ -390,7 +390,7 @@ export class LogHistory {
     if (entries.length < all.length || all.some(({ fate }) => fate === "exposed"))
       this.#ledger.alarms.allowNote(this.team, "replica");
     this.#count += 1;
-    // A replica that takes the name of the log looks like an edit (docs/limits/keeping.md#limits).
+    // A replica that takes the name of the log looks like an edit (docs/reference/kept-logs.md#limits).
     const isLive = this.#live === undefined && !former.includes("-replica") && this.#happens("live", 0.5);
     const file = {
       path: `${this.team}/${isLive ? this.#name : `restored/${this.#id}-copy${this.#count}`}.log`,

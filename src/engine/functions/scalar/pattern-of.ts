@@ -1,6 +1,6 @@
 /**
  * Reference implementation of `_pattern`, which is the first line of a message with its variables replaced by `<*>`. The kernel
- * is `kernels/assembly/mask-patterns.ts`, and docs/limits/investigate.md summarizes the rules.
+ * is `kernels/assembly/mask-patterns.ts`, and docs/investigate.md summarizes the rules.
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
