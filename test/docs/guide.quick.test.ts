@@ -14,11 +14,13 @@ const MOVING_THE_KEY = 1;
 const read = (page: string): string => readFileSync(join(packageRoot(), page), "utf8");
 const visibleSteps = (page: string): readonly Step[] => stepsOf(page, read(page).replace(/^<!-- run: .*$/gm, ""));
 
-test("The README gives a first answer within five commands, all of which are tested", () => {
+test("The README answers a search and a query within five commands, and then why, all of which are tested", () => {
   const steps = visibleSteps("README.md");
   const typed = steps.slice(0, steps.findIndex(({ command }) => command.startsWith("npm start -- why")) + 1);
-  expect(typed.at(-1)?.output).toBeDefined();
-  expect(CLONING + typed.length).toBeLessThanOrEqual(5);
+  const answers = typed.filter(({ output }) => output !== undefined);
+  expect(answers.map(({ command }) => /^npm start -- (\w+)/.exec(command)?.[1])).toEqual(["search", "query", "why"]);
+  const query = typed.findIndex(({ command }) => command.startsWith("npm start -- query"));
+  expect(CLONING + query + 1).toBeLessThanOrEqual(5);
   expect(typed.filter(({ notRun }) => notRun !== undefined)).toEqual([]);
 });
 

@@ -22,6 +22,11 @@ const RELEASED_LINKS = [
   "docs/troubleshooting.md",
 ];
 
+/** `npm run generate` writes these. */
+const GENERATED = ["commands", "formats", "functions", "metrics", "settings"].map(
+  (name) => `docs/reference/${name}.md`,
+);
+
 const root = packageRoot();
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const filesIn = (directory: string, name: RegExp): string[] =>
@@ -29,7 +34,7 @@ const filesIn = (directory: string, name: RegExp): string[] =>
     .filter((path) => name.test(path))
     .map((path) => `${directory}/${path}`);
 const MANUAL = filesIn("docs", /\.md$/);
-const MARKDOWN = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", ...MANUAL].concat(
+const MARKDOWN = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", ".github/SECURITY.md", ...MANUAL].concat(
   ["deploy", "scripts", "test"].flatMap((directory) => filesIn(directory, /README\.md$/)),
 );
 
@@ -54,10 +59,18 @@ test.each(RELEASED_LINKS)("%s, which released versions name, still exists", (lin
   expect(referenceProblems(root, "a release", page, anchor)).toEqual([]);
 });
 
-test("The guide and the topic pages have at most 50,000 words", () => {
-  const pages = MANUAL.filter((path) => /^docs\/(?:guide\/)?[^/]+$/.test(path));
-  expect(pages).toEqual(expect.arrayContaining(["docs/sql.md", "docs/guide/getting-started.md"]));
-  expect(pages.map(read).join(" ").trim().split(/\s+/).length).toBeLessThanOrEqual(50_000);
+test("No handwritten page for users has more than 3,000 words", () => {
+  const pages = MANUAL.filter((path) => !path.startsWith("docs/internals/") && !GENERATED.includes(path));
+  expect(pages).toEqual(
+    expect.arrayContaining(["docs/sql.md", "docs/guide/getting-started.md", "docs/reference/sql.md"]),
+  );
+  expect(pages.filter((page) => read(page).trim().split(/\s+/).length > 3_000)).toEqual([]);
+});
+
+test("The checklist of limits has at most 25 rows", () => {
+  const rows = read("docs/limits.md").match(/^\| (?!limit \|)/gm) ?? [];
+  expect(rows.length).toBeGreaterThan(0);
+  expect(rows.length).toBeLessThanOrEqual(25);
 });
 
 test("The index links every page", () => {
