@@ -118,6 +118,7 @@ function describeExplanation(explanation: Incident<null> | WhyResult<null>, coun
     patterns: patterns.slice(0, count).map((one) => ({
       pattern: shorten(one.pattern),
       signature: one.signature && shorten(one.signature),
+      exceptionTemplate: one.exceptionTemplate && shorten(one.exceptionTemplate),
       ...shares(one),
       firstSeen: one.firstSeen ?? undefined,
     })),

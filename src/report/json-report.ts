@@ -22,8 +22,11 @@ export function renderJson(report: Report): string {
 }
 
 /** Programs select the rows of messages by their template, so that is the label even for an exception. */
-const rowData = ({ messageTemplate, ...row }: PanelRow): PanelRow & { readonly signature?: PanelRow["label"] } =>
-  messageTemplate === undefined ? row : { ...row, label: messageTemplate, signature: row.label };
+function rowData({ exception, ...row }: PanelRow): PanelRow & Partial<PanelRow["exception"]> {
+  if (exception === undefined) return row;
+  const { messageTemplate, ...names } = exception;
+  return { ...row, label: messageTemplate, ...names };
+}
 
 /** Like `JSON.stringify`, but writes bigints as numbers and keeps arrays of scalars on one line. */
 function jsonText(value: unknown, indent: string): string {

@@ -30,8 +30,14 @@ export interface PanelRow {
   /** Error and warning counts of a message log. */
   readonly errors?: number;
   readonly warnings?: number;
-  /** If the label is the signature of an exception, the most frequent template of its messages. */
-  readonly messageTemplate?: string;
+  /** Set if the label names an exception. */
+  readonly exception?: {
+    readonly signature: string;
+    /** The template of the exception's message. Absent unless the signature also occurs with other messages. */
+    readonly exceptionTemplate?: string;
+    /** The most frequent template of its records. */
+    readonly messageTemplate: string;
+  };
   /** Level of a message template. */
   readonly level?: "error" | "warning" | "other";
   /** ISO 8601 in UTC. */

@@ -1,13 +1,16 @@
 /** The message patterns of the matches. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { patternsSql } from "../failures/error-kinds.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
-import { BY_EXCEPTION, BY_PATTERN, type Identity } from "../series/identity.js";
+import { thrownErrorsOf } from "../patterns/thrown-messages.js";
+import { BY_PATTERN, type Identity, SIGNATURE } from "../series/identity.js";
 import { fraction, sum } from "../series/statistics.js";
+import { THROWN_KEY_SQL } from "../series/thrown-key.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf, textOf } from "../series/timeline.js";
 import type { PatternFinding, TimeWindow } from "../series/why-model.js";
@@ -23,9 +26,9 @@ const MIN_SHARE = 0.05;
 const MIN_GROWTH = 1.5;
 
 /** A pattern is new only if no earlier record has it, whether that matches or not. */
-export const matchPatternsSql = ({ condition, window, baselineMs }: Selection, { signature }: Identity): string =>
+export const matchPatternsSql = ({ condition, window, baselineMs }: Selection, { thrownKey }: Identity): string =>
   `SELECT _pattern, count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(window.fromMs)}),
-    count(*) FILTER (WHERE ${condition}), min(_time), ${signature}
+    count(*) FILTER (WHERE ${condition}), min(_time), ${thrownKey}
     FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })}
     GROUP BY 1, 5 HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
 
@@ -42,8 +45,10 @@ export function risenPatterns(
   const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
   const templateOf = ([pattern]: ResultTable["rows"][number]): string =>
     templates.get(String(pattern)) ?? String(pattern);
-  const found = groupsOf(rows, (row) => row[4] ?? templateOf(row)).flatMap((group) => {
-    const signature = textOf(group[0][4]);
+  const errors = thrownErrorsOf(rows.flatMap((row) => textOf(row[4]) ?? []));
+  const errorOf = (row: ResultTable["rows"][number]) => errors.get(textOf(row[4]) ?? "");
+  const found = groupsOf(rows, (row) => errorOf(row) ?? templateOf(row)).flatMap((group) => {
+    const error = errorOf(group[0]);
     const matches = sum(group.map(([, count]) => Number(count)));
     const before = sum(group.map(([, , count]) => Number(count))) - matches;
     const seenMs = Math.min(...group.map(([, , , first]) => msOf(first)));
@@ -52,8 +57,14 @@ export function risenPatterns(
     const firstSeen =
       firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
     const members = group.slice(0, MAX_LISTED).map((row) => String(row[4] ?? row[0]));
-    const condition = patternsSql(members, signature === null ? BY_PATTERN : BY_EXCEPTION);
-    const identity = { pattern: templateOf(group[0]), ...(signature !== null && { signature }) };
+    const condition =
+      error !== undefined && error.template === undefined
+        ? patternsSql([error.signature], SIGNATURE)
+        : patternsSql(members, error === undefined ? BY_PATTERN : { sql: THROWN_KEY_SQL });
+    const identity = {
+      pattern: templateOf(group[0]),
+      ...definedOnly({ signature: error?.signature, exceptionTemplate: error?.template }),
+    };
     return { ...identity, share, baselineShare: fraction(before, totals.before), matches, firstSeen, condition };
   });
   return found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);

@@ -1,13 +1,18 @@
 /** The kinds of errors in some logs. A kind is one identity in one service; see series/identity.ts. */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import { typeOfSignature } from "../../job/exception-columns.js";
+import type { Value } from "../../job/result.js";
+import { errorLabel } from "../patterns/pattern-text.js";
+import { messageTermsOf, type ThrownError, thrownErrorsOf } from "../patterns/thrown-messages.js";
 import type { LogSpan } from "../series/buckets.js";
 import type { FieldValue } from "../series/dimensions.js";
 import { type Identity, SIGNATURE } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
+import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
 import { type Timeline, textOf } from "../series/timeline.js";
 import type { Services, Writer } from "./services.js";
 
@@ -20,6 +25,8 @@ export interface ErrorKind extends Writer, LogSpan {
   /** The root cause, as in `KeyError: 'currency'`, or else the first line of the record's message. */
   readonly message: string;
   readonly count: number;
+  /** Set if the kind has only one of the messages of a signature. `pattern` then names both. */
+  readonly error?: ThrownError;
 }
 
 export const kindKey = ({ service, pattern }: Pick<ErrorKind, "service" | "pattern">): string =>
@@ -31,26 +38,50 @@ export const isRequestPattern = (pattern: string): boolean => pattern.includes("
 /** SQL text cannot express invalid UTF-8, which a result shows as U+FFFD. */
 export const isExpressible = (pattern: string): boolean => !/[\0\uFFFD]/.test(pattern);
 
-export const patternsSql = (patterns: Iterable<string>, { sql }: Identity): string =>
+export const patternsSql = (patterns: Iterable<string>, { sql }: Pick<Identity, "sql">): string =>
   `${sql} IN (${[...patterns].filter(isExpressible).map(sqlString).join(", ") || "''"})`;
 
 /** Returns the value that selects the errors of a kind, in every service. */
-export const valueOfKind = ({ pattern, exception }: ErrorKind, { ofMessages }: Identity): FieldValue => ({
-  dimension: exception === undefined ? ofMessages : SIGNATURE,
-  value: pattern,
-});
+export function valueOfKind({ pattern, exception, error }: ErrorKind, { ofMessages }: Identity): FieldValue {
+  if (error === undefined) return { dimension: exception === undefined ? ofMessages : SIGNATURE, value: pattern };
+  const dimension = {
+    field: ofMessages.field,
+    sql: `(${SIGNATURE.sql} || ': ' || ${THROWN_TEMPLATE_SQL})`,
+    search: () => [SIGNATURE.search(error.signature), ...messageTermsOf(error)].join(" "),
+  };
+  return { dimension, value: pattern };
+}
 
 /** Returns the kinds in the order in which they appeared. */
-export function errorKindsOf({ kinds }: Timeline, services: Services): readonly ErrorKind[] {
-  const parts = (kinds ?? []).map((row): ErrorKind => {
-    const [identity, count, first, last, text, thrownText] = row.slice(3);
-    const [pattern, thrown] = [String(identity), textOf(thrownText)];
-    const exception = thrown === null ? undefined : typeOfSignature(pattern);
-    const [line = ""] = String(text).split("\n", 1);
-    const message = exception === undefined ? line.trim() : [exception, thrown].filter(Boolean).join(": ");
-    const times = { firstMs: msOf(first), lastMs: msOf(last) };
-    return { ...services.writerOf(row), pattern, exception, message, count: Number(count), ...times };
+export const errorKindsOf = ({ kinds = [] }: Timeline, services: Services): readonly ErrorKind[] =>
+  combined(kinds.map((row) => kindOfRow(row, services)));
+
+/** Returns a kind for each message that a signature gained after its first. Messages that differ only in a name are omitted. */
+export function laterMessagesOf({ kinds = [] }: Timeline, services: Services): readonly ErrorKind[] {
+  const errors = thrownErrorsOf(kinds.flatMap((row) => textOf(row[9]) ?? []));
+  const firstErrors = new Map<string, ThrownError>();
+  const parts = kinds.flatMap((row): ErrorKind | [] => {
+    const error = errors.get(textOf(row[9]) ?? "");
+    if (error === undefined) return [];
+    const kind = kindOfRow(row, services);
+    const isFirst = getOrCreate(firstErrors, kindKey(kind), () => error) === error;
+    if (isFirst || !error.template || error.keys.length > 1) return [];
+    return { ...kind, pattern: errorLabel(error.signature, error.template), error };
   });
+  return combined(parts);
+}
+
+function kindOfRow(row: readonly Value[], services: Services): ErrorKind {
+  const [identity, count, first, last, text, thrownText] = row.slice(3);
+  const [pattern, thrown] = [String(identity), textOf(thrownText)];
+  const exception = thrown === null ? undefined : typeOfSignature(pattern);
+  const [line = ""] = String(text).split("\n", 1);
+  const message = exception === undefined ? line.trim() : [exception, thrown].filter(Boolean).join(": ");
+  const times = { firstMs: msOf(first), lastMs: msOf(last) };
+  return { ...services.writerOf(row), pattern, exception, message, count: Number(count), ...times };
+}
+
+function combined(parts: readonly ErrorKind[]): readonly ErrorKind[] {
   return [...groupBy(parts, kindKey).values()].map((own) => ({
     ...own[0],
     count: sum(own.map(({ count }) => count)),

@@ -3,10 +3,11 @@
 import { groupBy } from "../../base/group-by.js";
 import { withoutColors } from "../../engine/front/formats.js";
 import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { partsOfKey, thrownErrorsOf } from "../patterns/thrown-messages.js";
 import type { RunQuery } from "../run-query.js";
 import type { Identity } from "../series/identity.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
-import type { Timeline } from "../series/timeline.js";
+import { type Timeline, textOf } from "../series/timeline.js";
 import { MAX_RUN_PATTERNS, readRunLines } from "./run-lines.js";
 
 /** An error that healthy logs have too must be this many times as frequent, with this much evidence. */
@@ -23,6 +24,8 @@ export interface HealthyLogs {
   readonly identity: Identity;
   /** Every pattern and every signature of an exception, with the number of its records that match. */
   readonly patterns: ReadonlyMap<string, number>;
+  /** The values of `Identity.thrownKey`. */
+  readonly thrownKeys: ReadonlySet<string>;
   /** The keys of all lines, including those that continue a record. */
   readonly lines: ReadonlySet<string>;
 }
@@ -33,12 +36,13 @@ export async function readHealthyLogs(
   identity: Identity,
   condition = IS_ERROR_BY_WORDS,
 ): Promise<HealthyLogs | undefined> {
-  const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*), ${identity.signature}
+  const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*), ${identity.thrownKey}
     FROM logs GROUP BY 1, 4 LIMIT ${MAX_RUN_PATTERNS + 1}`;
   const { rows } = (await run({ sql })).table;
   if (rows.length > MAX_RUN_PATTERNS) return undefined;
   const patterns = new Map<string, number>();
-  for (const [pattern, matches, , signature] of rows) {
+  for (const [pattern, matches, , thrownKey] of rows) {
+    const signature = thrownKey === null ? null : partsOfKey(String(thrownKey)).signature;
     for (const key of new Set([String(pattern), String(signature ?? pattern)]))
       patterns.set(key, (patterns.get(key) ?? 0) + Number(matches));
   }
@@ -48,14 +52,18 @@ export async function readHealthyLogs(
     countsErrors: condition === IS_ERROR_BY_WORDS,
     lines: new Set((await readRunLines(run)).map(({ key }) => key)),
     patterns,
+    thrownKeys: new Set(rows.flatMap((row) => textOf(row[3]) ?? [])),
   };
 }
 
 /** Returns the patterns of the matches that the healthy logs have about as often, or that only mention an error. */
 export function usualPatterns({ kinds = [], records }: Timeline, healthy: HealthyLogs): readonly string[] {
   const odds = (TOLERANCE * sum(records)) / healthy.records;
+  const errors = thrownErrorsOf([...healthy.thrownKeys, ...kinds.flatMap((row) => textOf(row[9]) ?? [])]);
+  const known = new Set([...healthy.thrownKeys].map((key) => errors.get(key)));
   return [...groupBy(kinds, (row) => String(row[3]))].flatMap(([pattern, rows]) => {
     if (healthy.countsErrors && rows.every((row) => HARMLESS.test(withoutColors(String(row[7]))))) return pattern;
+    if (rows.some((row) => row[9] !== null && !known.has(errors.get(String(row[9]))))) return [];
     const [count, usual] = [sum(rows.map((row) => Number(row[4]))), healthy.patterns.get(pattern) ?? 0];
     // A run that was cut short has the same start-up errors in far fewer records.
     const isMore = count > usual && binomialEvidence(count, count + usual, odds / (1 + odds)) >= MIN_EVIDENCE;

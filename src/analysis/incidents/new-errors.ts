@@ -2,7 +2,13 @@
 
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { mayFeignRise } from "../../job/gaps.js";
-import { type ErrorKind, isExpressible, isRequestPattern, valueOfKind } from "../failures/error-kinds.js";
+import {
+  type ErrorKind,
+  isExpressible,
+  isRequestPattern,
+  laterMessagesOf,
+  valueOfKind,
+} from "../failures/error-kinds.js";
 import type { Services } from "../failures/services.js";
 import type { LogSpan } from "../series/buckets.js";
 import { type FieldValue, stemOf, valueSql } from "../series/dimensions.js";
@@ -64,7 +70,8 @@ export const newErrors: Detector = async (survey, earlier) => {
 };
 
 /** Returns the clearest first. */
-function findNewErrors({ kinds, timeline, services, identity }: Survey): readonly NewError[] {
+function findNewErrors({ timeline, services, identity, ...survey }: Survey): readonly NewError[] {
+  const kinds = [...survey.kinds, ...laterMessagesOf(timeline, services)];
   const spanMs = timeline.lastMs - timeline.startMs;
   const tested = kinds.filter(
     ({ count, pattern }) => count >= MIN_ERRORS && !isRequestPattern(pattern) && isExpressible(pattern),

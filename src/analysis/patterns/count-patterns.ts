@@ -4,6 +4,7 @@ import { groupsOf } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import type { Value } from "../../job/result.js";
 import { IS_ERROR } from "../error-conditions.js";
+import type { Identity } from "../series/identity.js";
 import { mergePatterns, PROBLEM_WORD } from "./merge-patterns.js";
 import { countAbsent, countWords, type Wildcard, wildcardRegex } from "./pattern-search.js";
 
@@ -13,34 +14,45 @@ export const MAX_GROUPS = 10_000;
 const MIN_FOLDED_VALUES = 100;
 const MAX_FOLDED_PER_SCAN = 16;
 const MAX_SCANS = 4;
+/** If there are too many groups and this many keys of exceptions, the next scan ignores their messages. */
+const MAX_THROWN_KEYS = MAX_GROUPS / 10;
 
 /** The group keys that stand for many values of `_pattern`. */
 export type Folded = ReadonlyMap<string, Wildcard>;
 
 /**
- * Returns the end of a query whose first columns are `key`, a level and the signature of an exception. The hash makes the rarest
+ * Returns the end of a query whose first columns are `key`, a level and the key of an exception. The hash makes the rarest
  * groups a fair sample, from which the templates of the others can be learned.
  */
 export const groupByPattern = (key: string): string =>
   `GROUP BY 1, 2, 3 ORDER BY count(*) DESC, count_if(${IS_ERROR}) DESC, hash(${key}), 1, 2, 3 LIMIT ${MAX_GROUPS}`;
 
 /**
- * Calls `scan` with SQL to use in place of `_pattern`, until its {@link groupByPattern} query returns all groups or no more can
- * be combined. `rowsOf` returns the rows of that query. If there are still {@link MAX_GROUPS}, the rarest may be missing.
+ * Calls `scan` with SQL to use in place of `_pattern` and for the key of an exception, until its {@link groupByPattern} query returns
+ * all groups or no more can be combined. `rowsOf` returns the rows of that query. If there are still {@link MAX_GROUPS}, the rarest
+ * may be missing.
  */
 export async function countPatterns<Result>(
-  scan: (key: string) => Promise<Result>,
+  identity: Identity,
+  scan: (key: string, thrownKey: string) => Promise<Result>,
   rowsOf: (result: Result) => readonly (readonly Value[])[],
 ): Promise<{ readonly result: Result; readonly folded: Folded }> {
   const folded = new Map<string, Wildcard>();
+  let { thrownKey } = identity;
   for (let scans = 1; ; scans += 1) {
     const cases = [...folded.values()].map(
       (wildcard) => `WHEN ${foldCondition(wildcard)} THEN ${sqlString(wildcard.template)}`,
     );
-    const result = await scan(cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`);
-    const patterns = rowsOf(result).map(([pattern]) => String(pattern));
+    const result = await scan(cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`, thrownKey);
+    const rows = rowsOf(result);
+    const patterns = rows.map(([pattern]) => String(pattern));
+    const dropsMessages =
+      rows.length >= MAX_GROUPS &&
+      thrownKey !== identity.signature &&
+      new Set(rows.map(([, , key]) => key)).size >= MAX_THROWN_KEYS;
+    if (dropsMessages) thrownKey = identity.signature;
     const large = patterns.length >= MAX_GROUPS && scans < MAX_SCANS ? largestTemplates(patterns, folded) : [];
-    if (large.length === 0) return { result, folded };
+    if (large.length === 0 && !dropsMessages) return { result, folded };
     for (const wildcard of large) folded.set(wildcard.template, wildcard);
   }
 }

@@ -16,6 +16,7 @@ import { isNew, type LogHistory, readHistory } from "./log-history.js";
 import { ANY, mergePatterns } from "./merge-patterns.js";
 import type { Pattern } from "./pattern-model.js";
 import { type SearchedRow, searchesOf } from "./row-searches.js";
+import { type ThrownError, thrownErrorsOf } from "./thrown-messages.js";
 
 export interface PatternRequest {
   readonly identity: Identity;
@@ -27,7 +28,7 @@ export interface PatternRequest {
   readonly where?: string | undefined;
   /** How long before `sinceMs` a pattern must have been absent to be new. The default is 24 hours. */
   readonly lookBackMs?: number | undefined;
-  /** Gives an exception one entry, with its most frequent template, instead of one for each template. */
+  /** Gives the same exception with the same message one entry, instead of one for each template of its records. */
   readonly mergesExceptions?: boolean | undefined;
   /** The length of `counts`. The default is 12. */
   readonly buckets?: number | undefined;
@@ -69,15 +70,17 @@ export async function findPatterns(run: RunQuery, request: PatternRequest): Prom
   const query = async (sql: string): Promise<readonly (readonly Value[])[]> =>
     (await run({ ...range, sql })).table.rows;
   const totals = totalsSql(timeline, sinceMs);
-  const columns = [identity.signature, ...totals, ...OCCURRENCE_SQL, thrownMessageSql(identity, TIME_ORDER)].join(", ");
-  const scan = (key: string) => query(`SELECT ${key}, _level, ${columns} ${from} ${groupByPattern(key)}`);
-  const { result, folded } = await countPatterns(scan, (found) => found);
+  const columns = [...totals, ...OCCURRENCE_SQL, thrownMessageSql(identity, TIME_ORDER)].join(", ");
+  const scan = (key: string, thrownKey: string) =>
+    query(`SELECT ${key}, _level, ${thrownKey}, ${columns} ${from} ${groupByPattern(key)}`);
+  const { result, folded } = await countPatterns(identity, scan, (found) => found);
 
   const templates = mergePatterns(result.map(([pattern]) => String(pattern)));
-  const rows = result.map((row) => rowOf(row, templates));
+  const errors = thrownErrorsOf(result.flatMap(([, , key]) => (key === null ? [] : String(key))));
+  const rows = result.map((row) => rowOf(row, templates, errors));
   const searchOf = searchesOf(rows, folded);
-  const keyOf = ({ level, signature, template }: Row): string =>
-    JSON.stringify([level, signature, mergesExceptions && signature !== undefined ? null : template]);
+  const keyOf = ({ level, error, template }: Row): string =>
+    JSON.stringify([level, error?.keys[0], mergesExceptions && error !== undefined ? null : template]);
   const patterns = groupsOf(rows, keyOf)
     .map((group) => patternOf(group, timeline, searchOf(group), (first) => isNew(history, first, sinceMs)))
     .filter(({ lines }) => lines > 0)
@@ -125,16 +128,19 @@ interface Row extends SearchedRow, Pick<Pattern, "exception" | "lines"> {
   readonly first: NonNullable<Pattern["first"]>;
 }
 
-function rowOf(row: readonly Value[], templates: ReadonlyMap<string, string>): Row {
-  const [key, level, signature, lines, histogram, firstTime, lastTime, node, file, offset, raw, message] = row;
+function rowOf(
+  row: readonly Value[],
+  templates: ReadonlyMap<string, string>,
+  errors: ReadonlyMap<string, ThrownError>,
+): Row {
+  const [key, level, thrownKey, lines, histogram, firstTime, lastTime, node, file, offset, raw, message] = row;
   const pattern = String(key);
+  const error = thrownKey === null ? undefined : errors.get(String(thrownKey));
   return {
     pattern,
     template: templates.get(pattern) ?? pattern,
-    ...(signature !== null && {
-      signature: String(signature),
-      exception: { type: typeOfSignature(String(signature)), message: String(message) },
-    }),
+    error,
+    ...(error && { exception: { type: typeOfSignature(error.signature), message: String(message) } }),
     lines: Number(lines),
     histogram,
     level: typeof level === "string" ? level : null,
@@ -168,7 +174,7 @@ function patternOf(
   search: string,
   isNewAt: (first: Parameters<typeof isNew>[1]) => boolean,
 ): Pattern {
-  const [{ template, signature, level }] = group;
+  const [{ template, error, level }] = group;
   const lines = sum(group.map((row) => row.lines));
   const { first, firstTime, exception } = group.reduce((best, row) => {
     const byTime = compare(row.firstTime ?? 2n ** 63n, best.firstTime ?? 2n ** 63n);
@@ -183,7 +189,7 @@ function patternOf(
   const occurrence = { node: first.node, file: first.file, isProblem: SEVERITIES.includes(level), lines };
   return {
     pattern: template,
-    ...(signature !== undefined && exception && { signature, exception }),
+    ...(error && exception && { signature: error.signature, exception }),
     level,
     lines,
     firstSeen: firstTime === null ? null : isoTimestamp(firstTime),

@@ -10,6 +10,7 @@ import { queryErrorOf } from "../../job/query-error-details.js";
 import { MIN_MATCHES } from "../causes/rank-values.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
 import { BY_EXCEPTION, BY_PATTERN, type Identity } from "../series/identity.js";
+import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
 import type { Explanation, Finding } from "../series/why-model.js";
 import { explainWhy } from "../why/explain-why.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
@@ -38,6 +39,16 @@ export function windowOf({ condition, windowMs }: AlertRule, tickMs: number): { 
   return { sinceMs: untilMs - windowMs, untilMs };
 }
 
+/** The labels of a `new-pattern` alert, each with its SQL. */
+const LABEL_SQL = { pattern: "_pattern", exception: BY_EXCEPTION.signature, exception_message: THROWN_TEMPLATE_SQL };
+
+const conditionOfLabels = (labels: AlertEvent["alert"]["labels"]): string =>
+  labels.pattern === undefined
+    ? "true"
+    : Object.entries(LABEL_SQL)
+        .flatMap(([name, sql]) => (labels[name] === undefined ? [] : `${sql} = ${sqlString(labels[name])}`))
+        .join(" AND ");
+
 /** Yields more of the evidence after each query, so that a caller can stop at a deadline. Throws what a query throws. */
 export async function* collectEvidence(
   rule: AlertRule,
@@ -49,13 +60,10 @@ export async function* collectEvidence(
   const run: RunQuery = ({ sinceMs, ...request }) =>
     runRule({ ...request, inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
   const window = windowOf(rule, tickMs);
-  const { pattern } = alert.labels;
   const own =
     test.kind === "sql"
       ? recordsOfRow(withClockAt(withoutSource(test.sql), tickMs), alert.labels)
-      : pattern === undefined
-        ? "true"
-        : `_pattern = ${sqlString(pattern)}`;
+      : conditionOfLabels(alert.labels);
   if (own === undefined) return;
   const search = test.kind === "sql" ? "" : test.search;
   let condition = "";

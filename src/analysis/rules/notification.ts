@@ -104,7 +104,8 @@ function headlineOf(
     const outcome = alert.firingMs === undefined ? "can be evaluated again" : "is resolved";
     return `${subject} ${outcome} after ${ruleDuration(tickMs - (alert.firingMs ?? alert.startMs))}.`;
   }
-  if (condition.kind === "new-pattern") return `${subject} is firing: the pattern is new.`;
+  if (condition.kind === "new-pattern")
+    return `${subject} is firing: the ${alert.labels.exception === undefined ? "pattern" : "exception"} is new.`;
   if (condition.kind === "sql")
     return `${subject} is firing${alert.detail === undefined ? "" : `: ${quoted(alert.detail)}`}.`;
   const count = `${alert.value} ${alert.value === 1 ? "line" : "lines"} in ${ruleDuration(windowMs)}`;

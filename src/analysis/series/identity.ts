@@ -6,6 +6,7 @@
 import { fieldTerm } from "../../engine/front/search.js";
 import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import type { Dimension } from "./dimensions.js";
+import { THROWN_KEY_SQL } from "./thrown-key.js";
 
 const PATTERN_FIELD = "pattern";
 
@@ -14,6 +15,8 @@ export interface Identity {
   readonly sql: string;
   /** SQL for the signature of its exception, or NULL. */
   readonly signature: string;
+  /** SQL for the signature with the template of the message, or NULL. See thrown-key.ts. */
+  readonly thrownKey: string;
   /** SQL for the message of its exception. It has a meaning only where the signature is not NULL. */
   readonly message: string;
   /** The identity of the records without an exception. */
@@ -43,6 +46,7 @@ const EXCEPTION = searchable("exception", EXCEPTION_COLUMNS.type, `CAST(${EXCEPT
 export const BY_EXCEPTION: Identity = {
   sql: `coalesce(${SIGNATURE.sql}, _pattern)`,
   signature: SIGNATURE.sql,
+  thrownKey: THROWN_KEY_SQL,
   message: `CAST(${EXCEPTION_COLUMNS.message} AS VARCHAR)`,
   ofMessages: UNTRACED_PATTERN,
   dimensions: [UNTRACED_PATTERN, SIGNATURE, EXCEPTION],
@@ -52,6 +56,7 @@ export const BY_EXCEPTION: Identity = {
 export const BY_PATTERN: Identity = {
   sql: PATTERN.sql,
   signature: NULL_TEXT,
+  thrownKey: NULL_TEXT,
   message: NULL_TEXT,
   ofMessages: PATTERN,
   dimensions: [PATTERN],

@@ -78,8 +78,8 @@ export interface Timeline extends Grid, MatchSeries {
   /** The result of `originsQuery`. */
   readonly origins: ResultTable;
   /**
-   * Up to {@link MAX_KINDS} rows, oldest first: file, node, service, identity, count, first and last time, a message, and that of
-   * its exception.
+   * Up to {@link MAX_KINDS} rows, oldest first: file, node, service, identity, count, first and last time, a message, that of
+   * its exception, and the key of that exception. An identity has a row for each key.
    */
   readonly kinds?: ResultTable["rows"] | undefined;
   /** The difference between the clocks of a cluster, if that is large enough for a note. */
@@ -114,9 +114,9 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
 export function kindsQuery({ where, condition, hasNodes, serviceField, identity }: Measures): string {
   const service = serviceField === undefined ? "''" : `CAST(${sqlName(serviceField)} AS VARCHAR)`;
   return `SELECT _file, ${hasNodes ? "_node" : "''"}, ${service}, ${identity.sql}, count(*), min(_time), max(_time),
-    left(min_by(_message, _time), 300), ${thrownMessageSql(identity, "_time")}
+    left(min_by(_message, _time), 300), ${thrownMessageSql(identity, "_time")}, ${identity.thrownKey}
     FROM logs ${whereClause(where, condition, "_time IS NOT NULL")}
-    GROUP BY 1, 2, 3, 4 ORDER BY 6, 1, 4 LIMIT ${MAX_KINDS}`;
+    GROUP BY 1, 2, 3, 4, 10 ORDER BY 6, 1, 4, 10 LIMIT ${MAX_KINDS}`;
 }
 
 /** Returns undefined if no record has a timestamp. `given` has the results of {@link timelineQueries}. */

@@ -64,6 +64,8 @@ export interface PatternFinding extends Difference {
   readonly pattern: string;
   /** Identifies the exception, as in `KeyError in product (shop.py)`. Absent without a stack trace. */
   readonly signature?: string;
+  /** The template of the exception's message. Absent unless the signature also occurs with other messages. */
+  readonly exceptionTemplate?: string;
 }
 
 /** The first record of a pattern. */

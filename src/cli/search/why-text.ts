@@ -3,6 +3,7 @@
 import { basename } from "node:path";
 import { stepName } from "../../analysis/causes/story-text.js";
 import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/causes/summary.js";
+import { findingLabel } from "../../analysis/patterns/pattern-text.js";
 import type { Context, Explanation, WhyResult as Result } from "../../analysis/series/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
@@ -145,7 +146,7 @@ function tableLines(
     // A pattern can become more frequent along with all others, and still explain nothing.
     ...patterns
       .filter(({ share, baselineShare }) => share > baselineShare)
-      .map((one) => ({ ...one, field: "pattern", value: one.signature ?? one.pattern, baseline: "before" })),
+      .map((one) => ({ ...one, field: "pattern", value: findingLabel(one), baseline: "before" })),
   ];
   const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
     const note = [baseline === "before" ? "earlier" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];

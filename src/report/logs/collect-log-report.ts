@@ -2,10 +2,13 @@
 
 import { countPatterns } from "../../analysis/patterns/count-patterns.js";
 import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
+import { errorLabel } from "../../analysis/patterns/pattern-text.js";
+import { thrownErrorsOf } from "../../analysis/patterns/thrown-messages.js";
 import { runNamed } from "../../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
 import { identityOf } from "../../analysis/series/identity.js";
 import { withoutStrays } from "../../analysis/strays.js";
+import { definedOnly } from "../../base/defined-only.js";
 import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { gridOf, isWithin } from "../collect-verdict.js";
@@ -72,20 +75,20 @@ export async function collectLogWith<Name>(
   ) as [string, string];
   const span = spanOf(times, grid, periods);
   const scope = span && incidentScope(span, options);
-  const { signature } = identityOf(options.fields);
-  const scan = (pattern: string) =>
+  const scan = (pattern: string, thrownKey: string) =>
     runNamed(run, {
       incidents: scope && incidentQueries(scope),
       levels: levelsQuery(options, grid),
-      templates: templatesQuery(options, pattern, now, before),
+      templates: templatesQuery(options, { pattern, thrownKey }, now, before),
       workloads: options.hasPods ? filesQuery(options, now, WORKLOAD) : undefined,
       hosts: fields.host === undefined ? undefined : writersQuery(options, fields.host),
       apps: fields.app === undefined ? undefined : writersQuery(options, fields.app),
       files: filesQuery(options, now),
       actors: new Map(actorPanelsOf(options).map((panel) => [panel, actorsQuery(options, panel)])),
-      more: extraQueries(fields, grid, `coalesce(${signature}, ${pattern})`),
+      more: extraQueries(fields, grid, `coalesce(${thrownKey}, ${pattern})`),
     });
-  const { result: answers } = await countPatterns(scan, ({ templates }) => templates.table.rows);
+  const identity = identityOf(options.fields);
+  const { result: answers } = await countPatterns(identity, scan, ({ templates }) => templates.table.rows);
   const { levels, incidents } = answers;
   const found = rowsOf(answers.templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);
@@ -164,8 +167,8 @@ const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): numbe
 
 export interface Message extends LogMessage, RecordLocation {
   readonly level: LevelClass;
-  /** If `template` is the signature of an exception, the most frequent template of its messages. */
-  readonly messageTemplate: string | undefined;
+  /** Set if `template` names an exception. */
+  readonly exception: PanelRow["exception"];
   /** The latest matching line. */
   readonly line: string;
   readonly firstTime: bigint | null;
@@ -177,33 +180,44 @@ const changeOf = ({ template, level, now, before }: Message): Change => {
   return { panel: "messages", what, name: template, now, before };
 };
 
-/** Maps a raw template or a signature, and a level, to the merged template and level class. */
-type KindOf = (template: string | null, level: string | null) => Pick<Message, "template" | "level">;
+/** Maps a raw template or the key of an exception, and a level, to the merged template and level class. */
+type KindOf = (
+  template: string | null,
+  level: string | null,
+) => Pick<Message, "template" | "level"> & {
+  readonly error?: Omit<NonNullable<Message["exception"]>, "messageTemplate">;
+};
 
 /** `displayForm` converts a template to its displayed form. */
 function kindsOf(rows: readonly AnswerRow[], displayForm: (template: string) => string): KindOf {
-  const textsOf = (column: string): readonly string[] => rows.flatMap((row) => row.text(column) ?? []).map(displayForm);
-  // Similar signatures are different exceptions.
-  const merged = new Map([
-    ...mergePatterns(textsOf("template")),
-    ...textsOf("signature").map((one) => [one, one] as const),
-  ]);
-  return (template, level) => ({ template: merged.get(displayForm(template ?? "")) ?? "", level: levelClassOf(level) });
+  const textsOf = (column: string): readonly string[] => rows.flatMap((row) => row.text(column) ?? []);
+  const merged = mergePatterns(textsOf("template").map(displayForm));
+  const errors = thrownErrorsOf(textsOf("thrown"));
+  return (key, levelText) => {
+    const [error, level] = [errors.get(key ?? ""), levelClassOf(levelText)];
+    if (error === undefined) return { template: merged.get(displayForm(key ?? "")) ?? "", level };
+    const [signature, exceptionTemplate] = [
+      displayForm(error.signature),
+      error.template && displayForm(error.template),
+    ];
+    const template = errorLabel(signature, exceptionTemplate);
+    return { template, level, error: { signature, ...definedOnly({ exceptionTemplate }) } };
+  };
 }
 
 /** Aggregates rows by merged template, most frequent first. */
 function messagesOf(rows: readonly AnswerRow[], kindOf: KindOf): readonly Message[] {
   const found = new Map<string, Message>();
   for (const row of rows) {
-    const [signature, ofMessage] = [row.text("signature"), kindOf(row.text("template"), row.text("level"))];
-    const { template, level } = signature === null ? ofMessage : kindOf(signature, row.text("level"));
+    const [thrownKey, ofMessage] = [row.text("thrown"), kindOf(row.text("template"), row.text("level"))];
+    const { template, level, error } = thrownKey === null ? ofMessage : kindOf(thrownKey, row.text("level"));
     const known = found.get(`${level} ${template}`);
     const [firstTime, lastTime] = [row.integer("first_time"), row.integer("last_time")];
     const isLater = known === undefined || (lastTime ?? 0n) > (known.lastTime ?? 0n);
     found.set(`${level} ${template}`, {
       template,
       level,
-      messageTemplate: known?.messageTemplate ?? (signature === null ? undefined : ofMessage.template),
+      exception: known?.exception ?? (error && { ...error, messageTemplate: ofMessage.template }),
       hits: row.number("hits") + (known?.hits ?? 0),
       now: row.number("now") + (known?.now ?? 0),
       before: row.number("before") + (known?.before ?? 0),
@@ -239,7 +253,7 @@ async function messagePanels(
   );
   const rowOf = (message: Message): PanelRow => ({
     label: message.template,
-    ...(message.messageTemplate === undefined ? {} : { messageTemplate: message.messageTemplate }),
+    ...(message.exception && { exception: message.exception }),
     hits: message.hits,
     share: records === 0 ? 0 : message.hits / records,
     level: message.level,

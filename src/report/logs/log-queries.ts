@@ -85,14 +85,20 @@ export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefi
 const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(_time), 0))`;
 
 /**
- * Returns a query with one row per template, level and exception, most frequent first. `pattern` is the SQL for a template.
- * `now` and `before` are conditions for the compared periods.
+ * Returns a query with one row per template, level and exception, most frequent first. `keys` has the SQL for a template
+ * and for the key of an exception. `now` and `before` are conditions for the compared periods.
  */
-export function templatesQuery(parameters: QueryParameters, pattern: string, now: string, before: string): string {
+export function templatesQuery(
+  parameters: QueryParameters,
+  keys: { readonly pattern: string; readonly thrownKey: string },
+  now: string,
+  before: string,
+): string {
+  const { pattern, thrownKey } = keys;
   const columns = [
     `${pattern} AS template`,
     `${LEVEL_OR_WORDS} AS level`,
-    `${identityOf(parameters.fields).signature} AS signature`,
+    `${thrownKey} AS thrown`,
     "count(*) AS hits",
     `count_if(${now}) AS now`,
     `count_if(${before}) AS before`,

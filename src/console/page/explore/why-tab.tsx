@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { isOfVictim, stepName } from "../../../analysis/causes/story-text.js";
 import { percentText } from "../../../analysis/causes/summary.js";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
+import { findingLabel } from "../../../analysis/patterns/pattern-text.js";
 import type {
   Baseline,
   Explanation,
@@ -122,9 +123,7 @@ function Difference({
     <li class="difference">
       <span class="muted clip">{isField ? visible(finding.field) : "pattern"}</span>
       <span class="what">
-        <span class="mono">
-          {isField ? visible(finding.value) : <Template pattern={finding.signature ?? finding.pattern} />}
-        </span>
+        <span class="mono">{isField ? visible(finding.value) : <Template pattern={findingLabel(finding)} />}</span>
         {isOrigin && <span class="pill">origin</span>}
         {firstSeen !== null && <span class="pill">new since {minuteOf(firstSeen)}</span>}
       </span>
