@@ -161,6 +161,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
   readonly signal?: AbortSignal;
   /** Receives the rows of the finished part, from time to time while a job on a cluster is slow. */
   readonly onPreview?: ((table: ResultTable) => void) | undefined;
+  /** Adds notes on the records that the filter almost matches. See job/near-miss-notes.ts. */
+  readonly countsNearMisses?: boolean | undefined;
   /** The only values of `_file` that `sql` can match. A local snapshot then plans the query over these files alone. */
   readonly onlyFiles?: ReadonlySet<string>;
   /** Replaces `seek` for local files: the offset of the first record to read, by path. Other files are skipped. */
@@ -175,7 +177,9 @@ export interface QueryResult<Table extends LazyResultTable = LazyResultTable> {
   readonly table: Table;
   readonly also: AnalysisResult["also"];
   readonly status: Pick<JobStatus, "state" | "coverage" | "isMissingSizeUnknown" | "missing"> &
-    Partial<Pick<JobStatus, "absentHolders" | "hasUnreadableInput" | "hasSeveralAccessLogs" | "sources">>;
+    Partial<
+      Pick<JobStatus, "absentHolders" | "hasUnreadableInput" | "hasSeveralAccessLogs" | "countsNearMisses" | "sources">
+    >;
   /** `skippedBytes` are the stored bytes that seeking skipped. */
   readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>> & {
     /** The decompressed size of the files that an index ruled out. Absent if there are none. */

@@ -208,6 +208,8 @@ export interface MapPlan {
   readonly withUnparsed?: true;
   /** The formats were detected, so the records of a program that no sample shows count as parsed. See operators/stray-records.ts. */
   readonly withStrays?: true;
+  /** The scan also counts the records that `filter` almost matches. See operators/near-miss-rules.ts. */
+  readonly countsNearMisses?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
   /** Additional plans that share the scan: other queries, or the other sides of joins. They cannot be nested. */

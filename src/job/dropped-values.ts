@@ -1,9 +1,16 @@
-/** The values that are in a log, but that a query read as NULL. They travel with the counters of a scan, and become notes. */
+/**
+ * What is in a log, but missing from a result: the values that a query read as NULL, and the near misses of its filter. They travel
+ * with the counters of a scan, and become notes.
+ */
 
+import { isNearMiss, NEAR_MISS_CAUSES, nearMissNote } from "./near-miss-notes.js";
 import { type Note, noteOf } from "./note.js";
 
-/** `type`: the value did not convert. `layout`: the line stopped matching its format before the value. */
-export const DROP_CAUSES = ["type", "layout"] as const;
+/**
+ * `type`: the value did not convert. `layout`: the line stopped matching its format before the value. A partial stores the index of a
+ * cause, so add new ones at the end.
+ */
+export const DROP_CAUSES = ["type", "layout", ...NEAR_MISS_CAUSES] as const;
 export type DropCause = (typeof DROP_CAUSES)[number];
 
 export interface DroppedValues {
@@ -98,6 +105,7 @@ function textOf({ cause, count }: DroppedValues, column: string, example: string
 export function droppedNotes(dropped: readonly DroppedValues[]): readonly Note[] {
   const notes = dropped.map((entry) => {
     const [column, example] = [printable(entry.column), exampleText(entry.example)];
+    if (isNearMiss(entry.cause)) return nearMissNote(entry.cause, { count: entry.count, column, example });
     return noteOf("malformed-values", textOf(entry, column, example), [], { column, count: `${entry.count}`, example });
   });
   const full = `More columns may have such values, because only ${MAX_DROPPED_COLUMNS} are listed. Query fewer columns.`;

@@ -18,6 +18,11 @@ export const FEATURES = {
     release: "0.9",
     without: "logs are read as in the previous version, which misses or misreads some values",
   },
+  /** Only notes depend on this. While it is off, a search runs the queries of client/search/previous-near-misses.ts. */
+  nearMisses: {
+    release: "0.9",
+    without: "scans do not count the records that a condition almost matches",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

@@ -5,6 +5,7 @@
 
 import { nameList } from "../base/name-list.js";
 import { type DroppedValues, droppedNotes } from "./dropped-values.js";
+import { isNearMiss } from "./near-miss-notes.js";
 import { type Note, noteOf } from "./note.js";
 
 export interface Finding {
@@ -61,14 +62,19 @@ interface FailureCounters {
 }
 
 /**
- * Notes values that became NULL. Failures that are not in `dropped` are placeholders and malformed requests, or come from a job
+ * Notes near misses, and values that became NULL. Failures that are not in `dropped` are placeholders and malformed requests, or come from a job
  * with older nodes. They get a note only where types are inferred, because they are routine in access logs.
  */
-export function malformedNotes(
-  { findings, malformedFields: count, dropped }: FailureCounters,
+export function malformedNotes(counters: FailureCounters, hasInferredTypes: boolean): readonly Note[] {
+  const { dropped = [] } = counters;
+  const hasValues = dropped.some(({ cause }) => !isNearMiss(cause));
+  return [...droppedNotes(dropped), ...(hasValues ? [] : unlistedNotes(counters, hasInferredTypes))];
+}
+
+function unlistedNotes(
+  { findings, malformedFields: count }: FailureCounters,
   hasInferredTypes: boolean,
 ): readonly Note[] {
-  if (dropped !== undefined) return droppedNotes(dropped);
   const columns = mismatchedColumns(findings, count);
   if (count === 0 || (columns.length === 0 && !hasInferredTypes)) return [];
   const where = columns.length === 0 ? "" : ` of ${nameList(columns)}`;

@@ -45,6 +45,8 @@ export interface JobRequest {
   readonly ignoresIndexes?: true;
   /** The user wrote the time range as a date without a zone. Only a note depends on this. */
   readonly rangeLacksZone?: true;
+  /** The result has notes on the records that the filter of `sql` almost matches. See near-miss-notes.ts. */
+  readonly countsNearMisses?: true;
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */
   readonly repeats?: true;
   readonly allowIncomplete: boolean;

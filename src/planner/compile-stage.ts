@@ -52,7 +52,7 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     const { misfits } = variants;
     const probe = rows.part === undefined ? nextMisfitProbe(state, rows, misfits) : undefined;
     if (probe !== undefined) return { plan: withInputs(state, variants, probe.plan), search: probe };
-    const plan = code === undefined ? rows : withUserCode(sql, rows, code);
+    const plan = code === undefined ? withNearMisses(state, rows) : withUserCode(sql, rows, code);
     return { plan: withInputs(state, variants, plan), fallbacks, ...(rows.part === undefined && { misfits }) };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
@@ -65,6 +65,13 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     if (search === undefined) throw error;
     return { plan: search.plan, search };
   }
+}
+
+function withNearMisses({ request, lacking }: QueryState, plan: QueryPlan): QueryPlan {
+  const applies = request.countsNearMisses === true && plan.map.filter !== null && !hasJoin(plan);
+  return applies && hasFeature({ lacking }, "nearMisses")
+    ? { ...plan, map: { ...plan.map, countsNearMisses: true } }
+    : plan;
 }
 
 /** `--format` makes every other line unparsed, and `records()` has all lines anyway. */

@@ -32,6 +32,7 @@ const PARAMETERS: Readonly<Record<Exclude<keyof QueryState["request"], "code">, 
   sinceOffsetMicros: true,
   untilOffsetMicros: true,
   rangeLacksZone: true,
+  countsNearMisses: true,
   timeZone: true,
 };
 

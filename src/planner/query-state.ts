@@ -20,7 +20,16 @@ import type { TimeBounds } from "../job/time-bounds.js";
 /** The parts of a request that determine its result. */
 export type QueryParameters = Pick<
   JobRequest,
-  "sql" | "also" | "format" | keyof TimeBounds | "timeZone" | "lookups" | "inputs" | "accessLogsOnly" | "rangeLacksZone"
+  | "sql"
+  | "also"
+  | "format"
+  | keyof TimeBounds
+  | "timeZone"
+  | "lookups"
+  | "inputs"
+  | "accessLogsOnly"
+  | "rangeLacksZone"
+  | "countsNearMisses"
 >;
 
 /** Maps the text of each FROM clause to the indexes of the files that it selects. */

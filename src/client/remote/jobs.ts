@@ -66,6 +66,7 @@ export async function jobRequestOf(
     ...(extent && { extent }),
     ...(query.code && { code: query.code }),
     ...(query.seek && { seek: query.seek }),
+    ...(query.countsNearMisses === true ? { countsNearMisses: true } : {}),
     ...(also.length === 0 ? {} : { also }),
     ...(options.usesIndexes === false ? { ignoresIndexes: true } : {}),
     ...(options.dropsHolders === true ? { dropsHolders: true } : {}),

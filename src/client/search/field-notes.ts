@@ -1,25 +1,19 @@
-/** Points out records that a field test cannot match, because they would otherwise be missing silently. */
+/** Points out field tests that do not mean what they seem to. */
 
 import { withPredicate } from "../../analysis/search/with-predicate.js";
 import { nameList } from "../../base/name-list.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
-import { type Note, type NoteCode, noteOf } from "../../job/note.js";
+import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
 
-/** How much of the end of each file is checked. Checking everything would take longer than the search. */
+/** A suggestion is tried on all of an input up to this stored size, and on the end of each file of a larger one. */
+const MAX_TRIED_BYTES = 8 * 1024 * 1024;
 const SAMPLE_BYTES = 1024 * 1024;
-/** A holder with many files checks less of each, to stay near this total. */
-const HOLDER_SAMPLE = { bytes: 4 * SAMPLE_BYTES, minFileBytes: 64 * 1024 };
-/** A holder checks this much of a time range sooner than it lists its files again for a sample. */
-const SMALL_RANGE_BYTES = 4 * 1024 * 1024;
 const FIELDS_OF_ALL_LOGS = /^(?:level|node|zone|_\w+)$/;
-const POD_FIELDS = ["namespace", "workload", "pod", "container"];
 
-/** `seekMs` is the time that the snapshot has sought, if any. */
-export const fieldNotes = async (snapshot: Snapshot, search: Search, seekMs?: number): Promise<readonly Note[]> => [
+export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly Note[]> => [
   ...(await zoneNotes(snapshot, search)),
-  ...(await recordNotes(snapshot, search, seekMs)),
   ...subscriptNotes(snapshot, search.root),
 ];
 
@@ -57,10 +51,11 @@ export function withoutNeedlessPlain(
     : notes.filter(({ code }) => code !== "read-as-plain");
 }
 
-/** Whether a search has a match among the newest records of any file. */
+/** Whether a search that would be suggested has a match. See {@link MAX_TRIED_BYTES}. */
 export async function matchesSample(snapshot: Snapshot, search: Search): Promise<boolean> {
+  const ends = snapshot.bytes > MAX_TRIED_BYTES && { seek: { newestBytes: SAMPLE_BYTES } };
   const { table } = await withPredicate(search, snapshot, (predicate) =>
-    snapshot.query({ sql: `SELECT 1 FROM records() WHERE ${predicate} LIMIT 1`, seek: { newestBytes: SAMPLE_BYTES } }),
+    snapshot.query({ sql: `SELECT 1 FROM records() WHERE ${predicate} LIMIT 1`, ...ends }),
   );
   return [...table.rows].length > 0;
 }
@@ -110,39 +105,4 @@ async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly N
     .map(({ asText }) =>
       noteOf("no-such-zone", `${asText.text} matches none of the zones with recent records: ${zones}`),
     );
-}
-
-const levelSampleBytes = ({ holders = 1, files = 1 }: Snapshot): number =>
-  Math.min(SAMPLE_BYTES, Math.max(HOLDER_SAMPLE.minFileBytes, Math.floor((holders * HOLDER_SAMPLE.bytes) / files)));
-
-/** Counts the records and their levels in a sample of the pods that the search is limited to, or of all logs. */
-function countLevels(snapshot: Snapshot, search: Search, seekMs?: number): ReturnType<Snapshot["query"]> {
-  const isSmallRange = seekMs !== undefined && snapshot.bytes < (snapshot.holders ?? 0) * SMALL_RANGE_BYTES;
-  const seek = isSmallRange ? { sinceMs: seekMs } : { newestBytes: levelSampleBytes(snapshot) };
-  const count = (where = ""): ReturnType<Snapshot["query"]> =>
-    snapshot.query({ sql: `SELECT count(*), count(_level) FROM logs${where}`, seek });
-  const terms = search.root.kind === "and" ? search.root.operands : [];
-  const operands = terms.filter((term) => term.kind === "field" && POD_FIELDS.includes(term.name));
-  if (operands.length === 0 || !snapshot.traits.hasContainerText) return count();
-  return withPredicate({ ...search, root: { kind: "and", operands } }, snapshot, (pods) => count(` WHERE ${pods}`));
-}
-
-async function recordNotes(snapshot: Snapshot, search: Search, seekMs?: number): Promise<readonly Note[]> {
-  const tests = fieldTestsOf(search.root).filter(({ name }) => name !== "node" && name !== "_file");
-  if (tests.length === 0) return [];
-  const { table, stats } = await countLevels(snapshot, search, seekMs);
-  const [[rows = 0n, withLevel = 0n] = []] = table.rows;
-  const withoutLevel = tests.some(({ name }) => name === "level") ? Number(rows) - Number(withLevel) : 0;
-  const { unparsed, lines } = table.counters;
-  const sampled = stats.skippedBytes > 0 ? " sampled" : "";
-  const unleveled = withLevel === 0n ? `the${sampled}` : `${withoutLevel} of ${rows}${sampled}`;
-  const note = (code: NoteCode, problem: string): Note => noteOf(code, `${problem}; search for a word to include them`);
-  return [
-    unparsed === 0
-      ? []
-      : note("unparsed-lines", `${unparsed} of ${lines}${sampled} lines did not parse, so they have no fields`),
-    withoutLevel === 0
-      ? []
-      : note("unleveled-records", `${unleveled} records have no level, so level: cannot match them`),
-  ].flat();
 }

@@ -15,7 +15,8 @@ import {
   valueColumns,
 } from "../../engine/front/search.js";
 import { CONTAINER_NAME, NAMES_SQL } from "../../job/containers.js";
-import { type Note, noteOf } from "../../job/note.js";
+import { nearMissesOf } from "../../job/near-miss-notes.js";
+import { type Note, type NoteCode, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { COMPLETE, combinedStatus } from "../combined-status.js";
@@ -79,6 +80,10 @@ export class MatchQuery {
   };
   /** The files with matches that a time range excluded because they have no timestamp. */
   readonly #undatedFiles = new Set<string>();
+  /** Each query may read other records, so of each kind, the note with the highest count is kept. */
+  readonly #nearMisses = new Map<NoteCode, Note>();
+  /** What the first query of the answer read, if its nodes could not count near misses. */
+  #uncounted: (Pick<QueryRequest, "seek"> & Pick<MatchSelection, "condition">) | undefined;
 
   constructor(snapshot: Snapshot, request: SearchRequest) {
     this.snapshot = {
@@ -93,10 +98,11 @@ export class MatchQuery {
   }
 
   get coverage(): SearchCoverage {
-    if (this.#undatedFiles.size === 0) return this.#coverage;
+    const notes = [...this.#coverage.notes, ...this.#nearMisses.values()];
+    if (this.#undatedFiles.size === 0) return { ...this.#coverage, notes };
     const files = [...this.#undatedFiles].map((file) => this.snapshot.nameOfFile(file));
     const text = `matches in ${nameList(files)} have no timestamp and are not shown; omit the time range to see them`;
-    return { ...this.#coverage, notes: [...this.#coverage.notes, noteOf("undated-matches", text, files)] };
+    return { ...this.#coverage, notes: [...notes, noteOf("undated-matches", text, files)] };
   }
 
   /** Returns the matches that are within the time range of the request. */
@@ -120,11 +126,14 @@ export class MatchQuery {
       this.predicate = predicate;
       const sql = matchSql(this.request, predicate, { columns: columnsOf(this.request, this.snapshot), ...selection });
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
-      return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview }) }, (result) => {
+      const countsNearMisses = fieldTestsOf(search.root).length > 0 || undefined;
+      return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview, countsNearMisses }) }, (result) => {
+        if (countsNearMisses && this.snapshot.traits.hasNodes && result.status.countsNearMisses !== true)
+          this.#uncounted ??= { condition: selection.condition, ...definedOnly({ seek }) };
         const { table, stats } = result;
         const { status } = this.#coverage;
         // A search for text does not depend on the format.
-        const notes = result.notes.filter(
+        const notes = this.#takeNearMisses(result.notes).filter(
           ({ code }) => code !== "read-as-plain" || fieldTestsOf(search.root).length > 0,
         );
         const { lines, bytes } = table.counters;
@@ -136,8 +145,26 @@ export class MatchQuery {
     return await withPredicate(search, this.snapshot, run, (note) => this.addNote(note));
   }
 
+  /** Returns the other notes. */
+  #takeNearMisses(notes: readonly Note[]): readonly Note[] {
+    for (const note of notes) {
+      const known = this.#nearMisses.get(note.code);
+      if ((nearMissesOf(note) ?? 0) > ((known && nearMissesOf(known)) ?? 0)) this.#nearMisses.set(note.code, note);
+    }
+    return notes.filter((note) => nearMissesOf(note) === undefined);
+  }
+
+  /** Returns the notes that `coverage` lacks because the cluster has nodes of release 0.8. Throws what a query throws. */
+  async uncountedNearMisses(): Promise<readonly Note[]> {
+    if (this.#uncounted === undefined) return [];
+    const { previousNearMissNotes } = await import("./previous-near-misses.js");
+    return await previousNearMissNotes(this.snapshot, this.request.search, this.#uncounted);
+  }
+
   /** Call this if no rows of the earlier queries are part of the answer. */
   resetStatus(): void {
+    this.#nearMisses.clear();
+    this.#uncounted = undefined;
     this.#coverage = { ...this.#coverage, status: COMPLETE };
   }
 

@@ -255,7 +255,8 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     ...(await respellingNotes(snapshot, request.search, !foundNothing)),
     ...(foundNothing ? await missingUnitNotes(snapshot, request.search) : []),
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
-    ...(await fieldNotes(snapshot, request.search, seekOf(request))),
+    ...(await fieldNotes(snapshot, request.search)),
+    ...(await query.uncountedNearMisses()),
   ];
   const advice = await advise().catch((error: unknown) => {
     // The matches are complete, even if a file has since been rotated or a node has stopped.

@@ -7,6 +7,7 @@ import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
 import { contradictionNotes } from "../../job/contradictions.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
+import { hasFeature, jobScope } from "../../job/features.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
 import { parseLegacyQueryError } from "../../job/legacy-messages.js";
@@ -90,6 +91,8 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
       hasUnreadableInput: true,
     }),
     ...(manifest.hasSeveralAccessLogs && { hasSeveralAccessLogs: true }),
+    ...(manifest.request.countsNearMisses &&
+      hasFeature(jobScope(manifest), "nearMisses") && { countsNearMisses: true }),
     unparsed: counters.unparsed,
     unfitting: mismatchedColumns(counters.findings, counters.malformedFields),
     ...storeNotes([

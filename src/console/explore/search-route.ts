@@ -150,7 +150,8 @@ async function emitCounts(
       },
     });
   });
-  const notes = [...query.coverage.notes, ...(await fieldNotes(snapshot, request.search))];
+  const advice = [...(await fieldNotes(snapshot, request.search)), ...(await query.uncountedNearMisses())];
+  const notes = [...query.coverage.notes, ...advice];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });
   return { counts, origins };

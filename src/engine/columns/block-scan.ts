@@ -3,7 +3,7 @@
  * match, or read as text. Stored values are loaded into the parser's own buffers, so the same operators run in every case.
  */
 
-import { mergeDropped } from "../../job/dropped-values.js";
+import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Batch } from "../batches/batch.js";
@@ -142,6 +142,8 @@ export class BlockScan {
   #scanStored(block: StoredBlock, origin: number, part: ByteRange): "done" | "insufficient" | "damaged" {
     const {
       plan,
+      program,
+      tally,
       cache: { leafBytes },
     } = this.#context;
     const failures = failuresOf(block.head, plan.keys);
@@ -160,13 +162,15 @@ export class BlockScan {
       if (start < part.start || start >= end || end > part.end || !this.#canReplay(own)) continue;
       // A block has no values for lines that do not parse.
       if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
-      if (leaf.unparsed > 0 && this.#context.program.readsUnparsedTraces) continue;
-      if (filter !== undefined && this.#mayMatch(filter, load, rows)) continue;
+      if (leaf.unparsed > 0 && (program.readsUnparsedTraces || program.nearMisses?.readsUnparsed)) continue;
+      const nearMisses = filter === undefined ? [] : this.#nearMissesIfNoMatch(filter, load, rows);
+      if (nearMisses === undefined) continue;
       if (textStart < start) this.#context.scanText({ start: textStart, end: start });
       textStart = end;
       if (filter === undefined) this.#runRows(load, rows);
       else this.#context.tally.isPartial = true;
       this.#count(leaf, own);
+      tally.failures.dropped = mergeDropped(tally.failures.dropped, nearMisses);
       this.#context.onProgress(end - this.#range.start);
     }
     if (textStart < part.end) this.#context.scanText({ start: textStart, end: part.end });
@@ -181,13 +185,13 @@ export class BlockScan {
 
   /** Returns undefined if a column is damaged. */
   #decode(block: StoredBlock, columns: readonly PlanColumn[]): LoadRows | undefined {
-    const { batch, filePosition } = this.#context;
+    const { batch, program, filePosition } = this.#context;
     const { kernels, live } = batch;
     const rows = block.head.leaves.reduce((sum, leaf) => sum + leaf.rows, 0);
     const parsed = batch.shared("parsed rows", () => batch.newColumn("bool"));
     const allLive = batch.shared("all rows", () => batch.storeBytes(new Uint8Array(BATCH_ROWS).fill(1)));
-    const dropsRows = !this.#readsAll && !block.head.areAllParsed;
-    const all: readonly PlanColumn[] = dropsRows ? [...columns, { key: PARSED, name: "", column: parsed }] : columns;
+    const needsParsed = !block.head.areAllParsed && (!this.#readsAll || program.nearMisses !== undefined);
+    const all: readonly PlanColumn[] = needsParsed ? [...columns, { key: PARSED, name: "", column: parsed }] : columns;
     for (const { key, column, isPosition } of all) {
       const encoded = block.read(key);
       if (encoded === undefined) return undefined;
@@ -196,7 +200,11 @@ export class BlockScan {
     return (from, count) => {
       for (const decoder of this.#decoders) decoder.load(from, count);
       kernels.call.copyMemory(live, allLive, count);
-      if (dropsRows) kernels.call.keepTrue(parsed.vector, live, count);
+      if (!needsParsed) return;
+      kernels.call.keepTrue(parsed.vector, live, count);
+      if (!this.#readsAll) return;
+      program.nearMisses?.markParsed(count, undefined);
+      kernels.call.copyMemory(live, allLive, count);
     };
   }
 
@@ -212,17 +220,29 @@ export class BlockScan {
     batch.isStored = false;
   }
 
-  /** Also returns true if a condition counts a failure, which the scan of the text then counts. */
-  #mayMatch({ steps }: StoredFilter, load: LoadRows, { start, end }: ByteRange): boolean {
+  /**
+   * Returns the near misses among some rows, or undefined if their text must be read. That is the case if a row may match, if a
+   * condition counts a failure, or if the stored columns do not show whether a row is a near miss.
+   */
+  #nearMissesIfNoMatch(
+    { steps, columns }: StoredFilter,
+    load: LoadRows,
+    { start, end }: ByteRange,
+  ): readonly DroppedValues[] | undefined {
     const { batch, program } = this.#context;
     const failures = noFailures();
+    const isFilled = (field: string): boolean =>
+      program.parts.fields.isUniform(field) || columns.some(({ name }) => name === field);
+    let nearMisses: readonly DroppedValues[] = [];
     for (let row = start; row < end; row += program.batchRows) {
       const count = Math.min(program.batchRows, end - row);
       load(row, count);
+      const found = program.nearMisses === undefined ? [] : program.nearMisses.find(count, isFilled);
       for (const step of steps) step(count, failures);
-      if (batch.hasLiveRow(count) || !isClean(failures)) return true;
+      if (found === undefined || batch.hasLiveRow(count) || !isClean(failures)) return undefined;
+      nearMisses = mergeDropped(nearMisses, found);
     }
-    return false;
+    return nearMisses;
   }
 
   #count({ lines, bytes, unparsed }: LeafCounters, { malformedFields, findings, dropped = [] }: LeafFailures): void {

@@ -19,15 +19,15 @@ export function clearUnparsedStep(batch: Batch, columns: readonly Column[]): (ro
   };
 }
 
-/** Run it after the tokenizer. `readStrays` may give the new rows some values. */
-export function keepUnparsedStep(batch: Batch, columns: readonly Column[], readStrays?: (rows: number) => void): Step {
+/** Run it after the tokenizer. `onUnparsed` may give the new rows some values. It is called while `live` marks the other rows. */
+export function keepUnparsedStep(batch: Batch, columns: readonly Column[], onUnparsed: (rows: number) => void): Step {
   const { memory } = batch.kernels;
   const clear = clearUnparsedStep(batch, columns);
   return (rows, failures) => {
     failures.unparsed = 0;
     if (!memory.bytes.subarray(batch.live, batch.live + rows).includes(0)) return;
     clear(rows);
-    readStrays?.(rows);
+    onUnparsed(rows);
     memory.bytes.fill(1, batch.live, batch.live + rows);
   };
 }

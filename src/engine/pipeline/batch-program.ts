@@ -24,6 +24,8 @@ import { keepUnparsedStep } from "../operators/keep-unparsed.js";
 import { prefilterOf } from "../operators/line-prefilter.js";
 import type { RecordRule, RowKind } from "../operators/line-splitter.js";
 import { mixedFormatStep } from "../operators/mixed-format-step.js";
+import { NearMissCounter } from "../operators/near-miss-counter.js";
+import { nearMissRules } from "../operators/near-miss-rules.js";
 import { runBetweenNuls } from "../operators/nul-parts.js";
 import { fieldsRead } from "../operators/plan-steps.js";
 import { recordRule } from "../operators/record-rule.js";
@@ -103,6 +105,9 @@ export class BatchProgram {
   /** Whether the plan reads the exceptions of lines that do not parse. */
   readonly readsUnparsedTraces: boolean;
 
+  /** Undefined unless the first plan counts near misses, and can have some. */
+  readonly nearMisses: NearMissCounter | undefined;
+
   /** Whether the scan looks for text in another encoding. It cannot if zone maps may skip some, which must not change its findings. */
   readonly checksEncoding: boolean;
 
@@ -132,12 +137,13 @@ export class BatchProgram {
     this.readsStrays = takesStrays || strayFields.length > 0;
     this.readsUnparsedTraces =
       plan.withUnparsed === true && exceptionFieldsOf(withCanonicalFields(format), names).length > 0;
-    this.#fields = new FieldColumns(
-      batch,
-      format,
-      strayFields.length > 0 ? new Set([...names, RECORD_TEXT]) : names,
-      this.#ignored,
-    );
+    const rules = nearMissRules(groupings[0]?.plan ?? plan);
+    const texts = [
+      ...(strayFields.length > 0 ? [RECORD_TEXT] : []),
+      ...(rules.some(({ cause }) => cause === "unparsed") ? ["_raw"] : []),
+    ];
+    this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored);
+    this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
     const parseFields: Step =
       mixedFormatStep(batch, format, this.#fields, {
         names,
@@ -173,12 +179,20 @@ export class BatchProgram {
       plans.some(hasNonAsciiText) &&
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
-    const strays = strayFields.length > 0 ? strayRecordsStep(batch, format, this.#fields, strayFields) : undefined;
-    this.#keepUnparsed =
-      plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns, strays) : undefined;
+    this.#keepUnparsed = plan.withUnparsed === true ? this.#keepUnparsedStep(format, strayFields) : undefined;
     const hasRecords = (this.records ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
+  }
+
+  #keepUnparsedStep(format: Format, strayFields: readonly string[]): Step {
+    const readStrays = strayFields.length > 0 && strayRecordsStep(this.#batch, format, this.#fields, strayFields);
+    return keepUnparsedStep(this.#batch, this.#fields.parsedColumns, (rows) => {
+      this.nearMisses?.markParsed(rows, this.#ignored);
+      if (!readStrays) return;
+      readStrays(rows);
+      this.nearMisses?.markStrays(rows);
+    });
   }
 
   /** Returns a step that runs `parse`, through the recorder while there is one. */
@@ -237,18 +251,19 @@ export class BatchProgram {
   /** Like {@link run}, for a batch whose columns and `live` are already filled. */
   runParsed(rows: number, failures: ScanFailures): number {
     this.zoneMap?.add(rows);
+    this.nearMisses?.count(rows, failures);
     return this.#steps.run(rows, failures);
   }
 
   /** Fills the field columns, and captures the first unparsed line unless one is already known. */
   #tokenize(rows: number, failures: ScanFailures, origin: bigint, linesBefore: number): void {
+    this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + rows);
     if (this.unparsed !== undefined || this.#keepUnparsed !== undefined) {
       this.#parse(rows, failures);
       this.#keepUnparsed?.(rows, failures);
       return;
     }
     const unparsedBefore = failures.unparsed;
-    this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + rows);
     this.#firstUnparsed.begin(rows, this.joiner !== undefined);
     this.#parse(rows, failures);
     if (this.#selectsUnparsed || failures.unparsed === unparsedBefore) return;

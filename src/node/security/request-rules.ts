@@ -77,6 +77,7 @@ const query = message<jobs.JobRequest>({
   accessLogsOnly: option,
   ignoresIndexes: option,
   rangeLacksZone: option,
+  countsNearMisses: option,
   repeats: option,
 });
 

@@ -59,6 +59,7 @@ export type LookupTables = ReadonlyMap<string, LazyResultTable>;
 type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
   readonly code?: UserCode | undefined;
   readonly rangeLacksZone?: boolean | undefined;
+  readonly countsNearMisses?: boolean | undefined;
 };
 
 interface PlannerOptions {
@@ -146,7 +147,7 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({ sql, sinceMs, untilMs, timeZone, code, rangeLacksZone }: LocalRequest): Stage {
+  stageOf({ sql, sinceMs, untilMs, timeZone, code, rangeLacksZone, countsNearMisses }: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
     const request = {
       ...this.#state.request,
@@ -155,6 +156,7 @@ export class LocalPlanner implements Planner {
       ...(untilMs !== undefined && { untilMs }),
       ...(timeZone !== undefined && { timeZone }),
       ...(rangeLacksZone === true && ({ rangeLacksZone } as const)),
+      ...(countsNearMisses === true && ({ countsNearMisses } as const)),
       ...(code !== undefined && { code: { bundle: code.bundle, showsLog: true } as const }),
     };
     this.#state = { ...this.#state, request };

@@ -99,6 +99,13 @@ describe.skipIf(RELEASED === undefined)(
         expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
     });
 
+    test("either node notes the records that a level cannot match", async () => {
+      for (const { grpc } of [current, old]) {
+        const { stderr } = await runClient(["search", "level:error Refused", "t:syslog", "--node", grpc]);
+        expect(stderr).toContain("4 records have no level");
+      }
+    });
+
     test("the new node reads the fields inside text as the old one does", async () => {
       const { stdout } = await query("SELECT SRC, count(*) AS n FROM 't:quoted' GROUP BY 1", current);
       expect(stdout).toBe('{"SRC":"own","n":2}\n');

@@ -97,10 +97,10 @@ test("text tells files of the same name apart by their directories", async () =>
 test("a note counts the lines that a field test cannot match", async () => {
   const auth = write("auth.log", ["Mar  2 10:15:01 web-1 sshd[2101]: no such user"]);
   const { stderr } = await run("level:error", app, auth);
-  expect(stderr).toContain("1 of 5 lines did not parse");
-  expect(stderr).toContain("1 of 4 records have no level");
+  expect(stderr).toContain("1 line that might match did not parse");
+  expect(stderr).toContain("1 record has no level");
   const trace = write("trace.log", ["Traceback (most recent call last):", '  File "a.py", line 8, in <module>']);
-  expect((await run("level:error", trace)).stderr).toContain("the records have no level");
+  expect((await run("level:error", trace)).stderr).toMatch(/records? ha(?:s|ve) no level/);
 });
 
 test("a CIDR range matches the addresses in it, and its own text", async () => {

@@ -11,6 +11,7 @@ import { QueryError } from "../../../src/engine/front/sql.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import type { RangeStats } from "../../../src/engine/plan-time.js";
+import type { DroppedValues } from "../../../src/job/dropped-values.js";
 import type { Finding } from "../../../src/job/findings.js";
 import type { ByteRange } from "../../../src/job/tree.js";
 import { BlockBuilder } from "../../../src/keep/columns/block-builder.js";
@@ -28,6 +29,7 @@ interface Scanned {
   /** The partial in hex, which has the counters and findings, or an error. */
   readonly partial: string;
   readonly findings: readonly Finding[];
+  readonly dropped?: readonly DroppedValues[] | undefined;
   readonly zone: RangeStats | undefined;
   readonly reads: number;
 }
@@ -84,7 +86,7 @@ export class ColumnLog {
   /** Returns the scan that may use columns. Throws a QueryError for an invalid query. */
   compare(sql: string, { also, ...options }: ScanOptions = {}): Scanned {
     const { map } = compileStage({
-      request: { sql, ...(also && { also }) },
+      request: { sql, countsNearMisses: true, ...(also && { also }) },
       nowMs: 0,
       formats: [this.format],
       traitsOf: () => ({ name: "log", isEmpty: false, hasUnlistedKeys: false }),
@@ -127,7 +129,13 @@ export class ColumnLog {
         { onSeen },
       );
       const partial = Buffer.from(accumulator.seal()).toString("hex");
-      return { partial, findings: accumulator.counters.findings ?? [], zone, reads };
+      return {
+        partial,
+        findings: accumulator.counters.findings ?? [],
+        dropped: accumulator.counters.dropped,
+        zone,
+        reads,
+      };
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
       return { partial: String(error), findings: [], zone, reads };

@@ -135,3 +135,15 @@ test("Stored exceptions serve later queries, except those of lines that do not p
     [true, true],
   ]);
 });
+
+test("Records without a level are counted from stored columns, and lines that do not parse from their text", () => {
+  const lineOf = (n: number): string =>
+    `{"time":${1_772_409_600 + n},${n % 50 === 30 ? "" : '"level":"info",'}"n":${n}}`;
+  const sql = "SELECT _raw FROM records() WHERE _level = 'error'";
+  const whole = logOf(1000, (n) => (n === 500 ? "" : lineOf(n)));
+  whole.build();
+  expect(whole.compare(sql)).toMatchObject({ reads: 0, dropped: [{ cause: "no-level", count: 20 }] });
+  const cut = logOf(1000, (n) => lineOf(n).slice(0, n === 500 ? -1 : undefined));
+  cut.build();
+  expect(cut.compare(sql).dropped).toMatchObject([{ count: 20 }, { cause: "unparsed", count: 1 }]);
+});

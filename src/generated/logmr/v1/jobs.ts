@@ -199,6 +199,13 @@ export interface JobRequest {
     | boolean
     | undefined;
   /**
+   * Add notes on the records that the WHERE clause rejects, although they were probably meant. Has no effect while a node of
+   * version 0.8 is a member.
+   */
+  countsNearMisses?:
+    | boolean
+    | undefined;
+  /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
    */
@@ -470,6 +477,10 @@ export interface JobStatus {
   hasSeveralAccessLogs?:
     | boolean
     | undefined;
+  /** Set if counts_near_misses of the request is in effect. */
+  countsNearMisses?:
+    | boolean
+    | undefined;
   /** Absent if the node is older than version 0.2. */
   selection:
     | JobSelection
@@ -658,6 +669,7 @@ function createBaseJobRequest(): JobRequest {
     dropsHolders: undefined,
     series: undefined,
     rangeLacksZone: undefined,
+    countsNearMisses: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -749,6 +761,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.rangeLacksZone !== undefined) {
       writer.uint32(720).bool(message.rangeLacksZone);
+    }
+    if (message.countsNearMisses !== undefined) {
+      writer.uint32(728).bool(message.countsNearMisses);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -978,6 +993,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.rangeLacksZone = reader.bool();
+            continue;
+          }
+          case 91: {
+            if (tag !== 728) {
+              break;
+            }
+
+            message.countsNearMisses = reader.bool();
             continue;
           }
           case 17: {
@@ -2060,6 +2083,7 @@ function createBaseJobStatus(): JobStatus {
     slowestNode: undefined,
     hasUnreadableInput: undefined,
     hasSeveralAccessLogs: undefined,
+    countsNearMisses: undefined,
     selection: undefined,
     missingSizeUnknown: false,
     typedNotes: [],
@@ -2196,6 +2220,9 @@ export const JobStatus: MessageFns<JobStatus> = {
     }
     if (message.hasSeveralAccessLogs !== undefined) {
       writer.uint32(512).bool(message.hasSeveralAccessLogs);
+    }
+    if (message.countsNearMisses !== undefined) {
+      writer.uint32(520).bool(message.countsNearMisses);
     }
     if (message.selection !== undefined) {
       JobSelection.encode(message.selection, writer.uint32(266).fork()).join();
@@ -2492,6 +2519,14 @@ export const JobStatus: MessageFns<JobStatus> = {
             }
 
             message.hasSeveralAccessLogs = reader.bool();
+            continue;
+          }
+          case 65: {
+            if (tag !== 520) {
+              break;
+            }
+
+            message.countsNearMisses = reader.bool();
             continue;
           }
           case 33: {

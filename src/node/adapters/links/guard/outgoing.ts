@@ -18,6 +18,7 @@ const REQUEST: Disclosure<JobRequest> = {
   ...{ seek: true, extent: true, ignoresIndexes: true, repeats: true, continues: true, priority: true },
   ...{ allowIncomplete: true, deadlineMs: true, maxResultBytes: true },
   rangeLacksZone: false,
+  countsNearMisses: true,
   // A title can name a rule or a dashboard.
   ...{ title: false, code: false, series: false, dropsHolders: false, durability: false, expectHolders: false },
 };

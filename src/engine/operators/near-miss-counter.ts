@@ -1,0 +1,149 @@
+/** Counts the near misses among the rows of each batch. See near-miss-rules.ts. */
+
+import { lazy } from "../../base/lazy.js";
+import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
+import type { Batch, Column } from "../batches/batch.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { BATCH_ROWS, LINE_BYTES, VECTOR } from "../kernels/layout.js";
+import type { Expression } from "../plan.js";
+import { fieldsOf } from "./dictionaries/string-uses.js";
+import { ExpressionCompiler, type FieldSource } from "./expressions.js";
+import type { NearMissRule } from "./near-miss-rules.js";
+import { noFailures, type ScanFailures } from "./step.js";
+
+interface Condition {
+  /** The names of the fields that it reads. */
+  readonly fields: readonly string[];
+  /** Clears `live` in the rows that fail it. */
+  readonly apply: (rows: number) => void;
+}
+
+interface CompiledRule {
+  readonly rule: NearMissRule;
+  readonly conditions: readonly Condition[];
+}
+
+export class NearMissCounter {
+  /** Whether the counter needs the text of the records that did not parse. `fields` must then have `_raw`. */
+  readonly readsUnparsed: boolean;
+  readonly #batch: Batch;
+  readonly #fields: FieldSource;
+  readonly #rules: readonly CompiledRule[];
+  /** One byte per row each. The first two are valid only while `#hasMarks` is set. */
+  readonly #flags: Readonly<Record<"parsed" | "unparsed" | "live", Address>>;
+  #hasMarks = false;
+  /** `_raw` in the rows that did not parse. It is empty in the others, so that tests of their text cost nothing. */
+  readonly #text: Column;
+
+  constructor(batch: Batch, fields: FieldSource, rules: readonly NearMissRule[]) {
+    this.#batch = batch;
+    this.#fields = fields;
+    this.readsUnparsed = rules.some(({ cause }) => cause === "unparsed");
+    this.#flags = batch.shared("near miss flags", () => {
+      const flags = (): Address => batch.storeBytes(new Uint8Array(BATCH_ROWS));
+      return { parsed: flags(), unparsed: flags(), live: flags() };
+    });
+    this.#text = batch.shared("near miss text", () => batch.newColumn("string"));
+    this.#rules = rules.map((rule) => ({
+      rule,
+      conditions: rule.conditions.map((test, index) => this.#compile(rule, test, index === 0)),
+    }));
+  }
+
+  /**
+   * Call this for a batch whose records did not all parse, while `live` marks those that did. `ignored` marks the lines that are not
+   * records, such as comments. Without it, all other rows are such lines.
+   */
+  markParsed(rows: number, ignored: Address | undefined): void {
+    const { call } = this.#batch.kernels;
+    const { parsed, unparsed } = this.#flags;
+    call.copyMemory(parsed, this.#batch.live, rows);
+    if (ignored === undefined) call.clearMemory(unparsed, BATCH_ROWS);
+    else {
+      call.copyMemory(unparsed, this.#batch.live, rows);
+      call.invertLive(unparsed, ignored, rows);
+    }
+    this.#hasMarks = true;
+  }
+
+  /** Call this after {@link markParsed}, while `live` marks the stray records. They count as parsed. */
+  markStrays(rows: number): void {
+    const { bytes } = this.#batch.kernels.memory;
+    const strays = bytes.subarray(this.#batch.live, this.#batch.live + rows);
+    for (let row = strays.indexOf(1); row >= 0; row = strays.indexOf(1, row + 1)) {
+      bytes[this.#flags.parsed + row] = 1;
+      bytes[this.#flags.unparsed + row] = 0;
+    }
+  }
+
+  /** Adds the near misses of a batch to `failures`. Call it before the filter. */
+  count(rows: number, failures: ScanFailures): void {
+    failures.dropped = mergeDropped(failures.dropped, this.find(rows));
+  }
+
+  /**
+   * Returns the near misses of a batch, and leaves `live` unchanged. If only some fields are filled, no row may pass the filter. The
+   * result is then undefined if it depends on the other fields.
+   */
+  find(rows: number, isFilled?: (field: string) => boolean): readonly DroppedValues[] | undefined {
+    const { kernels, live, selection } = this.#batch;
+    const { call } = kernels;
+    const found: DroppedValues[] = [];
+    let isExact = true;
+    call.copyMemory(this.#flags.live, live, rows);
+    for (const { rule, conditions: all } of this.#rules) {
+      if (!this.#selectRows(rule, rows)) continue;
+      // The last condition is that the filter rejects the row.
+      const needed = isFilled === undefined ? all : all.slice(0, -1);
+      const usable = needed.filter(({ fields }) => isFilled === undefined || fields.every(isFilled));
+      if (!usable.every((condition) => this.#keepsAny(condition, rows))) continue;
+      isExact &&= usable.length === needed.length;
+      const count = call.selectLive(live, rows, selection);
+      if (count > 0) found.push({ column: rule.column, cause: rule.cause, count, example: "" });
+    }
+    call.copyMemory(live, this.#flags.live, rows);
+    this.#hasMarks = false;
+    return isExact ? found : undefined;
+  }
+
+  #keepsAny({ apply }: Condition, rows: number): boolean {
+    apply(rows);
+    return this.#batch.hasLiveRow(rows);
+  }
+
+  /** Sets `live` to the rows that a rule applies to. Returns false if there are none. */
+  #selectRows({ cause }: NearMissRule, rows: number): boolean {
+    const { kernels, live } = this.#batch;
+    const { call } = kernels;
+    if (cause !== "unparsed") {
+      call.copyMemory(live, this.#hasMarks ? this.#flags.parsed : this.#flags.live, rows);
+      return true;
+    }
+    if (!this.#hasMarks) return false;
+    call.copyMemory(live, this.#flags.unparsed, rows);
+    if (!this.#batch.hasLiveRow(rows)) return false;
+    const spans = kernels.memory.view.getUint32(this.#text.vector + VECTOR.values, true);
+    kernels.memory.bytes.fill(0, spans, spans + rows * LINE_BYTES);
+    call.copyLiveValues(this.#fields.column("_raw", "string").vector, live, this.#text.vector, rows);
+    return true;
+  }
+
+  #compile({ cause }: NearMissRule, test: Expression, isFirst: boolean): Condition {
+    const { kernels, live } = this.#batch;
+    const compiled = lazy(() => {
+      const compiler = new ExpressionCompiler(this.#batch, this.#fields);
+      if (cause === "unparsed") compiler.define({ kind: "field", type: "string", name: "_raw" }, this.#text);
+      return { result: compiler.compile(test), steps: compiler.takeSteps() };
+    });
+    // Columns that are created along with the program share their memory with the programs of other formats.
+    if (isFirst && cause !== "unparsed") compiled();
+    const apply = (rows: number): void => {
+      const { result, steps } = compiled();
+      // The filter counts the values that do not convert.
+      const failures = noFailures();
+      for (const step of steps) step(rows, failures);
+      kernels.call.keepTrue(result.vector, live, rows);
+    };
+    return { fields: fieldsOf(test).map(({ name }) => name), apply };
+  }
+}
