@@ -13,7 +13,25 @@ export const CONTRADICTIONS = {
   level: { field: "an unread level", tokenClass },
   start: { field: "an appended record", tokenClass },
   encoding: { field: "another encoding", tokenClass },
+  hour: { field: "a repeated hour", tokenClass },
+  year: { field: "an earlier year", tokenClass },
 } as const;
+
+/** No zone sets its clocks back by more than this. */
+const MAX_SET_BACK_MICROS = 2n * 3_600_000_000n;
+
+/** `micros` is the Unix time at which the clocks were set back. A finding has no other room for it than its field. */
+export const repeatedHourFinding = (micros: bigint): Omit<Finding, "position"> => ({
+  field: `${micros} ${CONTRADICTIONS.hour.field}`,
+  tokenClass,
+});
+
+/** Undoes {@link repeatedHourFinding}. Returns the Unix microseconds between which the records may have been written. */
+export function repeatedSpanOf({ field }: Finding): { readonly min: bigint; readonly max: bigint } | undefined {
+  if (!field.endsWith(` ${CONTRADICTIONS.hour.field}`)) return undefined;
+  const micros = BigInt(field.slice(0, field.indexOf(" ")));
+  return { min: micros - MAX_SET_BACK_MICROS, max: micros + MAX_SET_BACK_MICROS };
+}
 
 export type Contradiction = keyof typeof CONTRADICTIONS;
 
@@ -51,7 +69,17 @@ const WORDING: Readonly<Record<Contradiction, readonly [(logs: string) => string
       `Some lines in ${logs} are not UTF-8, so the text of the query cannot match them. Convert them with iconv -f ENCODING -t UTF-8.`,
     "not-utf8",
   ],
+  hour: [
+    (logs) =>
+      `_time is ambiguous for some records in ${logs}: their hour occurred twice, because the clocks were set back. All were read as the first occurrence, so those of the second are too early.`,
+  ],
+  year: [
+    (logs) =>
+      `_time is a year or more too late for some records in ${logs}, whose timestamps have no year and seem to span more than twelve months. Split the log, and pass the last month of each part, as in --format syslog:2024-11.`,
+  ],
 };
+
+const CODES: Readonly<Partial<Record<Contradiction, NoteCode>>> = { hour: "repeated-hour", year: "several-years" };
 
 /** `known` are the other notes of a query. A finding has no file, so only a query of one file names it. */
 export function contradictionNotes(
@@ -66,7 +94,7 @@ export function contradictionNotes(
       found.some(({ field }) => field.endsWith(CONTRADICTIONS[kind].field)) &&
       !known.some(({ code }) => codes.includes(code));
     return isNew
-      ? noteOf("unlike-sample", textOf(onlyFile ?? "the logs"), onlyFile === undefined ? [] : [onlyFile])
+      ? noteOf(CODES[kind] ?? "unlike-sample", textOf(onlyFile ?? "the logs"), onlyFile === undefined ? [] : [onlyFile])
       : [];
   });
 }

@@ -74,6 +74,8 @@ export const NOTE_IMPORTANCE = {
   "no-chart": "warning",
   "several-offsets": "warning",
   "range-in-utc": "warning",
+  "repeated-hour": "warning",
+  "several-years": "warning",
   "suspect-condition": "warning",
   "array-as-text": "warning",
   "zone-reversed": "warning",

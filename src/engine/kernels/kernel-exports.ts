@@ -228,6 +228,8 @@ export interface KernelExports {
   findUnreadEnd(ends: number, region: number, regionBytes: number, spans: number, live: number, rows: number): number;
   findLocalTime(time: number, kinds: number, spans: number, live: number, from: number, rows: number): number;
   findJoinedHeader(lines: number, records: number, rows: number): number;
+  findTimeWithin(time: number, start: bigint, end: bigint, live: number, rows: number): number;
+  findYearWrap(time: number, live: number, rows: number): number;
   takePattern(lines: number, rows: number, dfa: number): number;
   takeMatch(lines: number, rows: number, dfa: number, isOptional: number, out: number): number;
   matchTokens(text: number, dfa: number, out: number, rows: number): void;
@@ -308,6 +310,7 @@ export interface KernelExports {
   illFormedBytes(text: number, rows: number): bigint;
   repairStrings(text: number, target: number, out: number, rows: number): void;
   translateStrings(text: number, map: number, target: number, out: number, rows: number): void;
+  takeHasRepeatedTime(): number;
   useLogZone(zone: number, count: number): void;
   findTimes(text: number, layout: number, parameter: bigint, reach: number, out: number, rows: number): void;
   twoDigits(at: number): number;

@@ -1,6 +1,6 @@
 /** Checks in every row what detection decided from a sample, and reports a contradiction as a finding. See job/contradictions.ts. */
 
-import { CONTRADICTIONS, type Contradiction } from "../../job/contradictions.js";
+import { CONTRADICTIONS, type Contradiction, repeatedSpanOf } from "../../job/contradictions.js";
 import type { Finding } from "../../job/findings.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { canonicalValue, isTimeCanonical, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
@@ -11,11 +11,13 @@ import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../kernels/layout.js";
 import type { MapPlan } from "../plan.js";
+import { excludesBefore, timeLimitsOf } from "../plan-time.js";
 import { fieldsOfMap } from "./expressions.js";
 import type { FieldColumns } from "./field-columns.js";
 import type { KeySlot } from "./field-context.js";
 import { tokenAt } from "./pick-steps.js";
 import type { ScanFailures, Step } from "./step.js";
+import { withTimeChecks } from "./time-checks.js";
 
 /** Whether scans check the rows of a format. An access log needs a time and a status to parse. */
 export const hasSampleChecks = ({ required }: Format): boolean => !required.some(({ kind }) => kind === "clf-time");
@@ -56,13 +58,14 @@ function findUnreadZone(
 }
 
 /** Adds the checks of the canonical columns that `fields` has to `parse`, which fills them. `format` includes those columns. */
-export function withSampleChecks(batch: Batch, format: Format, fields: FieldColumns, parse: Step): Step {
-  if (!hasSampleChecks(format)) return parse;
+export function withSampleChecks(batch: Batch, format: Format, fields: FieldColumns, given: Step): Step {
+  if (!hasSampleChecks(format)) return given;
   const { call, memory } = batch.kernels;
   const level = fields.find(canonicalValue("_level"));
   // A zone map of `time` also serves `_time`, so both need the same findings.
   const time = fields.find(RECORD_TIME) ?? (isTimeCanonical(format) ? fields.find("time") : undefined);
-  if ((time ?? level ?? fields.find(canonicalValue("_message"))) === undefined) return parse;
+  if ((time ?? level ?? fields.find(canonicalValue("_message"))) === undefined) return given;
+  const parse = time === undefined ? given : withTimeChecks(batch, format, time, given);
   const { startShapes, elements, timedLines, joins } = format;
   const joinsLines = startShapes !== undefined && elements === undefined && !startShapes.includes(RULES.only);
   const checksTime = time !== undefined && timedLines === undefined && hasSources(format, RECORD_TIME);
@@ -93,7 +96,14 @@ export function withSampleChecks(batch: Batch, format: Format, fields: FieldColu
 }
 
 /** A search reads the canonical columns of all its matches to show them, but misses a record only because of those that it tests. */
-export function affectsPlan(plan: MapPlan, { field }: Finding): boolean {
+export function affectsPlan(plan: MapPlan, finding: Finding): boolean {
+  const { field } = finding;
+  const repeated = repeatedSpanOf(finding);
+  if (
+    repeated !== undefined &&
+    (excludesBefore(plan, repeated.max) || (timeLimitsOf(plan)?.max ?? repeated.min) < repeated.min)
+  )
+    return false;
   if (plan.withUnparsed !== true || field === CONTRADICTIONS.encoding.field) return true;
   const tested = fieldsOfMap({ ...plan, keys: [], aggregates: [], also: [] });
   const tests = (name: string): boolean => tested.has(name) || tested.has(canonicalValue(name));

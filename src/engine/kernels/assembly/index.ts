@@ -110,7 +110,7 @@ export * from "./sort-rows";
 export { splitCsv } from "./split-csv";
 export * from "./strings";
 export * from "./substrings";
-export { findTimes, useLogZone } from "./time-layouts";
+export { findTimes, takeHasRepeatedTime, useLogZone } from "./time-layouts";
 export * from "./timestamps";
 export { firstRowOf, recordClasses, drainClasses } from "./token-classes";
 export * from "./tokenizer";

@@ -12,7 +12,7 @@ import {
   monthOf,
   twoDigits,
 } from "./timestamps";
-import { periodOf, utcTime } from "./time-zones";
+import { isRepeated, periodOf, utcTime } from "./time-zones";
 import { i64At, isNull, isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 import { parseStrptime, strptimeEnd, strptimeHasZone } from "./strptime";
 import { offsetOfZone } from "./zone-names";
@@ -36,6 +36,14 @@ let logZone: usize = 0;
 let logZonePeriods: u32 = 0;
 /** The period of the previous timestamp, which usually still applies. */
 let logZonePeriod: u32 = 0;
+let hasRepeatedTime = false;
+
+/** Returns whether a timestamp without a zone has been one that occurs twice in the log's zone, and clears that flag. */
+export function takeHasRepeatedTime(): u32 {
+  const flag = u32(hasRepeatedTime);
+  hasRepeatedTime = false;
+  return flag;
+}
 
 /** Sets the zone (see time-zones.ts) of timestamps that have none. With a `count` of 0, they are in UTC. */
 export function useLogZone(zone: usize, count: u32): void {
@@ -52,6 +60,7 @@ function fromLogZone(time: i64): i64 {
 
 function convertFromLogZone(time: i64): i64 {
   logZonePeriod = periodOf(time, logZone, logZonePeriods, logZonePeriod);
+  if (isRepeated(time, logZone, logZonePeriods, logZonePeriod)) hasRepeatedTime = true;
   return utcTime(time, logZone, logZonePeriod);
 }
 

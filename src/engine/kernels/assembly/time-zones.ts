@@ -38,6 +38,12 @@ export function periodOf(time: i64, zone: usize, count: u32, from: u32): u32 {
   return at;
 }
 
+/** Whether a local time occurs again in the period after its own. */
+@inline
+export function isRepeated(time: i64, zone: usize, count: u32, period: u32): bool {
+  return period + 1 < count && time - offsetAt(zone, period + 1) >= startAt(zone, period + 1);
+}
+
 @inline
 export function utcTime(time: i64, zone: usize, period: u32): i64 {
   const isInGap = period > 0 && time - offsetAt(zone, period) < startAt(zone, period);

@@ -160,3 +160,37 @@ export function findJoinedHeader(lines: usize, records: usize, rows: u32): u32 {
   }
   return rows;
 }
+
+/** Finds a live row whose time is in [start, end). */
+export function findTimeWithin(time: Vector, start: i64, end: i64, live: usize, rows: u32): u32 {
+  for (let row: u32 = 0; row < rows; row++) {
+    const micros = i64At(time, row);
+    if (micros >= start && micros < end && load<u8>(live + row) != 0 && isNull(time, row) == 0) return row;
+  }
+  return rows;
+}
+
+const DAY_MICROS: i64 = 86_400_000_000;
+/** Timestamps without a year are placed within twelve months, so a longer log seems to go back by almost a year. */
+const MIN_WRAP_MICROS: i64 = 180 * DAY_MICROS;
+
+/**
+ * Finds a live row whose time is months before that of the previous one. A clock that was reset, as on a router that has just
+ * booted, does not count: the times then leap forward again.
+ */
+export function findYearWrap(time: Vector, live: usize, rows: u32): u32 {
+  let found = rows;
+  let leaps = 0;
+  let previous: i64 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (load<u8>(live + row) == 0 || isNull(time, row) != 0) continue;
+    const micros = i64At(time, row);
+    if (previous != 0 && micros - previous > MIN_WRAP_MICROS) leaps++;
+    if (previous - micros > MIN_WRAP_MICROS) {
+      leaps--;
+      found = row;
+    }
+    previous = micros;
+  }
+  return leaps < 0 ? found : rows;
+}
