@@ -56,8 +56,7 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     return { plan: withInputs(state, variants, plan), fallbacks, ...(rows.part === undefined && { misfits }) };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
-    const values =
-      error.code === "type-mismatch" && emptyColumnSearch(state, (from) => fieldsOf(state, variants, from).fields);
+    const values = emptyColumnSearch(state, error, (from) => fieldsOf(state, variants, from).fields);
     if (values) return { plan: withInputs(state, variants, values.plan), search: values };
     const lenient = variants.without(error);
     if (lenient !== undefined) return compileStage(state, lenient);

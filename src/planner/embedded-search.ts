@@ -3,6 +3,7 @@
 import { sqlName, sqlString } from "../base/sql-text.js";
 import {
   COMMON_FIELDS,
+  columnOfOtherFormat,
   EMBEDDED_NAMES,
   EMBEDDED_PREFIX,
   embeddedKeysOf,
@@ -16,6 +17,7 @@ import {
 import { columnNamesOf, compileQuery, type FieldName, queryFactsOf, scaledMeasureOf } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan } from "../engine/plan.js";
+import { hasFeature } from "../job/features.js";
 import type { Note } from "../job/note.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
@@ -54,9 +56,11 @@ function emptyFieldPattern(name: string): string {
 }
 
 /** Whether a record can have the field without its name. */
-const mayLackLabel = ({ state, from, name }: Lookup): boolean =>
-  name.toLowerCase() === "status" &&
-  distinctFormats(state, from).some((format) => unlabeledStatusOf(formatByName(format)) !== undefined);
+function mayLackLabel({ state, from, name }: Lookup): boolean {
+  const formats = distinctFormats(state, from).map((format) => formatByName(format));
+  if (hasFeature(state, "revisedFormats") && formats.some((format) => columnOfOtherFormat(format, name))) return true;
+  return name.toLowerCase() === "status" && formats.some((format) => unlabeledStatusOf(format) !== undefined);
+}
 
 /** The test of `_raw` lets the prefilter and the index skip most records. With `findsEmpty`, an empty field yields an empty string. */
 export function valueSearch(lookup: Lookup, findsEmpty = false): QueryPlan {

@@ -13,7 +13,9 @@ import type { Derivation, FieldOperation, Format, KeyedField } from "../formats/
 import { keysOf, pathsOf } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { FieldColumns } from "../operators/field-columns.js";
+import { isConverted } from "../operators/mixed-format-step.js";
 import { hasSampleChecks } from "../operators/sample-checks.js";
+import { hasTimeChecks } from "../operators/time-checks.js";
 
 const KEY_DIGITS = 16;
 /** These derivations change the column that they read, and so every other name for it. */
@@ -159,6 +161,7 @@ export function columnKeys(
             supplies(others, other.format, alias) && [
               other.describe(alias).steps,
               others.typed?.includes(alias) === true,
+              ...(isConverted(format, other.format, alias) ? ["converted"] : []),
             ],
         ),
       ),
@@ -170,6 +173,7 @@ export function columnKeys(
       [main, ...parsers].map((one) => describeLayout(one.format)),
       // The findings of the checks are stored with the columns.
       ...(hasSampleChecks(format) ? ["checked"] : []),
+      ...(hasTimeChecks(format) ? ["times checked"] : []),
     ]),
     keyOf(name) {
       const { steps, inputs } = main.describe(name);

@@ -15,7 +15,13 @@ export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
-export { embeddedKeysOf, hasFreeText, mayEmbed, withEmbeddedKeys } from "../formats/definitions/embedded-keys.js";
+export {
+  columnOfOtherFormat,
+  embeddedKeysOf,
+  hasFreeText,
+  mayEmbed,
+  withEmbeddedKeys,
+} from "../formats/definitions/embedded-keys.js";
 export { filesPatternOf, matchesFile } from "../formats/definitions/field-set-files.js";
 export {
   type FieldSpec,

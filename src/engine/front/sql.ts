@@ -2,6 +2,7 @@
 
 export { withUserCode } from "../code/code-plan.js";
 export { QueryError } from "../errors/query-error.js";
+export { TextComparisonError } from "../errors/text-comparison-error.js";
 export { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 export { SCALAR_NAMES } from "../functions/catalog.js";
 export { elementTexts } from "../functions/scalar/lists.js";

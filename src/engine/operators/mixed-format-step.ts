@@ -5,13 +5,17 @@
 
 import { mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
-import { canonicalValue } from "../formats/canonical/canonical-fields.js";
+import { canonicalValue, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import type { Format } from "../formats/model/format.js";
+import { resolveField } from "../formats/model/synonyms.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
+import type { FieldExpression } from "../plan.js";
+import { ExpressionCompiler } from "./expressions.js";
 import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
+import { convertedValue } from "./plan-for-format.js";
 import { noFailures, type Step } from "./step.js";
 
 interface Scan {
@@ -31,6 +35,29 @@ function liveCopy(batch: Batch, from: Column, to: Column): (rows: number) => voi
   return (rows) => call.chooseBools(isLive.vector, from.vector, to.vector, to.vector, rows);
 }
 
+/** Whether a column that the query names has another type in one of the other formats, whose values are then converted. */
+export function isConverted(format: Format, other: Format, name: string): boolean {
+  const [own, theirs] = [format, other].map((one) => resolveField(withCanonicalFields(one).fields, name)?.type);
+  const isNamed = format.isPrevious !== true && format.others?.typed?.includes(name) === true;
+  return isNamed && own !== undefined && theirs !== undefined && own !== theirs;
+}
+
+/** Like {@link liveCopy}, for a column of another type. A value that does not convert is NULL. */
+function convertedCopy(
+  batch: Batch,
+  columns: FieldColumns,
+  field: FieldExpression,
+  to: Column,
+): (rows: number) => void {
+  const compiler = new ExpressionCompiler(batch, columns);
+  const copy = liveCopy(batch, compiler.compile(convertedValue(field, to.type)), to);
+  const steps = compiler.takeSteps();
+  return (rows) => {
+    for (const step of steps) step(rows, noFailures());
+    copy(rows);
+  };
+}
+
 /** Returns a step that replaces `main.run`, or undefined if the scan needs no other format. */
 export function mixedFormatStep(
   batch: Batch,
@@ -48,7 +75,11 @@ export function mixedFormatStep(
     const columns = new FieldColumns(batch, { ...other, ...(cleanup && { cleanup }), ...(zone && { zone }) }, supplied);
     const copies = [...supplied].flatMap((name) => {
       const [from, to] = [supplies(others, other, name) ? columns.find(name) : undefined, main.find(name)];
-      if (from === undefined || from.type !== to?.type || to.isConstant === true) return [];
+      if (from === undefined || to === undefined || to.isConstant === true) return [];
+      if (from.type !== to.type) {
+        const field = { kind: "field", type: from.type, name } as const;
+        return isConverted(format, other, name) ? convertedCopy(batch, columns, field, to) : [];
+      }
       return to.type !== "bool" || others.typed?.includes(name) === true ? liveCopy(batch, from, to) : [];
     });
     // A main format that has parsed a row has also looked for its canonical and embedded columns.

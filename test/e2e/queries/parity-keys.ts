@@ -155,8 +155,14 @@ export const KEYS_IN_NO_SAMPLE: readonly Scenario[] = [
 
 export const VALUES_IN_NO_SAMPLE: readonly Scenario[] = [
   {
-    name: "a comparison of sampled integers with text shows the cast",
+    name: "a comparison of sampled integers with text finds that text",
     files: { "a.json": late({ n: "E_X" }) },
+    sql: "SELECT count(*) AS c FROM '@/*' WHERE n = 'E_X' OR n LIKE 'E%'",
+    rows: [{ c: 1 }],
+  },
+  {
+    name: "a comparison of integers with text shows the cast",
+    files: { "a.json": late({ n: 7 }) },
     sql: "SELECT count(*) AS c FROM '@/*' WHERE n = 'E_X'",
     code: 2,
     stderr: /'E_X' is not an integer; if the column also has text, write n::text instead of n\n/,

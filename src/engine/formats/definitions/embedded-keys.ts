@@ -5,7 +5,7 @@
 
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { recordOperationOf } from "../canonical/sampled-keys.js";
-import type { Format, KeyedField } from "../model/format.js";
+import type { FieldSpec, Format, KeyedField } from "../model/format.js";
 import type { EmbeddedColumn, EmbeddedKey } from "../model/format-spec.js";
 import { valueTypeOf } from "../model/guessed-types.js";
 import { parseSpec, printSpec } from "../model/spec-syntax.js";
@@ -31,6 +31,10 @@ export const hasFreeText = (format: Format): boolean =>
 /** The records of an access log's other formats have columns too, in `FROM records()`. */
 const supplyingFormats = ({ others }: Format): readonly Format[] =>
   others === undefined || others.supply === "details" ? [] : others.formats;
+
+/** Returns the column of that name in a less common format of a mixed file, as `status` is in its access log lines. */
+export const columnOfOtherFormat = (format: Format, name: string): FieldSpec | undefined =>
+  supplyingFormats(format).flatMap((other) => resolveField(withCanonicalFields(other).fields, name) ?? [])[0];
 
 const lacks = (format: Format, name: string): boolean =>
   resolveField(withCanonicalFields(format).fields, name) === undefined;

@@ -2,7 +2,7 @@
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import { columnOfValues } from "../../constant-table.js";
-import { QueryError } from "../../errors/query-error.js";
+import { TextComparisonError } from "../../errors/text-comparison-error.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { castValue } from "../../functions/scalar/cast.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
@@ -116,7 +116,7 @@ export function compared(binder: Binder, name: string, operands: readonly Operan
 function refuseText(binder: Binder, operands: readonly Operand[]): void {
   const strings = operands.filter(({ expression }) => isLiteral(expression) && expression.type === "string");
   const column = operands.find(({ expression }) => expression.kind === "field");
-  if (column === undefined || strings.length < operands.length - 1) return;
+  if (column?.expression.kind !== "field" || strings.length < operands.length - 1) return;
   const { type } = column.expression;
   if (type !== "i64" && type !== "f64" && type !== "bool") return;
   const { sql } = binder.context;
@@ -125,7 +125,15 @@ function refuseText(binder: Binder, operands: readonly Operand[]): void {
     if (text === null || castValue(text, "string", type) !== null || rangeOfClass(String(text)) !== undefined) continue;
     const problem = `${quoteOperand(sql, operand)} is not ${TYPE_NAMES[type]}`;
     const help = textAlternative(quoteOperand(sql, column));
-    throw new QueryError("bad-literal", sql, operand.start, `${problem}; ${help}`, operandFacts(sql, operand));
+    const facts = operandFacts(sql, operand);
+    throw new TextComparisonError(
+      column.expression.name,
+      "bad-literal",
+      sql,
+      operand.start,
+      `${problem}; ${help}`,
+      facts,
+    );
   }
 }
 
@@ -297,11 +305,12 @@ export function bindLike(binder: Binder, node: SyntaxNode<"like" | "ilike">, sco
   if (operand.expression.type !== "string") {
     const quoted = quoteOperand(binder.context.sql, operand);
     const problem = `${node.kind.toUpperCase()} compares text, but ${quoted} is ${TYPE_NAMES[operand.expression.type]}`;
-    const isColumn = operand.expression.kind === "field" && operand.expression.type !== "timestamp";
-    const advice =
-      likeAlternative(quoted, pattern.kind === "literal" ? pattern.value : null) ??
-      (isColumn ? textAlternative(quoted) : "use = < > or IN");
-    throw binder.failure("type-mismatch", operand.start, `${problem}; ${advice}`);
+    const { expression: subject, start } = operand;
+    const alternative = likeAlternative(quoted, pattern.kind === "literal" ? pattern.value : null);
+    if (alternative !== undefined || subject.kind !== "field" || subject.type === "timestamp")
+      throw binder.failure("type-mismatch", start, `${problem}; ${alternative ?? "use = < > or IN"}`);
+    const message = `${problem}; ${textAlternative(quoted)}`;
+    throw new TextComparisonError(subject.name, "type-mismatch", binder.context.sql, start, message);
   }
   if (!isLiteral(pattern)) return binder.invoke(node.kind, "bool", [operand.expression, pattern], node);
   if (node.kind === "ilike" && hasCaseBeyondAscii(String(pattern.value))) {
