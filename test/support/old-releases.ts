@@ -6,7 +6,7 @@ import { brotliDecompressSync } from "node:zlib";
 import { packageRoot } from "../../src/base/package-root.js";
 
 /** The releases that CI does not build. */
-export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4", "0.5", "0.6"] as const;
+export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"] as const;
 
 /** Bytes are Latin-1 text. */
 export interface Fixtures {
