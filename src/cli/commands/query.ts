@@ -3,6 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { extname } from "node:path";
 import { Command } from "commander";
+import { orElse } from "../../base/or-else.js";
 import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
@@ -167,8 +168,8 @@ export async function runRequest(
 
 /** The result has been printed, so a failure to compare its logs must not fail the command. */
 async function notesOnProxies(options: ClientOptions, sql: string, result: QueryResult): Promise<readonly Note[]> {
-  // Objects would be downloaded again, and a pipe cannot be read twice.
-  const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  // Objects would be downloaded again, a pipe cannot be read twice, and an archive would be decompressed again.
+  const isFile = (path: string): boolean => orElse(() => statSync(path).isFile(), false);
   if (result.status.hasSeveralAccessLogs !== true || !result.paths.every(isFile)) return [];
   const { proxiedRequestNotes } = await import("../../client/proxied-requests.js");
   const { sourcesOfQuery } = await import("../../engine/front/sql.js");

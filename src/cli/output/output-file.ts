@@ -3,6 +3,7 @@
 import { accessSync, constants, realpathSync, renameSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "../../base/message-of.js";
+import { orElse } from "../../base/or-else.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { removingAfterward } from "../../runtime/remove-on-exit.js";
 
@@ -61,7 +62,8 @@ function cannotWrite(path: string, cause: unknown): CommandError {
   return new CommandError(EXIT.usage, `cannot write ${JSON.stringify(path)}: ${reason}; choose another -o`, cause);
 }
 
-const statOf = (path: string): Stats | undefined => statSync(path, { throwIfNoEntry: false });
+/** A member of an archive has a path below a file, which fails with ENOTDIR. */
+const statOf = (path: string): Stats | undefined => orElse(() => statSync(path), undefined);
 
 /** Resolves symbolic links, so that the target is replaced rather than the link. */
 const realPathOf = (path: string): string => (statOf(path) === undefined ? path : realpathSync(path));
