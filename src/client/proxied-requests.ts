@@ -1,6 +1,6 @@
 /** A request that passes a proxy is in two access logs. These functions count it once, or say that it counts twice. */
 
-import { findOmission } from "../analysis/proxies/omit-backends.js";
+import { findOmission, type OptionalColumn } from "../analysis/proxies/omit-backends.js";
 import { findRepetition, type Repetition } from "../analysis/proxies/repeated-requests.js";
 import {
   type AccessLog,
@@ -9,6 +9,7 @@ import {
   sampledLogsOf,
   sampleSql,
 } from "../analysis/proxies/sampled-requests.js";
+import type { RunQuery } from "../analysis/run-query.js";
 import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { aggregatesRows, queryFactsOf } from "../engine/front/sql.js";
@@ -20,6 +21,8 @@ import type { ClientOptions, Snapshot, TimeRange } from "./query-client.js";
 export interface ProxiedRequests {
   /** A SQL condition that selects each request once. Undefined if no log is omitted. */
   readonly condition?: string;
+  /** Whether the response times must come from the omitted logs, because the others lack them. */
+  readonly areTimesOmitted?: boolean;
   readonly notes: readonly Note[];
 }
 
@@ -51,6 +54,22 @@ function noteOn({ nameOfFile }: Snapshot, { backends, proxies }: Repetition, eff
 
 const COUNTED_TWICE = "so those requests are counted twice. To count them once, name only the logs of one side.";
 
+const COLUMN_NAMES: Readonly<Record<OptionalColumn, string>> = {
+  request_time: "response times",
+  host: "virtual hosts",
+  user_agent: "user agents",
+  referer: "referrers",
+  bytes: "sizes",
+};
+
+/** Returns the sentences that follow the first one of the note. */
+function lossText(lost: readonly OptionalColumn[]): string {
+  if (lost.length === 0) return "";
+  const names = lost.map((column) => COLUMN_NAMES[column]).join(", ");
+  const use = lost.includes("request_time") ? " The verdict takes the response times from the backend." : "";
+  return ` The proxy's log lacks ${names}.${use} To see them in every panel, name only the backend's logs.`;
+}
+
 /** For a report on access logs, whose records must satisfy `where`. Throws what a query throws. */
 export async function omitProxiedRequests(
   snapshot: Snapshot,
@@ -60,13 +79,15 @@ export async function omitProxiedRequests(
   if (where !== undefined && usesOrigin(`SELECT 1 WHERE (${where}\n)`)) return { notes: [] };
   const repetition = await repetitionIn(snapshot, MAX_SAMPLED_FILES);
   if (repetition === undefined) return { notes: [] };
-  const omission = await findOmission((request) => snapshot.query({ ...request, ...range }), repetition, where);
+  const run: RunQuery = (request) => snapshot.query({ ...request, ...range });
+  const omission = await findOmission(run, repetition, where, snapshot.fields);
   if (omission.kind === "needless") return { notes: [] };
   if (omission.kind === "doubtful" || !repetition.isDirected)
     return { notes: [noteOn(snapshot, repetition, COUNTED_TWICE)] };
-  const { condition, direct } = omission;
+  const { condition, direct, lost } = omission;
   const exception = direct === 0 ? "" : `, and the ${direct === 1 ? "1 request" : `${direct} requests`} that it lacks`;
-  return { condition, notes: [noteOn(snapshot, repetition, `so the report counts only the proxy's log${exception}.`)] };
+  const effect = `so the report counts only the proxy's log${exception}.${lossText(lost)}`;
+  return { condition, areTimesOmitted: lost.includes("request_time"), notes: [noteOn(snapshot, repetition, effect)] };
 }
 
 /** Returns a note if an aggregate query over `options.inputs` has counted requests twice. Throws what a query throws. */

@@ -70,8 +70,11 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   const isAccess = isMixed || (hasAccessLog && !hasStructuredLog);
   const { timeZone, ...range } = request.times;
   const { reuse = (find) => find() } = request;
-  const proxied = isAccess ? await reuse(() => omitProxiedRequests(snapshot, range, request.where)) : { notes: [] };
-  const where = allOf([isMixed ? IS_REQUEST : undefined, proxied.condition, request.where]);
+  const proxied: ProxiedRequests = isAccess
+    ? await reuse(() => omitProxiedRequests(snapshot, range, request.where))
+    : { notes: [] };
+  const requestsWith = (condition: string | undefined): string | undefined =>
+    allOf([isMixed ? IS_REQUEST : undefined, condition, request.where]);
   const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
   const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
   let omissions: readonly string[] = [];
@@ -80,7 +83,8 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   const options: ReportOptions = {
     fields,
     top,
-    where,
+    where: requestsWith(proxied.condition),
+    timedWhere: proxied.areTimesOmitted ? requestsWith("request_time IS NOT NULL") : undefined,
     isAnonymous,
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,

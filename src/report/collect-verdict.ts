@@ -19,6 +19,7 @@ import {
   changesOf,
   errorSlots,
   type FailingRoute,
+  type Finding,
   findingsOf,
   type Totals,
   type Traffic,
@@ -50,19 +51,12 @@ export async function collectVerdict(
   parameters: ReportOptions,
   summary: ReportSummary,
 ): Promise<Verdict> {
-  const source = sourceOf(parameters, summary);
-  const periods = source?.periods;
-  const answers = source && (await runNamed(run, queriesOf(source)));
-  const { traffic, moves } = source && answers ? collect(answers, source) : NOTHING;
-  const compared = findingsOf({
-    ...traffic,
-    lines: summary.lines,
-    unparsed: summary.unparsed,
-    ...(source === undefined ? {} : { requests: summary.requests }),
-  });
-  const scope = source?.incidents;
-  const ofTotals =
-    scope && answers?.incidents ? await withIncidents(compared, run, parameters, scope, answers.incidents) : compared;
+  const { periods, answers, traffic, moves, found } = await judgeTotals(run, parameters, summary);
+  const { timedWhere } = parameters;
+  const timed =
+    timedWhere === undefined ? undefined : await judgeTotals(run, { ...parameters, where: timedWhere }, summary);
+  const isOnTimes = ({ panel }: Finding): boolean => panel === LABELS.latency.panel;
+  const ofTotals = timed ? [...found.filter((one) => !isOnTimes(one)), ...timed.found.filter(isOnTimes)] : found;
   const ofFiles = answers?.files;
   const files = ofFiles !== undefined && ofFiles.groups > 1 ? rowsOf(ofFiles.table) : [];
   const byFile = files.map((row) => evidenceOf(row, parameters));
@@ -81,6 +75,29 @@ export async function collectVerdict(
     compared: periods?.text ?? null,
     changes: changesOf(moves, hits),
   };
+}
+
+interface JudgedTotals extends Collected {
+  readonly periods: Periods | undefined;
+  readonly answers: Answers<VerdictQueries> | undefined;
+  /** The findings about all files together. */
+  readonly found: readonly Finding[];
+}
+
+async function judgeTotals(run: RunQuery, parameters: ReportOptions, summary: ReportSummary): Promise<JudgedTotals> {
+  const source = sourceOf(parameters, summary);
+  const answers = source && (await runNamed(run, queriesOf(source)));
+  const { traffic, moves } = source && answers ? collect(answers, source) : NOTHING;
+  const compared = findingsOf({
+    ...traffic,
+    lines: summary.lines,
+    unparsed: summary.unparsed,
+    ...(source === undefined ? {} : { requests: summary.requests }),
+  });
+  const scope = source?.incidents;
+  const found =
+    scope && answers?.incidents ? await withIncidents(compared, run, parameters, scope, answers.incidents) : compared;
+  return { periods: source?.periods, answers, traffic, moves, found };
 }
 
 /** Returns the queries that {@link collectVerdict} runs. */

@@ -13,8 +13,19 @@ export type Omission =
   | { readonly kind: "needless" }
   /** The proxies lack too many requests. */
   | { readonly kind: "doubtful" }
-  /** `condition` selects each request once. It keeps the `direct` requests, which only a backend has. */
-  | { readonly kind: "possible"; readonly condition: string; readonly direct: number };
+  | {
+      readonly kind: "possible";
+      /** Selects each request once. */
+      readonly condition: string;
+      /** The number of requests that only a backend has. The condition keeps them. */
+      readonly direct: number;
+      /** The columns that the backends log, but the proxies mostly do not. */
+      readonly lost: readonly OptionalColumn[];
+    };
+
+/** The columns that a report uses, and that an access log may lack. */
+const OPTIONAL_COLUMNS = ["request_time", "host", "user_agent", "referer", "bytes"] as const;
+export type OptionalColumn = (typeof OPTIONAL_COLUMNS)[number];
 
 /** A request this close to the first or last one of the proxies may have reached their logs outside the range, or not yet. */
 const EDGE_MS = 5000;
@@ -28,20 +39,27 @@ interface Side {
   readonly requests: number;
   readonly firstMs: number;
   readonly lastMs: number;
+  /** The number of values in each of {@link OPTIONAL_COLUMNS}. */
+  readonly values: readonly number[];
 }
 
-const FILES_SQL = "SELECT _node, _file, count(*), min(_time), max(_time) FROM logs WHERE url IS NOT NULL GROUP BY 1, 2";
+function filesSql(fields: ReadonlySet<string>): string {
+  const values = OPTIONAL_COLUMNS.map((name) => (fields.has(name) ? `count(${name})` : "0"));
+  return `SELECT _node, _file, count(*), min(_time), max(_time), ${values.join(", ")}
+    FROM logs WHERE url IS NOT NULL GROUP BY 1, 2`;
+}
 
 function sideOf({ rows }: ResultTable, logs: readonly AccessLog[]): Side {
   const keys = new Set(logs.map(logKey));
   const files = rows.filter(([node, file]) => keys.has(logKey(accessLogOf(node, file))));
   const conditions = files.map(([node, file]) => fileCondition({ node: node ? String(node) : null, file: `${file}` }));
-  const timesMs = files.flatMap((row) => row.slice(3).flatMap((time) => (time === null ? [] : msOf(time))));
+  const timesMs = files.flatMap((row) => row.slice(3, 5).flatMap((time) => (time === null ? [] : msOf(time))));
   return {
     condition: `(${conditions.sort().join(" OR ")})`,
     requests: timesMs.length === 0 ? 0 : sum(files.map(([, , count]) => Number(count))),
     firstMs: Math.min(...timesMs),
     lastMs: Math.max(...timesMs),
+    values: OPTIONAL_COLUMNS.map((_, index) => sum(files.map((row) => Number(row[5 + index])))),
   };
 }
 
@@ -61,13 +79,14 @@ async function hasSelected(
   return proxied === 0 || served === 0 ? undefined : excess <= MAX_EDGE_FRACTION * served;
 }
 
-/** Takes two scans, and a third if the report has the condition `where`. Throws what `run` throws. */
+/** Takes two scans, and a third if the report has the condition `where`. `fields` are the columns of the logs. Throws what `run` throws. */
 export async function findOmission(
   run: RunQuery,
   { backends, proxies }: Repetition,
   where: string | undefined,
+  fields: ReadonlySet<string>,
 ): Promise<Omission> {
-  const { table } = await run({ sql: FILES_SQL });
+  const { table } = await run({ sql: filesSql(fields) });
   const [back, front] = [sideOf(table, backends), sideOf(table, proxies)];
   if (back.requests === 0 || front.requests === 0) return { kind: "needless" };
   const hasAgents = [...backends, ...proxies].every((log) => log.hasAgents);
@@ -107,5 +126,6 @@ export async function findOmission(
     (await hasSelected(run, where, { kind, front: front.condition, omitted: `NOT (${condition})` }));
   if (isSelected === undefined) return { kind: "needless" };
   if (!isContained || !isSelected) return { kind: "doubtful" };
-  return { kind: "possible", condition, direct: sum(direct.map(({ excess }) => excess)) };
+  const lost = OPTIONAL_COLUMNS.filter((_, index) => (back.values[index] ?? 0) > 2 * (front.values[index] ?? 0));
+  return { kind: "possible", condition, direct: sum(direct.map(({ excess }) => excess)), lost };
 }

@@ -14,9 +14,18 @@ afterAll(() => processes.close());
 const START_MS = Date.parse("2026-03-02T10:00:00Z");
 const BACKEND = { peer: "127.0.0.1", protocol: "HTTP/1.0" };
 
-function line({ second, url, peer, protocol = "HTTP/1.1", bytes = 512, agent = "Mozilla/5.0", status = 200 }) {
+function line({
+  second,
+  url,
+  peer,
+  protocol = "HTTP/1.1",
+  bytes = 512,
+  agent = "Mozilla/5.0",
+  status = 200,
+  tail = "",
+}) {
   const clock = new Date(START_MS + second * 1000).toISOString().slice(11, 19);
-  return `${peer} - - [02/Mar/2026:${clock} +0000] "GET ${url} ${protocol}" ${status} ${bytes} "-" "${agent}"\n`;
+  return `${peer} - - [02/Mar/2026:${clock} +0000] "GET ${url} ${protocol}" ${status} ${bytes} "-" "${agent}"${tail}\n`;
 }
 
 /** Returns 900 requests in five minutes, half of them for one URL. */
@@ -44,7 +53,15 @@ async function report(...args: readonly string[]) {
   const { stdout, stderr } = await runClient(["report", "--output", "json", ...args]);
   const { summary, verdict, panels } = JSON.parse(stdout);
   const busiest = panels.find(({ id }) => id === "hosts").rows[0].label;
-  return { requests: summary.requests, busiest, notes: verdict.notes.join("\n"), stderr };
+  const slowest = panels.find(({ id }) => id === "slowest")?.rows[0];
+  return {
+    requests: summary.requests,
+    busiest,
+    slowest,
+    findings: verdict.findings,
+    notes: verdict.notes.join("\n"),
+    stderr,
+  };
 }
 
 const requests = traffic(1);
@@ -147,4 +164,25 @@ test("on a cluster, the proxy and the backend can be on different machines", asy
   });
   expect(stderr).toMatch(/app\.log on app-1 has the same requests as .*access\.log on proxy-1/);
   expect((await report(...source)).requests).toBe(900);
+});
+
+test("a report takes the response times from the backend's log if the proxy's lacks them", async () => {
+  const hour = [1, 2, 3, 4].flatMap(traffic).map((request, second) => ({ ...request, second }));
+  const timed = hour.map((request) => ({
+    ...request,
+    ...BACKEND,
+    tail: ` rt=${request.second > 3240 ? "4.500" : "0.021"}`,
+  }));
+  const directory = folder("timed", { "nginx/access.log": hour, "app/access.log": timed });
+  const [both, backend] = [await report(directory), await report(join(directory, "app"))];
+  expect(backend.findings).toMatchObject([{ panel: "slowest" }]);
+  expect(both).toMatchObject({ requests: 3600, busiest: expect.stringMatching(/^192/), slowest: backend.slowest });
+  expect(both.findings).toMatchObject([{ panel: "slowest", text: expect.stringContaining("rose from 21 ms to 4.5") }]);
+  expect(both.notes).toContain("The proxy's log lacks response times.");
+});
+
+test("a note names what else only the omitted log has", async () => {
+  const anonymous = requests.map((request) => ({ ...request, agent: "-" }));
+  const found = await report(folder("agents", { "nginx/access.log": anonymous, "app/access.log": served }));
+  expect(found).toMatchObject({ requests: 900, notes: expect.stringContaining("lacks user agents. To see them") });
 });
