@@ -1,6 +1,6 @@
 /** Finds the pauses between a keeper's polls in which files may have come and gone unseen. */
 
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Gap, GapDirectory } from "../job/gaps.js";
 import { isPodDirectory } from "../job/pods.js";
 import type { Clock } from "../ports/clock.js";
@@ -35,14 +35,24 @@ function directoriesAtRisk(changed: readonly ChangedDirectory[], files: readonly
     ({ position: { path, identity }, isSettled }) => isSettled && identity !== "" && /\/logmr\/\d+\.log$/.test(path),
   );
   const ownPod = own && dirname(dirname(own.position.path));
+  const uncollected = ownPod !== undefined && isReplaced(ownPod, changed) ? basename(ownPod) : undefined;
   return changed.flatMap(({ path, names }): GapDirectory | [] => {
     if (ownPod !== undefined && isPodDirectory(ownPod) && path.startsWith(ownPod)) return [];
     if (isPodDirectory(dirname(path))) return followed.has(path) || names.join() === "0.log" ? [] : { path };
     if (names.length === 0) return { path };
     // The directory of a container is removed only with that of its pod.
     if (isPodDirectory(path.slice(0, -1))) return [];
-    return names.every(isPodDirectory) ? { path, hasPods: true } : { path };
+    if (!names.every(isPodDirectory)) return { path };
+    // The kubelet removes the directories of all deleted pods in one pass per minute. If that of this node's predecessor is
+    // still there, none has been removed, and a pod that came and went has left its own changed directory.
+    return uncollected !== undefined && names.includes(uncollected) ? [] : { path, hasPods: true };
   });
+}
+
+/** Whether another pod of logmr has started in the namespace of this pod's directory. A DaemonSet first deletes the old pod. */
+function isReplaced(pod: string, changed: readonly ChangedDirectory[]): boolean {
+  const namespace = pod.slice(0, pod.lastIndexOf("_", pod.lastIndexOf("_") - 1) + 1);
+  return changed.some(({ path }) => path.startsWith(namespace) && path.endsWith("/logmr/") && !path.startsWith(pod));
 }
 
 export class Downtime {

@@ -55,11 +55,6 @@ export class FileTracker {
     return this.#byIdentity.get(identity);
   }
 
-  /** See `QuickPolls.canWait`. */
-  canWait(file: TrackedFile): boolean {
-    return this.#quick?.canWait(file) === true;
-  }
-
   add(file: TrackedFile): void {
     this.files.add(file);
     if (file.largeInode === "rounded") this.#rounded.add(file);

@@ -33,14 +33,14 @@ export class QuickPolls {
       if (file.isPending) return false;
       const isIdle = nowMs - file.changedAtMs > IDLE_MS && reader?.hasUnread !== true;
       if (isIdle) return this.#changes.isQuiet(file.path, file.identity);
-      if (text === undefined || !this.canWait(file)) return false;
+      if (text === undefined || !this.#canWait(file)) return false;
       const { size } = measures ? text.stat() : file.stat;
       return size >= file.stat.size && size - file.fingerprint.offset < MAX_UNREAD_BYTES;
     };
   }
 
   /** Whether a file's new text can be copied later. The kubelet rotates by renaming, and an open file can be read after its removal. */
-  canWait(file: TrackedFile): boolean {
+  #canWait(file: TrackedFile): boolean {
     return (
       file.text !== undefined && file.reader?.isDecoded === false && !this.#hasTruncatedPods && this.#isPodLog(file)
     );

@@ -160,11 +160,6 @@ export class SourceCopier implements Copier {
     );
   }
 
-  /** Whether more of the file's text would be compared with other streams. */
-  isUnderReview({ copy }: TrackedFile): boolean {
-    return copy !== undefined && this.#reviews.open.has(copy);
-  }
-
   /** The streams whose comparison awaits a segment that cannot be read. */
   get postponed(): readonly StreamCopy[] {
     return [...this.#reviews.postponed.waiting.keys()];

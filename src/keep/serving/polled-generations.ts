@@ -16,14 +16,13 @@ export function notePolled({ tracker }: SourceCopier, { files }: DirectoryListin
   }
 }
 
-/** Whether a poll would leave a listed file as it is, apart from copying text that is in no danger. */
+/** Whether a poll would leave a listed file as it is. */
 function isKnown(copier: SourceCopier, listed: ListedFile): boolean {
   const file = copier.tracker.withIdentity(listed.identity ?? "");
   if (file?.path !== listed.path || !file.isListed || listed.generation === undefined) return false;
   if (polled.get(file) !== listed.generation) return false;
   // The lines that a query has seen are kept, even if their file is then truncated.
-  const isCopied = file.hasStat(listed) && !file.reader?.hasUnread;
-  return isCopied || (copier.tracker.canWait(file) && !copier.isUnderReview(file));
+  return file.hasStat(listed) && !file.reader?.hasUnread;
 }
 
 /** A file that has been removed can still grow. */

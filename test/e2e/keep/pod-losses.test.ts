@@ -47,6 +47,7 @@ async function restart({
   size = "1MiB",
   minFree = "0",
   quota = "",
+  delay = "200ms",
   meanwhile = (): void => undefined,
 } = {}): Promise<void> {
   node?.process.kill("SIGTERM");
@@ -54,7 +55,7 @@ async function restart({
   meanwhile();
   node = await processes.node([
     ...["--name", "a", "--new-cluster", "--threads", "1", ...LOCAL, "--logs", `pods=${at("pods")}`],
-    ...["--keep", `pods=1d:${size}`, "--keep-delay", "200ms", "--keep-min-free", minFree],
+    ...["--keep", `pods=1d:${size}`, "--keep-delay", delay, "--keep-min-free", minFree],
     ...(quota === "" ? [] : ["--keep", `pods:${quota}_*/**=1d:1MiB`]),
     ...["--kubernetes-node", "a", "--kubernetes-api", url, "--kubernetes-account", processes.directory],
   ]);
@@ -200,4 +201,33 @@ test("A record's own namespace has a note, and a report is by workload", async (
     { label: "infra/controller", hits: 1 },
   ];
   expect(panels.find(({ id }: { id: string }) => id === "workloads")).toMatchObject({ rows });
+});
+
+test("Without the API's history, a rollout is no gap for other pods while the old pod's directory remains", async () => {
+  await restart({ size: "100MiB" });
+  const own = startPod("ops", "logmr", { name: hostname(), container: "logmr" });
+  await sleep(3_500);
+  const since = ["--since", new Date().toISOString()];
+  const meanwhile = (): void => {
+    server.setDown(true);
+    for (const { file } of [own, startPod("batch", "brief")]) rmSync(file);
+    startPod("ops", "logmr", { container: "logmr" });
+  };
+  await restart({ size: "100MiB", meanwhile });
+  await expect.poll(() => notesOf("_namespace:batch", ...since), LONG).toContain("node was stopped");
+  expect(await notesOf("_namespace:shop", ...since)).not.toContain("node was stopped");
+  server.setDown(false);
+  await untilProblems(LOCAL, []);
+});
+
+test("The lines that a search has shown survive the first truncation of a busy pod's log", async () => {
+  const busy = startPod("shop", "busy");
+  await restart({ size: "100MiB", delay: "30s" });
+  const shown = async (): Promise<string> => (await logmr("search", "-c", "wanted")).stdout;
+  for (let line = 1; line <= 3; line += 1) {
+    busy.log("wanted");
+    await expect.poll(shown, LONG).toBe(`${line}\n`);
+  }
+  writeFileSync(busy.file, "");
+  await expect.poll(shown, LONG).toBe("3\n");
 });
