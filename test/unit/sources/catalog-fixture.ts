@@ -28,8 +28,17 @@ beforeEach(() => {
   wallMs = Date.now() + 3_600_000;
   catalog = new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], clock, parent);
 });
+
+const others: DirectoryCatalog[] = [];
+
+/** The threads of a catalog write to `parent`, so it must be closed before that is removed. `onTestFinished` would be too late. */
+export function closeAfterTest(other: DirectoryCatalog): DirectoryCatalog {
+  others.push(other);
+  return other;
+}
+
 afterEach(async () => {
-  await catalog.close();
+  await Promise.all([catalog, ...others.splice(0)].map((one) => one.close()));
   removeDirectory(parent);
 });
 
@@ -42,7 +51,7 @@ export const describeGlob = (
   new Promise((resolve) => from.describe({ source, glob, detail }, ({ files }) => resolve(files)));
 
 export const catalogAt = (nowMs: () => number): DirectoryCatalog =>
-  new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], { ...clock, nowMs }, parent);
+  closeAfterTest(new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], { ...clock, nowMs }, parent));
 
 export async function manifestFileOf(path: string, spanLevel = 0): Promise<ManifestFile> {
   const [file] = await describeGlob(path);

@@ -1,14 +1,14 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import type { OpenedFile, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
 import { MAX_PINNED_FILES } from "../../../src/sources/files/descriptor-path.js";
 import { GENERATIONS_FILE } from "../../../src/sources/table/file-generations.js";
-import { catalog, clock, describeGlob, logs, parent } from "./catalog-fixture.js";
+import { catalog, clock, closeAfterTest, describeGlob, logs, parent } from "./catalog-fixture.js";
 
 const TEXT = "level=info msg=one\nlevel=warn msg=two\n";
 const path = (name = "a.log"): string => join(logs, name);
@@ -132,8 +132,7 @@ describe("the threads that list a directory", () => {
 
 test("A listing survives a crash of the thread that it shares with a keeper, and says that gaps are unknown", async () => {
   writeFileSync(path(), TEXT);
-  const own = new DirectoryCatalog([{ name: "web", shared: false, directory: logs }], clock, parent);
-  onTestFinished(() => own.close());
+  const own = closeAfterTest(new DirectoryCatalog([{ name: "web", shared: false, directory: logs }], clock, parent));
   process.once("worker", (thread) => void thread.terminate());
   own.watchGaps(
     [{ source: "web", scope: { directory: logs, linkTargets: [] }, requested: undefined, isKept: false }],

@@ -3,10 +3,10 @@ import { linkSync, mkdirSync, renameSync, symlinkSync, utimesSync, writeFileSync
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
-import { clock, describeGlob, logs, manifestFileOf, parent, setWallMs } from "./catalog-fixture.js";
+import { clock, closeAfterTest, describeGlob, logs, manifestFileOf, parent, setWallMs } from "./catalog-fixture.js";
 
 const pathsOf = async (glob: string): Promise<readonly string[]> =>
   (await describeGlob(glob)).filter(({ problem }) => problem === undefined).map(({ path }) => path);
@@ -21,7 +21,7 @@ describe("describing", () => {
     symlinkSync(logs, directory);
     const excluded = [`${directory}/btmp*`, `${logs}/deep/deeper/`];
     const excluding = new DirectoryCatalog([{ name: "web", shared: true, directory, excluded }], clock, parent);
-    onTestFinished(() => excluding.close());
+    closeAfterTest(excluding);
     const list = (glob: string) => describeGlob(glob, "web", "versions", excluding);
 
     expect((await list("**")).map(({ path }) => path)).toEqual(["a.log", "deep/btmp"]);
