@@ -1,6 +1,6 @@
 /** Builds the tarball, the .deb and the .rpm. All use gzip, because xz takes ten times as long. */
 
-import { cpSync } from "node:fs";
+import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Target, writePortableTree, writeSystemTree } from "./file-trees.js";
 import { ARCHITECTURES } from "./native-files.js";
@@ -16,11 +16,24 @@ export interface ArchiveFormat {
 /** A tilde makes a prerelease such as 1.0.0-rc.1 sort before its release in dpkg and rpm. */
 const systemVersion = (version: string): string => version.replaceAll("-", "~");
 
+/** Returns the flags that make root the owner of all files. The `tar` of macOS is bsdtar, which would also store extended attributes. */
+async function ownerFlags(): Promise<readonly string[]> {
+  const isBsd = (await execute("tar", ["--version"])).startsWith("bsdtar");
+  return isBsd ? ["--uid=0", "--gid=0", "--no-xattrs", "--no-acls", "--no-fflags"] : ["--owner=0", "--group=0"];
+}
+
 async function buildTarball(target: Target, scratch: string, out: string): Promise<void> {
   const name = `logmr-${target.version}-linux-${target.arch}`;
   await writePortableTree(join(scratch, name), target);
-  const flags = ["--create", "--gzip", "--sort=name", "--owner=0", "--group=0", "--numeric-owner"];
-  await execute("tar", [...flags, "--file", join(out, `${name}.tar.gz`), name], { cwd: scratch });
+  const paths = readdirSync(scratch, { recursive: true, encoding: "utf8" }).sort();
+  put(join(scratch, "paths"), `${paths.join("\n")}\n`);
+  const flags = ["--create", "--gzip", "--numeric-owner", ...(await ownerFlags()), "--no-recursion"];
+  // Otherwise, macOS adds a "._" file for the metadata of each file.
+  const env = { ...process.env, COPYFILE_DISABLE: "1" };
+  await execute("tar", [...flags, "--file", join(out, `${name}.tar.gz`), "--files-from", "paths"], {
+    cwd: scratch,
+    env,
+  });
 }
 
 /** The cases of each maintainer script. See chapter 6 of the Debian Policy Manual, and deploy/packages/hooks.sh. */
