@@ -140,10 +140,20 @@ export async function readText(response: Response, maxBytes: number): Promise<st
 }
 
 /** Consumes an error response. Returns its S3 error code, such as `NoSuchKey`, or "", and its region. The rest may quote secrets. */
-export async function readFailure(response: Response): Promise<{ code: string; region: string | undefined }> {
+export async function readFailure(response: Response): Promise<Failure> {
   const text = await readText(response, MAX_ERROR_BYTES).catch(() => "");
   const region = /<Region>([a-z0-9-]{1,64})<\/Region>/.exec(text)?.[1];
-  return { code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "", region };
+  const deniedAction = /not authorized to perform: ([\w-]{1,32}:\w{1,64})/.exec(text)?.[1];
+  return { code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "", region, deniedAction };
+}
+
+/** The parts of an error document of S3. */
+export interface Failure {
+  /** For example, `AccessDenied`. Empty if the body has none. */
+  readonly code: string;
+  readonly region: string | undefined;
+  /** `kms:Decrypt` for the message `User: … is not authorized to perform: kms:Decrypt on resource: …`. */
+  readonly deniedAction: string | undefined;
 }
 
 export const changedError = (status?: number): FetchError =>

@@ -6,8 +6,17 @@
 
 import aws4 from "aws4";
 import { awsCredentials, type Credentials } from "./aws-credentials.js";
-import { type Headers, httpGet, isSuccess, type Response, readFailure, statusError, type Write } from "./http-get.js";
-import { loadS3Settings, type S3Settings } from "./s3-settings.js";
+import {
+  type Failure,
+  type Headers,
+  httpGet,
+  isSuccess,
+  type Response,
+  readFailure,
+  statusError,
+  type Write,
+} from "./http-get.js";
+import { amazonHostOf, loadS3Settings, type S3Settings } from "./s3-settings.js";
 
 export interface S3Request {
   readonly bucket: string;
@@ -35,11 +44,14 @@ const CREDENTIAL_ERRORS =
   /^(?:ExpiredToken|TokenRefreshRequired|InvalidToken|InvalidAccessKeyId|SignatureDoesNotMatch)$/;
 
 const ADVICE: Readonly<Record<string, string>> = {
-  AccessDenied: "The credentials need s3:ListBucket and s3:GetObject",
+  AccessDenied: "The credentials need s3:ListBucket and s3:GetObject, and with a KMS key, kms:Decrypt",
   InvalidObjectState: "Restore the object from its archive storage class first",
   NoSuchBucket: "Check the bucket's name",
   RequestTimeTooSkewed: "Set this machine's clock",
 };
+
+const WRITE_ADVICE =
+  "The credentials need s3:PutObject and s3:DeleteObject, and with a KMS key, kms:GenerateDataKey and kms:Decrypt. If a policy requires an encryption header, set --keep-sse";
 
 /** Returns a successful response. Throws a FetchError. */
 export async function s3Get(request: S3Request): Promise<Response> {
@@ -62,12 +74,9 @@ export async function s3Get(request: S3Request): Promise<Response> {
     const response = await httpGet(origin, path, { ...signed, ...request.unsignedHeaders }, signal, write);
     const { statusCode: status = 0 } = response;
     if (isSuccess(response)) return response;
-    const { code, region: named = region } = await readFailure(response);
-    const isWriteDenied = write !== undefined && code === "AccessDenied" && keys !== undefined;
-    const advice = isWriteDenied
-      ? "The credentials need s3:PutObject and s3:DeleteObject, and with a KMS key, kms:GenerateDataKey and kms:Decrypt. If a policy requires an encryption header, set --keep-sse"
-      : adviceOn(status, code, credentials);
-    const error = statusError(origin, response, code, advice);
+    const failure = await readFailure(response);
+    const { code, region: named = region } = failure;
+    const error = statusError(origin, response, code, adviceOn(status, failure, credentials, write !== undefined));
     if (corrections === MAX_CORRECTIONS) throw error;
     const actual = String(response.headers["x-amz-bucket-region"] ?? named);
     if (actual !== region && /^[a-z0-9-]+$/.test(actual)) regions.set(bucket, actual);
@@ -78,10 +87,19 @@ export async function s3Get(request: S3Request): Promise<Response> {
   }
 }
 
-function adviceOn(status: number, code: string, credentials: Credentials): string | undefined {
+function adviceOn(
+  status: number,
+  { code, deniedAction }: Failure,
+  credentials: Credentials,
+  isWrite: boolean,
+): string | undefined {
   if (status === 403 && credentials.keys === undefined) {
     return `No AWS credentials were found (${credentials.problem}); set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`;
   }
+  if (deniedAction?.startsWith("kms:"))
+    return `The credentials need ${deniedAction} on the KMS key, and its policy must allow that`;
+  if (isWrite && code === "AccessDenied") return WRITE_ADVICE;
+  if (deniedAction !== undefined) return `The credentials need ${deniedAction}`;
   if (CREDENTIAL_ERRORS.test(code)) return "Check or renew the AWS credentials";
   return status === 301 || code === "AuthorizationHeaderMalformed" ? "Set AWS_REGION" : ADVICE[code];
 }
@@ -93,11 +111,11 @@ const encode = (text: string): string =>
 /** Returns where a request goes. */
 export function addressOf(
   { bucket, key, query = {} }: S3Request,
-  { region, endpoint }: S3Settings,
+  settings: S3Settings,
 ): { readonly origin: URL; readonly path: string } {
   const parameters = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
   const rest = `/${key.split("/").map(encode).join("/")}${parameters.length > 0 ? "?" : ""}${parameters.join("&")}`;
-  const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
+  const [{ endpoint }, host] = [settings, amazonHostOf(settings)];
   // Amazon's wildcard certificate does not cover a name with dots.
   if (!endpoint && /^[a-z0-9-]+$/.test(bucket)) return { origin: new URL(`https://${bucket}.${host}`), path: rest };
   const origin = endpoint ?? new URL(`https://${host}`);

@@ -10,6 +10,18 @@ export interface S3Settings {
   readonly region: string;
   /** Undefined for Amazon S3. */
   readonly endpoint: URL | undefined;
+  /** These select variants of Amazon's endpoints. See https://docs.aws.amazon.com/sdkref/latest/guide/feature-endpoints.html. */
+  readonly usesFips?: boolean;
+  readonly usesDualStack?: boolean;
+}
+
+/** The domains of the partitions other than `amazonaws.com`, by the first word of their regions. */
+const DOMAINS: Readonly<Record<string, string>> = { cn: "amazonaws.com.cn", eusc: "amazonaws.eu" };
+
+/** Returns a name such as `s3-fips.dualstack.us-east-1.amazonaws.com`. */
+export function amazonHostOf({ region, usesFips, usesDualStack }: S3Settings): string {
+  const domain = Object.entries(DOMAINS).find(([word]) => region.startsWith(`${word}-`))?.[1] ?? "amazonaws.com";
+  return [usesFips ? "s3-fips" : "s3", ...(usesDualStack ? ["dualstack"] : []), region, domain].join(".");
 }
 
 /** By section, as in `default` or `services.minio`. A nested key is written as in `s3.endpoint_url`. */
@@ -36,14 +48,21 @@ export function s3SettingsOf(environment: NodeJS.ProcessEnv, files: AwsFiles = N
   if (name !== "default" && Object.keys(profile).length === 0 && !environment.AWS_ACCESS_KEY_ID) {
     throw new FetchError("refused", `the AWS profile "${name}" does not exist. Check AWS_PROFILE`);
   }
-  const isIgnored = environment.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS || profile.ignore_configured_endpoint_urls;
-  if (isIgnored?.toLowerCase() === "true") return { region, endpoint: undefined };
+  const isOn = (key: string): boolean =>
+    (environment[`AWS_${key.toUpperCase()}`] || profile[key])?.toLowerCase() === "true";
+  const amazon: S3Settings = {
+    region,
+    endpoint: undefined,
+    ...(isOn("use_fips_endpoint") && { usesFips: true }),
+    ...(isOn("use_dualstack_endpoint") && { usesDualStack: true }),
+  };
+  if (isOn("ignore_configured_endpoint_urls")) return amazon;
   const services = profile.services === undefined ? {} : files.configFile[`services.${profile.services}`];
   if (services === undefined) {
     throw new FetchError("refused", `the AWS profile "${name}" needs the section [services ${profile.services}]`);
   }
   const text = services["s3.endpoint_url"] ?? profile["s3.endpoint_url"] ?? profile.endpoint_url;
-  return { region, endpoint: text ? parseEndpoint(text, `the endpoint_url of the AWS profile "${name}"`) : undefined };
+  return text ? { region, endpoint: parseEndpoint(text, `the endpoint_url of the AWS profile "${name}"`) } : amazon;
 }
 
 function parseEndpoint(text: string, setting: string): URL {

@@ -149,6 +149,11 @@ describe("A faulty server", () => {
       stdout: "",
       stderr: expect.stringContaining("400 InvalidRequest"),
     });
+    const denial = "User: reader is not authorized to perform: kms:Decrypt on resource: key/1";
+    server.intercept = ({ name }, response) => name !== undefined && sendError(response, 403, "AccessDenied", denial);
+    expect((await logmr("query", "SELECT count(*)", "s3://logs/marker")).stderr).toContain(
+      "need kms:Decrypt on the KMS key",
+    );
     server.intercept = ({ name }, response) => name === undefined && sendError(response, 403, "AccessDenied");
     expect(await logmr("query", "SELECT count(*)", "s3://logs/marker")).toMatchObject({
       code: 0,

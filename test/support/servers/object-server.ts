@@ -29,8 +29,8 @@ const etagOf = (bytes: Buffer): string => `"${createHash("md5").update(bytes).di
 const escaped = (text: string): string => text.replace(/[&<"]/g, (mark) => `&#${mark.charCodeAt(0)};`);
 const compareKeys = (left: string, right: string): number => Buffer.compare(Buffer.from(left), Buffer.from(right));
 
-export function sendError(response: ServerResponse, status: number, code: string): true {
-  response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
+export function sendError(response: ServerResponse, status: number, code: string, message = ""): true {
+  response.writeHead(status).end(`<Error><Code>${code}</Code><Message>${message}</Message></Error>`);
   return true;
 }
 

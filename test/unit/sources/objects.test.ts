@@ -50,6 +50,15 @@ test.each([
 
 test.each([
   ["logs", "eu-west-1", {}, "https://logs.s3.eu-west-1.amazonaws.com/a%20b%2B/c"],
+  ["logs", "eusc-de-east-1", {}, "https://logs.s3.eusc-de-east-1.amazonaws.eu/a%20b%2B/c"],
+  ["logs", "us-east-2", { AWS_USE_FIPS_ENDPOINT: "true" }, "https://logs.s3-fips.us-east-2.amazonaws.com/a%20b%2B/c"],
+  [
+    "logs",
+    "us-gov-west-1",
+    { AWS_USE_FIPS_ENDPOINT: "TRUE", AWS_USE_DUALSTACK_ENDPOINT: "true" },
+    "https://logs.s3-fips.dualstack.us-gov-west-1.amazonaws.com/a%20b%2B/c",
+  ],
+  ["logs", "eu-west-1", { AWS_USE_DUALSTACK_ENDPOINT: "false" }, "https://logs.s3.eu-west-1.amazonaws.com/a%20b%2B/c"],
   ["my.logs", "cn-north-1", {}, "https://s3.cn-north-1.amazonaws.com.cn/my.logs/a%20b%2B/c"],
   [
     "logs",
