@@ -78,7 +78,8 @@ export function exitCodeOf(error: unknown): ExitCode {
   // The query needs more memory than `--memory` allows. A full or failing disk is not a usage error.
   if (error.name === "SpillError" && "code" in error && error.code === "memory") return EXIT.usage;
   if (error.name === "ScanError") return EXIT.input;
-  if (["FailedJobError", "CodeError", "CodeProcessError"].includes(error.name)) return EXIT.failed;
+  if (["FailedJobError", "CodeError", "CodeProcessError", "UnsupportedCpuError"].includes(error.name))
+    return EXIT.failed;
   if (error.name === "InputError") {
     return "code" in error && USAGE_INPUT_CODES.has(error.code) ? EXIT.usage : EXIT.input;
   }

@@ -7,12 +7,20 @@ import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-root.js";
 import type { KernelExports } from "./kernel-exports.js";
 import { LinearMemory } from "./linear-memory.js";
+import { hasSimd, UnsupportedCpuError } from "./simd-support.js";
 
 let compiled: WebAssembly.Module | undefined;
 
-/** Returns the kernel module, compiling it on first use. Send it to worker threads so that they share its optimized code. */
+/**
+ * Returns the kernel module, compiling it on first use. Send it to worker threads so that they share its optimized code.
+ * Throws an {@link UnsupportedCpuError}.
+ */
 export function compileKernels(): WebAssembly.Module {
-  compiled ??= new WebAssembly.Module(readFileSync(builtFile("kernels.wasm")));
+  try {
+    compiled ??= new WebAssembly.Module(readFileSync(builtFile("kernels.wasm")));
+  } catch (cause) {
+    throw cause instanceof WebAssembly.CompileError && !hasSimd() ? new UnsupportedCpuError(cause) : cause;
+  }
   return compiled;
 }
 
