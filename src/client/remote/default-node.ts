@@ -3,9 +3,10 @@
  * the user is signed in to, and then a restricted node on this machine.
  */
 
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { nameList } from "../../base/name-list.js";
+import { orElse } from "../../base/or-else.js";
 import { enrollmentFile } from "../../credentials/secret-files.js";
 import { connectOptions, isSocketAddress, socketAddress } from "../../transport/grpc/node-address.js";
 import { adminSocket } from "../../transport/local/admin-socket.js";
@@ -20,13 +21,18 @@ export const SERVICE_DATA_DIR = "/var/lib/logmr";
 export function defaultNode(): string | undefined {
   if (process.env.LOGMR_NODE) return process.env.LOGMR_NODE;
   // A data directory that was named explicitly never falls back to another cluster.
-  if (process.env.LOGMR_DATA_DIR || findAdminSocket(dataDirsToSearch().filter(isOfFullNode))) return localNode();
+  const named = process.env.LOGMR_DATA_DIR;
+  if ((named && !isUnused(named)) || findAdminSocket(dataDirsToSearch().filter(isOfFullNode))) return localNode();
   const [signedIn, another] = allSignedIn();
-  if (signedIn === undefined && hasOwnNode()) return localNode();
+  if (signedIn === undefined && (named || hasOwnNode())) return localNode();
   if (another === undefined) return signedIn && addressesOf(signedIn).join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
   throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
 }
+
+/** The image names its data directory also in a container that runs only the client. It is the user's home directory too. */
+const isUnused = (dataDir: string): boolean =>
+  orElse(() => readdirSync(dataDir).every((name) => name.startsWith(".")), false);
 
 const isOfFullNode = (dataDir: string): boolean => !existsSync(enrollmentFile(dataDir));
 

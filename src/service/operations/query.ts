@@ -57,7 +57,8 @@ export const queryRoute = route({
   body: { ...QUERY, output: OUTPUT },
   outputs: OUTPUTS,
   async run(body, scope, reply) {
-    const options = await optionsOf(scope, body.inputs);
+    // A program cannot choose to go on without a restarting node, as a person at a page can, so it waits like a command.
+    const options = { ...(await optionsOf(scope, body.inputs)), ...(!body.allowIncomplete && { waitMs: undefined }) };
     const sql = await expandedSql(body, options);
     await runQuery({ ...body, sql }, options, (result) => sendTable(reply, body.output ?? "json", result));
   },

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { startConsole } from "../../support/console-process.js";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { reservedAddresses } from "../../support/ports.js";
@@ -81,4 +82,16 @@ test("A query waits for a restarting node with a note, and an incomplete result 
   const { code, stdout, stderr } = await waiting;
   expect([code, JSON.parse(stdout)]).toEqual([0, [{ lines: ALL_LINES }]]);
   expect(stderr).toMatch(/^waiting for two to restart: \d+ s of at most 60 s\n$/);
+});
+
+test("A query through the HTTP API waits for a restarting node, unless it allows an incomplete result", async () => {
+  const [one, two] = nodes;
+  const ui = await startConsole(processes, ["--node", one.grpc]);
+  two.process.kill("SIGTERM");
+  await two.ended;
+  const waiting = ui.call("query", { sql: COUNT });
+  const incomplete = await ui.call("query", { sql: COUNT, allowIncomplete: true });
+  expect(await incomplete.json()).toEqual([{ lines: ALL_LINES - 200 }]);
+  nodes[1] = await start(1, two);
+  expect(await (await waiting).json()).toEqual([{ lines: ALL_LINES }]);
 });

@@ -164,3 +164,16 @@ test("A world-readable certificate is not used", async () => {
   chmodSync(join(directory, "logmr", name), 0o644);
   expect(() => new SignedAccess()).toThrow(/is world-readable; restrict it with chmod 600/);
 });
+
+test("A login outranks a named data directory only if no node has used that directory", async () => {
+  const dataDir = join(directory, "home");
+  mkdirSync(join(dataDir, ".config"), { recursive: true });
+  vi.stubEnv("LOGMR_DATA_DIR", dataDir);
+  expect(defaultNode).toThrow("no node is running");
+  await signIn((await makeCluster()).file, ["10.0.0.1:7401"]);
+  expect(defaultNode()).toBe("10.0.0.1:7401");
+  writeFileSync(join(dataDir, "jobs.mdb"), "");
+  expect(defaultNode).toThrow("no node is running");
+  vi.stubEnv("LOGMR_DATA_DIR", join(directory, "misspelled"));
+  expect(defaultNode).toThrow("no node is running");
+});
