@@ -13,6 +13,7 @@ import { CommanderError } from "commander";
 import { messageOf } from "../base/message-of.js";
 import { YamlError, YamlFile } from "../base/yaml-file.js";
 import { EXIT } from "../client/exit-codes.js";
+import { hasSimd, UnsupportedCpuError } from "../engine/front/simd-support.js";
 import { type LeveledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
 import { RetiredError } from "../node/data-dir/retired-node.js";
 import type { Trust } from "../node/security/trust.js";
@@ -26,7 +27,7 @@ import {
   type SettingSource,
 } from "../node/settings/config.js";
 import { ignoredSettings } from "../node/settings/ignored-settings.js";
-import { type Listeners, loopbackWarning, resolveListeners } from "../node/settings/listeners.js";
+import { type Listeners, loopbackWarning, resolveListeners, restrictedListeners } from "../node/settings/listeners.js";
 import { SETTING_NAMES } from "../node/settings/node-settings.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
@@ -139,7 +140,7 @@ function fail(error: unknown): never {
 
 /** Retries indefinitely while no seed has a route, because the network or a DNS record may not be up yet. */
 async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
-  if (config.restricted) return { listen: "", grpc: "", http: config.http ?? "" };
+  if (config.restricted) return await restrictedListeners(config);
   for (;;) {
     const seeds = new Seeds(config, log);
     const found = await resolveListeners(config, () => seeds.routeTargets());
@@ -172,6 +173,8 @@ function hideToken(token: string | undefined): void {
 }
 
 async function main(): Promise<void> {
+  // Otherwise, the node would join and then fail every query over its logs.
+  if (!hasSimd()) throw new UnsupportedCpuError();
   if (platform.nodeProblem !== undefined) {
     process.stderr.write(`logmr-node: ${platform.nodeProblem}\n`);
     process.exit(EXIT.usage);

@@ -22,6 +22,7 @@ import { explainListenError } from "./open-listeners.js";
 import { checkGranted, type Enrollment } from "./security/enrollment.js";
 import { Seeds } from "./seeds.js";
 import { ConfigError, type NodeConfig } from "./settings/config.js";
+import { restrictedListeners } from "./settings/listeners.js";
 
 /** How long the start waits for a link. A node that is cut off must still keep its logs. */
 const FIRST_LINK_MS = 10_000;
@@ -44,7 +45,7 @@ export async function openUplinks(
   const isInCluster = config.keep.destination === CLUSTER_DESTINATION;
   const clusterUrl = isInCluster ? await proxy.listen() : undefined;
   const isLinked = (): boolean => Boolean(links?.open.length);
-  const wanted = { listen: "", grpc: "", http: config.http ?? "" };
+  const wanted = await restrictedListeners(config);
   const http = wanted.http && (await explainListenError("http", wanted, openProbes(wanted.http, isLinked, closers)));
   const alone = new MemoryExchanges().at(NO_ADDRESS);
   const start = (given: ExchangeHandlers): void => {

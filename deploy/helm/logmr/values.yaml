@@ -96,7 +96,13 @@ nodes:
     - operator: Exists
   nodeSelector:
     kubernetes.io/os: linux
-  affinity: {}
+  # Fargate runs no DaemonSets, so a pod for such a node would stay pending.
+  affinity:
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms:
+          - matchExpressions:
+              - { key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate] }
   podAnnotations: {}
 
 # Runs the DaemonSet as restricted nodes, which mount no Secret and serve only their own logs. See docs/install.md#restricted-pods.

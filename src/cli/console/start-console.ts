@@ -12,6 +12,7 @@ import { messageOf } from "../../base/message-of.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { serveConsole } from "../../console/server.js";
 import { SignIn } from "../../console/sign-in/sign-in.js";
+import { withUsableWildcard } from "../../runtime/host-addresses.js";
 import { asInputError } from "../../sources/model/input-error.js";
 import { openBrowser } from "../output/open-browser.js";
 import { printNotes } from "../output/result-notes.js";
@@ -62,7 +63,7 @@ export async function startConsole(inputs: readonly string[], flags: ConsoleFlag
   const token = hasToken ? tokenOf(tokenFile, !isLoopback(host) || flags.url !== undefined) : undefined;
   const scope = await openScope("ui", inputs, flags, hasToken);
   const server = tls === undefined ? createServer() : createTlsServer(tls);
-  const port = await listen(server, address, flags.listen === undefined && sso === undefined);
+  const port = await listen(server, await withUsableWildcard(address), flags.listen === undefined && sso === undefined);
   const reachable = formatHostPort({ host: host === "0.0.0.0" || host === "::" ? "localhost" : host, port });
   const base = flags.url?.href ?? `${tls === undefined ? "http" : "https"}://${reachable}/`;
   const signIn = sso && new SignIn({ ...sso, url: base });

@@ -1,10 +1,11 @@
 /** Chooses the addresses that a node listens on and advertises, and refuses unsafe ones. */
 
 import { lookup } from "node:dns/promises";
+import { isIPv6 } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { formatHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
 import type { Log } from "../../ports/log.js";
-import { isWildcard, loopbackAliasOf } from "../../runtime/host-addresses.js";
+import { interfaceWith, isWildcard, loopbackAliasOf, withUsableWildcard } from "../../runtime/host-addresses.js";
 import { ConfigError, type NodeConfig } from "./config.js";
 import { isSecured } from "./credentials.js";
 import { chooseHost, ownInterfaces } from "./own-host.js";
@@ -39,6 +40,7 @@ export async function resolveListeners(
   const addressOf = async (name: keyof Listeners): Promise<string> => {
     const address = config[name] ?? formatHostPort({ host, port: DEFAULT_PORTS[name] });
     const wanted = parseHostPort(address);
+    if (isWildcard(wanted.host)) return await wildcardFor(address, config);
     if (!mayBeOpen || (await loopbackAliasOf(wanted.host)) === undefined) return address;
     // Members on other machines could never connect to it.
     return formatHostPort({ ...wanted, host: (await seedRoutes(await seeds())).remote ?? wanted.host });
@@ -46,6 +48,18 @@ export async function resolveListeners(
   const listeners = { listen: await addressOf("listen"), grpc: await addressOf("grpc"), http: await addressOf("http") };
   if (!mayBeOpen) await refuseOpenListeners(listeners);
   return listeners;
+}
+
+/** Returns the wildcard that covers `--advertise`, if that is an IPv6 address of this machine, as in a pod of an IPv6 cluster. */
+async function wildcardFor(address: string, { advertise = "" }: NodeConfig): Promise<string> {
+  const wanted = parseHostPort(address);
+  const needsIpv6 = isIPv6(advertise) && interfaceWith(advertise) !== undefined;
+  return formatHostPort(needsIpv6 ? { ...wanted, host: "::" } : await withUsableWildcard(wanted));
+}
+
+/** A restricted node listens at most on `--http`. */
+export async function restrictedListeners({ http }: NodeConfig): Promise<Listeners> {
+  return { listen: "", grpc: "", http: http ? formatHostPort(await withUsableWildcard(parseHostPort(http))) : "" };
 }
 
 async function refuseOpenListeners(listeners: Listeners): Promise<void> {

@@ -1,3 +1,4 @@
+import { networkInterfaces } from "node:os";
 import { describe, expect, test } from "vitest";
 import { parseNodeConfig } from "../../../src/node/settings/config.js";
 import { advertised, resolveListeners } from "../../../src/node/settings/listeners.js";
@@ -72,4 +73,15 @@ describe("listeners", () => {
       unresolved: [expect.stringContaining("no-such-host.invalid:7400")],
     });
   });
+});
+
+test("The IPv4 wildcard also covers an advertised IPv6 address, but only one of this machine", async () => {
+  const listenersFor = (advertise: string) =>
+    resolveListeners(config({ listen: "0.0.0.0:1", advertise, insecure: true }));
+  const own = Object.values(networkInterfaces()).flat();
+  for (const { address, family } of own) {
+    const host = family === "IPv6" ? "[::]" : "0.0.0.0";
+    expect(await listenersFor(address)).toEqual({ listen: `${host}:1`, grpc: `${host}:7401`, http: `${host}:7402` });
+  }
+  expect(await listenersFor("2001:db8::1")).toMatchObject({ listen: "0.0.0.0:1" });
 });

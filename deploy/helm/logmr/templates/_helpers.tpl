@@ -176,8 +176,9 @@ spec:
       {{- include "logmr.image" . | nindent 6 }}
       args:
         {{- if .isRestricted }}
-        - --http=0.0.0.0:7402
+        - --http=[::]:7402
         {{- else }}
+        # If the advertised address is IPv6, the node listens on [::] instead.
         - --listen=0.0.0.0:7400
         - --advertise=$(POD_IP)
         {{- end }}

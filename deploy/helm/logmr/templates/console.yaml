@@ -41,7 +41,7 @@ spec:
           {{- include "logmr.image" (dict "root" . "values" $console) | nindent 10 }}
           command: [logmr, ui]
           args:
-            - --listen=0.0.0.0:7403
+            - --listen=[::]:7403
             - --node={{ include "logmr.name" . }}:7401
             {{- if $hasToken }}
             - --token-file=/etc/logmr-console/token
