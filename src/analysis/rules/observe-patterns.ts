@@ -5,7 +5,7 @@
 
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { AlertRule, NewPatternCondition } from "../../job/alert-rule.js";
-import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
+import { EXCEPTION_COLUMNS, typeOfSignature } from "../../job/exception-columns.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import { partsOfKey, type ThrownError, thrownErrorsOf } from "../patterns/thrown-messages.js";
 import { THROWN_KEY_SQL } from "../series/thrown-key.js";
@@ -108,6 +108,7 @@ function noveltiesOf(
   errors: ReadonlyMap<string, ThrownError>,
 ): readonly Novelty[] {
   const [seenTemplates, seenSignatures, seenErrors] = [new Set(), new Set(), new Set()];
+  const seenThrows = new Set<string>();
   const isFirst = (seen: Set<unknown>, value: unknown): boolean => !seen.has(value) && seen.add(value).size > 0;
   return all.flatMap(({ pattern, thrownKey, timeMs }): Novelty | [] => {
     if (timeMs < fromMs) return [];
@@ -116,9 +117,14 @@ function noveltiesOf(
     const { signature, template } = partsOfKey(thrownKey ?? "");
     const isNewSignature = isFirst(seenSignatures, signature);
     const isNewError = thrownKey !== null && isFirst(seenErrors, errors.get(thrownKey));
+    const type = typeOfSignature(signature);
+    // The JVM soon omits the frames of a frequent exception, and often its message, which Logback then prints as `null`.
+    const [isBare, own] = [template === "" || template === "null", `${type}: ${template}`];
+    const isRepeated = !signature.startsWith(`${type} in `) && seenThrows.has(isBare ? type : own);
+    seenThrows.add(type).add(own);
     const labels = { pattern: labelValue(pattern) };
     if (isNewTemplate) return { labels, timeMs };
-    if (!isNewError) return [];
+    if (!isNewError || isRepeated) return [];
     const message = isNewSignature ? {} : { exception_message: labelValue(template) };
     return { labels: { ...labels, exception: labelValue(signature), ...message }, timeMs };
   });

@@ -25,7 +25,7 @@ const ALIASES: readonly Derivation["kind"][] = ["copy", "same", ...IN_PLACE];
 const EMBEDDED_SYNTAX = 2;
 const LOGFMT_SYNTAX = 2;
 const CLIENT_SYNTAX = 2;
-const TRACE_SYNTAX = 1;
+const TRACE_SYNTAX = 2;
 const ORIGINS = ["_file", "_node", RECORD_ZONE];
 
 const keyOf = (description: unknown): string => digestOf(JSON.stringify(description)).slice(0, KEY_DIGITS);

@@ -329,7 +329,7 @@ export interface KernelExports {
   takeQuotedSlow(line: number, suffix: bigint, suffixLength: number, isOptional: number, out: number, row: number): number;
   markParsed(lines: number, rows: number, out: number): void;
   listPossibleTraces(texts: number, records: number, joined: number, list: number, rows: number): bigint;
-  findExceptions(texts: number, records: number, joined: number, list: number, count: number, libraries: number, workspace: number, target: number, types: number, messages: number, signatures: number, rows: number): void;
+  findExceptions(texts: number, records: number, joined: number, list: number, count: number, libraries: number, workspace: number, target: number, types: number, messages: number, signatures: number, isPrevious: number, rows: number): void;
   failLine(line: number, row: number, isOptional: number, out: number): number;
   takeUntilText(lines: number, rows: number, text: bigint, length: number, mayEnd: number, isOptional: number, out: number): number;
   takeUntilAny(lines: number, rows: number, delimiters: number, isOptional: number, out: number): number;

@@ -16,7 +16,7 @@ const storeLibraryLists = (batch: Batch): number =>
 
 export function exceptionStep(
   context: FieldContext,
-  { from, type, message, signature, isJoined }: Extract<Derivation, { kind: "exception" }>,
+  { from, type, message, signature, isJoined, isPrevious }: Extract<Derivation, { kind: "exception" }>,
 ): Step {
   const { batch } = context;
   const { call } = batch.kernels;
@@ -30,8 +30,20 @@ export function exceptionStep(
   return (rows) => {
     const listed = call.listPossibleTraces(...texts, list, rows);
     const [count, longest] = [Number(listed & 0xffffffffn), Number(listed >> 32n)];
-    const workspace = decoded.take(2 * (longest + SLACK_BYTES));
+    const workspace = decoded.take(3 * (longest + SLACK_BYTES));
     const target = values.take(3 * (count + 1) * MAX_VALUE_BYTES);
-    call.findExceptions(...texts, list, count, libraries, workspace, target, types, messages, signatures, rows);
+    call.findExceptions(
+      ...texts,
+      list,
+      count,
+      libraries,
+      workspace,
+      target,
+      types,
+      messages,
+      signatures,
+      Number(isPrevious === true),
+      rows,
+    );
   };
 }

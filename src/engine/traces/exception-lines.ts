@@ -1,11 +1,18 @@
 /** Finds `Type: message` in a line, and the line that heads a list of frames. */
 
+import { isRevised } from "./revision.js";
 import { afterLead, type OpenThrown, type TraceLine, textAt, thrownOf } from "./trace-model.js";
 
 /** The characters of a type, in a character class. Python has `f.<locals>.Error`, and .NET has `Outer+Error`. */
 export const NAME = String.raw`\w$.\\+<>\x80-\uffff`;
-/** Node.js adds a code in brackets, and .NET one in parentheses. */
-const THROWN = new RegExp(String.raw`([${NAME}]+)(?: \[\w+\]| \(\w+\))?(?:: (.*)|:?$)`, "sy");
+/** The type arguments that .NET prints after a generic class, such as `` `2[System.String,System.Int32] ``. */
+const ARGUMENTS = "`[^ :]{1,500}";
+/** Node.js adds a code in brackets, and .NET some in parentheses. */
+const THROWN = new RegExp(
+  String.raw`([${NAME}]+)(?:${ARGUMENTS})?(?: \[\w+\]| \(\w+(?:, \w+)*\))?(?:: (.*)|:?$)`,
+  "sy",
+);
+const PREVIOUS_THROWN = new RegExp(String.raw`([${NAME}]+)(?: \[\w+\]| \(\w+\))?(?:: (.*)|:?$)`, "sy");
 export const WORD = new RegExp(`[${NAME}]+`, "g");
 /** A thread dump has this line where a stack trace has its exception. */
 const THREAD_STATE = "java.lang.Thread.State";
@@ -20,8 +27,9 @@ export const isCapitalized = (type: string): boolean => /^[A-Z]/.test(type) && /
 
 /** Reads the type that starts at `at`, and its message. */
 export function thrownAt(text: string, at = 0): OpenThrown | undefined {
-  THROWN.lastIndex = at;
-  const [, type, message = ""] = THROWN.exec(text) ?? [];
+  const regex = isRevised() ? THROWN : PREVIOUS_THROWN;
+  regex.lastIndex = at;
+  const [, type, message = ""] = regex.exec(text) ?? [];
   return type === undefined ? undefined : thrownOf(type, message);
 }
 

@@ -6,12 +6,18 @@ import { frameOf, type Thrown, type TraceLine, type TraceReader, textAt } from "
 
 /** CSV doubles the quotes. */
 const FRAME = /^File ""?([^"]+)""?, line \d+(?:, in (.*))?/s;
-const TITLE = "Traceback (most recent call last):";
+export const TITLE = "Traceback (most recent call last):";
 /** Precedes the first member of an exception group. The other members follow a line that starts with `+--`. */
 const FIRST_MEMBER = "+-+-";
 
 const isLink = (text: string): boolean =>
   text.startsWith("During handling of the above") || text.startsWith("The above exception was");
+
+/** Returns null if the text is not a frame of the application. */
+export function ownPythonFrameIn(text: string): string | null {
+  const [, path = "", name = ""] = FRAME.exec(text) ?? [];
+  return path.endsWith(".py") && isOwnPath(path) ? frameOf(name, path) : null;
+}
 
 /** A cause that was never raised has no frames. A blank line separates it from the link. */
 function unraisedCause(before: readonly TraceLine[]): readonly Thrown[] {
@@ -29,11 +35,10 @@ function read(lines: readonly TraceLine[], frames: number): readonly Thrown[] {
   let frameIndent = -1;
   let frame: string | null = null;
   for (const { indent, text } of lines.slice(frames)) {
-    const [, path, name = ""] = FRAME.exec(text) ?? [];
-    if (path !== undefined) {
+    if (FRAME.test(text)) {
       if (next === undefined) break;
       frameIndent = indent;
-      if (path.endsWith(".py") && isOwnPath(path)) frame = frameOf(name, path);
+      frame = ownPythonFrameIn(text) ?? frame;
     } else if (next === undefined) {
       if (text.startsWith("+--")) break;
       if (isLink(text)) next = "wrapper";

@@ -4,11 +4,17 @@
  */
 
 import { AT_FRAMES } from "./at-frames.js";
-import { EXCEPTION_OBJECTS } from "./exception-objects.js";
+import { crashReportIn } from "./crash-reports.js";
+import { GIN_RECOVERY } from "./gin-recovery.js";
 import { GO_PANIC } from "./go-panic.js";
+import { exceptionObjectsIn } from "./json-exceptions.js";
+import { LAMBDA_TRACEBACK } from "./lambda-traceback.js";
 import { MONOLOG_OBJECTS, PHP_TRACE } from "./php-trace.js";
+import { PREVIOUS_OBJECTS } from "./previous-objects.js";
 import { PYTHON_TRACEBACK } from "./python-traceback.js";
+import { isRevised } from "./revision.js";
 import { RUBY_BACKTRACE } from "./ruby-backtrace.js";
+import { RUST_ERROR, RUST_PANIC } from "./rust-backtrace.js";
 import { lineOf, type Thrown, type TraceReader } from "./trace-model.js";
 import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines.js";
 
@@ -18,14 +24,16 @@ export interface RootCause extends Thrown {
   readonly chain: readonly Thrown[];
 }
 
-const READERS = [AT_FRAMES, PYTHON_TRACEBACK, GO_PANIC, PHP_TRACE, EXCEPTION_OBJECTS, RUBY_BACKTRACE, MONOLOG_OBJECTS];
+const COMMON_READERS = [AT_FRAMES, PYTHON_TRACEBACK, GO_PANIC, PHP_TRACE, RUBY_BACKTRACE, MONOLOG_OBJECTS];
+const READERS = [...COMMON_READERS, RUST_PANIC, RUST_ERROR, GIN_RECOVERY, LAMBDA_TRACEBACK];
+const PREVIOUS_READERS = [...COMMON_READERS, PREVIOUS_OBJECTS];
 /** A JSON record may be a string in another one. */
 const MAX_ESCAPE_LEVELS = 2;
 
 /** Each reader runs at most once, so the time is linear. */
 function chainInLines(text: string): readonly Thrown[] {
   const lines = text.split("\n").map(lineOf);
-  const untried = new Set<TraceReader>(READERS);
+  const untried = new Set<TraceReader>(isRevised() ? READERS : PREVIOUS_READERS);
   for (const [at, line] of lines.entries()) {
     for (const reader of untried) {
       if (!reader.recognizes(line.text)) continue;
@@ -37,21 +45,32 @@ function chainInLines(text: string): readonly Thrown[] {
   return [];
 }
 
+/** Printed frames are the best evidence, then JSON objects, and then a report without frames. */
 function chainIn(record: string): readonly Thrown[] {
+  const texts: string[] = [];
   for (let [text, level] = [record, 0]; ; [text, level] = [unescapeLines(text), level + 1]) {
     const chain = text.includes("\n") ? chainInLines(text) : [];
-    if (chain.length > 0 || level === MAX_ESCAPE_LEVELS || !mayHaveEscapedTrace(text)) return chain;
+    if (chain.length > 0) return chain;
+    texts.push(text);
+    if (level === MAX_ESCAPE_LEVELS || !mayHaveEscapedTrace(text)) break;
   }
+  if (!isRevised()) return [];
+  const objects = texts.map(exceptionObjectsIn).find(({ length }) => length > 0);
+  return objects ?? texts.flatMap((text) => crashReportIn(text) ?? []).slice(0, 1);
 }
 
 /** Monolog escapes the backslashes of a namespace even where it writes real line breaks. */
 const singleBackslashes = (name: string): string => name.replaceAll("\\\\", "\\");
 
+/** Compilers number lambdas and anonymous classes, as in `lambda$main$0`, `<Load>b__1_0` and `main.func2`. An edit nearby renumbers them. */
+const withoutOrdinals = (frame: string): string =>
+  isRevised() ? frame.replace(/(?<=\$|__|\||\.func|__DisplayClass)\d+(?:[_.]\d+)*/g, "") : frame;
+
 function causeOf(bytes: string, decode: (text: string) => string): RootCause | undefined {
   const chain = chainIn(bytes).map(({ type, message, frame }) => ({
     type: decode(singleBackslashes(type)),
     message: decode(message),
-    frame: frame === null ? null : decode(singleBackslashes(frame)),
+    frame: frame === null ? null : decode(withoutOrdinals(singleBackslashes(frame))),
   }));
   const [root] = chain;
   return root && { ...root, frame: chain.find(({ frame }) => frame !== null)?.frame ?? null, chain };

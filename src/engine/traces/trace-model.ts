@@ -1,7 +1,7 @@
 /** The lines of a stack trace, and the exceptions that the reader for each runtime finds in them. */
 
 export interface Thrown {
-  /** As the log spells it, such as `KeyError` or `java.net.ConnectException`. In Go, it is `panic` or `fatal error`. */
+  /** As the log spells it, such as `KeyError` or `java.net.ConnectException`. A crash without a type has the runtime's word, such as `panic`. */
   readonly type: string;
   /** The first line of the message, or an empty string. */
   readonly message: string;

@@ -7,6 +7,7 @@ import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
 import { CLIENT_FILE } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { freeListeners, nodeFile } from "../../support/spawn-node.js";
+import { recordedTrace } from "../../unit/engine/traces/recorded-traces.js";
 
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const cluster = new MixedCluster();
@@ -22,8 +23,11 @@ const LOG = Array.from({ length: 1800 }, (_, second) => {
   return `${timeOf(second)} INFO app - order ${second} placed\n`;
 }).join("");
 
+const PROXY_FAILURE = `${timeOf(0)} ERROR app - failed\n${recordedTrace("java-proxy")}\n`;
+
 beforeAll(async () => {
   for (const name of ["full", "edge", "old"]) cluster.append(name, "app/app.log", LOG);
+  for (const name of ["full", "old"]) cluster.append(name, "app/proxy.txt", PROXY_FAILURE);
   cluster.append("full", "kept/app.log", LOG);
   await cluster.addFull(
     "full",
@@ -44,19 +48,19 @@ const jsonOf = async (command: readonly string[], node?: string) =>
 
 test("Full and restricted nodes count exceptions, and the analyses find the new one", async () => {
   expect(await outputOf(["search", "-c", "_exception:KeyError", "app:"])).toBe("100\n");
-  expect((await jsonOf(["patterns", "app:"]))[0]).toMatchObject({
+  expect((await jsonOf(["patterns", "app:app.log"]))[0]).toMatchObject({
     pattern: "Exception on <*>",
     signature: SIGNATURE,
     lines: 100,
     new: true,
   });
-  expect((await jsonOf(["why", "app:"])).patterns).toMatchObject([
+  expect((await jsonOf(["why", "app:app.log"])).patterns).toMatchObject([
     { pattern: "Exception on <*>", signature: SIGNATURE, matches: 100 },
   ]);
 });
 
 test("A mask applies to the message of an exception", async () => {
-  const output = await outputOf(["patterns", "app:", "--mask", "emails", "--output", "json"]);
+  const output = await outputOf(["patterns", "app:app.log", "--mask", "emails", "--output", "json"]);
   expect(JSON.parse(output)[0]).toMatchObject({
     pattern: "Exception on <*>",
     signature: SIGNATURE,
@@ -120,5 +124,9 @@ test.skipIf(RELEASED === undefined)(
       const sql = `SELECT count(_exception) AS n FROM 'app:app.log' LIMIT ${limit}`;
       expect(await jsonOf(["query", sql], "full")).toEqual([{ n: 3 * 68 }]);
     }
+    // Both releases give the old signature, so one error does not count as two.
+    expect(
+      await jsonOf(["query", "SELECT _exception_signature AS name, count(*) AS n FROM 'app:proxy.txt' GROUP BY 1"]),
+    ).toEqual([{ name: "java.lang.RuntimeException in com.shop.$Proxy0.of", n: 2 }]);
   },
 );

@@ -14,13 +14,13 @@ const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
 const HEADER = "2026-03-02 10:15:30,125 [main] ERROR shop - ";
 
 /** Returns the number of records with an exception. */
-function expectLikeReference(texts: readonly string[]): number {
+function expectLikeReference(texts: readonly string[], isPrevious = false): number {
   const log = Buffer.from(texts.map((text) => `${HEADER}${text}\n`).join(""));
   accumulator.reset();
-  accumulator.scan(memoryReader(log), wholeRange(log, "logback"));
+  accumulator.scan(memoryReader(log), { ...wholeRange(log, "logback"), ...(isPrevious && { isPrevious }) });
   const rows = tableOf(accumulator, map);
   for (const [raw, ...values] of rows) {
-    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"));
+    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"), isPrevious);
     const expected = [found?.type, found?.message, found?.signature];
     expect(values.slice(0, 3), String(raw)).toEqual(
       expected.map((one) => (one === undefined ? null : Buffer.from(one, "latin1").toString())),
@@ -39,10 +39,21 @@ const ENCODINGS: readonly ((text: string) => string)[] = [
   (stack) => JSON.stringify({ log: JSON.stringify({ stack }) }),
   (text) => text.replaceAll("\n", "#012").replaceAll("\t", "#011"),
   (text) => text.replaceAll("\n", " "),
+  (text) => text.replaceAll("\n", "\r"),
 ];
 
-test("the kernel reads recorded traces like the reference implementation", () => {
-  expect(expectLikeReference(ENCODINGS.flatMap((encode) => TRACES.map(encode)))).toBeGreaterThan(3 * TRACES.length);
+test.each([false, true])(
+  "the kernel reads recorded traces like the reference implementation (previous: %s)",
+  (isPrevious) => {
+    const texts = ENCODINGS.flatMap((encode) => TRACES.map(encode));
+    expect(expectLikeReference(texts, isPrevious)).toBeGreaterThan(3 * TRACES.length);
+  },
+);
+
+test("the kernel ignores the depths of an object like the reference implementation", () => {
+  const nested = (depth: number): string =>
+    `${'{"a":'.repeat(depth)}{"type":"KeyError","frames":[{"file":"shop.py"}]}${"}".repeat(depth)}`;
+  expect(expectLikeReference([60, 61, 62, 63, 64, 5000].map(nested))).toBe(3);
 });
 
 test("the kernel does not take a time for the position of a frame", () => {
@@ -73,6 +84,20 @@ test("the kernel reads damaged and spliced traces like the reference implementat
       " - ",
     ],
     ...["\\u00e9", "\\u20ac", "\\ud83d", "\\r", "X".repeat(390), "é".repeat(210)],
+    ...[
+      "\r",
+      "{",
+      "}",
+      ",",
+      "`2[a,b]",
+      " (1, 0x2)",
+      "$1",
+      "__2_3",
+      "::h0123456789abcdef",
+      "'",
+      "\u00a0\u00a0",
+      "panicked at '",
+    ],
   ];
   const headings = AMBIGUOUS_HEADINGS.map(([text]) => text);
   const lines = TRACES.flatMap((text) => text.split("\n")).map((line) => `\n${line}\n`);
@@ -89,6 +114,10 @@ test("the kernel reads damaged and spliced traces like the reference implementat
       return encode(edited);
     });
   fc.assert(
-    fc.property(fc.array(record, { minLength: 20, maxLength: 40 }), (texts) => void expectLikeReference(texts)),
+    fc.property(
+      fc.array(record, { minLength: 20, maxLength: 40 }),
+      fc.boolean(),
+      (texts, isPrevious) => void expectLikeReference(texts, isPrevious),
+    ),
   );
 });

@@ -1,6 +1,7 @@
 /** Adds the columns that describe the root cause of a record's stack trace. The trace may be anywhere in the record. */
 
 import { EXCEPTION_COLUMNS } from "../../../job/exception-columns.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { RECORD_TEXT } from "../model/pick.js";
 
@@ -29,7 +30,8 @@ export function withExceptionColumns(format: Format): Format {
     signature: outputOf(EXCEPTION_COLUMNS.signature),
     isJoined: format.joins !== undefined,
   };
-  return { ...format, fields: [...format.fields, ...added], derivations: [...format.derivations, step] };
+  const derivations = [...format.derivations, corrected(step, [{ ...step, isPrevious: true }])];
+  return { ...format, fields: [...format.fields, ...added], derivations };
 }
 
 /** Returns those of a plan's fields that describe an exception. Lines that do not parse have values for them too. */

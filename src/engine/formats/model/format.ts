@@ -255,6 +255,8 @@ export type Derivation =
       readonly message: string;
       readonly signature: string;
       readonly isJoined: boolean;
+      /** Reads traces as the previous release does. */
+      readonly isPrevious?: true;
     }
   /** The same column under another name. */
   | { readonly kind: "copy"; readonly from: string; readonly field: string }

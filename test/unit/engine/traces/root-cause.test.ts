@@ -3,77 +3,8 @@ import { exceptionValuesOf } from "../../../../src/engine/traces/exception-value
 import { rootCauseOf } from "../../../../src/engine/traces/root-cause.js";
 import { typeOfSignature } from "../../../../src/job/exception-columns.js";
 import { AMBIGUOUS_HEADINGS } from "./ambiguous-headings.js";
+import { SIGNATURES } from "./recorded-signatures.js";
 import { RECORDED_TRACES, recordedTrace } from "./recorded-traces.js";
-
-const KEY_ERROR = "KeyError in present (shop.py)";
-const TYPE_ERROR = "TypeError in present (shop.js)";
-const REFUSED_ON_JVM = "java.net.ConnectException in com.shop.Cart.connect";
-const REFUSED_IN_DOTNET = "System.Net.Sockets.SocketException in Shop.Cart.Connect";
-const REFUSED_IN_RUBY = "Errno::ECONNREFUSED in initialize (shop.rb)";
-const DIVISION = "DivisionByZeroError in intdiv (shop.php)";
-const PANIC = "panic in main.(*Cart).Item";
-
-const SIGNATURES: Readonly<Record<string, string | undefined>> = {
-  "dotnet-aggregate": "System.Collections.Generic.KeyNotFoundException in Shop.Cart.Load",
-  "dotnet-console": REFUSED_IN_DOTNET,
-  "dotnet-json": REFUSED_IN_DOTNET,
-  "dotnet-systemd": REFUSED_IN_DOTNET,
-  "dotnet-uncaught": REFUSED_IN_DOTNET,
-  "go-deadlock": "fatal error in main.main",
-  "go-http": PANIC,
-  "go-index": PANIC,
-  "go-library": "panic in main.main",
-  "go-slog": PANIC,
-  "go-stack": undefined,
-  "java-dump": undefined,
-  "java-jul": REFUSED_ON_JVM,
-  "java-log4j": REFUSED_ON_JVM,
-  "java-logback": REFUSED_ON_JVM,
-  "java-root-first": REFUSED_ON_JVM,
-  "java-suppressed": "java.lang.NumberFormatException in com.shop.Cart.close",
-  "java-uncaught": "com.shop.Cart$OutOfStock in com.shop.Cart.main",
-  "node-aggregate": TYPE_ERROR,
-  "node-bunyan": TYPE_ERROR,
-  "node-cause": TYPE_ERROR,
-  "node-code": "TypeError in load (shop.js)",
-  "node-custom": "NotFound in find (shop.js)",
-  "node-express": "SyntaxError: Expected property name or '<*>' in JSON at position <*>",
-  "node-pino": TYPE_ERROR,
-  "node-refused": "Error: connect ECONNREFUSED <*>",
-  "node-trace": undefined,
-  "node-uncaught": TYPE_ERROR,
-  "node-winston": TYPE_ERROR,
-  "php-empty": String.raw`Shop\OutOfStock in Shop\Cart::find (shop.php)`,
-  "php-monolog": "DivisionByZeroError in shop.php",
-  "php-monolog-json": "DivisionByZeroError in shop.php",
-  "php-monolog-trace": DIVISION,
-  "php-string": DIVISION,
-  "php-uncaught": DIVISION,
-  "python-connect": "ConnectionRefusedError in connect (shop.py)",
-  "python-custom": "OutOfStock in custom (shop.py)",
-  "python-flask": KEY_ERROR,
-  "python-group": KEY_ERROR,
-  "python-json": KEY_ERROR,
-  "python-loguru": KEY_ERROR,
-  "python-parse": "json.decoder.JSONDecodeError in parse (shop.py)",
-  "python-pool": KEY_ERROR,
-  "python-reserve": KEY_ERROR,
-  "python-stack": undefined,
-  "python-structlog": KEY_ERROR,
-  "python-structlog-dict": "KeyError: '<*>'",
-  "python-structlog-logfmt": KEY_ERROR,
-  "python-thread": "OutOfStock in custom (shop.py)",
-  "python-uncaught": KEY_ERROR,
-  "python-unraised": "TimeoutError in unraised (shop.py)",
-  "ruby-caller": undefined,
-  "ruby-full": REFUSED_IN_RUBY,
-  "ruby-joined": "JSON::ParserError in <main> (shop.rb)",
-  "ruby-json": REFUSED_IN_RUBY,
-  "ruby-logger": "NoMethodError in present (shop.rb)",
-  "ruby-rails": "KeyError in fetch (shop.rb)",
-  "ruby-sinatra": "KeyError in <main> (shop.rb)",
-  "ruby-uncaught": REFUSED_IN_RUBY,
-};
 
 const signatureOf = (text: string): string | undefined =>
   exceptionValuesOf(Buffer.from(text).toString("latin1"))?.signature;
@@ -131,6 +62,13 @@ test.each([
   "panic: the disk is full\nexiting",
   "User Load (0.3ms)  SELECT 1\n  ↳ app/models/user.rb:3:in `find'",
   '{"class":"com.shop.CartException","message":"created","code":201,"exception":null}',
+  '{"logger":"com.shop.CartError","message":"java.io.IOException: reset","sql":"a\\nb"}',
+  '{"level":"Error","type":"Payment","trace":["4bf92f35"],"message":"declined"}',
+  '{"error":{"type":"TimeoutError","message":"late"},"trace":"4bf92f35"}',
+  "FATAL ERROR: no license\nexiting",
+  "the build failed\n\nCaused by:\n    a missing file",
+  "received\nSIGTERM: shutting down",
+  "state\n[Error] {",
   'ConfigError: bad value\n  File "app.ini", line 3',
 ])("%j has no stack trace", (text) => {
   expect(rootCauseOf(text)).toBeUndefined();
@@ -152,4 +90,42 @@ test("of two unrelated traces, the first counts", () => {
   const [python, java] = [recordedTrace("python-custom"), recordedTrace("java-uncaught")];
   expect(rootCauseOf(`${python}\n${recordedTrace("python-reserve")}`)?.chain).toMatchObject([{ type: "OutOfStock" }]);
   expect(rootCauseOf(`${java}\n${recordedTrace("java-suppressed")}`)?.chain).toMatchObject([{ message: "7 items" }]);
+});
+
+test.each([
+  ["com.shop.Order$HibernateProxy$NAME.getTotal(Unknown Source)", "ykFzq1Ee", "Pb7tRw0a"],
+  ["com.shop.$ProxyNAME.total(Unknown Source)", "123", "98"],
+  ["com.shop.Cart.lambda$total$NAME(Cart.java:9)", "0", "12"],
+  ["com.shop.Cart$NAME.run(Cart.java:9)", "1", "2"],
+  ["Shop.Cart.<>c__DisplayClassNAME.<Load>b__NAME()", "1_0", "2_1"],
+])("the generated name in %s does not split a signature", (frame, ...names) => {
+  const signatures = names.map((name) =>
+    signatureOf(
+      `java.io.IOException: full\n\tat ${frame.replaceAll("NAME", name)}\n\tat com.shop.Bill.render(Bill.java:4)`,
+    ),
+  );
+  expect(signatures).toEqual([expect.stringContaining(" in "), signatures[0]]);
+});
+
+test.each(["java-logback-json", "java-log4j-json", "php-monolog-json", "python-structlog-dict", "ruby-object"])(
+  "the order of the keys in %s does not matter",
+  (name) => {
+    const reversed = (_: string, value: unknown): unknown =>
+      value === null || typeof value !== "object" || Array.isArray(value)
+        ? value
+        : Object.fromEntries(Object.entries(value).reverse());
+    expect(signatureOf(JSON.stringify(JSON.parse(recordedTrace(name), reversed)))).toBe(SIGNATURES[name]);
+  },
+);
+
+test.each([
+  ["dotnet-codes", "System.InvalidOperationException in Shop.Cart.Main"],
+  ["java-logback-json", undefined],
+  ["java-memory", undefined],
+  ["java-proxy", "java.lang.RuntimeException in com.shop.$Proxy0.of"],
+  ["php-monolog-json", "DivisionByZeroError in shop.php"],
+  ["python-lambda", undefined],
+  ["rust-anyhow", "Error in backtrace.rs"],
+])("during an upgrade, %s keeps its signature of 0.8", (name, signature) => {
+  expect(exceptionValuesOf(Buffer.from(recordedTrace(name)).toString("latin1"), true)?.signature).toBe(signature);
 });

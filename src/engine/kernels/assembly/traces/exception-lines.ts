@@ -2,6 +2,7 @@
 
 import { isLetter } from "../ascii";
 import { isWordByte } from "../vector";
+import { isRevised } from "./revision";
 import { after, byteAt, endsWith, equals, findEnd, isUpper, startsWith } from "./text";
 import { PEEK, TraceLine } from "./trace-line";
 import { PARSED, Thrown } from "./trace-model";
@@ -47,20 +48,34 @@ export function isParsedType(): bool {
   return isNamedAsException(PARSED.type, PARSED.typeEnd) || isQualified(PARSED.type, PARSED.typeEnd);
 }
 
-/** Skips ` [code]` or ` (code)`. */
+const MAX_ARGUMENTS_BYTES: usize = 500;
+
+/** Skips the type arguments of .NET, which start with a backtick. */
+function afterArguments(start: usize, end: usize): usize {
+  if (!isRevised || !startsWith(start, end, "`")) return start;
+  let at = start + 1;
+  while (at < end && at <= start + MAX_ARGUMENTS_BYTES && byteAt(at) != 0x20 && byteAt(at) != 0x3a) at++;
+  return at > start + 1 ? at : start;
+}
+
+/** Skips ` [code]`, ` (code)` or ` (code, code)`. */
 function afterCode(start: usize, end: usize): usize {
   const close: u32 = startsWith(start, end, " [") ? 0x5d : startsWith(start, end, " (") ? 0x29 : 0;
   if (close == 0) return start;
-  let at = start + 2;
-  while (at < end && isIdentifierByte(byteAt(at))) at++;
-  return at > start + 2 && at < end && byteAt(at) == close ? at + 1 : start;
+  let at = start;
+  do {
+    const code = at + 2;
+    for (at = code; at < end && isIdentifierByte(byteAt(at)); ) at++;
+    if (at == code) return start;
+  } while (isRevised && close == 0x29 && startsWith(at, end, ", "));
+  return at < end && byteAt(at) == close ? at + 1 : start;
 }
 
 /** Leaves `PARSED` unchanged if it fails. */
 export function thrownAt(start: usize, end: usize): bool {
   const typeEnd = afterName(start, end);
   if (typeEnd == start) return false;
-  const at = afterCode(typeEnd, end);
+  const at = afterCode(afterArguments(typeEnd, end), end);
   if (at == end || equals(at, end, ":")) return PARSED.set(start, typeEnd, end, end);
   return startsWith(at, end, ": ") && PARSED.set(start, typeEnd, at + 2, end);
 }

@@ -3,6 +3,7 @@
 import { customClassBefore, customClassIn } from "./custom-classes";
 import { afterName, headingOf, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
+import { isRevised } from "./revision";
 import { after, afterDigits, equals, find, findEnd, findLast, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
@@ -34,7 +35,10 @@ function offerFrames(line: TraceLine): void {
     const name = colon == 0 ? entry : colon + 2;
     const open = find(name, line.end, "(");
     if (isOwnPath(path, pathEnd)) {
-      takeFrame(name, open == 0 ? line.end : open, path, pathEnd);
+      const nameEnd = open == 0 ? line.end : open;
+      const closure: usize = isRevised ? find(name, nameEnd, "{closure:") : 0;
+      if (closure == 0) takeFrame(name, nameEnd, path, pathEnd);
+      else takeFrame(closure + 1, closure + 8, path, pathEnd);
       return;
     }
     path = entry;

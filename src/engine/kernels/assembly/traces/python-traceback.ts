@@ -32,13 +32,18 @@ function isLink(line: TraceLine): bool {
   return startsWith(line.start, line.end, "During handling of the above") || startsWith(line.start, line.end, "The above exception was");
 }
 
+/** Takes the line if it is a frame of the application, in place of any earlier one. */
+export function offerPythonFrame(line: TraceLine): void {
+  const quote = pythonPathEnd(line);
+  if (quote == 0 || !endsWith(path, quote, ".py") || !isOwnPath(path, quote)) return;
+  const name = after(numberEnd, line.end, ", in ");
+  takeFrame(name == 0 ? line.end : name, line.end, path, quote);
+}
+
 /** Offers the last own frame among the lines from `first` up to `exception`. */
 function offerFrames(first: usize, exception: TraceLine): void {
   for (const line = PEEK.copy(exception).previous(); wantsFrame && line.exists && line.first >= first; line.previous()) {
-    const quote = pythonPathEnd(line);
-    if (quote == 0 || !endsWith(path, quote, ".py") || !isOwnPath(path, quote)) continue;
-    const name = after(numberEnd, line.end, ", in ");
-    takeFrame(name == 0 ? line.end : name, line.end, path, quote);
+    offerPythonFrame(line);
   }
 }
 

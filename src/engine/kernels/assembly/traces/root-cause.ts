@@ -3,39 +3,59 @@
  * have the same names and explain the rules. A first pass lists the few records that may have a stack trace.
  */
 
+import { isDigit } from "../ascii";
 import { maskMessage } from "../mask-patterns";
 import { i64At, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "../vector";
 import { isAtFrame, readAtFrames } from "./at-frames";
-import { isTypeKey, readExceptionObjects } from "./exception-objects";
+import { crashReportIn } from "./crash-reports";
+import { ginPathEnd, readGinRecovery } from "./gin-recovery";
 import { isGoroutine, readPanic } from "./go-panic";
+import { readJsonExceptions } from "./json-exceptions";
+import { isTracebackTitle, readLambdaTraceback } from "./lambda-traceback";
 import { useLibraryLists } from "./library-code";
 import { isMonologObject, isPhpTitle, readMonologObjects, readPhpTrace } from "./php-trace";
+import { isTypeKey, readExceptionObjects } from "./previous-objects";
 import { pythonPathEnd, readTraceback } from "./python-traceback";
+import { isRevised, useRevisedRules } from "./revision";
 import { isRubyFrame, readBacktrace } from "./ruby-backtrace";
-import { byteAt, find } from "./text";
+import { isRustErrorTitle, isRustPanic, readRustError, readRustPanic } from "./rust-backtrace";
+import { afterDigits, byteAt, endsWith, find } from "./text";
 import { RECOGNIZED, TraceLine } from "./trace-line";
-import { FRAME, ROOT, startTrace } from "./trace-model";
+import { FRAME, ROOT, startTrace, takeCause } from "./trace-model";
 import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines";
 
 /** Keep in sync with traces/exception-values.ts. */
 const MAX_VALUE_BYTES: usize = 400;
 const MAX_ESCAPE_LEVELS = 2;
-const READERS = 7;
+const READERS = 11;
+/** The readers that only one release has, as a bit for each. */
+const PREVIOUS_READERS = 0b000_0100_0000;
+const REVISED_READERS = 0b111_1000_0000;
 /** The start of the text of a line whose wrapper does not parse. */
 const FAILED: u32 = 0xffffffff;
 /** Room for the vector stores and loads after a decoded text. */
 const SLACK_BYTES: usize = 64;
 
-/** A line break, `\n`, `#0` and `xc`, each repeated 16 times, because a v128 constant is rebuilt on every iteration. */
-const HINTS = memory.data(7 * 16, 16);
+/**
+ * A line break, and pairs of bytes: `\n`, `#0`, `xc`, `Er` and `HP`, and at a distance of three, those of `throw` and `Traceback (`.
+ * Every trace has one of them. Each byte is repeated 16 times, because a v128 constant is rebuilt on every iteration.
+ */
+const HINT_BYTES = "\n\\n#0xcErHPhwc(";
+const HINTS = memory.data(15 * 16, 16);
+/** The text at each level of escapes, as a span. */
+const TEXTS = memory.data(8 * (MAX_ESCAPE_LEVELS + 1), 8);
 
 function recognizes(reader: i32, line: TraceLine): bool {
   if (reader == 0) return isAtFrame(line);
   if (reader == 1) return pythonPathEnd(line) != 0;
   if (reader == 2) return isGoroutine(line);
   if (reader == 3) return isPhpTitle(line);
-  if (reader == 4) return isTypeKey(line);
-  return reader == 5 ? isRubyFrame(line) : isMonologObject(line);
+  if (reader == 4) return isRubyFrame(line);
+  if (reader == 5) return isMonologObject(line);
+  if (reader == 6) return isTypeKey(line);
+  if (reader == 7) return isRustPanic(line);
+  if (reader == 8) return isRustErrorTitle(line);
+  return reader == 9 ? ginPathEnd(line) != 0 : isTracebackTitle(line);
 }
 
 function read(reader: i32, line: TraceLine): bool {
@@ -43,13 +63,17 @@ function read(reader: i32, line: TraceLine): bool {
   if (reader == 1) return readTraceback(line);
   if (reader == 2) return readPanic(line);
   if (reader == 3) return readPhpTrace(line);
-  if (reader == 4) return readExceptionObjects(line);
-  return reader == 5 ? readBacktrace(line) : readMonologObjects(line);
+  if (reader == 4) return readBacktrace(line);
+  if (reader == 5) return readMonologObjects(line);
+  if (reader == 6) return readExceptionObjects(line);
+  if (reader == 7) return readRustPanic(line);
+  if (reader == 8) return readRustError(line);
+  return reader == 9 ? readGinRecovery(line) : readLambdaTraceback(line);
 }
 
 function findInLines(start: usize, end: usize, needsFrame: bool): bool {
   const line = RECOGNIZED;
-  let tried = 0;
+  let tried = isRevised ? PREVIOUS_READERS : REVISED_READERS;
   for (line.open(start, end); line.exists; line.next()) {
     for (let reader = 0; reader < READERS; reader++) {
       if ((tried & (1 << reader)) != 0 || !recognizes(reader, line)) continue;
@@ -61,18 +85,36 @@ function findInLines(start: usize, end: usize, needsFrame: bool): bool {
   return false;
 }
 
+/** Examines the first `levels` of `TEXTS`, in which no reader has found printed frames. */
+function findWithoutFrames(levels: i32, workspace: usize): bool {
+  startTrace(false);
+  for (let level = 0; level < levels; level++) {
+    const text = load<u64>(TEXTS + 8 * level);
+    if (readJsonExceptions(spanAddress(text), spanAddress(text) + spanLength(text), workspace)) return true;
+  }
+  for (let level = 0; level < levels; level++) {
+    const text = load<u64>(TEXTS + 8 * level);
+    if (!crashReportIn(spanAddress(text), spanAddress(text) + spanLength(text))) continue;
+    takeCause();
+    return true;
+  }
+  return false;
+}
+
 function findRootCause(text: u64, workspace: usize, needsFrame: bool): bool {
   let start = spanAddress(text);
   let end = start + spanLength(text);
   let target = workspace;
-  for (let level = 0; level <= MAX_ESCAPE_LEVELS; level++) {
+  let level = 0;
+  for (; ; level++) {
     if (find(start, end, "\n") != 0 && findInLines(start, end, needsFrame)) return true;
+    store<u64>(TEXTS + 8 * level, spanOf(start, u32(end - start)));
     if (level == MAX_ESCAPE_LEVELS || !mayHaveEscapedTrace(start, end)) break;
     end = unescapeLines(start, end, target);
     start = target;
     target = end + SLACK_BYTES;
   }
-  return false;
+  return isRevised && findWithoutFrames(level + 1, target);
 }
 
 /** Appends a name with single backslashes, or a message as it is. It stops one byte after `limit`. */
@@ -83,6 +125,25 @@ function append(target: usize, limit: usize, start: usize, end: usize, isName: b
     store<u8>(top++, byteAt(at));
   }
   return top;
+}
+
+function precedesOrdinal(start: usize, at: usize): bool {
+  if (endsWith(start, at, "$") || endsWith(start, at, "__") || endsWith(start, at, "|")) return true;
+  return endsWith(start, at, ".func") || endsWith(start, at, "__DisplayClass");
+}
+
+/** Appends part of a frame, without the numbers of lambdas and anonymous classes. */
+function appendFrame(target: usize, limit: usize, start: usize, end: usize): usize {
+  let top = target;
+  let copied = start;
+  for (let at = start; isRevised && at < end; at++) {
+    if (!isDigit(byteAt(at)) || !precedesOrdinal(start, at)) continue;
+    top = append(top, limit, copied, at, true);
+    at = afterDigits(at, end);
+    while (at + 1 < end && (byteAt(at) == 0x5f || byteAt(at) == 0x2e) && isDigit(byteAt(at + 1))) at = afterDigits(at + 1, end);
+    copied = at;
+  }
+  return append(top, limit, copied, end, true);
 }
 
 function appendWord(target: usize, word: string): usize {
@@ -98,8 +159,10 @@ function writeSignature(target: usize): usize {
     return end == top + 2 ? top : end;
   }
   const hasBoth = FRAME.name < FRAME.nameEnd && FRAME.fileEnd != 0;
-  top = append(appendWord(top, " in "), limit, FRAME.name, FRAME.nameEnd, true);
-  top = append(hasBoth ? appendWord(top, " (") : top, limit, FRAME.file, FRAME.fileEnd, true);
+  top = appendWord(top, " in ");
+  if (FRAME.owner < FRAME.ownerEnd) top = appendWord(appendFrame(top, limit, FRAME.owner, FRAME.ownerEnd), ".");
+  top = appendFrame(top, limit, FRAME.name, FRAME.nameEnd);
+  top = appendFrame(hasBoth ? appendWord(top, " (") : top, limit, FRAME.file, FRAME.fileEnd);
   return hasBoth ? appendWord(top, ")") : top;
 }
 
@@ -122,15 +185,22 @@ function textOf(texts: Vector, records: usize, joined: usize, row: u32): u64 {
   return spanOf(load<u32>(joined + offset), load<u32>(records + offset) - load<u32>(joined + offset));
 }
 
+/** `index` is that of the pair's first byte in `HINT_BYTES`. */
+@inline
+function matchPair(first: v128, second: v128, index: usize): v128 {
+  return v128.and(i8x16.eq(first, v128.load(HINTS + 16 * index)), i8x16.eq(second, v128.load(HINTS + 16 * index + 16)));
+}
+
 @inline
 function hasHint(start: usize, end: usize): bool {
   for (let at = start; at < end; at += 16) {
     const bytes = v128.load(at);
     const next = v128.load(at, 1);
-    const escapes = v128.and(i8x16.eq(bytes, v128.load(HINTS, 16)), i8x16.eq(next, v128.load(HINTS, 32)));
-    const octals = v128.and(i8x16.eq(bytes, v128.load(HINTS, 48)), i8x16.eq(next, v128.load(HINTS, 64)));
-    const words = v128.and(i8x16.eq(bytes, v128.load(HINTS, 80)), i8x16.eq(next, v128.load(HINTS, 96)));
-    const bits = i8x16.bitmask(v128.or(v128.or(i8x16.eq(bytes, v128.load(HINTS)), escapes), v128.or(octals, words)));
+    const fourth = v128.load(at, 3);
+    const breaks = v128.or(i8x16.eq(bytes, v128.load(HINTS)), v128.or(matchPair(bytes, next, 1), matchPair(bytes, next, 3)));
+    const pairs = v128.or(matchPair(bytes, next, 5), v128.or(matchPair(bytes, next, 7), matchPair(bytes, next, 9)));
+    const words = v128.or(matchPair(bytes, fourth, 11), matchPair(bytes, fourth, 13));
+    const bits = i8x16.bitmask(v128.or(breaks, v128.or(pairs, words)));
     if (bits != 0) return at + usize(ctz(bits)) < end;
   }
   return false;
@@ -141,8 +211,7 @@ function hasHint(start: usize, end: usize): bool {
  * `joined` has the texts of wrapped records with several lines, or is 0.
  */
 export function listPossibleTraces(texts: Vector, records: usize, joined: usize, list: usize, rows: u32): u64 {
-  const hints = "\n\\n#0xc";
-  for (let index = 0; index < hints.length; index++) v128.store(HINTS + 16 * index, v128.load8_splat(changetype<usize>(hints) + 2 * index));
+  for (let index = 0; index < HINT_BYTES.length; index++) v128.store(HINTS + 16 * index, v128.load8_splat(changetype<usize>(HINT_BYTES) + 2 * index));
   let count: u32 = 0;
   let longest: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -156,9 +225,10 @@ export function listPossibleTraces(texts: Vector, records: usize, joined: usize,
 
 /**
  * Fills the columns that are not 0, for the `count` rows in `list`. The other rows become NULL. `workspace` must hold the longest
- * text twice, each with SLACK_BYTES. `target` must hold MAX_VALUE_BYTES for each value, and for three more.
+ * text three times, each with SLACK_BYTES. `target` must hold MAX_VALUE_BYTES for each value, and for three more.
  */
-export function findExceptions(texts: Vector, records: usize, joined: usize, list: usize, count: u32, libraries: usize, workspace: usize, target: usize, types: usize, messages: usize, signatures: usize, rows: u32): void {
+export function findExceptions(texts: Vector, records: usize, joined: usize, list: usize, count: u32, libraries: usize, workspace: usize, target: usize, types: usize, messages: usize, signatures: usize, isPrevious: u32, rows: u32): void {
+  useRevisedRules(isPrevious == 0);
   useLibraryLists(libraries);
   if (types != 0) memory.fill(changetype<Vector>(types).nulls, 1, rows);
   if (messages != 0) memory.fill(changetype<Vector>(messages).nulls, 1, rows);

@@ -23,9 +23,11 @@ export class Thrown {
   }
 }
 
-/** A function and the name of its file. Either may be empty. */
+/** A function and the name of its file. Either may be empty. `owner` is a class that the text has apart from its method. */
 @unmanaged
 export class Frame {
+  owner: usize;
+  ownerEnd: usize;
   name: usize;
   nameEnd: usize;
   file: usize;
@@ -33,11 +35,18 @@ export class Frame {
   exists: bool;
 
   set(name: usize, nameEnd: usize, path: usize, pathEnd: usize): void {
+    this.ownerEnd = this.owner;
     this.name = name;
     this.nameEnd = nameEnd;
     this.file = afterLast(afterLast(path, pathEnd, 0x2f), pathEnd, 0x5c);
     this.fileEnd = pathEnd;
     this.exists = true;
+  }
+
+  setMethod(owner: usize, ownerEnd: usize, name: usize, nameEnd: usize): void {
+    this.set(name, nameEnd, 0, 0);
+    this.owner = owner;
+    this.ownerEnd = ownerEnd;
   }
 }
 
@@ -67,7 +76,7 @@ export function takeWrapper(): void {
   wantsFrame = readsFrames && !FRAME.exists;
 }
 
-/** Call it only if `wantsFrame` is set. */
+/** Call it only if `wantsFrame` is set, or to replace a frame of the same exception. */
 export function takeFrame(name: usize, nameEnd: usize, path: usize, pathEnd: usize): void {
   FRAME.set(name, nameEnd, path, pathEnd);
   wantsFrame = false;

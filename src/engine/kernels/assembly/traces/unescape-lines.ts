@@ -1,14 +1,23 @@
 /** Restores the lines of a stack trace that was written on one line. */
 
 import { isDigit, isHex } from "../ascii";
+import { isRevised } from "./revision";
 import { byteAt, endsWith, find, startsWith } from "./text";
 
 const QUOTE: u32 = 0x22;
 const BACKSLASH: u32 = 0x5c;
 const NEWLINE: u32 = 0x0a;
+const RETURN: u32 = 0x0d;
+
+function hasQuotedTrace(at: usize, end: usize): bool {
+  if ((find(at, end, "Exception in thread ") | find(at, end, "PHP Fatal error")) != 0) return true;
+  if ((find(at, end, "\rTraceback (") | find(at, end, "\\rTraceback (")) != 0) return true;
+  return (find(at, end, 'Error\\"') | find(at, end, 'Exception\\"') | find(at, end, '\\"throw')) != 0;
+}
 
 export function mayHaveEscapedTrace(at: usize, end: usize): bool {
   if (find(at, end, "\\n") != 0 || find(at, end, "#012") != 0) return true;
+  if (isRevised && hasQuotedTrace(at, end)) return true;
   if (find(at, end, "xception") == 0) return false;
   return (find(at, end, "    at ") | find(at, end, "[object] (") | find(at, end, '"code":') | find(at, end, '"code\\":') | find(at, end, '"exc_type')) != 0;
 }
@@ -23,6 +32,10 @@ function followsSpace(start: usize, at: usize): bool {
   if (at > start && byteAt(at - 1) <= 0x20) return true;
   if (endsWith(start, at, "\\n") || endsWith(start, at, "\\r") || endsWith(start, at, "\\t")) return true;
   return endsWith(start, at, "#011") || endsWith(start, at, "#012");
+}
+
+function isAtLineEnd(at: usize, end: usize): bool {
+  return at == end || byteAt(at) == NEWLINE || startsWith(at, end, "\\n") || startsWith(at, end, "#012");
 }
 
 /** Returns the value of four hexadecimal digits, or -1 if they are missing or a surrogate. */
@@ -53,14 +66,22 @@ export function unescapeLines(start: usize, end: usize, target: usize): usize {
     // The quote and `#` differ in their lowest bit. The `a` of `    at ` is four bytes ahead.
     const marks = v128.or(i8x16.eq(v128.or(bytes, i8x16.splat(1)), i8x16.splat(0x23)), i8x16.eq(bytes, i8x16.splat(0x5c)));
     const spaces = v128.and(i8x16.eq(bytes, i8x16.splat(0x20)), i8x16.eq(v128.load(at, 4), i8x16.splat(0x61)));
-    const plain = min(usize(ctz(i8x16.bitmask(v128.or(marks, spaces)) | 0x10000)), end - at);
+    const returns = i8x16.eq(bytes, i8x16.splat(0x0d));
+    const plain = min(usize(ctz(i8x16.bitmask(v128.or(v128.or(marks, spaces), returns)) | 0x10000)), end - at);
     v128.store(top, bytes);
     top += plain;
     at += plain;
     if (plain == 16 || at == end) continue;
     let byte = byteAt(at);
     let length: usize = 1;
-    if (byte == QUOTE && !isBare && (isInString || opensString(start, at))) {
+    if (isRevised && (byte == RETURN || startsWith(at, end, "\\r"))) {
+      length = byte == RETURN ? 1 : 2;
+      if (isAtLineEnd(at + length, end)) {
+        at += length;
+        continue;
+      }
+      byte = NEWLINE;
+    } else if (byte == QUOTE && !isBare && (isInString || opensString(start, at))) {
       isInString = !isInString;
       byte = NEWLINE;
     } else if (byte == BACKSLASH && at + 1 < end) {

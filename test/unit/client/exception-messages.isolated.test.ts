@@ -84,9 +84,12 @@ describe("a new message with the signature of an old one", () => {
 });
 
 describe("a new-pattern rule", () => {
+  const TRACED = "java.lang.NullPointerException: no cart\n\tat com.shop.Cart.size(Cart.java:7)";
+  const FRAMELESS = "java.lang.NullPointerException: null";
   const elsewhere = ([path, text]: [string, string]): [string, string] => [path, text.replace("request", "retry")];
   const logs = logsOf(3600, (second) => [
     second % 5 === 1 && failure(second, `the card of ${nameOf(Math.floor(second / 100))} was declined`),
+    second % 50 === 0 && ["app/out.log", `${timeOf(second)} ERROR app - Crash\n${second < 900 ? TRACED : FRAMELESS}`],
     second >= 1800 && second % 7 === 0 && elsewhere(failure(second, "timeout")),
     second >= 2400 && second % 7 === 0 && failure(second, `order ${second} is unknown`),
     second >= 3000 && ["app/out.log", failure(second, "no route")[1].replace("Payment failed", "Cannot ship")],
@@ -100,6 +103,7 @@ describe("a new-pattern rule", () => {
   const pattern = "Payment failed";
 
   test.each([
+    ["the JVM omits the frames of an old exception", 960, []],
     ["only a name is new", 1560, []],
     ["a signature is new", 1860, [{ pattern, exception: "Error in retry (http.js)" }]],
     ["a message is new", 2460, [{ pattern, exception: SIGNATURE, exception_message: "order <*> is unknown" }]],

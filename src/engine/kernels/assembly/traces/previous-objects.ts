@@ -1,4 +1,4 @@
-/** Reads the exceptions that Monolog and structlog write as JSON objects. */
+/** Reads the JSON objects of Monolog and structlog as the previous release does. The next release deletes this file. */
 
 import { isOwnPath } from "./library-code";
 import { equals, findLast } from "./text";

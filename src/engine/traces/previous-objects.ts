@@ -1,6 +1,6 @@
 /**
- * Reads the exceptions that Monolog and structlog write as JSON objects, with the root cause last. After `unescapeLines`, each key,
- * each string and the punctuation between them is a line of its own.
+ * Reads the JSON objects of Monolog and structlog as the previous release does. The next release deletes this file. After
+ * `unescapeLines`, each key, each string and the punctuation between them is a line of its own.
  */
 
 import { isOwnPath } from "./library-code.js";
@@ -30,4 +30,4 @@ function read(lines: readonly TraceLine[], first: number): readonly OpenThrown[]
   return chain.reverse();
 }
 
-export const EXCEPTION_OBJECTS: TraceReader = { recognizes: isTypeKey, read };
+export const PREVIOUS_OBJECTS: TraceReader = { recognizes: isTypeKey, read };
