@@ -8,6 +8,7 @@
 import { shellWord } from "../../src/base/shell-word.js";
 import { DuckDb, installDuckDb } from "../../test/differential/duckdb.js";
 import { drawChecks } from "../../test/differential/invariance/checks.js";
+import { compareMoved } from "../../test/differential/invariance/moved/compare-moved.js";
 import { Oracle } from "../../test/differential/invariance/oracle.js";
 import { type Case, type Comparison, runRound, STAGES, stagesUpTo } from "../../test/differential/invariance/round.js";
 import { drawScenario } from "../../test/differential/invariance/scenario.js";
@@ -27,7 +28,8 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
   --stages A,…     compare only at these of ${STAGES.join(", ")};
-                   or compare each log alone with all logs together, at ${UNION_STAGES.join(", ")}, or union for all three
+                   or compare each log alone with all logs together, at ${UNION_STAGES.join(", ")}, or union for all three;
+                   or, with moved, compare real records at several places of a large log
   --check C        run only check C of each scenario
   --simplify A,…   apply the simplifications that shrinking found
   --end SECONDS    end the records at this Unix time (default: the current minute)
@@ -57,6 +59,10 @@ const wanted = wholeNumber("--comparisons", values.comparisons, 1);
 const only = values.only?.split(",").map((text) => wholeNumber("--only", text, 0));
 const onlyCheck = values.check === undefined ? undefined : wholeNumber("--check", values.check, 0);
 const given = values.simplify?.split(",") ?? [];
+if (values.stages === "moved") {
+  const options = { seed, comparisons: wanted, only, build: values.build, saveIn: values.keep };
+  process.exit((await compareMoved(options)) ? 0 : 1);
+}
 const unionStages = UNION_STAGES.filter(
   (stage) => values.stages === "union" || values.stages.split(",").includes(stage),
 );

@@ -77,6 +77,16 @@ export function runClient(
   return runInHost(program, flags, { ...environment(), ...variables });
 }
 
+/** Runs a client with a file piped to it. */
+export function runPiped(program: string, file: string, words: readonly string[]): Promise<Finished> {
+  return new Promise((resolve) => {
+    const script = ['cat "$0" | "$@"', file, process.execPath, program, ...words];
+    const shell = execFile("sh", ["-c", ...script], { env: environment(), maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>
+      resolve({ code: shell.exitCode, stdout, stderr }),
+    );
+  });
+}
+
 /** Starts `logmr` without waiting, so that it can be sent a signal. */
 export function startClient(flags: readonly string[]): {
   readonly kill: (signal: NodeJS.Signals) => void;

@@ -1,8 +1,6 @@
 /** Runs a command, and reduces its output to the aspects that are compared: the exit code, rows, verdict, findings and notes. */
 
-import { execFile } from "node:child_process";
-import { type Finished, runClient } from "../../../support/node-process.js";
-import { environment } from "../../../support/spawn-node.js";
+import { runClient, runPiped } from "../../../support/node-process.js";
 import type { Reading } from "./inputs.js";
 
 /** The items of each aspect, as text. */
@@ -49,15 +47,6 @@ export const COMMANDS = {
 } satisfies Record<string, Command>;
 
 export type CommandName = keyof typeof COMMANDS;
-
-function runPiped(program: string, file: string, words: readonly string[]): Promise<Finished> {
-  return new Promise((resolve) => {
-    const script = ['cat "$0" | "$@"', file, process.execPath, program, ...words];
-    const shell = execFile("sh", ["-c", ...script], { env: environment(), maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>
-      resolve({ code: shell.exitCode, stdout, stderr }),
-    );
-  });
-}
 
 /** Only `--stats` has the codes. For the other commands, the first words of a note stand for its code, without names and numbers. */
 function notesOf(stderr: string): readonly string[] {

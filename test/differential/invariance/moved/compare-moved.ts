@@ -1,0 +1,206 @@
+/**
+ * Runs the stage `moved` of `invariance`. A record must have the same values and notes at any place in a large log, and in any form
+ * of that log. The reference is the plain log with the record at its start, where the sample has seen it.
+ */
+
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { groupBy } from "../../../../src/base/group-by.js";
+import { packageRoot } from "../../../../src/base/package-root.js";
+import { shellWord } from "../../../../src/base/shell-word.js";
+import { runInHost } from "../../../support/command-hosts.js";
+import { type Finished, Processes, runPiped } from "../../../support/node-process.js";
+import { eventually } from "../../../support/polling.js";
+import { environment, freeListeners, nodeFile } from "../../../support/spawn-node.js";
+import { canBeWrapped, drawScenario, PLACES, type Place, placedLog, type Scenario, WRAPPER_TIME } from "./logs.js";
+import { readRealLogs } from "./real-lines.js";
+
+const FORMS = ["plain", "gzip", "pipe", "wrapped", "kept"] as const;
+type Form = (typeof FORMS)[number];
+
+const SCENARIOS_PER_ROUND = 12;
+const CANONICAL = ["_time", "_level", "_message", "_exception", "_exception_signature", "_client", "_user"];
+
+export interface MovedOptions {
+  readonly seed: number;
+  readonly comparisons: number;
+  /** The numbers of the only scenarios to run. */
+  readonly only: readonly number[] | undefined;
+  readonly build: string | undefined;
+  readonly saveIn: string | undefined;
+}
+
+/** The rows of the moved lines and the codes of the notes, or the error. */
+type Answer = { readonly rows: readonly Record<string, unknown>[]; readonly notes: readonly string[] } | string;
+
+interface Comparison {
+  readonly scenario: Scenario;
+  readonly place: Place;
+  readonly form: Form;
+  readonly problem: string | undefined;
+}
+
+function answerOf({ code, stdout, stderr }: Finished): Answer {
+  if (code !== 0) return `exit code ${code}: ${stderr.split("\n", 1)[0]}`;
+  const { notes = [] } = JSON.parse(stderr.trimEnd().split("\n").at(-1) ?? "");
+  return {
+    rows: JSON.parse(stdout),
+    notes: [...new Set<string>(notes.map((note: { code: string }) => note.code))].sort(),
+  };
+}
+
+function problemOf(expected: Answer, found: Answer): string | undefined {
+  if (typeof found === "string" || typeof expected === "string")
+    return found === expected ? undefined : JSON.stringify(found).slice(0, 300);
+  if (found.rows.length !== expected.rows.length) return `${found.rows.length} rows instead of ${expected.rows.length}`;
+  for (const [index, row] of expected.rows.entries()) {
+    for (const [name, value] of Object.entries(row)) {
+      const other = found.rows[index]?.[name];
+      const isWrappersTime = String(other).replace(" ", "T").startsWith(WRAPPER_TIME.slice(0, 19));
+      if (other !== value && !isWrappersTime)
+        return `row ${index}, ${name}: ${JSON.stringify(other)} instead of ${JSON.stringify(value)}`.slice(0, 300);
+    }
+  }
+  return found.notes.join() === expected.notes.join()
+    ? undefined
+    : `the notes [${found.notes}] instead of [${expected.notes}]`;
+}
+
+/** One round of scenarios, whose logs a node has kept. */
+class Round {
+  readonly #processes = new Processes();
+  readonly #build: string;
+  #node = "";
+
+  constructor(build = packageRoot()) {
+    this.#build = build;
+  }
+
+  #path = (...parts: string[]): string => join(this.#processes.directory, ...parts);
+
+  /** Each log is a source of its own, because the keeper would take logs with the same start for copies. */
+  async keep(scenarios: readonly Scenario[]): Promise<void> {
+    const sources = scenarios.flatMap((scenario) =>
+      PLACES.map((place) => ({ name: `${place}${scenario.number}`, text: placedLog(scenario, place, false).text })),
+    );
+    for (const { name, text } of sources) {
+      mkdirSync(this.#path("live", name), { recursive: true });
+      writeFileSync(this.#path("live", name, "app.log"), text);
+    }
+    const flags = sources.flatMap(({ name }) => [
+      "--logs",
+      `${name}=${this.#path("live", name)}`,
+      "--keep",
+      `${name}=3650d`,
+    ]);
+    const settings = [
+      "--data-dir",
+      this.#path("node"),
+      "--keep-in",
+      this.#path("kept"),
+      "--keep-delay",
+      "200ms",
+      "--keep-min-free",
+      "0",
+    ];
+    mkdirSync(this.#path("kept"));
+    const words = [nodeFile(this.#build), ...freeListeners(), "--threads", "1", ...settings, ...flags];
+    this.#node = (await this.#processes.command(process.execPath, words)).grpc;
+    for (const { name, text } of sources) {
+      await eventually(async () => {
+        const seen = this.#keptBytes(name);
+        return seen >= text.length ? { found: true, seen } : { seen };
+      });
+      rmSync(this.#path("live", name, "app.log"));
+    }
+  }
+
+  #keptBytes(source: string): number {
+    const paths = readdirSync(this.#path("kept"), { recursive: true, encoding: "utf8" });
+    const segments = paths.filter((path) => path.startsWith(`${source}/`) && path.endsWith(".zst"));
+    if (segments.length === 0) return 0;
+    return spawnSync("zstd", ["-dcq", ...segments], { cwd: this.#path("kept"), maxBuffer: 2 ** 28 }).stdout.length;
+  }
+
+  #query(scenario: Scenario, place: Place, form: Form, columns: string): Promise<Answer> {
+    const { text, start, end } = placedLog(scenario, place, form === "wrapped");
+    const path = this.#path("logs", `${scenario.number}-${place}-${form}`, form === "gzip" ? "app.log.gz" : "app.log");
+    mkdirSync(join(path, ".."), { recursive: true });
+    writeFileSync(path, form === "gzip" ? gzipSync(text, { level: 1 }) : text);
+    const input =
+      form === "kept" ? [`${place}${scenario.number}:`, "--node", this.#node] : [form === "pipe" ? "-" : path];
+    const sql = `SELECT ${columns} FROM logs WHERE _offset >= ${start} AND _offset < ${end} ORDER BY _offset`;
+    const client = join(this.#build, "dist/bin/logmr.js");
+    const words = ["query", sql, ...input, "--threads", "1", "--output", "json", "--stats"];
+    return (form === "pipe" ? runPiped(client, path, words) : runInHost(client, words, environment())).then(answerOf);
+  }
+
+  async compare(scenario: Scenario): Promise<readonly Comparison[]> {
+    const all = await this.#query(scenario, "start", "plain", "*");
+    const own = typeof all === "string" ? [] : Object.keys(all.rows[0] ?? {}).filter((name) => name !== "_raw");
+    // The sample chooses the types, so values are compared as text.
+    const quoted = [...new Set([...CANONICAL, ...own])].map((name) => `"${name.replaceAll('"', '""')}"`);
+    const columns = quoted.map((name) => `CAST(${name} AS VARCHAR) AS ${name}`).join(", ");
+    const expected = await this.#query(scenario, "start", "plain", columns);
+    const comparisons: Comparison[] = [];
+    for (const form of FORMS.filter((one) => one !== "wrapped" || canBeWrapped(scenario))) {
+      const places = PLACES.filter((place) => place !== "start" || form !== "plain");
+      const answers = await Promise.all(places.map((place) => this.#query(scenario, place, form, columns)));
+      comparisons.push(
+        ...places.map((place, index) => ({
+          scenario,
+          place,
+          form,
+          problem: problemOf(expected, answers[index] ?? "no answer"),
+        })),
+      );
+    }
+    return comparisons;
+  }
+
+  async close(saveIn: string | undefined): Promise<void> {
+    if (saveIn !== undefined) cpSync(this.#path("logs"), saveIn, { recursive: true });
+    await this.#processes.close();
+  }
+}
+
+function printDifferences(comparisons: readonly Comparison[], { seed, build }: MovedOptions): void {
+  const different = comparisons.filter(({ problem }) => problem !== undefined);
+  if (different[0] === undefined) return;
+  const { number, host, guest } = different[0].scenario;
+  console.log(`scenario ${number} differs: lines of ${guest} in ${host.name}`);
+  for (const [problem, same] of groupBy(different, (one) => one.problem))
+    console.log(`  ${same.map(({ form, place }) => `${form} ${place}`).join(", ")}: ${problem}`);
+  const flags = `--stages moved --seed ${seed} --only ${number}${build ? ` --build ${shellWord(build)}` : ""}`;
+  console.log(`  replay with: npm run tool -- invariance ${flags}`);
+}
+
+/** Prints each difference and a summary. Returns whether there was none. */
+export async function compareMoved(options: MovedOptions): Promise<boolean> {
+  const { seed, only } = options;
+  const scratch = new Processes();
+  const logs = readRealLogs(scratch.directory);
+  await scratch.close();
+  const all: Comparison[] = [];
+  for (let first = 0; only ? first === 0 : all.length < options.comparisons; first += SCENARIOS_PER_ROUND) {
+    const numbers = only ?? Array.from({ length: SCENARIOS_PER_ROUND }, (_, index) => first + index);
+    const [scenarios, round] = [numbers.map((number) => drawScenario(logs, seed, number)), new Round(options.build)];
+    try {
+      await round.keep(scenarios);
+      for (const scenario of scenarios) {
+        const comparisons = await round.compare(scenario);
+        printDifferences(comparisons, options);
+        all.push(...comparisons);
+      }
+    } finally {
+      await round.close(options.saveIn);
+    }
+  }
+  const differences = all.filter(({ problem }) => problem !== undefined).length;
+  console.log(
+    `seed ${seed}: ${differences} of ${all.length} comparisons differ, with ${logs.recordings.length} recorded logs`,
+  );
+  return differences === 0;
+}
