@@ -4,7 +4,7 @@ import { LOOK_BACK_MS } from "../analysis/causes/compare-window.js";
 import { type HealthyLogs, readHealthyLogs } from "../analysis/failures/healthy-logs.js";
 import { MAX_RUN_PATTERNS } from "../analysis/failures/run-lines.js";
 import type { DetectOptions } from "../analysis/incidents/detector.js";
-import { BY_PATTERN, identityOf } from "../analysis/series/identity.js";
+import { BY_EXCEPTION } from "../analysis/series/identity.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainRun } from "../analysis/why/explain-run.js";
 import { explainWhy, WhyError, within } from "../analysis/why/explain-why.js";
@@ -69,8 +69,8 @@ async function healthyLogsOf(options: ClientOptions, { search, slow, window }: W
       "a baseline input shows which errors are normal, so it cannot be combined with --slow, --duration or --from",
     );
   }
-  const { value, status } = await analyzeLogs(options, { search, title: "why" }, (run, { condition, snapshot }) =>
-    readHealthyLogs(run, identityOf(snapshot.fields), condition),
+  const { value, status } = await analyzeLogs(options, { search, title: "why" }, (run, { condition }) =>
+    readHealthyLogs(run, BY_EXCEPTION, condition),
   );
   // With a part of the baseline, normal errors would look new.
   if (status.missing.length > 0) {
@@ -106,9 +106,7 @@ export function whyAnalysis(
     const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
     try {
       const matches = { condition, searchText: search?.text, skipFields: skippedFields(search) };
-      // Errors can only be compared with a baseline that identifies them in the same way.
-      const identity = healthy?.identity === BY_PATTERN ? BY_PATTERN : identityOf(snapshot.fields);
-      const timed = await explainWhy(run, { ...request, ...matches, sinceMs, healthy, identity });
+      const timed = await explainWhy(run, { ...request, ...matches, sinceMs, healthy, identity: BY_EXCEPTION });
       return healthy ? await explainRun(within(run, { ...request, sinceMs }), healthy, timed, condition) : timed;
     } catch (error) {
       throw error instanceof WhyError ? usage(error.message) : error;

@@ -4,7 +4,7 @@ import { compareWindows } from "../analysis/causes/compare-window.js";
 import type { IncidentOptions } from "../analysis/incidents/find-incidents.js";
 import type { RunQuery } from "../analysis/run-query.js";
 import { columnsOf } from "../analysis/series/fields.js";
-import { identityOf } from "../analysis/series/identity.js";
+import { BY_EXCEPTION } from "../analysis/series/identity.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
 import { analyzeLogs, analyzeSnapshot } from "../client/analyze-logs.js";
@@ -24,7 +24,7 @@ export function reportAnalysis(
   allLogs: ClientOptions | undefined,
   onStatus: (status: QueryResult["status"]) => void,
 ): ReportAnalysis {
-  const identity = identityOf(snapshot.fields);
+  const identity = BY_EXCEPTION;
   const analyze = async <Value>(
     logs: ClientOptions | undefined,
     analysis: (run: RunQuery) => Promise<Value>,

@@ -8,7 +8,7 @@ import type { ResultTable } from "../../job/result.js";
 import { patternsSql } from "../failures/error-kinds.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import { thrownErrorsOf } from "../patterns/thrown-messages.js";
-import { BY_PATTERN, type Identity, SIGNATURE } from "../series/identity.js";
+import { type Identity, SIGNATURE } from "../series/identity.js";
 import { fraction, sum } from "../series/statistics.js";
 import { THROWN_KEY_SQL } from "../series/thrown-key.js";
 import { windowSql } from "../series/time-windows.js";
@@ -60,7 +60,7 @@ export function risenPatterns(
     const condition =
       error !== undefined && error.template === undefined
         ? patternsSql([error.signature], SIGNATURE)
-        : patternsSql(members, error === undefined ? BY_PATTERN : { sql: THROWN_KEY_SQL });
+        : patternsSql(members, error === undefined ? { sql: "_pattern" } : { sql: THROWN_KEY_SQL });
     const identity = {
       pattern: templateOf(group[0]),
       ...definedOnly({ signature: error?.signature, exceptionTemplate: error?.template }),

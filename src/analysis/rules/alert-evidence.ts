@@ -6,10 +6,9 @@ import { fieldNamesOf, parseSearch } from "../../engine/front/search.js";
 import { recordsOfRow, withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
-import { queryErrorOf } from "../../job/query-error-details.js";
 import { MIN_MATCHES } from "../causes/rank-values.js";
-import type { AnalysisRequest, RunQuery } from "../run-query.js";
-import { BY_EXCEPTION, BY_PATTERN, type Identity } from "../series/identity.js";
+import type { RunQuery } from "../run-query.js";
+import { BY_EXCEPTION } from "../series/identity.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
 import type { Explanation, Finding } from "../series/why-model.js";
 import { explainWhy } from "../why/explain-why.js";
@@ -89,7 +88,7 @@ export async function* collectEvidence(
   // Fewer records cannot have a finding, so `why` would scan an hour of logs in vain.
   if (lines < MIN_MATCHES) return;
   const request = {
-    identity: await identityIn(run, window),
+    identity: BY_EXCEPTION,
     condition,
     sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
     untilMs: window.untilMs,
@@ -107,17 +106,6 @@ export async function* collectEvidence(
     ({ kind, onset }) => kind === "errors" && Date.parse(onset) >= window.sinceMs - rule.forMs - MINUTE_MS,
   );
   if (latest !== undefined && latest.scope.length > 0) yield* firstFinding(latest);
-}
-
-/** A rule has no snapshot that lists the columns. */
-async function identityIn(run: RunQuery, window: Pick<AnalysisRequest, "sinceMs" | "untilMs">): Promise<Identity> {
-  try {
-    await run({ sql: `SELECT ${BY_EXCEPTION.signature} FROM logs LIMIT 0`, ...window });
-    return BY_EXCEPTION;
-  } catch (error) {
-    if (queryErrorOf(error)?.code === "unknown-column") return BY_PATTERN;
-    throw error;
-  }
 }
 
 const firstFinding = ({ findings }: Explanation): readonly Evidence[] =>

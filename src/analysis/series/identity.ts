@@ -25,15 +25,12 @@ export interface Identity {
   readonly dimensions: readonly Dimension[];
 }
 
-const NULL_TEXT = "CAST(NULL AS VARCHAR)";
-
 const searchable = (field: string, column: string, sql = column): Dimension => ({
   field,
   sql,
   search: (value) => fieldTerm(column, value),
 });
 
-const PATTERN = searchable(PATTERN_FIELD, "_pattern");
 const UNTRACED_PATTERN = searchable(
   PATTERN_FIELD,
   "_pattern",
@@ -52,23 +49,9 @@ export const BY_EXCEPTION: Identity = {
   dimensions: [UNTRACED_PATTERN, SIGNATURE, EXCEPTION],
 };
 
-/** For a cluster with a node of the previous release, which cannot read exceptions. */
-export const BY_PATTERN: Identity = {
-  sql: PATTERN.sql,
-  signature: NULL_TEXT,
-  thrownKey: NULL_TEXT,
-  message: NULL_TEXT,
-  ofMessages: PATTERN,
-  dimensions: [PATTERN],
-};
-
-/** `fields` are those of a snapshot. */
-export const identityOf = (fields: ReadonlySet<string>): Identity =>
-  fields.has(EXCEPTION_COLUMNS.signature) ? BY_EXCEPTION : BY_PATTERN;
-
 /** A log may also have a column that is called `pattern`. */
 export const isIdentity = (dimension: Dimension | undefined): boolean =>
-  dimension === PATTERN || dimension === UNTRACED_PATTERN || dimension === SIGNATURE;
+  dimension === UNTRACED_PATTERN || dimension === SIGNATURE;
 
 /** Unlike {@link isIdentity}, this also holds for an identity that is limited to one service. */
 export const isIdentityField = (field: string): boolean => field === PATTERN_FIELD || field === SIGNATURE.field;

@@ -1,6 +1,5 @@
 import { namesWithRole } from "../../analysis/series/fields.js";
-import { identityOf } from "../../analysis/series/identity.js";
-import type { Snapshot } from "../../client/query-client.js";
+import { BY_EXCEPTION } from "../../analysis/series/identity.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { plainText } from "../../engine/front/display.js";
@@ -24,7 +23,7 @@ import type { LinesEvent, RecordEvent } from "./model.js";
 const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
 /** They precede the log's own columns. */
 const IDENTITY_COLUMN_COUNT = 2;
-const moreColumns = ({ fields }: Snapshot): string => `, _pattern, ${identityOf(fields).signature}, *`;
+const MORE_COLUMNS = `, _pattern, ${BY_EXCEPTION.signature}, *`;
 const MAX_TERM_CHARACTERS = 1000;
 /** A W3C trace ID, an nginx request ID, or a UUID. */
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
@@ -35,7 +34,7 @@ export const recordRoute = eventRoute({
   summary: "Return a record with its fields.",
   body: POSITION,
   run: (position, context, emit: Emit<RecordEvent>) =>
-    withRecord(context, position, moreColumns, async ({ row, columns, container }) => {
+    withRecord(context, position, MORE_COLUMNS, async ({ row, columns, container }) => {
       const record = recordOf(row.slice(0, RECORD_COLUMN_COUNT));
       const termOf = (name: string, value: string): string | null =>
         value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;

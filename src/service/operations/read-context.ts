@@ -70,7 +70,7 @@ async function readRecord(snapshot: Snapshot, position: Position, more: string):
 export async function withRecord<Output>(
   { options, scope }: EventContext,
   position: Position,
-  more: (snapshot: Snapshot) => string,
+  more: string,
   use: (found: FoundRecord, snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
   const { node, file, offset, timeMs } = position;
@@ -85,7 +85,7 @@ export async function withRecord<Output>(
         isAbsent = result.status.absentHolders?.some((name) => name === node) === true;
         return result;
       };
-      const found = await readRecord({ ...snapshot, query }, position, more(snapshot));
+      const found = await readRecord({ ...snapshot, query }, position, more);
       return found && { output: await use(found, snapshot) };
     });
     if (used !== undefined) return used.output;
@@ -108,23 +108,18 @@ export const readContext = (
   within: "file" | "node" | "all",
   count: number,
 ): Promise<{ readonly matches: readonly Match[]; readonly coverage: SearchCoverage }> =>
-  withRecord(
-    context,
-    position,
-    () => "",
-    async ({ row, container }, snapshot) => {
-      const record = { ...recordOf(row), ...(container && { container }) };
-      const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
-      const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
-      const search = parseSearch((within === "node" && position.node && machineOf(files)?.search(position.node)) || "");
-      const query = new MatchQuery(snapshot, { search, before: count, after: count });
-      const matches =
-        within === "file" || anchor.time === null
-          ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
-          : await aroundInTime(query, anchor, count);
-      return { matches, coverage: query.coverage };
-    },
-  );
+  withRecord(context, position, "", async ({ row, container }, snapshot) => {
+    const record = { ...recordOf(row), ...(container && { container }) };
+    const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
+    const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
+    const search = parseSearch((within === "node" && position.node && machineOf(files)?.search(position.node)) || "");
+    const query = new MatchQuery(snapshot, { search, before: count, after: count });
+    const matches =
+      within === "file" || anchor.time === null
+        ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
+        : await aroundInTime(query, anchor, count);
+    return { matches, coverage: query.coverage };
+  });
 
 /** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */
 async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Promise<readonly Match[]> {
