@@ -1,7 +1,8 @@
 /** Draws a scenario, and writes its logs: the same unusual lines at several places among the usual lines of a real log. */
 
+import { groupBy } from "../../../../src/base/group-by.js";
 import { RandomStream } from "../../../support/random-stream.js";
-import { type RealLog, type RealLogs, startOf } from "./real-lines.js";
+import { type RealLog, type RealLogs, shapeOf, startOf } from "./real-lines.js";
 
 export const PLACES = ["start", "third", "end"] as const;
 export type Place = (typeof PLACES)[number];
@@ -22,6 +23,10 @@ export interface Scenario {
 }
 
 const hasUsual = ({ usual }: RealLog): boolean => usual.length > 0;
+const firstOf = ({ usual: [first = ""] }: RealLog): string => first;
+/** For example, an access log with trailing pairs and one without. */
+const isVariant = (one: RealLog, other: RealLog): boolean =>
+  startOf(firstOf(one)) === startOf(firstOf(other)) && shapeOf(firstOf(one)) !== shapeOf(firstOf(other));
 const isStructured = ({ usual: [first = ""] }: RealLog): boolean => /^(?:\{|\w+=)/.test(first);
 
 /** The unusual lines are the log's own, a recorded trace, or a line of a log that starts in the same way but has another shape. */
@@ -35,11 +40,10 @@ export function drawScenario({ fixtures, traces, recordings }: RealLogs, seed: n
     return { number, host, guest: guest.name, unusual, isOnStderr: !/\d\d:\d\d:\d\d/.test(unusual[0] ?? "") };
   }
   if (kind === 1) {
-    const host = random.pick(hosts);
-    const alike = [...fixtures, ...recordings].filter(
-      ({ usual: [first] }) => first && startOf(first) === startOf(host.usual[0] ?? ""),
+    const pairs = hosts.flatMap((host) => hosts.flatMap((guest) => (isVariant(guest, host) ? { host, guest } : [])));
+    const { host, guest } = random.pick(
+      random.pick([...groupBy(pairs, ({ host }) => startOf(firstOf(host))).values()]),
     );
-    const guest = random.pick(alike);
     return { number, host, guest: guest.name, unusual: [random.pick(guest.usual)], isOnStderr: false };
   }
   const host = random.pick(hosts.filter(({ unusual }) => unusual.length > 0));

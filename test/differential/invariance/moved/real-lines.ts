@@ -14,6 +14,8 @@ const INCIDENTS = join(REAL_LOGS, "../incidents");
 const MAX_DRAWN = 200;
 const MAX_RUN_LINES = 200;
 
+const COLOR_CODES = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, "g");
+
 export interface RealLog {
   readonly name: string;
   /** Lines of the most common shape, each with a timestamp. Empty if there are none, as in a recorded crash. */
@@ -27,12 +29,13 @@ export const startOf = (line: string): string =>
   line.startsWith("{")
     ? "{"
     : line
+        .replace(COLOR_CODES, "")
         .replace(/\d+/g, "0")
         .replace(/[A-Za-z]+/g, "a")
         .slice(0, 10);
 
 /** Lines differ in shape if they start differently, or in color codes, pairs or the number of quotes. */
-const shapeOf = (line: string): string =>
+export const shapeOf = (line: string): string =>
   [startOf(line), line.includes("\x1b"), line.includes("="), line.split('"').length].join();
 
 function divide(name: string, text: string): RealLog {
