@@ -210,6 +210,8 @@ export interface MapPlan {
   readonly withStrays?: true;
   /** The scan also counts the records that `filter` almost matches. See operators/near-miss-rules.ts. */
   readonly countsNearMisses?: true;
+  /** The formats were detected, so they adapt to the records that no sample shows. See formats/definitions/adaptive-formats.ts. */
+  readonly isAdaptive?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
   /** Additional plans that share the scan: other queries, or the other sides of joins. They cannot be nested. */

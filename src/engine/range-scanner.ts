@@ -46,6 +46,8 @@ import type { ScanEvents } from "./scan-events.js";
 export interface VertexRange extends Omit<LineRange, "fileName">, ScannedFile {
   /** Set if threads share a columnar file. */
   readonly part?: FilePart;
+  /** If the text is a part of a log: returns up to `length` bytes that precede it. Only the time of a crash depends on them. */
+  readonly readBefore?: ((length: number) => Uint8Array) | undefined;
   /** The file's index in the manifest, which orders rows. Defaults to 0. */
   readonly fileIndex?: number;
 }
@@ -58,7 +60,7 @@ interface ScanTotals {
 
 function formatFor(name: string, plans: readonly MapPlan[]): Format {
   const keys = new Map(plans.flatMap(({ recordKeys = [] }) => recordKeys).map((key) => [key.name, key]));
-  return formatWithKeys(name, [...keys.values()]);
+  return formatWithKeys(name, [...keys.values()], plans[0]?.isAdaptive === true);
 }
 
 export class RangeScanner {
@@ -158,6 +160,8 @@ export class RangeScanner {
       const own = { onBatch, isEnough, onProgress: (bytes: number) => onProgress(part.start - range.start + bytes) };
       this.#lines.read(reader, { ...range, ...part }, { ...own, onText }, program);
     };
+    if (program instanceof BatchProgram && program.crashTimes)
+      program.crashTimes.begin(this.#lines.textBefore, range.readBefore);
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
     const shared = { batch: this.#batch, filePosition, tally, keepBounded, onProgress };
@@ -301,12 +305,22 @@ export class RangeScanner {
       }
       doneBytes += size;
     };
+    let aloneBytes = 0;
+    const scanAlone = (index: number): void => {
+      const reader = open(fileAt(index));
+      try {
+        answered += this.#scanFile(program, reader, fileAt(index), {});
+      } finally {
+        reader.close();
+      }
+      aloneBytes += fileAt(index).scanSize;
+    };
     const sizes = files.map(({ scanSize }) => scanSize);
-    smallFiles.read(sizes, program, { onBatch, read });
+    smallFiles.read(sizes, program, { onBatch, read, scanAlone });
     const { unparsed, malformedFields } = failures;
     const findings = this.#attributed(failures.findings, fileAt(0));
     const dropped = droppedField(failures.dropped);
-    this.#totals.addCounters({ lines, bytes, unparsed, malformedFields, findings, ...dropped }, doneBytes);
+    this.#totals.addCounters({ lines, bytes, unparsed, malformedFields, findings, ...dropped }, doneBytes - aloneBytes);
     return answered;
   }
 

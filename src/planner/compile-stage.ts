@@ -83,7 +83,8 @@ function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan)
     const formats = distinctFormats(state, from);
     const nested = [...nestedColumns(state, from, formats).keys, ...keysOfOtherFiles(state, from)];
     const withKeys = variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
-    return takesStrays(state, map) ? { ...withKeys, withStrays: true } : withKeys;
+    const isAdaptive = isDetected(state.request.format) && hasFeature(state, "revisedFormats");
+    return { ...withKeys, ...(takesStrays(state, map) && { withStrays: true }), ...(isAdaptive && { isAdaptive }) };
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;

@@ -58,8 +58,9 @@ export function draftManifest(
   );
   if (refusal !== undefined) return refusal;
   const matched = inputs.flatMap(matchesOf);
+  const isPrevious = !hasFeature(jobScope(header), "revisedFormats");
   const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, !hasFeature(jobScope(header), "revisedFormats"))
+    ? selectAccessLogs(matched, isPrevious)
     : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined
@@ -91,7 +92,7 @@ export function draftManifest(
     const listed = found[file]?.list?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
     return listed ?? (found[file]?.isEmpty ? undefined : formats[file]);
   });
-  const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs };
+  const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs, isPrevious };
   const files = withClauses(manifestFiles(found, reading), isListed ? filesByFrom : undefined);
   const lacking = missingInputOf(inputs, request);
   const zones = jobZonesOf(found, job.view);

@@ -39,6 +39,8 @@ export interface Chunk {
   readonly zone?: string | undefined;
   /** See `ManifestFile.pod`. */
   readonly pod?: FilePod | undefined;
+  /** Returns up to `length` bytes that precede the chunk. A crash gets its time from them. */
+  readonly readBefore?: ((length: number) => Uint8Array) | undefined;
   /** What `node:` means in this chunk. The default is a local log without a machine. */
   readonly scope?: Pick<SearchScope, "hasNodes" | "machine">;
 }
@@ -201,12 +203,16 @@ export class ChunkScanner {
 }
 
 /** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
-export function scan(plan: QueryPlan, format: string, { bytes, file, node, zone, pod }: Chunk): ResultTable {
+export function scan(
+  plan: QueryPlan,
+  format: string,
+  { bytes, file, node, zone, pod, readBefore }: Chunk,
+): ResultTable {
   scanCount += 1;
   if (scanCount % SCANS_PER_KERNELS === 0) releaseKernels();
   const accumulator = accumulatorFor(plan).begin(plan.map);
   const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
-  accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone, pod });
+  accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone, pod, readBefore });
   const table = inMemory(answerOf(plan, accumulator).table);
   const also = plan.also?.flatMap((other, index) =>
     accumulator.foundBy([index]).map((found) => inMemory(answerOf(other, found).table)),

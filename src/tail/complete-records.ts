@@ -1,6 +1,13 @@
 /** Finds where the complete records of a growing log end. */
 
-import { formatByName, isContinuation, recordsOf, wrapperReader } from "../engine/front/formats.js";
+import {
+  adaptiveFormat,
+  formatByName,
+  isContinuation,
+  recordsOf,
+  startOfOpenCrash,
+  wrapperReader,
+} from "../engine/front/formats.js";
 import { MAX_LINE_BYTES } from "../sources/follow/line-ends.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 
@@ -48,6 +55,19 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
+/** Like {@link completeBytes}, for text that is searched in chunks. Those must not divide a crash either. */
+export function searchableBytes(bytes: Buffer, format: string, outlook: Outlook): number {
+  return beforeOpenCrash(bytes, completeBytes(bytes, format, outlook), format, outlook);
+}
+
+/** Returns `count`, or the start of a crash before it that may continue. */
+function beforeOpenCrash(bytes: Buffer, count: number, format: string, outlook: Outlook): number {
+  if (outlook !== "more" || count === 0) return count;
+  const lines = bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1);
+  const start = startOfOpenCrash(adaptiveFormat(format), lines);
+  return start < lines.length && (start > 0 || bytes.length < MAX_RECORD_BYTES) ? Math.min(start, count) : count;
+}
+
 const mayHavePartTag = (bytes: Buffer): boolean => bytes.includes("out P") || bytes.includes("err P");
 
 /** Whether the format joins only the lines that a container runtime has tagged as parts, and there are none. */
@@ -92,6 +112,11 @@ export interface UnreadText {
 /** Finds the end of a followed file's final records. A hole, as on NFS, or a split line is awaited for {@link PARTIAL_LINE_MS}. */
 export class FinalRecords {
   #waiting: { readonly sinceMs: number; readonly size: number } | undefined;
+
+  /** Like {@link countIn}, for text that is searched in chunks. */
+  countSearchable(unread: UnreadText, nowMs: number): number {
+    return beforeOpenCrash(unread.bytes, this.countIn(unread, nowMs), unread.format, unread.outlook);
+  }
 
   /** Returns how many of the bytes are final. `nowMs` is monotonic. */
   countIn({ bytes, offset, size, format, outlook }: UnreadText, nowMs: number): number {

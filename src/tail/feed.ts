@@ -243,7 +243,10 @@ class Feed {
       const bytes = withNewlines(begun.length === 0 ? read.bytes : Buffer.concat([begun, read.bytes]), lineEnd);
       const { format } = parsing.matcher;
       const unread = { bytes, offset: offset - begun.length, size: offset + file.unreadBytes, format };
-      const count = parsing.ends.countIn({ ...unread, outlook: isAtEnd ? outlookOf(file) : "more" }, performance.now());
+      const count = parsing.ends.countSearchable(
+        { ...unread, outlook: isAtEnd ? outlookOf(file) : "more" },
+        performance.now(),
+      );
       if (count === 0 && isAtEnd) return undefined;
       if (count === 0) continue;
       const chunk = {

@@ -15,7 +15,7 @@ import { journalBytes } from "../sources/journal/journal-source.js";
 import { findEntry, readEntries } from "../sources/journal/journalctl.js";
 import { InputError } from "../sources/model/input-error.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
-import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
+import { CONTINUATION_MS, type Outlook, searchableBytes } from "./complete-records.js";
 import { COUNTING, type FeedRequest, recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
@@ -154,7 +154,7 @@ class JournalFeed {
     let records: readonly LogRecord[] = [];
     try {
       this.#detect(bytes);
-      bytes = bytes.subarray(0, completeBytes(bytes, this.#matcher.format, outlook));
+      bytes = bytes.subarray(0, searchableBytes(bytes, this.#matcher.format, outlook));
       if (bytes.length === 0) return entries;
       records = this.#match(bytes);
     } catch (error) {

@@ -30,6 +30,9 @@ interface Scanners {
 /** The records of a chunk, in file order. `all` is empty unless there is context. */
 type Scanned = Readonly<Record<keyof Scanners, readonly LogRecord[]>>;
 
+/** How much of a stream is remembered, to find the time of the record before a crash. */
+const PRECEDING_BYTES = 32 * 1024;
+
 export class RecordMatcher {
   readonly #query: TailQuery;
   readonly #search: Search;
@@ -42,6 +45,8 @@ export class RecordMatcher {
   #batches: BatchRecords | undefined;
   /** Whether the format is to be detected from the next records. A sample of batches may have none, but only spans. */
   #awaitsRecords = false;
+  /** The end of the previous chunks, if the log cannot be read again. */
+  #before: Buffer = Buffer.alloc(0);
 
   /** A `counter` takes the place of the search. Throws a QueryError. */
   constructor(query: TailQuery, counter?: Scanners["matches"]) {
@@ -83,7 +88,7 @@ export class RecordMatcher {
   match(read: Chunk, readAround?: ReadText): readonly LogRecord[] {
     const converted = this.#batches?.convert(read);
     const masked = converted ? this.#masker?.apply(converted) : this.#masker?.apply(read, readAround, this.format);
-    const chunk = masked ?? converted ?? read;
+    const chunk = this.#withPrecedingText(masked ?? converted ?? read, readAround);
     if (this.hasBatches && chunk.bytes.length === 0) return [];
     if (this.#awaitsRecords) {
       const sample = { bytes: chunk.bytes.subarray(0, SAMPLE_BYTES), isWhole: false, referenceMs: Date.now() };
@@ -96,6 +101,22 @@ export class RecordMatcher {
     this.#notes = [...notes, ...this.#podNotes(chunk)];
     const { all, matches } = apart ?? scanned;
     return this.#window?.select(all, matches) ?? matches;
+  }
+
+  /** Without `readAround`, only the previous chunks supply that text. */
+  #withPrecedingText(chunk: Chunk, readAround: ReadText | undefined): Chunk {
+    if (this.hasBatches) return chunk;
+    if (readAround === undefined) {
+      const before = this.#before;
+      this.#before = Buffer.concat([before, chunk.bytes.subarray(-PRECEDING_BYTES)]).subarray(-PRECEDING_BYTES);
+      return { ...chunk, readBefore: (length) => before.subarray(Math.max(0, before.length - length)) };
+    }
+    const readBefore = (length: number): Buffer => {
+      const offset = Math.max(0, chunk.offset - length);
+      const text = { ...chunk, offset, bytes: readAround(offset, chunk.offset - offset) };
+      return (this.#masker?.apply(text, readAround, this.format) ?? text).bytes;
+    };
+    return { ...chunk, readBefore };
   }
 
   /** Returns the new notes about the search, as a part of the batch with the latest matches. */

@@ -6,7 +6,7 @@ import { lineEndOf, withNewlines } from "../sources/follow/line-ends.js";
 import { refuseEncodedStdin } from "../sources/reading/known-bytes.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { STDIN } from "../sources/reading/stdin-reader.js";
-import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
+import { CONTINUATION_MS, type Outlook, searchableBytes } from "./complete-records.js";
 import { recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
@@ -26,7 +26,7 @@ export async function* followStream(input: Readable, query: TailQuery): AsyncGen
       matcher.detect({ bytes: text, isWhole: outlook === "ended", referenceMs: Date.now() }, { read });
       sampledBytes = sample.length;
     }
-    const count = completeBytes(pending, matcher.format, outlook);
+    const count = searchableBytes(pending, matcher.format, outlook);
     if (count === 0) continue;
     const records = matcher.match({ bytes: pending.subarray(0, count), offset, file: STDIN, node: null });
     [pending, offset] = [pending.subarray(count), offset + count];

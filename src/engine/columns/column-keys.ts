@@ -171,6 +171,7 @@ export function columnKeys(
     layout: keyOf([
       others?.supply,
       [main, ...parsers].map((one) => describeLayout(one.format)),
+      ...(format.traceJoin === undefined ? [] : ["adaptive"]),
       // The findings of the checks are stored with the columns.
       ...(hasSampleChecks(format) ? ["checked"] : []),
       ...(hasTimeChecks(format) ? ["times checked"] : []),

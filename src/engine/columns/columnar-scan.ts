@@ -29,10 +29,12 @@ interface ColumnarScanContext {
 /** Whether each row of a columnar file is a record that parses, whatever the other rows are. */
 export function hasIndependentRows({ parts: { format }, records, joiner, inheritedTimes }: BatchProgram): boolean {
   const [record, ...rest] = [...format.required, ...format.optional];
+  // No row is part of a crash.
+  const joining = records?.crashes?.isLinewise === true ? undefined : records;
   if (
     record?.kind !== "json" ||
     rest.length > 0 ||
-    (format.others ?? records ?? joiner ?? inheritedTimes) !== undefined
+    (format.others ?? joining ?? joiner ?? inheritedTimes) !== undefined
   )
     return false;
   return !record.fields.some((field) => field.isRequired === true) && !format.derivations.some(isRequired);

@@ -13,6 +13,7 @@ export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
+export { adaptiveFormat, reachOf } from "../formats/definitions/adaptive-formats.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export {
@@ -27,7 +28,6 @@ export {
   type FieldSpec,
   FORMATS,
   formatByName,
-  reachOf,
   SAMPLED_FORMATS,
   shortName,
 } from "../formats/definitions/formats.js";
@@ -86,6 +86,7 @@ export { type FieldExample, fieldExamples } from "../formats/interpreter/field-e
 export { runFieldProgram } from "../formats/interpreter/field-program.js";
 export { isContinuation, recordsOf } from "../formats/interpreter/join-records.js";
 export { wrapperReader } from "../formats/interpreter/join-texts.js";
+export { startOfOpenCrash } from "../formats/interpreter/open-crash.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";

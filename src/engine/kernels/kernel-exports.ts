@@ -54,6 +54,15 @@ export interface KernelExports {
   compareBools(operator: number, left: number, right: number, out: number, rows: number): void;
   compareStrings(operator: number, left: number, right: number, out: number, rows: number): void;
   testNull(column: number, out: number, rows: number): void;
+  preferCrashTexts(crashes: number, texts: number, out: number, rows: number): void;
+  findUnstructuredLine(floor: number, at: number, end: number): number;
+  beginCrashes(start: number, end: number, shapes: number): void;
+  endOfSettledLines(end: number): number;
+  isCrashBoundary(line: number, end: number): number;
+  mayHaveCrashes(split: number, lines: number, rows: number, areAll: number, textEnd: number): number;
+  hasFrame(): number;
+  recordsOfLines(lines: number, records: number, rows: number): void;
+  markTraces(lines: number, records: number, joined: number, rows: number, shapes: number, out: number): void;
   listDropped(tokens: number, kinds: number, out: number, mask: number, list: number, rows: number): number;
   keepUnseenRows(list: number, count: number, seen: number): number;
   leastToken(tokens: number, list: number, count: number, maxBytes: number): bigint;
@@ -126,6 +135,7 @@ export interface KernelExports {
   splitRecords(split: number, lines: number, records: number, maxLines: number, batchBytes: number, shapes: number): number;
   skipRecord(split: number, until: number, shapes: number): number;
   lastRecordStart(from: number, to: number, textEnd: number, shapes: number): number;
+  lastSureStart(from: number, to: number, shapes: number): number;
   countUnparsedContinuations(records: number, live: number, rows: number): number;
   copyRecords(lines: number, records: number, rows: number, values: number): void;
   extendToRecords(lines: number, records: number, live: number, rows: number, out: number): void;
@@ -213,6 +223,7 @@ export interface KernelExports {
   packColumns(columns: number, count: number, live: number, target: number, out: number, rows: number): void;
   keepPendingLines(lines: number, records: number, pending: number, rows: number): void;
   takePendingRows(live: number, pending: number, parsed: number, records: number, rows: number): number;
+  chooseShaped(lines: number, shapes: number, list: number, listed: number, pending: number, chosen: number, rows: number): number;
   copyLiveValues(column: number, live: number, out: number, rows: number): void;
   clearPicks(out: number, marks: number, rows: number): void;
   listPending(out: number, live: number, kindLists: number, count: number, selection: number, rows: number): number;
@@ -270,7 +281,7 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
-  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, inAllLines: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, out: number, rows: number): void;
@@ -283,6 +294,7 @@ export interface KernelExports {
   findElementMark(from: number, stop: number, name: number, bytes: number): number;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;
+  startOfLine(floor: number, match: number): number;
   findWrappedCandidate(from: number, limit: number, needles: number, partKind: number): number;
   skipLinesBefore(split: number, target: number): number;
   beginSortedMerge(merge: number): void;
@@ -328,6 +340,8 @@ export interface KernelExports {
   takeQuotedFast(lines: number, from: number, linesEnd: number, suffix: bigint, suffixLength: number, out: number): number;
   takeQuotedSlow(line: number, suffix: bigint, suffixLength: number, isOptional: number, out: number, row: number): number;
   markParsed(lines: number, rows: number, out: number): void;
+  uncolorRecords(lines: number, records: number, rows: number, areObjects: number): void;
+  uncolorWrappedRecords(lines: number, records: number, texts: number, raws: number, rows: number): void;
   listPossibleTraces(texts: number, records: number, joined: number, list: number, rows: number): bigint;
   findExceptions(texts: number, records: number, joined: number, list: number, count: number, libraries: number, workspace: number, target: number, types: number, messages: number, signatures: number, isPrevious: number, rows: number): void;
   failLine(line: number, row: number, isOptional: number, out: number): number;

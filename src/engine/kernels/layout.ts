@@ -36,7 +36,7 @@ export const LINE_SPLIT = {
 /** `RecordShapes` in assembly/join-records.ts: four words, a u32 per first byte, then {v128 lowest, v128 width, u32 length} per shape. */
 export const RECORD_SHAPES = { counts: 16, first: 16 + 256 * 4, shapeBytes: 48 } as const;
 
-/** `TextJoin` in assembly/join-texts.ts. */
+/** `TextJoin` in assembly/text-join.ts. */
 export const TEXT_JOIN = {
   raw: 0,
   inner: 4,
@@ -66,7 +66,9 @@ export const TEXT_JOIN = {
   gap: 100,
   needles: 104,
   takesBareLines: 108,
-  sizeBytes: 112,
+  keepsRows: 112,
+  rowShapes: 116,
+  sizeBytes: 120,
 } as const;
 
 /** `GroupTable` in assembly/group-table.ts. */

@@ -1,7 +1,9 @@
 /** Compiles a format's cleanup to kernel calls. See formats/model/cleanup.ts. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import { hasCrashRule } from "../formats/lines/record-shapes.js";
 import { CLEANUPS, type Cleanup, isPairCleanup } from "../formats/model/cleanup.js";
+import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
@@ -28,6 +30,19 @@ export function cleanLinesStep(batch: Batch, cleanup: readonly Cleanup[], record
     const target = buffer.take(MAX_CLEANUP_GROWTH * call.lineBytes(batch.lines, records, rows));
     call.cleanLines(batch.lines, records, rows, mode, target);
   };
+}
+
+/** Returns a step that removes color codes from the rows of a batch in place, if an adaptive format needs that. */
+export function uncolorStep(batch: Batch, format: Format): ((rows: number) => void) | undefined {
+  const { startShapes, joins, traceJoin, cleanup, required } = format;
+  if ((!hasCrashRule(format) && traceJoin === undefined) || cleanup?.includes("ansi") === true) return undefined;
+  const { kernels, lines, records, joinedTexts, joinedRaws } = batch;
+  // The journal removes them from its messages only.
+  if (joins?.entries !== undefined) return undefined;
+  if (joins !== undefined)
+    return (rows) => kernels.call.uncolorWrappedRecords(lines, records, joinedTexts, joinedRaws, rows);
+  const areObjects = Number(required[0]?.kind === "json");
+  return (rows) => kernels.call.uncolorRecords(lines, startShapes === undefined ? 0 : records, rows, areObjects);
 }
 
 /** Returns a column with the cleaned text of `spans`, and the step that fills it. */

@@ -64,6 +64,7 @@ function findBoundary(
     const text = {
       lineStart: start,
       searchFrom: start,
+      textStart: start,
       lastLine: 0,
       textEnd,
       rangeStart: 0,

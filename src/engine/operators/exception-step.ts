@@ -16,11 +16,14 @@ const storeLibraryLists = (batch: Batch): number =>
 
 export function exceptionStep(
   context: FieldContext,
-  { from, type, message, signature, isJoined, isPrevious }: Extract<Derivation, { kind: "exception" }>,
+  { from, type, message, signature, isJoined, isPrevious, spansRows }: Extract<Derivation, { kind: "exception" }>,
 ): Step {
   const { batch } = context;
   const { call } = batch.kernels;
-  const texts = [context.columnOf(from).vector, batch.records, isJoined ? batch.joinedTexts : 0] as const;
+  const own = context.columnOf(from).vector;
+  const crashes = spansRows === true ? batch.allocateSpans() : 0;
+  const text = crashes === 0 ? own : batch.newColumnOver("string", crashes).vector;
+  const texts = [text, batch.records, isJoined ? batch.joinedTexts : 0] as const;
   const [types = 0, messages = 0, signatures = 0] = [type, message, signature].map((name) =>
     context.outOf(name, "string"),
   );
@@ -28,6 +31,7 @@ export function exceptionStep(
   const list = batch.shared("possible traces", () => batch.newList());
   const [decoded, values] = [context.newBuffer(), context.newBuffer()];
   return (rows) => {
+    if (crashes !== 0) call.preferCrashTexts(batch.joinedTexts, own, crashes, rows);
     const listed = call.listPossibleTraces(...texts, list, rows);
     const [count, longest] = [Number(listed & 0xffffffffn), Number(listed >> 32n)];
     const workspace = decoded.take(3 * (longest + SLACK_BYTES));

@@ -10,6 +10,7 @@ import { runFieldProgram } from "../formats/interpreter/field-program.js";
 import type { Format } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
+import { readBytes } from "./read-fully.js";
 
 const REACH_BYTES = 256 * 1024;
 /** Only this much of a line is tested. */
@@ -87,12 +88,4 @@ export class InheritedTimes {
       line.length <= MAX_LINE_BYTES && this.#format.timedLines?.test(latin1Of(line.subarray(0, START_BYTES))) === true
     );
   }
-}
-
-function readBytes(reader: ByteReader, position: number, length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  let filled = 0;
-  for (let count = 1; count > 0 && filled < length; filled += count)
-    count = reader.read(bytes.subarray(filled), position + filled);
-  return bytes.subarray(0, filled);
 }

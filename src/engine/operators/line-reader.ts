@@ -3,8 +3,10 @@
  * belongs to the range that contains its first byte, so any split of a file assigns it to exactly one range.
  */
 
+import { assert } from "../../base/assert.js";
 import { MAX_MARK_BYTES, markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
+import { CRASH_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
@@ -12,7 +14,8 @@ import type { Region } from "../kernels/linear-memory.js";
 import { csvBlocks } from "./csv-blocks.js";
 import { ElementReader } from "./element-reader.js";
 import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
-import { findPrecedingRecord } from "./preceding-record.js";
+import { findPrecedingRecord, findSplitStart } from "./preceding-record.js";
+import { readBytes } from "./read-fully.js";
 import { inputEnded, lineTooLong } from "./scan-error.js";
 
 /** Reads of 256 or 512 KiB perform the same, and asynchronous reads gain nothing. */
@@ -21,6 +24,8 @@ const READ_BYTES = 1024 * 1024;
 const OVERLAP_BYTES = 4096;
 /** The last read of a range may be a little longer, which saves a batch for its last line. */
 const MAX_READ_BYTES = READ_BYTES + 2 * OVERLAP_BYTES;
+/** More text than this stays in place while there is space after it. */
+const MAX_MOVED_BYTES = 128 * 1024;
 /** The cache line size. */
 const READ_ALIGNMENT = 64;
 /** A line must fit in the read buffer, which doubles as needed. This limit keeps the buffer at 128 MiB. */
@@ -33,6 +38,8 @@ export class LineReader {
   #text: Region;
   /** Scratch buffer for finding CSV block boundaries. */
   #scratch: Region | undefined;
+  /** The range that is being read. */
+  #current: { readonly reader: ByteReader; readonly text: SplitText; readonly isStream: boolean } | undefined;
 
   /** `lines` and `records` are the batch's buffers. */
   constructor(kernels: Kernels, lines: Address, records: Address) {
@@ -74,24 +81,19 @@ export class LineReader {
     if (range.start >= end) return;
     const { records } = kind;
     const precedingRecord =
-      records === undefined ? undefined : findPrecedingRecord(this.#kernels, this.#text, reader, range, records);
+      records === undefined || records.crashes !== undefined
+        ? undefined
+        : findPrecedingRecord(this.#kernels, this.#text, reader, range, records);
     // Lines that start at or before this offset may continue that record. Undefined once they have been skipped.
     let skipUntil = precedingRecord === undefined ? undefined : precedingRecord + (records?.reachBytes ?? 0);
-    const start = Math.max(0, range.start - 2 * (kind.joiner?.reachBytes ?? 0));
+    const start = this.#startOf(reader, range, kind);
+    let rangeStart = range.start;
     // The preceding byte shows whether a line starts at `start`.
     let isInsideLine = start > 0;
     let position = isInsideLine ? start - 1 : 0;
     let filled = this.#compact(0, 0, position);
-    const text: SplitText = {
-      lineStart: filled,
-      searchFrom: filled,
-      lastLine: 0,
-      textEnd: filled,
-      rangeStart: 0,
-      rangeEnd: 0,
-      isLastText: false,
-      origin: 0,
-    };
+    const text = emptyTextAt(filled);
+    this.#current = { reader, text, isStream: !Number.isFinite(range.scanSize) };
     let isMarkPossible = start === 0;
     let isLastText = false;
     while (!isLastText) {
@@ -117,11 +119,12 @@ export class LineReader {
         // The first line belongs to the range that contains the byte order mark, even if that range ends within the
         // mark.
         if (mark > 0) end = Math.max(end, mark + 1);
+        if (mark > 0 && rangeStart > 0) rangeStart = Math.max(rangeStart, mark + 1);
       }
       if (!isInsideLine && !isMarkPossible) {
         text.origin = position - filled;
         text.textEnd = filled;
-        text.rangeStart = range.start - text.origin;
+        text.rangeStart = rangeStart - text.origin;
         text.rangeEnd = end - text.origin;
         text.isLastText = isLastText;
         const { lineStart } = text;
@@ -134,13 +137,43 @@ export class LineReader {
       }
       events.onProgress?.(Math.max(0, Math.min(position, end) - range.start));
       if (filled - text.lineStart > MAX_LINE_BYTES) throw lineTooLong(range.fileName, MAX_LINE_BYTES);
-      const moved = this.#compact(text.lineStart, filled, position) - filled;
+      text.textStart = Math.max(text.textStart, text.lineStart - this.#contextBytesOf(text, kind));
+      const moved = this.#compact(text.textStart, filled, position) - filled;
       filled += moved;
+      text.textStart += moved;
       text.lineStart += moved;
       text.searchFrom += moved;
       text.lastLine = Math.max(0, text.lastLine + moved);
     }
   }
+
+  /** Returns the offset from which the text determines the records of a range. */
+  #startOf(reader: ByteReader, { start }: LineRange, { records, joiner }: RowKind): number {
+    if (records?.crashes === undefined) return Math.max(0, start - 2 * (joiner?.reachBytes ?? 0));
+    return findSplitStart(this.#kernels, this.#text, reader, start, records, records.crashes);
+  }
+
+  /** Returns how much of the text that has been split must stay in the buffer. */
+  #contextBytesOf({ textStart, lineStart, textEnd }: SplitText, { records, readsBack }: RowKind): number {
+    const history = readsBack === true && this.#current?.isStream === true ? CRASH_REACH_BYTES + 1 : 0;
+    if (records?.crashes === undefined || textStart === lineStart) return history;
+    const { call } = this.#kernels;
+    call.beginCrashes(textStart, textEnd, records.shapes);
+    return Math.max(history, call.isCrashBoundary(lineStart, textEnd) === 0 ? records.crashes.contextBytes : 0);
+  }
+
+  /**
+   * Returns up to `length` bytes of the file before a line of the current batch, for a `RowKind` with `readsBack`. They are valid
+   * until the kernels run.
+   */
+  readonly textBefore = (line: Address, length: number): Uint8Array => {
+    assert(this.#current !== undefined, "a range is being read");
+    const { reader, text, isStream } = this.#current;
+    const start = Math.max(line - length, -text.origin);
+    if (start >= text.textStart || isStream)
+      return this.#kernels.memory.bytes.subarray(Math.max(start, text.textStart), line);
+    return readBytes(reader, text.origin + start, line - start);
+  };
 
   /** Reports the lines of the range that were split since the address `from`. */
   #reportText(
@@ -175,7 +208,7 @@ export class LineReader {
     const kept = end - from;
     const { memory } = this.#kernels;
     const bufferEnd = this.#text.address + this.#text.sizeBytes;
-    if (kept > READ_BYTES && end + MAX_READ_BYTES + LOAD_SLACK_BYTES <= bufferEnd) return end;
+    if (kept > MAX_MOVED_BYTES && end + MAX_READ_BYTES + LOAD_SLACK_BYTES <= bufferEnd) return end;
     if (kept + 2 * READ_ALIGNMENT + MAX_READ_BYTES + LOAD_SLACK_BYTES > this.#text.sizeBytes) {
       this.#text = memory.allocate(this.#text.sizeBytes * 2);
     }
@@ -186,8 +219,21 @@ export class LineReader {
   }
 }
 
+const emptyTextAt = (start: Address): SplitText => ({
+  lineStart: start,
+  searchFrom: start,
+  lastLine: 0,
+  textStart: start,
+  textEnd: start,
+  rangeStart: 0,
+  rangeEnd: 0,
+  isLastText: false,
+  origin: 0,
+});
+
 /** Marks all text before `start` as processed. */
 function beginAt(text: SplitText, start: Address): void {
+  text.textStart = start;
   text.lineStart = start;
   text.searchFrom = start;
   text.lastLine = 0;

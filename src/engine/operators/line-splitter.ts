@@ -25,6 +25,8 @@ export interface RowKind {
   readonly needle?: Address | undefined;
   readonly records?: RecordRule | undefined;
   readonly joiner?: RowJoiner | undefined;
+  /** Whether the rows may need `LineReader.textBefore`. */
+  readonly readsBack?: boolean | undefined;
   /** Set for XML. It overrides the other rules. */
   readonly elements?: ElementRule | undefined;
   /** Set for CSV, whose values may contain line breaks. */
@@ -60,16 +62,28 @@ export interface RowJoiner {
   readonly joinsFullLines: boolean;
   /** Whether only partial lines continue a record, and their raw bytes show that they may be partial. */
   readonly hasVisibleJoins: boolean;
+  /** Set if crashes do too, and the raw bytes of a structured record show that it is in none. See {@link CrashRule}. */
+  readonly crashWindowBytes?: number | undefined;
   /** Replaces the first `rows` lines of the batch with their records, except those that cannot contain the `needle`. */
   join(rows: number, at: SplitLines, needle?: Address): JoinedRows;
 }
 
 /** The rule for joining lines into multiline records. */
 export interface RecordRule {
-  /** The `RecordShapes` (assembly/join-records.ts) of lines that start a record. */
+  /** The `RecordShapes` (assembly/record-shapes.ts) of lines that start a record. */
   readonly shapes: Address;
   /** Maximum distance from the start of a record to the start of one of its lines. */
   readonly reachBytes: number;
+  /** Set if the lines of a crash are never divided. */
+  readonly crashes?: CrashRule;
+}
+
+export interface CrashRule {
+  /** Whether every line outside a crash is a record, so that text without one takes the fast path. */
+  readonly isLinewise: boolean;
+  /** How much text after a line, and how much before it, determines its place in a crash. */
+  readonly windowBytes: number;
+  readonly contextBytes: number;
 }
 
 export interface LineEvents {
@@ -97,6 +111,8 @@ export interface SplitText {
   searchFrom: Address;
   /** Start of that line, if it continues an incomplete record. */
   lastLine: Address;
+  /** Start of the text that is still buffered. */
+  textStart: Address;
   textEnd: Address;
   /** May be negative if the start of the range is no longer in the buffer. */
   rangeStart: Address;
@@ -147,6 +163,10 @@ export class LineSplitter {
       this.#splitJoined(text, kind.joiner, kind.needle, events);
       return;
     }
+    if (kind.records?.crashes !== undefined) {
+      this.#splitAmongCrashes(text, kind, kind.records, events);
+      return;
+    }
     this.#store(text, text.rangeEnd);
     const stop = Math.min(text.textEnd, text.rangeEnd);
     let { lineStart } = text;
@@ -160,6 +180,49 @@ export class LineSplitter {
     }
     this.#load(text);
     if (kind.needle !== undefined && (kind.records ?? kind.csv) === undefined) text.searchFrom = text.textEnd;
+  }
+
+  /** The text may start before the range, with records that belong to another one. */
+  #splitAmongCrashes(text: SplitText, kind: RowKind, rule: RecordRule, events: LineEvents): void {
+    const { call } = this.#kernels;
+    const { textStart, textEnd, searchFrom, isLastText } = text;
+    call.beginCrashes(textStart, textEnd, rule.shapes);
+    const end = isLastText ? textEnd : Math.max(searchFrom, call.endOfSettledLines(textEnd) >>> 0);
+    const hasNewLines = isLastText || call.findNewline(searchFrom, end) >>> 0 < end;
+    while (hasNewLines && text.lineStart < Math.min(end, text.rangeEnd)) {
+      const { lineStart } = text;
+      const isBefore = lineStart < text.rangeStart;
+      const settled = { ...text, textEnd: end, searchFrom: lineStart, lastLine: 0 };
+      let rows = rule.crashes?.isLinewise && !isBefore ? this.#linesWithoutCrashes(settled, kind, textEnd) : undefined;
+      if (rows === undefined) {
+        call.beginCrashes(textStart, textEnd, rule.shapes);
+        this.#store(settled, isBefore ? text.rangeStart : text.rangeEnd);
+        rows = this.#nextRows(kind);
+      }
+      text.lineStart = this.#word(LINE_SPLIT.lineStart);
+      if (text.lineStart === lineStart) break;
+      if (isBefore) continue;
+      events.onBatch(rows, text.lineStart - lineStart, text.origin, this.#word(LINE_SPLIT.skipped));
+      if (events.isEnough?.() === true) break;
+    }
+    text.searchFrom = Math.max(end, text.lineStart);
+  }
+
+  /** The fast path for a batch. Returns undefined if a crash affects it. `bufferEnd` is the end of the text after `text`. */
+  #linesWithoutCrashes(text: SplitText, kind: RowKind, bufferEnd: Address): number | undefined {
+    const { call } = this.#kernels;
+    const { lineStart, textEnd } = text;
+    const lineOf = (address: Address): Address => call.startOfLine(lineStart, Math.max(lineStart, address)) >>> 0;
+    // The line after a batch must be complete, to show that it continues no crash.
+    const limit = Math.min(text.rangeEnd, text.isLastText ? textEnd : lineOf(lineOf(textEnd) - 1));
+    this.#store(text, limit);
+    if (limit <= lineStart) return 0;
+    const rows = this.#nextRows({ ...kind, records: undefined });
+    call.beginCrashes(text.textStart, bufferEnd, kind.records?.shapes ?? 0);
+    const areAll = Number(kind.needle === undefined);
+    if (call.mayHaveCrashes(this.#split, this.#lines, rows, areAll, bufferEnd) !== 0) return undefined;
+    call.recordsOfLines(this.#lines, this.#records, rows);
+    return rows;
   }
 
   #splitJoined(text: SplitText, joiner: RowJoiner, needle: Address | undefined, events: LineEvents): void {
@@ -210,13 +273,21 @@ export class LineSplitter {
     const edge = from < rangeStart ? rangeStart : rangeEnd;
     const stop = call.findWrappedCandidate(from, Math.min(edge, textEnd), needle, joiner.partKind) >>> 0;
     const isDone = isLastText && stop === textEnd;
-    const target = isDone || !joiner.joinsFullLines ? stop : stop - joiner.reachBytes;
+    const target = isDone || !joiner.joinsFullLines ? stop : this.#startOfContext(text, joiner, from, stop);
     const skipped = target > from ? call.skipLinesBefore(this.#split, target) : 0;
     if (skipped === 0) return BATCH_TEXT_BYTES;
     const start = this.#word(LINE_SPLIT.lineStart);
     if (from >= rangeStart) events.onBatch(0, start - from, text.origin, skipped);
     const needsText = !isLastText && call.findNewline(stop, textEnd) >>> 0 === textEnd;
     return isDone || needsText ? 0 : Math.min(BATCH_TEXT_BYTES, stop - start + CANDIDATE_BYTES);
+  }
+
+  /** Returns where joining must start, so that the record of the line at `stop` is complete. */
+  #startOfContext({ textEnd }: SplitText, joiner: RowJoiner, from: Address, stop: Address): Address {
+    const { reachBytes, crashWindowBytes } = joiner;
+    if (crashWindowBytes === undefined) return stop - reachBytes;
+    const [start, end] = [Math.max(from, stop - reachBytes), Math.min(textEnd, stop + 2 * crashWindowBytes)];
+    return Math.min(stop, (this.#kernels.call.findUnstructuredLine(from, start, end) >>> 0) - crashWindowBytes);
   }
 
   /**
@@ -227,7 +298,7 @@ export class LineSplitter {
     text: SplitText,
     before: number,
     maxBytes: number,
-    { needle, batchRows = BATCH_ROWS }: RowKind,
+    { needle, records, batchRows = BATCH_ROWS }: RowKind,
   ): { readonly rows: number; readonly skipped: number } {
     this.#store(text, text.rangeEnd);
     const { call } = this.#kernels;
@@ -237,6 +308,7 @@ export class LineSplitter {
       needle === undefined
         ? call.splitLines(this.#split, lines, maxRows, maxBytes)
         : call.prefilterLines(this.#split, lines, maxRows, maxBytes, needle);
+    if (records !== undefined) call.recordsOfLines(lines, this.#records + before * LINE_BYTES, rows);
     this.#load(text);
     return { rows, skipped: this.#word(LINE_SPLIT.skipped) };
   }

@@ -9,7 +9,7 @@ const SECOND_WORD = 4;
 
 /** Moves each part in turn to the start of the batch, and calls `run`. Returns the sum of its results. */
 export function runBetweenNuls(
-  { kernels: { call, memory }, lines, records }: Batch,
+  { kernels: { call, memory }, lines, records, joinedTexts }: Batch,
   rows: number,
   run: (rows: number, linesBefore: number) => number,
 ): number {
@@ -19,6 +19,7 @@ export function runBetweenNuls(
     while (memory.view.getUint32(lines + entry + SECOND_WORD, true) < cut) entry += LINE_BYTES;
     const laterLines = memory.bytes.slice(lines + entry, lines + left * LINE_BYTES);
     const laterRecords = memory.bytes.slice(records + entry, records + left * LINE_BYTES);
+    const laterTexts = memory.bytes.slice(joinedTexts + entry, joinedTexts + left * LINE_BYTES);
     const text = memory.bytes.subarray(memory.view.getUint32(lines, true), cut);
     const newlines = text.reduce((count, byte) => count + Number(byte === NEWLINE), 0);
     memory.view.setUint32(lines + entry + SECOND_WORD, cut, true);
@@ -27,6 +28,8 @@ export function runBetweenNuls(
     total += run(entry / LINE_BYTES + 1, linesBefore);
     memory.bytes.set(laterLines, lines);
     memory.bytes.set(laterRecords, records);
+    memory.bytes.set(laterTexts, joinedTexts);
+    memory.view.setBigUint64(joinedTexts, 0n, true);
     memory.view.setUint32(lines, cut, true);
     left -= entry / LINE_BYTES;
     linesBefore += newlines;

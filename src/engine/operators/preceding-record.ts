@@ -5,7 +5,7 @@ import type { ByteReader } from "../byte-reader.js";
 import { RECORD_START_BYTES } from "../formats/lines/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { RecordRule } from "./line-splitter.js";
+import type { CrashRule, RecordRule } from "./line-splitter.js";
 import { readFully } from "./read-fully.js";
 
 /** Distances to search back before trying all of `reachBytes`, because most records are short. */
@@ -44,4 +44,28 @@ export function findPrecedingRecord(
     if (from === 0) return undefined;
   }
   return undefined;
+}
+
+/**
+ * Returns an offset from which splitting yields the right records for a range, although crashes join lines. That is usually the start
+ * of the previous record. Reads into `buffer`, like {@link findPrecedingRecord}.
+ */
+export function findSplitStart(
+  kernels: Kernels,
+  buffer: Region,
+  reader: ByteReader,
+  start: number,
+  { shapes, reachBytes }: RecordRule,
+  { isLinewise, contextBytes }: CrashRule,
+): number {
+  // Whether a crash starts a record depends on the record before it.
+  const farthest = Math.max(0, start - contextBytes - (isLinewise ? 0 : 2 * reachBytes));
+  for (const back of [...LOOK_BACK_BYTES.filter((bytes) => bytes < reachBytes), ...(isLinewise ? [] : [reachBytes])]) {
+    if (back >= start) return 0;
+    const textEnd = buffer.address + readFully(kernels, buffer.address, reader, start - back, back);
+    const firstLine = (kernels.call.findNewline(buffer.address, textEnd) >>> 0) + 1;
+    const found = firstLine < textEnd ? kernels.call.lastSureStart(firstLine, textEnd, shapes) >>> 0 : 0;
+    if (found !== 0) return start - back + found - buffer.address;
+  }
+  return farthest;
 }

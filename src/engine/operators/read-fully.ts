@@ -18,3 +18,12 @@ export function readFully(
   }
   return done;
 }
+
+/** Like {@link readFully}, into a new array. */
+export function readBytes(reader: ByteReader, position: number, length: number): Uint8Array {
+  const bytes = new Uint8Array(length);
+  let filled = 0;
+  for (let count = 1; count > 0 && filled < length; filled += count)
+    count = reader.read(bytes.subarray(filled), position + filled);
+  return bytes.subarray(0, filled);
+}

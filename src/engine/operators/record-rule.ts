@@ -1,8 +1,11 @@
 /** Stores a format's record shapes in kernel memory. */
 
+import { LINK_SHAPES, OPENER_SHAPES, TRAILER_SHAPES } from "../formats/crashes/line-kinds.js";
 import {
   COMMON_SHAPES,
+  CRASH_REACH_BYTES,
   classesOf,
+  crashWindowOf,
   isRule,
   RULES,
   SHAPE_CHARACTERS,
@@ -12,14 +15,20 @@ import type { Kernels } from "../kernels/kernels.js";
 import { RECORD_SHAPES } from "../kernels/layout.js";
 import type { RecordRule } from "./line-splitter.js";
 
+/** Keep in sync with assembly/record-shapes.ts. */
+const LISTS = [TRACE_SHAPES, OPENER_SHAPES, LINK_SHAPES, TRAILER_SHAPES];
+
 export function recordRule({ memory }: Kernels, own: readonly string[], reachBytes: number): RecordRule {
   const starts = [...own.filter((shape) => !isRule(shape)), ...(own.includes(RULES.only) ? [] : COMMON_SHAPES)];
-  const shapes = [...starts, ...TRACE_SHAPES];
+  const shapes = [...starts, ...LISTS.flat()];
   const rules = Object.values(RULES).reduce((flags, rule, bit) => flags | (Number(own.includes(rule)) << bit), 0);
   const { address } = memory.allocate(RECORD_SHAPES.first + shapes.length * RECORD_SHAPES.shapeBytes);
   memory.view.setUint32(address, starts.length, true);
   memory.view.setUint32(address + 4, reachBytes, true);
-  memory.view.setUint32(address + 8, TRACE_SHAPES.length, true);
+  memory.bytes.set(
+    LISTS.map(({ length }) => length),
+    address + 8,
+  );
   memory.view.setUint32(address + 12, rules, true);
   const counts = new Uint32Array(memory.bytes.buffer, address + RECORD_SHAPES.counts, 256).fill(0);
   for (const [index, shape] of shapes.entries()) {
@@ -38,5 +47,8 @@ export function recordRule({ memory }: Kernels, own: readonly string[], reachByt
     );
     memory.view.setUint32(at + 2 * SHAPE_CHARACTERS, shape.length, true);
   }
-  return { shapes: address, reachBytes };
+  if (!own.includes(RULES.crashes)) return { shapes: address, reachBytes };
+  const windowBytes = crashWindowOf(reachBytes);
+  const contextBytes = Math.min(reachBytes, CRASH_REACH_BYTES) + 2 * windowBytes;
+  return { shapes: address, reachBytes, crashes: { isLinewise: own.includes(RULES.lines), windowBytes, contextBytes } };
 }

@@ -67,7 +67,8 @@ export function withSampleChecks(batch: Batch, format: Format, fields: FieldColu
   if ((time ?? level ?? fields.find(canonicalValue("_message"))) === undefined) return given;
   const parse = time === undefined ? given : withTimeChecks(batch, format, time, given);
   const { startShapes, elements, timedLines, joins } = format;
-  const joinsLines = startShapes !== undefined && elements === undefined && !startShapes.includes(RULES.only);
+  const joinsLines =
+    elements === undefined && startShapes?.every((shape) => shape !== RULES.only && shape !== RULES.lines) === true;
   const checksTime = time !== undefined && timedLines === undefined && hasSources(format, RECORD_TIME);
   const checksLevel = level !== undefined && hasSources(format, canonicalValue("_level"));
   const spans = checksTime || checksLevel ? batch.allocateSpans() : 0;

@@ -24,6 +24,11 @@ export class SavedRows {
     this.#buffers = [bufferOf(batch.lines, LINE_BYTES), bufferOf(batch.records, LINE_BYTES), bufferOf(batch.live, 1)];
   }
 
+  /** The saved entries of the lines. */
+  get lines(): Address {
+    return this.#buffers[0]?.copy ?? 0;
+  }
+
   save(rows: number): void {
     const { call } = this.#batch.kernels;
     for (const { original, copy, rowBytes } of this.#buffers) call.copyMemory(copy, original, rows * rowBytes);

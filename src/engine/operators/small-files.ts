@@ -6,7 +6,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { LineSplitter, RowKind, SplitText } from "./line-splitter.js";
+import type { LineSplitter, RecordRule, RowKind, SplitText } from "./line-splitter.js";
 
 /** Holds the text of the largest batch plus one more file. */
 const BUFFER_BYTES = 2 * 1024 * 1024;
@@ -31,6 +31,8 @@ export interface SmallFileEvents {
   onBatch(rows: number, textBytes: number, skipped: number): void;
   /** Reads a whole file to the address `to`, which has enough space. */
   read(file: number, to: Address): void;
+  /** Scans a file that may have a crash by itself. The batch is empty then. */
+  scanAlone(file: number): void;
 }
 
 export class SmallFiles {
@@ -69,6 +71,11 @@ export class SmallFiles {
       events.read(file, address);
       const { memory } = this.#kernels;
       const text = textAt(address + markBytes(memory.bytes.subarray(address, end)), end);
+      if (kind.records !== undefined && this.#hasFrame(text, kind.records)) {
+        flush();
+        events.scanAlone(file);
+        continue;
+      }
       this.#locations.push({ address, firstLine: text.lineStart, file });
       // A backward search for the start of the first line must find a newline.
       memory.bytes[text.lineStart - 1] = NEWLINE;
@@ -82,6 +89,11 @@ export class SmallFiles {
       }
     }
     flush();
+  }
+
+  #hasFrame({ lineStart, textEnd }: SplitText, { shapes }: RecordRule): boolean {
+    this.#kernels.call.beginCrashes(lineStart, textEnd, shapes);
+    return this.#kernels.call.hasFrame() !== 0;
   }
 
   /** Returns the file, offset and 1-based number of the line that starts at an address in the batch. */
@@ -102,6 +114,7 @@ const textAt = (start: Address, end: Address): SplitText => ({
   lineStart: start,
   searchFrom: start,
   lastLine: 0,
+  textStart: start,
   textEnd: end,
   rangeStart: start,
   rangeEnd: end,

@@ -7,7 +7,7 @@ import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { CANONICAL, supplyOf } from "../formats/definitions/mixed-formats.js";
-import { plainFormat } from "../formats/definitions/plain.js";
+import { timedStrayFormat } from "../formats/definitions/stray-formats.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
@@ -19,16 +19,12 @@ const LEVEL = canonicalValue("_level");
 /** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, those other than NULL. */
 const HAS_VALUE = 3;
 
-/** A timestamp that starts later is not in a header. A line that starts with a brace is a damaged record. */
-function strayFormat({ zone }: Format): Format {
-  const timed = plainFormat({ time: "iso", reach: 32, level: "marked", needsTime: true });
-  return { ...timed, required: [{ kind: "not", text: "{" }, ...timed.required], ...(zone && { zone }) };
-}
+const strayFormat = ({ zone }: Format): Format => ({ ...timedStrayFormat(), ...(zone && { zone }) });
 
-/** Whether a format is that of an application log, in which the records of other programs are rows. */
+/** Whether a format is that of an application log, in which the records of other programs are rows, but does not read them itself. */
 export function mayHaveStrays(format: Format): boolean {
   const isTable = format.elements !== undefined || format.required.some(({ kind }) => kind === "csv");
-  return format.isPlain !== true && !isTable && supplyOf(format) !== "records";
+  return format.strays === undefined && format.isPlain !== true && !isTable && supplyOf(format) !== "records";
 }
 
 /** The columns of a log that stray records supply besides the canonical ones, each with its source. */

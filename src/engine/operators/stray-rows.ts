@@ -1,4 +1,7 @@
-/** Turns stray records into rows, for a plan with `withStrays`. See stray-records.ts. Only a batch with unparsed lines is parsed again. */
+/**
+ * Turns stray records into rows as the previous release does, for a plan with `withStrays` but without `isAdaptive`. See
+ * stray-records.ts. Only a batch with unparsed lines is parsed again.
+ */
 
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
@@ -6,23 +9,13 @@ import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { parseSpec } from "../formats/model/spec-syntax.js";
-import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
+import type { Parser } from "./adaptive-rows.js";
 import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import { SavedRows } from "./saved-rows.js";
 import { noFailures, type Step } from "./step.js";
 import { mayHaveStrays, strayFieldsOf, strayRecordsStep } from "./stray-records.js";
-
-interface Parser {
-  readonly format: Format;
-  readonly fields: FieldColumns;
-  /** The fields that the plan reads. */
-  readonly names: ReadonlySet<string>;
-  /** The marks of ignored lines, which `parse` sets. */
-  readonly ignored: Address;
-  readonly parse: Step;
-}
 
 /** Whether detection would have mixed a format with that of such records, had the sample shown them. */
 export const takesStrayRows = (format: Format): boolean =>

@@ -117,7 +117,7 @@ function rowsWithout(context: FieldContext, field: string): (rows: number) => Ad
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field, syntax = "pairs", unless }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, syntax = "pairs", unless, inAllLines = false }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -137,6 +137,7 @@ function embeddedStep(
       kinds,
       rows,
       FIELD_SYNTAXES.indexOf(syntax),
+      Number(inAllLines),
     );
     if (encodedBytes > 0) call.decodeFieldValues(out.vector, kinds, buffer.take(encodedBytes), rows);
     decode(rows, 0);

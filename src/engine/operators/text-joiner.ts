@@ -25,6 +25,7 @@ export class TextJoiner implements RowJoiner {
   readonly partKind: number;
   readonly joinsFullLines: boolean;
   readonly hasVisibleJoins: boolean;
+  readonly crashWindowBytes: number | undefined;
   readonly #batch: Batch;
   readonly #columns: FieldColumns;
   readonly #join: Address;
@@ -35,13 +36,17 @@ export class TextJoiner implements RowJoiner {
 
   constructor(
     batch: Batch,
-    { wrapper, streams, part, startShapes, cleanup, entries, takesBareLines }: RecordJoin,
+    { wrapper, streams, part, startShapes, cleanup, entries, takesBareLines, rows }: RecordJoin,
     reachBytes = wrappedReachOf({ entries }),
   ) {
-    this.reachBytes = reachBytes;
+    const rule = startShapes && recordRule(batch.kernels, startShapes, reachBytes);
+    const { isLinewise = false, windowBytes = 0 } = rule?.crashes ?? {};
+    this.reachBytes = reachBytes + 2 * windowBytes;
     this.partKind = part === undefined ? 0 : PART_KINDS[part.kind];
     this.joinsFullLines = startShapes !== undefined || entries !== undefined;
-    this.hasVisibleJoins = !this.joinsFullLines && cleanup === undefined && !isNestedWrapper(wrapper);
+    const isVisible = cleanup === undefined && !isNestedWrapper(wrapper);
+    this.crashWindowBytes = isLinewise && isVisible && part !== undefined ? windowBytes : undefined;
+    this.hasVisibleJoins = isVisible && (!this.joinsFullLines || this.crashWindowBytes !== undefined);
     const { memory } = batch.kernels;
     this.#batch = batch;
     this.#growth = 1 + (cleanup === undefined ? 1 : MAX_CLEANUP_GROWTH);
@@ -65,11 +70,13 @@ export class TextJoiner implements RowJoiner {
     for (const [index, key] of KEYS.entries()) this.#set(key, columnOf(streams[index]));
     this.#set(TEXT_JOIN.part, columnOf(part?.field));
     this.#set(TEXT_JOIN.partKind, this.partKind);
-    const shapes = startShapes === undefined ? 0 : recordRule(batch.kernels, startShapes, this.reachBytes).shapes;
-    this.#set(TEXT_JOIN.shapes, shapes);
+    this.#set(TEXT_JOIN.shapes, rule?.shapes ?? 0);
     this.#set(TEXT_JOIN.takesBareLines, Number(takesBareLines === true && startShapes !== undefined));
+    this.#set(TEXT_JOIN.keepsRows, Number(rows !== undefined));
+    const rowRule = rows?.startShapes && recordRule(batch.kernels, rows.startShapes, reachBytes);
+    this.#set(TEXT_JOIN.rowShapes, rowRule?.shapes ?? 0);
     const gapBytes = entries === undefined ? 0 : entryGapOf(reachBytes);
-    this.#set(TEXT_JOIN.reach, this.reachBytes - gapBytes);
+    this.#set(TEXT_JOIN.reach, reachBytes - gapBytes);
     this.#set(TEXT_JOIN.gap, gapBytes);
     this.#set(TEXT_JOIN.time, entries === undefined ? 0 : this.#columns.column(entries.time, "i64").vector);
     this.#set(TEXT_JOIN.priority, columnOf(entries?.priority));

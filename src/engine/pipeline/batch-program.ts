@@ -12,11 +12,14 @@ import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical
 import { exceptionFieldsOf } from "../formats/canonical/exception-columns.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
-import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import { recordReachOf } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
+import { adaptiveParser, type Parser } from "../operators/adaptive-rows.js";
+import { uncolorStep } from "../operators/cleanup-steps.js";
+import type { CrashTimes } from "../operators/crash-times.js";
 import { FieldColumns } from "../operators/field-columns.js";
 import { FirstUnparsed, type UnparsedLine } from "../operators/first-unparsed.js";
 import { InheritedTimes } from "../operators/inherited-times.js";
@@ -55,6 +58,17 @@ interface ProgramParts {
   readonly positions: readonly Column[];
 }
 
+/** Returns the step that parses a batch in a format and in the others of a mixed file, and checks it against the sample. */
+function parseStep(batch: Batch, { format, fields, names, ignored }: Omit<Parser, "parse">, plan: MapPlan): Step {
+  const mixed = mixedFormatStep(batch, format, fields, { names, ignored, readsAll: plan.withUnparsed === true });
+  return withSampleChecks(
+    batch,
+    withCanonicalFields(format),
+    fields,
+    mixed ?? ((rows, failures) => fields.run(rows, failures)),
+  );
+}
+
 export class BatchProgram {
   readonly parts: ProgramParts;
   /** While this is set, it runs the parser, in order to store its output. `parse` returns whether the batch has stray records. */
@@ -68,6 +82,7 @@ export class BatchProgram {
   readonly #keepUnparsed: Step | undefined;
   /** Fills the field columns. */
   readonly #parse: Step;
+  readonly #uncolor: ((rows: number) => void) | undefined;
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
   readonly #skipsNuls: boolean;
@@ -82,6 +97,9 @@ export class BatchProgram {
   readonly zoneMap: ZoneMapBuilder | undefined;
   /** Undefined unless records inherit their time, and the scan reads it. */
   readonly inheritedTimes: InheritedTimes | undefined;
+  /** Undefined unless crashes get the time of the preceding record, and the scan reads it. */
+  readonly crashTimes: CrashTimes | undefined;
+  readonly readsBack: boolean;
   /** The prefilter's `NeedleSet` (assembly/needles.ts), or undefined if there is none. */
   readonly needle: Address | undefined;
   /** Undefined if every line is its own record. */
@@ -121,13 +139,16 @@ export class BatchProgram {
     this.#batch = batch;
     this.batchRows = Math.max(MIN_BATCH_ROWS, Math.min(BATCH_ROWS, Math.floor(MAX_BATCH_VALUES / names.size)));
     this.records =
-      format.startShapes === undefined ? undefined : recordRule(batch.kernels, format.startShapes, RECORD_REACH_BYTES);
-    this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
+      format.startShapes && recordRule(batch.kernels, format.startShapes, recordReachOf(format.startShapes));
+    const readsTraces = exceptionFieldsOf(withCanonicalFields(format), names).length > 0;
+    const join = format.joins ?? (readsTraces ? format.traceJoin : undefined);
+    this.joiner = join && new TextJoiner(batch, join);
     this.elements = format.elements;
     const [start] = format.required;
     this.csv =
       start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
     this.#format = format.name;
+    this.#uncolor = uncolorStep(batch, format);
     this.#skipsNuls = skipsNuls(format);
     this.#splitsAtNuls = splitsAtNuls(format);
     this.#selectsUnparsed = plan.ofUnparsed === true;
@@ -135,8 +156,7 @@ export class BatchProgram {
     const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
     const takesStrays = plan.withStrays === true && takesStrayRows(format);
     this.readsStrays = takesStrays || strayFields.length > 0;
-    this.readsUnparsedTraces =
-      plan.withUnparsed === true && exceptionFieldsOf(withCanonicalFields(format), names).length > 0;
+    this.readsUnparsedTraces = plan.withUnparsed === true && readsTraces;
     const rules = nearMissRules(groupings[0]?.plan ?? plan);
     const texts = [
       ...(strayFields.length > 0 ? [RECORD_TEXT] : []),
@@ -144,17 +164,12 @@ export class BatchProgram {
     ];
     this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored);
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
-    const parseFields: Step =
-      mixedFormatStep(batch, format, this.#fields, {
-        names,
-        ignored: this.#ignored,
-        readsAll: plan.withUnparsed === true,
-      }) ?? ((rows, failures) => this.#fields.run(rows, failures));
-    const checked = withSampleChecks(batch, withCanonicalFields(format), this.#fields, parseFields);
-    const parse = this.#recorded(format, checked);
-    this.#parse = takesStrays
-      ? withStrayRows(batch, { format, fields: this.#fields, names, ignored: this.#ignored, parse })
-      : parse;
+    const parser = { format, fields: this.#fields, names, ignored: this.#ignored };
+    const adaptive = adaptiveParser(batch, { ...parser, parse: parseStep(batch, parser, plan) });
+    this.crashTimes = adaptive.crashTimes;
+    this.readsBack = adaptive.crashTimes !== undefined;
+    const parse = this.#recorded(format, adaptive.parse);
+    this.#parse = takesStrays ? withStrayRows(batch, { ...parser, parse }) : parse;
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
     this.inheritedTimes = times && new InheritedTimes(batch, format, times);
     const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
@@ -180,7 +195,8 @@ export class BatchProgram {
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
     this.#keepUnparsed = plan.withUnparsed === true ? this.#keepUnparsedStep(format, strayFields) : undefined;
-    const hasRecords = (this.records ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
+    const joining = this.records?.crashes?.isLinewise === true ? undefined : this.records;
+    const hasRecords = (joining ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
   }
@@ -236,6 +252,7 @@ export class BatchProgram {
     }
     const { malformedFields: malformedBefore, dropped: droppedBefore } = failures;
     failures.dropped = [];
+    this.#uncolor?.(rows);
     this.inheritedTimes?.saveLines(rows);
     if (mayHaveNuls && this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin, linesBefore);

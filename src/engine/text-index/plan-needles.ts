@@ -23,7 +23,7 @@ export function indexNeedlesOf(map: MapPlan, formats: readonly string[]): IndexN
     return undefined;
   }
   const names = new Set(formats.flatMap((format) => segmentsOf(format).map((segment) => segment.format)));
-  const scanned = [...names].map((name) => formatWithKeys(name, map.recordKeys));
+  const scanned = [...names].map((name) => formatWithKeys(name, map.recordKeys, map.isAdaptive));
   if (scanned.some((format) => hasNestedSplits(format) || plans.some((plan) => countsFailures(plan, format)))) {
     return undefined;
   }

@@ -159,6 +159,8 @@ export class ZoneMaps {
 const ALL_RECORDS = "\0records";
 /** Likewise for a scan with `withStrays`. */
 const STRAY_RECORDS = "\0strays";
+/** Likewise for a scan with `isAdaptive`. */
+const ADAPTIVE = "\0adaptive";
 
 /** By plan and format. */
 const knownFields = new WeakMap<MapPlan, Map<string, readonly string[]>>();
@@ -167,7 +169,11 @@ function fieldsIn(manifest: Manifest, map: MapPlan, fileIndex: number): readonly
   const { format } = fileAt(manifest, fileIndex);
   const byFormat = knownFields.get(map) ?? new Map<string, readonly string[]>();
   const marks = map.withUnparsed ? [ALL_RECORDS] : map.withStrays ? [STRAY_RECORDS] : [];
-  const fields = byFormat.get(format) ?? [...marks, ...fieldsReadBy(map, format)];
+  const fields = byFormat.get(format) ?? [
+    ...marks,
+    ...(map.isAdaptive ? [ADAPTIVE] : []),
+    ...fieldsReadBy(map, format),
+  ];
   knownFields.set(map, byFormat.set(format, fields));
   return fields;
 }

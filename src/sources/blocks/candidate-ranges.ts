@@ -1,6 +1,6 @@
 /** Decides in which parts of a file a record can start that has the needles of a search. */
 
-import { formatByName, reachOf } from "../../engine/front/formats.js";
+import { adaptiveFormat, reachOf } from "../../engine/front/formats.js";
 import type { ByteRange } from "../../job/tree.js";
 
 /** A range of whole lines, with a bit for each clause whose needles are in none of them. */
@@ -10,7 +10,9 @@ export interface SearchedRange extends ByteRange {
 
 /** Returns how many bytes after the start of a record its needles may be. A value of CSV or XML can have any number of lines. */
 export function needleReachOf(format: string): number {
-  const { elements, required } = formatByName(format);
+  const { elements, required, startShapes, traceJoin } = adaptiveFormat(format);
+  // The later lines of a stack trace supply only its exception.
+  if (traceJoin !== undefined && startShapes === undefined) return 0;
   return elements !== undefined || required[0]?.kind === "csv" ? Number.POSITIVE_INFINITY : reachOf(format);
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FinalRecords } from "../../../src/tail/complete-records.js";
+import { FinalRecords, searchableBytes } from "../../../src/tail/complete-records.js";
 
 const line = (tag: string, text: string): string => `2026-03-02T10:15:30Z stdout ${tag} ${text}\n`;
 /** The text is the end of a log of `size` bytes. */
@@ -23,4 +23,19 @@ test("The last line of a pod waits if it is a part, or if its format has multili
 test("The last line of a short log waits, because a stack trace may still change its format", () => {
   const first = line("F", "ready");
   expect(complete(first + line("F", "java.lang.IllegalStateException: failed"), "cri:combined", 1_000)).toBe(first);
+});
+
+test.each([
+  ["", (line: string) => line],
+  ["cri:", (line: string) => `2026-03-02T10:00:00Z ${line.startsWith("{") ? "stdout" : "stderr"} F ${line}`],
+])("a crash among %sjson records is searched only once it is complete", (wrapper, wrap) => {
+  const format = `${wrapper}json:[["msg","string"]]`;
+  const textOf = (lines: readonly string[]): Buffer => Buffer.from(lines.map((line) => `${wrap(line)}\n`).join(""));
+  const usual = ['{"msg":"a"}', '{"msg":"b"}'];
+  const crash = ["panic: no cart", "", "goroutine 1 [running]:", "main.main()", "\t/app/main.go:3"];
+  for (let count = 1; count <= crash.length; count += 1) {
+    const text = textOf([...usual, ...crash.slice(0, count)]);
+    expect(searchableBytes(text, format, "more")).toBe(textOf(usual).length);
+    expect(searchableBytes(text, format, "idle")).toBe(text.length);
+  }
 });

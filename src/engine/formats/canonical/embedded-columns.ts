@@ -1,5 +1,6 @@
 /** Adds the fields inside a format's text to its columns. interpreter/embedded-fields.ts defines their syntax. */
 
+import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import type { EmbeddedColumn } from "../model/format-spec.js";
 import { contentOfType, valueTypeOf } from "../model/guessed-types.js";
@@ -56,7 +57,7 @@ function derivationsOf(format: Format, { name, type, isInferred }: EmbeddedColum
       syntax,
       isDecoded: isInJson || syntax === "xml" || from !== WHOLE_TEXT,
     } as const;
-    derivations.push(step);
+    derivations.push(corrected<Derivation>({ ...step, inAllLines: true }, [step]));
     return field;
   };
   const firstOf = (fields: readonly string[]): string =>

@@ -29,6 +29,7 @@ export function withExceptionColumns(format: Format): Format {
     message: outputOf(EXCEPTION_COLUMNS.message),
     signature: outputOf(EXCEPTION_COLUMNS.signature),
     isJoined: format.joins !== undefined,
+    ...(format.traceJoin && { spansRows: true as const }),
   };
   const derivations = [...format.derivations, corrected(step, [{ ...step, isPrevious: true }])];
   return { ...format, fields: [...format.fields, ...added], derivations };

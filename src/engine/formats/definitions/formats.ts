@@ -11,7 +11,6 @@ import { unreachable } from "../../../base/assert.js";
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import type { InnerLines } from "../interpreter/join-texts.js";
-import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -109,7 +108,11 @@ export function formatByName(text: string): Format {
 function buildFormat(spec: FormatSpec): Format {
   const [prefix] = spec.prefixes;
   if (prefix === undefined || spec.base.kind === "invalid") return buildBase(spec.base);
-  const inner = buildFormat(innerSpec(spec));
+  return applyPrefix(prefix, buildFormat(innerSpec(spec)), spec);
+}
+
+/** `prefix` is the first one of `spec`, and `inner` is the format of the rest. */
+export function applyPrefix(prefix: Prefix, inner: Format, spec: FormatSpec): Format {
   switch (prefix.kind) {
     case "wrapper":
       return wrapFormat(wrapperByName(printPrefix(prefix)), inner);
@@ -213,13 +216,6 @@ export function innermostLines(format: string, outer: readonly Uint8Array[]): In
 /** Looks up a field by name. */
 export const fieldOf = (format: Format, name: string): FieldSpec | undefined =>
   format.fields.find((field) => field.name === name);
-
-/** Returns how many bytes after the start of a record its last line may start, or 0 for single-line records. */
-export function reachOf(text: string): number {
-  const { startShapes, elements, joins } = formatByName(text);
-  if (joins !== undefined) return wrappedReachOf(joins);
-  return (startShapes ?? elements) === undefined ? 0 : RECORD_REACH_BYTES;
-}
 
 /** Returns a format's name without its file-specific details, such as `json` or `docker:combined`. */
 export function shortName(format: string): string {

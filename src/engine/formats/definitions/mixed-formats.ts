@@ -16,7 +16,7 @@ import { messageWrapper, wrapFormat } from "./wrappers.js";
 /** The canonical columns under both of their names. `_offset` does not depend on the format. */
 export const CANONICAL = /^(?:_|record )(?:time|level|message|pattern|client|user)$|^filled message$/;
 /** Adds the fields of a message log and of its wrappers. */
-const COMMON = new RegExp(
+export const COMMON_COLUMNS = new RegExp(
   `${CANONICAL.source}|^(?:time|level|severity|message|container[_ ]\\w+|stream|service|pod|container|host|app|pid|facility|prefix\\d)$`,
 );
 
@@ -67,6 +67,6 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
     name,
     ...(timedLines && { timedLines }),
     ...startShapes,
-    others: { formats, supply, columns: supply === "details" ? details : COMMON },
+    others: { formats, supply, columns: supply === "details" ? details : COMMON_COLUMNS },
   };
 }

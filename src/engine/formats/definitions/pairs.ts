@@ -21,6 +21,7 @@ import { bareSecondsOf, QUOTED, secondsPattern } from "./bare-seconds.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
+export const PAIR_KEY = new RegExp(`^${KEY}$`);
 /** nginx separates the values of several upstream servers with a comma and a space. */
 const VALUE = String.raw`${QUOTED}|(?:, \d|[^ ])*`;
 const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
@@ -34,7 +35,7 @@ const SIZE = /^"?\d+(?:\.\d+)? ?[kKMGT]?i?B[",]?$/;
 const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
 /** Limits the size of the format string. */
 const MAX_KEYS = 64;
-const TAIL = "labeled values";
+export const TAIL = "labeled values";
 
 /** The standard fields that well-known keys supply. Durations are in seconds. */
 const PAIR_NAMES: Readonly<Record<string, string>> = {
@@ -136,6 +137,19 @@ function standardColumn(name: string, from: string): Column {
   return { field, derivations };
 }
 
+/** Fills `KEY value` with the value of the first pair whose key matches a pattern. */
+const findValue = (key: string, pattern: string): readonly Derivation[] => [
+  { kind: "match", from: TAIL, pattern: `(?:(?:[^ "]|${QUOTED})* )*?${pattern}=(${VALUE})`, field: `${key} token` },
+  { kind: "match", from: `${key} token`, pattern: '"?(.*?)[",]?$', field: `${key} value` },
+];
+
+/** Returns the column `name`, which comes from a pair with that key or with a well-known one, as `request_time` does from `rt`. */
+export function pairColumn(name: string): Column {
+  const keys = [name, ...Object.keys(PAIR_NAMES).filter((key) => PAIR_NAMES[key] === name)];
+  const { field, derivations } = standardColumn(name, `${name} value`);
+  return { field, derivations: [...findValue(name, `(?:${keys.map(literal).join("|")})`), ...derivations] };
+}
+
 /** `list` is the text in `pairs(…)`. A key that names a field of `base` is ignored, unless that field is hidden. */
 export function pairsFormat(list: string, base: Format): Format {
   const shown = base.fields.filter(({ isHidden }) => isHidden !== true);
@@ -149,11 +163,8 @@ export function pairsFormat(list: string, base: Format): Format {
   };
   const [bare, place = ""] = BARE_ITEM.exec(list) ?? [];
   for (const { key, field } of list === bare ? [] : keysOf(list.replace(BARE_ITEM, ""))) {
-    const [token, value] = [`${key} token`, `${key} value`];
-    derivations.push(
-      { kind: "match", from: TAIL, pattern: `(?:(?:[^ "]|${QUOTED})* )*?${literal(key)}=(${VALUE})`, field: token },
-      { kind: "match", from: token, pattern: '"?(.*?)[",]?$', field: value },
-    );
+    const value = `${key} value`;
+    derivations.push(...findValue(key, literal(key)));
     const isTyped = fieldNamed(key).type !== "string" && field.holds === "numbers";
     add(isTyped ? standardColumn(key, value) : { field, derivations: [{ kind: "same", from: value, field: key }] });
     const standard = Object.hasOwn(PAIR_NAMES, key) ? PAIR_NAMES[key] : undefined;

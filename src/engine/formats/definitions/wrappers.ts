@@ -29,7 +29,7 @@ const withMessage = (plain: Format): Format => ({
 /** Wraps a format. The inner format's field names take precedence. */
 export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
   const inner = wrapped.isPlain === true ? withMessage(wrapped) : wrapped;
-  const { others } = inner;
+  const { others, strays } = inner;
   const taken = namesIn(inner);
   const isTaken = (name: string): boolean => taken.has(name) || synonymsOf(name).some((other) => taken.has(other));
   /** Shadowed fields need another name, because the kernels have one column per name. */
@@ -56,6 +56,7 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
     ...(inner.hasZone === true && { hasZone: true }),
     ...(inner.zone && { zone: inner.zone }),
     ...(others && { others: { ...others, formats: others.formats.map((other) => wrapFormat(wrapper, other)) } }),
+    ...(strays && { strays: () => strays().map((stray) => ({ ...stray, format: wrapFormat(wrapper, stray.format) })) }),
   };
   return inner.cleanup === undefined ? format : withCleanup(format, inner.cleanup);
 }

@@ -7,8 +7,10 @@ import { RecoveringCache } from "../../../base/recovering-cache.js";
 import type { GuessedType, RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { unlabeledStatusOf } from "../canonical/embedded-columns.js";
+import { adaptiveFormat } from "../definitions/adaptive-formats.js";
 import { embeddedKeysOf, embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
 import { formatByName, innermostLines } from "../definitions/formats.js";
+import { mayHavePair, withLatePairs } from "../definitions/late-pairs.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { Format, KeyedField } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
@@ -83,10 +85,11 @@ const keyedFormats = new RecoveringCache<string, Format>({
 });
 
 /** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every record. */
-export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): Format {
-  if (keys.length === 0) return withCanonicalFields(formatByName(text));
-  const key = `${text}\0${JSON.stringify(keys)}`;
-  const format = keyedFormats.get(key) ?? buildWithKeys(text, keys);
+export function formatWithKeys(text: string, keys: readonly RecordKey[] = [], isAdaptive = false): Format {
+  const formatOf = isAdaptive ? adaptiveFormat : formatByName;
+  if (keys.length === 0) return withCanonicalFields(formatOf(text));
+  const key = `${text}\0${JSON.stringify(keys)}\0${isAdaptive}`;
+  const format = keyedFormats.get(key) ?? buildWithKeys(text, keys, formatOf);
   if (!keyedFormats.has(key)) keyedFormats.set(key, format);
   return format;
 }
@@ -106,7 +109,7 @@ function withTypesOfKeys(text: string, keys: readonly RecordKey[]): string {
   return types.size === 0 ? text : retypedInText(retyped(text, typeOf), typeOf);
 }
 
-function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format["varied"]> {
+function variedIn(text: string, keys: readonly RecordKey[], pairs: readonly string[]): NonNullable<Format["varied"]> {
   const format = formatByName(text);
   const entries = keys.flatMap(({ name, varies, embedded }) => {
     if (varies === undefined) return [];
@@ -117,7 +120,7 @@ function variedIn(text: string, keys: readonly RecordKey[]): NonNullable<Format[
     // Another format of a mixed file may have the column by position, and a custom format may rename a key.
     const isSpelled = own === undefined && !format.others && !synonymsOf(name).length && !sourceKeysOf(text).has(name);
     const mayLackLabel = name.toLowerCase() === "status" && unlabeledStatusOf(format) !== undefined;
-    const [word] = (isSpelled && !mayLackLabel && /[A-Za-z\d]+$/.exec(name)) || [];
+    const [word] = (isSpelled && !mayLackLabel && !pairs.includes(name) && /[A-Za-z\d]+$/.exec(name)) || [];
     const column = { ownType: ownTypeOf(text, name), ...(isInText && { inText: EMBEDDED_PREFIX + name }) };
     return [[name, { ...column, ...(word && { word }) }] as const];
   });
@@ -138,8 +141,10 @@ function withOwnSpellings(text: string, keys: readonly RecordKey[]): readonly Re
   });
 }
 
-function buildWithKeys(own: string, given: readonly RecordKey[]): Format {
-  const varied = variedIn(own, given);
+function buildWithKeys(own: string, given: readonly RecordKey[], formatOf: typeof formatByName): Format {
+  const pairs =
+    formatOf === adaptiveFormat ? given.filter(({ name }) => mayHavePair(own, name)).map(({ name }) => name) : [];
+  const varied = variedIn(own, given, pairs);
   const text = withTypesOfKeys(own, given);
   const supplying = given.flatMap((key): RecordKey | [] => {
     const name = varied.get(key.name)?.inText;
@@ -147,21 +152,21 @@ function buildWithKeys(own: string, given: readonly RecordKey[]): Format {
     return { name, type: scannedColumnOf(text, key.name)?.type ?? key.type, embedded: "anywhere", isInferred: true };
   });
   const keys = [...withOwnSpellings(own, given), ...supplying];
-  const base = formatByName(text);
+  const base = formatOf(text);
   const inText = keys.filter(({ name, embedded }) =>
     embedded === "anywhere" ? hasFreeText(base) : embedded === "text" && mayEmbed(base, name),
   );
   const isJournal = base.joins?.entries !== undefined;
   const inRecords = keys.filter((key) => key.embedded !== "anywhere" && !(isJournal && inText.includes(key)));
-  const format = embeddingFormat(withKeyedFields(text, inRecords), inText);
+  const format = withLatePairs(embeddingFormat(withKeyedFields(text, inRecords, formatOf), inText), pairs);
   if (varied.size > 0) return extendLike({ ...format, varied }, base);
   return format === base ? withCanonicalFields(base) : extendLike(format, base);
 }
 
 /** Returns the format without its canonical columns, with a field for each of `keys` if it is JSON or logfmt. */
-function withKeyedFields(text: string, keys: readonly RecordKey[]): Format {
+function withKeyedFields(text: string, keys: readonly RecordKey[], formatOf: typeof formatByName): Format {
   const kind = keys.length === 0 ? undefined : keyedSpecOf(text)?.kind;
-  if (kind === undefined) return formatByName(text);
+  if (kind === undefined) return formatOf(text);
   const sampled = withCanonicalFields(formatByName(text));
   const listed = new Set(sampled.fields.map(({ name }) => name));
   const missing = keys.filter(({ name }) => !listed.has(name) && resolveField(sampled.fields, name) === undefined);
@@ -170,7 +175,7 @@ function withKeyedFields(text: string, keys: readonly RecordKey[]): Format {
     const source = sourceKeys.get(name);
     return source === undefined ? { path: [name], type } : { path: [source], type: "string" };
   });
-  const format = formatByName(withColumns(text, columns));
+  const format = formatOf(withColumns(text, columns));
   const names = new Set(format.fields.map(({ name }) => name));
   const spellings = new Map(
     keys.map(({ name, aliases = [] }) => {

@@ -15,7 +15,8 @@
  * | `<key>value</key>`; see xml-fields.ts | Windows events |
  * | `{"key":"value","user":{"id":7}}`, which may be truncated | zap, Monolog |
  *
- * Fields start in the first line. Quoted text has none, so `err="no user=eve"` is one field. Of several fields with one name,
+ * The first line that has a field supplies it. Later lines have no labels, and the calls in traces of Python and PHP have no fields.
+ * Quoted text has none, so `err="no user=eve"` is one field. Of several fields with one name,
  * those in the fewest brackets apply, because brackets often quote another record.
  */
 
@@ -39,6 +40,7 @@ const MAX_LABELS = 64;
 
 const KEY_BYTES = /[\w@.-]*/y;
 const WHITESPACE = /[\0- ]*/y;
+const LINE = /[^\n]*/y;
 const SPACES = / */y;
 const BEFORE_KEY = /^[\0- :([{,;|]?$/;
 const NEXT_PAIR = /[\0- ]|$|[A-Za-z_@][\w@.-]*=/y;
@@ -77,20 +79,27 @@ class FieldScanner {
   #fieldStart = 0;
   #depthCursor = 0;
   #openBrackets = 0;
-  readonly #readsClauses: boolean;
+  #readsClauses: boolean;
   #labelCount = 0;
   readonly #text: string;
   #isCef = false;
   #pairs = 0;
 
-  constructor(text: string, syntax: FieldSyntax, wanted = "") {
+  constructor(text: string, syntax: FieldSyntax, wanted = "", inAllLines = false) {
     this.#readsClauses = syntax !== "pairs";
     this.#words = this.#readsClauses && wanted.includes(" ") ? wanted : undefined;
     this.#text = text;
     let hasQuotes = true;
-    for (let at = 0; at < text.length && text[at] !== "\n"; ) {
+    let isInPython = false;
+    for (let at = 0; at < text.length; ) {
       this.#fieldStart = at;
-      if (this.#after(KEY_BYTES, at) > at) at = this.#scanWord(at);
+      if (text[at] === "\n") {
+        if (!inAllLines || this.#fields.some(({ name }) => asciiLowerCase(name) === wanted)) break;
+        this.#readsClauses = false;
+        isInPython ||= text.startsWith('\n  File "', at);
+        const isCode = text[at + 1] === "#" || (isInPython && text[at + 1] === " ");
+        at = isCode ? this.#after(LINE, at + 1) : at + 1;
+      } else if (this.#after(KEY_BYTES, at) > at) at = this.#scanWord(at);
       else if (text[at] === "{" && text[this.#after(WHITESPACE, at + 1)] === '"') at = this.#scanObject(at, "", 1);
       else if (text[at] === '"' && hasQuotes && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) {
         const close = this.#closingQuote(at);
@@ -305,11 +314,17 @@ export function embeddedFieldsOf(text: string): readonly EmbeddedField[] {
 }
 
 /** Returns the value of a field that takes precedence, ignoring the case of ASCII letters. */
-export function findEmbeddedField(text: string, name: string, syntax: FieldSyntax = "pairs"): RecordToken | undefined {
+export function findEmbeddedField(
+  text: string,
+  name: string,
+  syntax: FieldSyntax = "pairs",
+  inAllLines = false,
+): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
   if (!text.toLowerCase().includes(wanted.slice(wanted.lastIndexOf(".") + 1).toLowerCase())) return undefined;
   const pair = (): RecordToken | undefined =>
-    new FieldScanner(text, syntax, wanted).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+    new FieldScanner(text, syntax, wanted, inAllLines).fields.findLast((field) => asciiLowerCase(field.name) === wanted)
+      ?.token;
   const element = (): RecordToken | undefined => findXmlField(text, wanted, syntax === "own-xml")?.token;
   if (syntax === "pairs") return pair();
   return syntax === "clauses" ? (pair() ?? element()) : (element() ?? pair());

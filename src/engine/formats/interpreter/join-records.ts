@@ -2,9 +2,11 @@
 
 import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
+import { startsWithRole } from "../crashes/crash-starts.js";
+import { crashRolesOf } from "../crashes/find-crashes.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
 import { skipsNuls, splitAtNuls, splitsAtNuls, withoutNuls } from "../lines/nul-runs.js";
-import { RECORD_REACH_BYTES, startsRecord } from "../lines/record-shapes.js";
+import { RULES, recordReachOf, startsRecord } from "../lines/record-shapes.js";
 import { linesInPiece, xmlPiecesOf } from "../lines/xml-elements.js";
 import { cleanText } from "../model/cleanup.js";
 import { inputsOf, outputsOf } from "../model/field-dependencies.js";
@@ -24,11 +26,15 @@ export function joinRecords(
   reachBytes: number,
 ): readonly LogRecord[] {
   const records: LogRecord[] = [];
+  const stream = shapes.includes(RULES.crashes) ? lines.map((text) => ({ text, position: text.byteOffset })) : [];
+  const roles = crashRolesOf(stream, shapes, reachBytes);
   let isOpen = false;
-  for (const line of lines) {
-    const last = records.at(-1);
-    const isFirst = startsRecord(line, shapes);
-    if (isFirst || !isOpen || last === undefined || line.byteOffset - last.first.byteOffset > reachBytes) {
+  for (const [index, line] of lines.entries()) {
+    const newest = records.at(-1);
+    const last: LogRecord | undefined =
+      isOpen && newest && line.byteOffset - newest.first.byteOffset <= reachBytes ? newest : undefined;
+    const isFirst = startsWithRole(line, shapes, roles[index], last?.first);
+    if (isFirst || last === undefined) {
       records.push({ first: line, text: line, lines: 1 });
       isOpen = isFirst;
       continue;
@@ -70,7 +76,7 @@ function joinLines(
   if (first?.kind === "csv") return joinCsvLines(lines, first.delimiter, first.columns.length);
   return startShapes === undefined
     ? lines.map((line) => ({ first: line, text: line, lines: 1 }))
-    : joinRecords(lines, startShapes, RECORD_REACH_BYTES);
+    : joinRecords(lines, startShapes, recordReachOf(startShapes));
 }
 
 /** The first line of an XML record is all of it. */

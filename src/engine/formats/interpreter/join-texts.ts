@@ -1,7 +1,17 @@
 /** Reference implementation of the kernel that joins wrapped lines by their inner text. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
+import { startsWithRole } from "../crashes/crash-starts.js";
+import { type CrashRole, crashRolesOf } from "../crashes/find-crashes.js";
 import type { LogRecord } from "../lines/lines.js";
-import { entryGapOf, isException, startsRecord, WRAPPED_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
+import {
+  crashWindowOf,
+  entryGapOf,
+  isException,
+  RULES,
+  WRAPPED_REACH_BYTES,
+  wrappedReachOf,
+} from "../lines/record-shapes.js";
 import { type Format, fieldNamed, keepEmpty, type RecordJoin } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { runFieldProgram } from "./field-program.js";
@@ -46,9 +56,11 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
   const streams = new Map<string, OpenRecord>();
   const read = wrapperReader(join);
   const gapBytes = join.entries === undefined ? 0 : entryGapOf(reachBytes);
+  const unwrapped = lines.map(read);
+  const roles = wrappedRolesOf(join, unwrapped, reachBytes);
   let previous: WrappedLine | undefined;
-  for (const line of lines) {
-    const wrapped = read(line);
+  for (const [index, line] of lines.entries()) {
+    const wrapped = unwrapped[index];
     const row = wrapped ?? bareLineOf(join, line, previous);
     previous = row;
     if (row === undefined) {
@@ -56,13 +68,18 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
       continue;
     }
     const last = streams.get(row.stream);
-    const isFirst =
-      (join.startShapes !== undefined && startsRecord(row.text, join.startShapes)) ||
-      (join.entries !== undefined && !mayFollow(last?.texts.at(-1), row, gapBytes));
     const distance = last === undefined ? 0 : line.byteOffset - (last.lines[0]?.byteOffset ?? 0);
-    const mayGoOn = distance <= reachBytes - gapBytes && line.length <= MAX_LINE_BYTES;
+    const mayGoOn =
+      distance <= reachBytes - gapBytes && line.length <= MAX_LINE_BYTES && (last?.lines.length ?? 0) < MAX_LINES;
+    const role = roles.get(row);
+    // A crash does not belong to a record that its stream wrote long ago.
+    const isRecent = row.offset - (last?.texts.at(-1)?.offset ?? 0) <= crashWindowOf(reachBytes);
+    const open = last?.isOpen === true && mayGoOn && isRecent ? last.texts[0]?.text : undefined;
+    const isFirst =
+      (join.startShapes !== undefined && startsWithRole(row.text, join.startShapes, role, open)) ||
+      (join.entries !== undefined && !mayFollow(last?.texts.at(-1), row, gapBytes, role));
     const continues = last?.texts.at(-1)?.isPart === true || (last?.isOpen === true && !isFirst);
-    if (last !== undefined && continues && mayGoOn && last.lines.length < MAX_LINES) {
+    if (last !== undefined && continues && mayGoOn) {
       last.lines.push(line);
       last.texts.push(row);
     } else if (wrapped === undefined) {
@@ -75,6 +92,25 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
     }
   }
   return records;
+}
+
+/** Returns the roles of the lines that are in crashes. The later parts of a split line have none. */
+function wrappedRolesOf(
+  { startShapes }: RecordJoin,
+  rows: readonly (WrappedLine | undefined)[],
+  reachBytes: number,
+): ReadonlyMap<WrappedLine, CrashRole> {
+  if (startShapes?.includes(RULES.crashes) !== true) return new Map();
+  const streams = new Map<string, WrappedLine[]>();
+  for (const row of rows) if (row !== undefined) getOrCreate(streams, row.stream, () => []).push(row);
+  return new Map(
+    [...streams.values()].flatMap((all) => {
+      const starts = all.filter((_, index) => all[index - 1]?.isPart !== true);
+      const stream = starts.map(({ text, offset }) => ({ text, position: offset }));
+      const roles = crashRolesOf(stream, startShapes, reachBytes);
+      return starts.map((row, index) => [row, roles[index]] as const);
+    }),
+  );
 }
 
 /** Returns a line without the wrapper as a line of the stream of `previous`, if it may continue that. */
@@ -94,12 +130,15 @@ function mayFollow(
   previous: WrappedLine | undefined,
   { text, offset, timeMicros, priority }: WrappedLine,
   gapBytes: number,
+  role: CrashRole,
 ): boolean {
   if (previous === undefined || offset - previous.offset > gapBytes) return false;
   const pause = timeMicros - previous.timeMicros;
   if (pause > MAX_PAUSE_MICROS || -pause > MAX_PAUSE_MICROS) return false;
   const before = latin1Of(previous.text);
-  if ((priority !== INFO && priority !== previous.priority) || /^\{.*\}$/s.test(before)) return false;
+  if (priority !== INFO && priority !== previous.priority) return false;
+  if (role === "inside") return true;
+  if (/^\{.*\}$/s.test(before)) return false;
   return !isException(text) || !(isException(previous.text) || /^[\t ]*(?:at |\.\.\. |\})/.test(before));
 }
 

@@ -37,7 +37,12 @@ export function deriveText(derivation: TextDerivation, values: ReadonlyMap<strin
     }
     case "embedded": {
       if (derivation.unless !== undefined && (values.get(derivation.unless) ?? null) !== null) return NULL;
-      const token = findEmbeddedField(text, Buffer.from(derivation.key).toString("latin1"), derivation.syntax);
+      const token = findEmbeddedField(
+        text,
+        Buffer.from(derivation.key).toString("latin1"),
+        derivation.syntax,
+        derivation.inAllLines,
+      );
       return convertToken(token, { type: "string" }, false);
     }
     case "client":

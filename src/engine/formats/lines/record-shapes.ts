@@ -8,6 +8,7 @@
 import { assert } from "../../../base/assert.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { cleanText } from "../model/cleanup.js";
+import type { Format } from "../model/format.js";
 import { levelNames } from "../model/levels.js";
 
 export const SHAPE_CHARACTERS = 16;
@@ -52,11 +53,31 @@ const OTHER_RECORD = [
  * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
  * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
  * - `only`: the starts of records in other formats do not count, because records have such lines after their marker.
+ *
+ * Only a scan adds the others; see definitions/adaptive-formats.ts.
+ * - `crashes`: the lines of a crash are never divided. See crashes/find-crashes.ts.
+ * - `crashStarts`: with `crashes`, a crash starts a record even if another one is open.
+ * - `lines`: with `crashStarts`, every line outside a crash is a record.
+ * - `loggedTraces`: with `crashes`, any line of text that an exception follows is the first line of that crash.
+ * - `messages`: with `crashes`, the sentences that directly follow an exception's message continue it, since none can be a record.
  */
-export const RULES = { text: "<text>", exceptions: "<exceptions>", only: "<only>" } as const;
+export const RULES = {
+  text: "<text>",
+  exceptions: "<exceptions>",
+  only: "<only>",
+  crashes: "<crashes>",
+  crashStarts: "<crash-starts>",
+  lines: "<lines>",
+  loggedTraces: "<logged-traces>",
+  messages: "<messages>",
+} as const;
 
-export const isRule = (shape: string): boolean =>
-  shape === RULES.text || shape === RULES.exceptions || shape === RULES.only;
+const RULE_NAMES: ReadonlySet<string> = new Set(Object.values(RULES));
+
+export const isRule = (shape: string): boolean => RULE_NAMES.has(shape);
+
+export const hasCrashRule = ({ startShapes, joins }: Pick<Format, "startShapes" | "joins">): boolean =>
+  (joins?.startShapes ?? startShapes)?.includes(RULES.crashes) === true;
 
 /** The only function in a Go stack trace that has no package. */
 const PANIC_FRAME = "panic(";
@@ -90,7 +111,7 @@ export const isException = (line: Uint8Array): boolean => EXCEPTION.test(headerO
 export const isTrace = (line: Uint8Array): boolean =>
   (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || UNINDENTED_FRAME.test(headerOf(line)) || isException(line);
 
-const headerOf = (line: Uint8Array): string =>
+export const headerOf = (line: Uint8Array): string =>
   Buffer.from(line.buffer, line.byteOffset, Math.min(line.length, RECORD_START_BYTES)).toString("latin1");
 
 /** A line that starts more than this many bytes after the start of a record is not part of it. */
@@ -102,9 +123,19 @@ export const WRAPPED_REACH_BYTES = 128 * 1024;
 /** The limit for journal entries, which have about 1 KiB each. */
 const ENTRY_REACH_BYTES = 384 * 1024;
 
-/** Returns how many bytes around a range determine its wrapped records. */
+/** Returns how many bytes after the start of a wrapped record its last line may start. */
 export const wrappedReachOf = ({ entries }: { readonly entries?: unknown }): number =>
   entries === undefined ? WRAPPED_REACH_BYTES : ENTRY_REACH_BYTES;
+
+/** The same limit for a crash. It must not exceed that of wrapped lines. */
+export const CRASH_REACH_BYTES = 128 * 1024;
+
+/** Returns the limit for a format without a wrapper. */
+export const recordReachOf = (shapes: readonly string[]): number =>
+  shapes.includes(RULES.lines) ? CRASH_REACH_BYTES : RECORD_REACH_BYTES;
+
+/** Returns how far from a frame the other lines of its crash are searched. Keep in sync with assembly/crashes/crash-text.ts. */
+export const crashWindowOf = (reachBytes: number): number => Math.floor(Math.min(reachBytes, CRASH_REACH_BYTES) / 8);
 
 /**
  * Returns the maximum distance between consecutive entries of a record. Whether an entry starts a record depends on the previous

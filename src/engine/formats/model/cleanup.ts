@@ -5,7 +5,7 @@
  * `single-quotes` does the same for `key='two words'`, in which a backslash is literal.
  *
  * Cleanup runs on each batch, because a decoding step would make a file sequential and shift its offsets. It rules out the
- * prefilter, so it applies only if the sample shows a need.
+ * prefilter, so it applies only if the sample shows a need. Otherwise assembly/uncolor-records.ts handles the colored records.
  */
 
 import { isUtf8 } from "node:buffer";

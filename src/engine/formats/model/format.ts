@@ -180,6 +180,8 @@ export interface RecordJoin {
   readonly cleanup?: readonly Cleanup[];
   /** Set if only the first line of a record has the wrapper. A line without it continues the preceding line. */
   readonly takesBareLines?: boolean;
+  /** Set if the lines stay rows, and only `_exception` reads the joined text. `startShapes` are those of the rows. */
+  readonly rows?: { readonly startShapes?: readonly string[] | undefined };
   /** For journal entries: the fields of the time, in microseconds, and of the priority. See `mayFollow` in join-texts.ts. */
   readonly entries?: { readonly time: string; readonly priority: string };
 }
@@ -257,6 +259,8 @@ export type Derivation =
       readonly isJoined: boolean;
       /** Reads traces as the previous release does. */
       readonly isPrevious?: true;
+      /** The first row of a stack trace has the text of all its rows. See {@link Format.traceJoin}. */
+      readonly spansRows?: true;
     }
   /** The same column under another name. */
   | { readonly kind: "copy"; readonly from: string; readonly field: string }
@@ -308,8 +312,22 @@ export interface Format extends Traits {
   readonly hasMessageCodes?: boolean;
   /** Set if the file has records of other formats too. See mixed-formats.ts. */
   readonly others?: OtherFormats;
+  /** Set by adaptive-formats.ts if each line of a stack trace is a row. It finds the lines of each trace. */
+  readonly traceJoin?: RecordJoin;
+  /** Set by adaptive-formats.ts. Returns the formats for the records that neither this one nor `others` parses. */
+  readonly strays?: () => readonly StrayFormat[];
   /** Fields inside the text. They become columns together with the canonical ones. */
   readonly embedded?: readonly EmbeddedColumn[];
+}
+
+export interface StrayFormat {
+  readonly format: Format;
+  /** Only a line with one of these starts can be such a record. */
+  readonly shapes?: readonly string[];
+  /** What shows that a record is not a damaged one: a stack trace, or values of these columns. */
+  readonly evidence: "trace" | readonly ("_time" | "_level")[];
+  /** The format's `message` has the whole record, but the log's column of that name gets only the text after the header. */
+  readonly omitsHeader?: boolean;
 }
 
 export interface OtherFormats {

@@ -30,6 +30,8 @@ export type TextDerivation =
       readonly isDecoded: boolean;
       /** Defaults to `pairs`. */
       readonly syntax?: FieldSyntax;
+      /** Whether the later lines of a record are searched if the first one lacks the field. */
+      readonly inAllLines?: boolean;
       /** If set, the field is looked up only in the rows where this one is NULL. */
       readonly unless?: string;
       readonly field: string;

@@ -27,7 +27,7 @@ const HIGH_POINTS = memory.data<u16>([
 ]);
 
 /** Returns the address after the control sequence (ECMA-48, 5.4) at `at`, or `at` if there is none. */
-function endOfCode(at: usize, end: usize): usize {
+export function endOfCode(at: usize, end: usize): usize {
   const isRaw = load<u8>(at) == ESCAPE && load<u8>(at, 1) == 0x5b;
   if (!isRaw && (load<u64>(at) & 0xffffffffffffff) != JSON_ESCAPE) return at;
   return max(at, endOfSequence(at + (isRaw ? 2 : 7), end));

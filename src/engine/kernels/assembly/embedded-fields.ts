@@ -3,6 +3,8 @@
  * has scanned, so the time is linear even if a quote or a bracket is never closed.
  */
 
+import { findNewline } from "./lines";
+import { startsWith } from "./traces/text";
 import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB } from "./field-text";
 import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
 import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
@@ -26,6 +28,7 @@ const SPACED_SEMICOLON: u32 = 0x100;
 const IN_CEF: u32 = 0xff;
 const BACKSLASH: u32 = 0x5c;
 
+let readsAllLines = false;
 let readsClauses: bool = false;
 /** Whether the name is a label of several words. */
 let hasSpaces: bool = false;
@@ -52,7 +55,8 @@ let bestDepth: u32 = 0;
  * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
  * Returns the size of the values that need `decodeFieldValues`.
  */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32, inAllLines: bool): u32 {
+  readsAllLines = inAllLines;
   let encodedBytes: u32 = 0;
   readsClauses = syntax >= CLAUSES;
   useName(load<u64>(name));
@@ -117,12 +121,21 @@ function scanText(): void {
   isFirm = false;
   depthCursor = textStart;
   openBrackets = 0;
+  const hadClauses = readsClauses;
   let hasQuotes = true;
+  let isInPython = false;
   let at = textStart;
   while (at < textEnd) {
     const start = at;
     const byte = u32(load<u8>(at));
-    if (byte == NEWLINE) break;
+    if (byte == NEWLINE) {
+      if (!readsAllLines || bestKind != ABSENT) break;
+      readsClauses = false;
+      isInPython = isInPython || startsWith(at, textEnd, '\n  File "');
+      const isCode = byteAt(at + 1) == 0x23 || (isInPython && byteAt(at + 1) == SPACE);
+      at = isCode ? findNewline(at + 1, textEnd) : at + 1;
+      continue;
+    }
     if (isKeyByte(byte)) {
       at = scanWord(at);
     } else if (startsObject(at)) {
@@ -138,6 +151,7 @@ function scanText(): void {
     }
     if (foundKind != ABSENT) keepBest(start);
   }
+  readsClauses = hadClauses;
   setFound(bestKind, bestSpan);
 }
 

@@ -28,6 +28,9 @@ export { checkRows } from "./check-rows";
 export { cleanLines, cleanSpans, lineBytes } from "./clean-text";
 export * from "./clf-time";
 export * from "./compare";
+export { preferCrashTexts } from "./crashes/crashes-in-rows";
+export { findUnstructuredLine } from "./crashes/row-crashes";
+export { beginCrashes, endOfSettledLines, hasFrame, isCrashBoundary, markTraces, mayHaveCrashes, recordsOfLines } from "./crashes/text-crashes";
 export * from "./dropped-values";
 export * from "./csv";
 export * from "./derive";
@@ -54,6 +57,7 @@ export {
   countUnparsedContinuations,
   extendToRecords,
   lastRecordStart,
+  lastSureStart,
   skipRecord,
   splitRecords,
 } from "./join-records";
@@ -102,7 +106,7 @@ export { findUsers } from "./find-user";
 export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
 export { countRecordLines, findElementMark, splitElements, splitLineRecords } from "./split-elements";
-export { prefilterLines, prefilterRecords } from "./prefilter-lines";
+export { prefilterLines, prefilterRecords, startOfLine } from "./prefilter-lines";
 export { findWrappedCandidate, skipLinesBefore } from "./prefilter-wrapped";
 export * from "./merge-sorted";
 export * from "./pack-rows";
@@ -114,6 +118,7 @@ export { findTimes, takeHasRepeatedTime, useLogZone } from "./time-layouts";
 export * from "./timestamps";
 export { firstRowOf, recordClasses, drainClasses } from "./token-classes";
 export * from "./tokenizer";
+export { uncolorRecords, uncolorWrappedRecords } from "./uncolor-records";
 export { findExceptions, listPossibleTraces } from "./traces/root-cause";
 export * from "./tokens";
 export * from "./delimited-fields";

@@ -8,151 +8,27 @@
  * These rules do not depend on where a range starts, so any split of a file yields the same records.
  */
 
-import { cleanText, COLORS, ESCAPE } from "./clean-text";
+import { endsRecord, startsWithRole } from "./crashes/crash-starts";
+import { isBoundary, kindOf } from "./crashes/line-kinds";
+import { roleOf } from "./crashes/text-crashes";
 import { findNewline, LineSplit, splitLines } from "./lines";
-import { monthOf } from "./timestamps";
-import { isWordByte, lowBytes, Vector } from "./vector";
+import { startOfLine } from "./prefilter-lines";
+import { beginsOtherwise, CRASH_STARTS, CRASHES, hasShape, LINES_BEGIN, RecordShapes, START_BYTES, startsRecord } from "./record-shapes";
+import { Vector } from "./vector";
 
-/**
- * Patterns for lines that start a record. Followed by:
- * - a u32 for each first byte of a line: the number of shapes up to the last one that allows it;
- * - `count` shapes of {v128 lowest, v128 width, u32 length}, aligned to 16 bytes;
- * - `traceCount` shapes of lines in stack traces.
- */
-@unmanaged
-export class RecordShapes {
-  count: u32;
-  reach: u32;
-  traceCount: u32;
-  /** Flags for `RULES` in record-shapes.ts. */
-  rules: u32;
-}
-
-const TEXT_BEGINS: u32 = 1;
-const EXCEPTIONS_BEGIN: u32 = 2;
-const ONLY_SHAPES: u32 = 4;
-const COUNTS_AT: usize = 16;
-const SHAPES_AT: usize = COUNTS_AT + 256 * 4;
-const SHAPE_BYTES: usize = 48;
 const NO_END: usize = 0xffffffff;
-/** Only this many bytes of a line determine whether it starts a record. Keep in sync with record-shapes.ts. */
-const START_BYTES: usize = 256;
-const UNCOLORED = memory.data(256 + 16);
+/** After this many starts that a crash may contain, it is faster to split all the text that can matter. */
+const MAX_DOUBTS = 64;
 
-@inline
-export function startsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
-  return hasShape(start, end, shapes) || beginsOtherwise(start, min(end, start + START_BYTES), shapes);
-}
-
-function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes): bool {
-  const first = load<u8>(start);
-  if (start >= end || first == 0x20 || first == 0x09) return false;
-  if (first == 0) return true;
-  if ((shapes.rules & ONLY_SHAPES) != 0) return false;
-  let at = start;
-  while (at < end && load<u8>(at) != ESCAPE) at++;
-  if (at == end) return isOtherRecord(start, end) || beginsByRule(start, end, shapes);
-  const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
-  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
-}
-
-function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
-  if ((shapes.rules & TEXT_BEGINS) == 0 || start >= end || load<u8>(start) <= 0x20) return false;
-  if (isException(start, end)) return (shapes.rules & EXCEPTIONS_BEGIN) != 0;
-  const traces = changetype<usize>(shapes) + SHAPES_AT + usize(shapes.count) * SHAPE_BYTES;
-  return !matchesAny(start, end, traces, shapes.traceCount) && !isFrame(start, end);
-}
-
-/** See `EXCEPTION` in record-shapes.ts. */
-export function isException(start: usize, end: usize): bool {
-  let at = start;
-  let lastName = start;
-  for (; at < end; at++) {
-    const byte = load<u8>(at);
-    if (byte == 0x2e) lastName = at + 1;
-    if (!isWordByte(byte) && byte != 0x5f && byte != 0x2e && byte != 0x24 && byte != 0x5c) break;
+/** `open` is the entry of the first line of the record that may continue, or 0. Looks for a crash only where one matters. */
+function startsAmongCrashes(start: usize, end: usize, open: u64, shapes: RecordShapes): bool {
+  const record = start - usize(u32(open)) <= usize(shapes.reach) ? open : 0;
+  if ((shapes.rules & CRASH_STARTS) == 0) {
+    if (hasShape(start, end, shapes)) return true;
+    const isAppended = record != 0 && !beginsOtherwise(start, min(end, start + START_BYTES), shapes);
+    if (isAppended && !endsRecord(start, end, record, shapes)) return false;
   }
-  const length = at - start;
-  const next = at < end ? load<u8>(at) : 0;
-  if (length == 9 && next == 0x20 && load<u64>(start) == 0x6361626563617254 && load<u8>(at - 1) == 0x6b) return true; // Traceback
-  if (next == 0x3a && u32(load<u8>(start)) - 0x61 < 26 && u32(load<u8>(lastName)) - 0x41 < 26) return true; // `shop.Gone:`
-  const isNamed =
-    (length >= 5 && load<u8>(at - 5) == 0x45 && load<u32>(at - 4) == 0x726f7272) || // Error
-    (length >= 9 && load<u8>(at - 9) == 0x45 && load<u64>(at - 8) == 0x6e6f697470656378); // Exception
-  const hasBracket = next == 0x20 && at + 1 < end && (load<u8>(at + 1) == 0x5b || load<u8>(at + 1) == 0x28);
-  return isNamed && (at == end || next == 0x3a || hasBracket);
-}
-
-/** See `FRAME` in record-shapes.ts. */
-function isFrame(start: usize, end: usize): bool {
-  for (let at = start; at + 5 <= end; at++) {
-    if (load<u32>(at, 1) == 0x206e693a && u32(load<u8>(at)) - 0x30 < 10) return true; // `7:in `
-  }
-  const first = u32(load<u8>(start));
-  if (first == 0x2f) return isGoFile(start, end);
-  if (first - 0x61 >= 26) return end - start == 1 && (first == 0x7b || first == 0x5b);
-  let hasDot = false;
-  let at = start;
-  for (; at < end && load<u8>(at) != 0x20 && load<u8>(at) != 0x28; at++) if (load<u8>(at) == 0x2e) hasDot = true;
-  return hasDot && (at == end || (load<u8>(at) == 0x28 && (at + 1 == end || u32(load<u8>(at + 1)) - 0x31 >= 9)));
-}
-
-/** Whether the first word has `.go:` and a digit. */
-function isGoFile(start: usize, end: usize): bool {
-  for (let at = start; at + 5 <= end && load<u8>(at) != 0x20; at++) {
-    if (load<u32>(at) == 0x3a6f672e && u32(load<u8>(at, 4)) - 0x30 < 10) return true;
-  }
-  return false;
-}
-
-/** See `OTHER_RECORD` in record-shapes.ts. */
-function isOtherRecord(start: usize, end: usize): bool {
-  const isObject = load<u8>(start) == 0x7b;
-  for (let at = start; at < end; at++) {
-    const byte = load<u8>(at);
-    if (isObject ? byte == 0x22 && isLogKey(at + 1, end) : byte == 0x5b && isAccessTime(at + 1, end)) return true;
-  }
-  return false;
-}
-
-function isLogKey(at: usize, end: usize): bool {
-  const word = (load<u64>(at) | 0x2020202020202020) & lowBytes(u32(min(end - at, 8)));
-  return (
-    (word & lowBytes(4)) == 0x656d6974 || // time
-    (word & lowBytes(5)) == 0x6c6576656c || // level
-    (word & lowBytes(4)) == 0x2267736d || // msg"
-    (word & lowBytes(3)) == 0x227374 || // ts"
-    (word & lowBytes(2)) == 0x7460 || // @t
-    (word & lowBytes(5)) == 0x6574616424 || // $date
-    word == 0x7974697265766573 // severity
-  );
-}
-
-/** Matches `02/Mar/2026:`. */
-function isAccessTime(at: usize, end: usize): bool {
-  return at + 12 <= end && load<u8>(at, 2) == 0x2f && load<u8>(at, 6) == 0x2f && load<u8>(at, 11) == 0x3a && monthOf(at + 3) != 0;
-}
-
-@inline
-function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
-  const count = load<u32>(changetype<usize>(shapes) + (usize(load<u8>(start)) << 2), COUNTS_AT);
-  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, count);
-}
-
-/**
- * Whether each of a line's first 16 bytes is within the byte range of some shape. Also checks the length, because the
- * load may extend into the next line.
- */
-@inline
-function matchesAny(start: usize, end: usize, first: usize, count: u32): bool {
-  const text = v128.load(start);
-  let shape = first;
-  for (let left = count; left > 0; left--) {
-    const distance = i8x16.sub(text, v128.load(shape));
-    if (i8x16.all_true(i8x16.le_u(distance, v128.load(shape, 16))) && end - start >= load<u32>(shape, 32)) return true;
-    shape += SHAPE_BYTES;
-  }
-  return false;
+  return startsWithRole(start, end, roleOf(start), record, shapes);
 }
 
 /**
@@ -172,6 +48,7 @@ export function splitRecords(
   const textEnd = split.textEnd;
   const isLastText = split.isLastText;
   const batchEnd = split.lineStart + batchBytes;
+  const hasCrashes = (shapes.rules & CRASHES) != 0;
   let rows: u32 = 0;
   let joined: u32 = 0;
   let isOpen = false;
@@ -192,7 +69,8 @@ export function splitRecords(
       const line = load<u64>(lines + (usize(row) << 3));
       const start = usize(u32(line));
       const end = usize(line >> 32);
-      const isFirst = startsRecord(start, end, shapes);
+      const open = isOpen ? load<u64>(lines + (usize(rows - 1) << 3)) : 0;
+      const isFirst = hasCrashes ? startsAmongCrashes(start, end, open, shapes) : startsRecord(start, end, shapes);
       if (isFirst || !isOpen || start - usize(load<u32>(lines + (usize(rows - 1) << 3))) > usize(shapes.reach)) {
         if (start >= rangeEnd) {
           split.lineStart = start;
@@ -267,6 +145,21 @@ export function lastRecordStart(from: usize, to: usize, textEnd: usize, shapes: 
     start--;
     if (start > from && load<u8>(start - 1) != 0x0a) continue;
     if (startsRecord(start, withoutReturn(start, findNewline(start, min(start + START_BYTES + 2, textEnd))), shapes)) return start;
+  }
+  return 0;
+}
+
+/** Like {@link lastRecordStart}, for a line that is also outside any crash that starts before it. It must end before `to`. */
+export function lastSureStart(from: usize, to: usize, shapes: RecordShapes): usize {
+  let lineEnd = startOfLine(from, to);
+  for (let doubts = 0; lineEnd > from && doubts < MAX_DOUBTS; ) {
+    const start = startOfLine(from, lineEnd - 1);
+    const end = withoutReturn(start, lineEnd - 1);
+    if ((shapes.rules & LINES_BEGIN) != 0 || startsRecord(start, end, shapes)) {
+      if (isBoundary(kindOf(start, end, shapes))) return start;
+      doubts++;
+    }
+    lineEnd = start;
   }
   return 0;
 }

@@ -4,13 +4,17 @@
  * stream's current record if the previous line was a partial line, or if its unwrapped text does not start a record.
  */
 
-import { isException, startsRecord, RecordShapes } from "./join-records";
+import { startsWithRole } from "./crashes/crash-starts";
+import { windowBytes } from "./crashes/crash-text";
+import { linkRawLines, writeLineRows } from "./crashes/crashes-in-rows";
+import { INSIDE, OUTSIDE } from "./crashes/find-crashes";
+import { beginRows, firstUnsettledRow, markCrashes, NO_LINE, roleOfRow, rowNeededBy, setPreviousLine } from "./crashes/row-crashes";
 import { findNeedles, NeedleSet } from "./needles";
+import { CRASHES, isException, LINES_BEGIN, RecordShapes, startsRecord } from "./record-shapes";
+import { FIRST_ROWS, firstRowOf, NEEDED_ROWS, NEXT_ROWS, nextRowOf, startOf, TextJoin } from "./text-join";
 import { isNull, i64At, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
-/** `BATCH_ROWS` in layout.ts. */
-const MAX_ROWS = 8192;
 const MAX_STREAMS: u32 = 64;
 const MAX_KEYS: u32 = 4;
 /** Maximum lines per record. A batch must hold a whole record, including interleaved lines from other streams. */
@@ -27,85 +31,14 @@ export const DOCKER_PART_BYTES: u32 = 16 * 1024 - 4;
 export const TAG: u32 = 1;
 export const NO_LINE_END: u32 = 2;
 
-/** Input and output of the join for one batch of unwrapped lines. Keep in sync with `TEXT_JOIN` in layout.ts. */
-@unmanaged
-class TextJoin {
-  /** {u32 start, u32 end} of each raw line. */
-  raw: usize;
-  /** {u32 start, u32 end} of each unwrapped text. `start` is FAILED if the wrapper did not parse. */
-  inner: usize;
-  /** Up to MAX_KEYS string columns that identify a stream. Unused ones are 0. */
-  key0: usize;
-  key1: usize;
-  key2: usize;
-  key3: usize;
-  /** The column that indicates partial lines, or 0, and the detection method. */
-  part: usize;
-  partKind: u32;
-  /** `RecordShapes`, or 0 to join only partial lines. */
-  shapes: usize;
-  reach: u32;
-  /** Output buffer for the joined text. */
-  buffer: usize;
-  /** Records that start outside these bounds belong to another range. */
-  rangeStart: usize;
-  rangeEnd: usize;
-  /** Start of the line after the last row, and whether the input ends there. */
-  next: usize;
-  isLastText: u32;
-  /** Whether the batch is full. */
-  isFull: u32;
-  /**
-   * Output per record: {u32 start, u32 end} of its first raw line, the same for its first unwrapped line, and the span
-   * of `_raw`.
-   */
-  lines: usize;
-  texts: usize;
-  raws: usize;
-  /** Output per record: {u32 end, u32 lines}. `end` is 0 for a single-line record. */
-  records: usize;
-  /** Output: where the next batch starts, and the lines and bytes in the emitted records. */
-  cut: usize;
-  lineCount: u32;
-  byteCount: u32;
-  /** For journal entries: the columns of the time and the priority, and the maximum distance between two lines. Otherwise 0. */
-  time: usize;
-  priority: usize;
-  gap: u32;
-  /** The prefilter's `NeedleSet`, or 0. Records that cannot contain a needle are only counted. */
-  needles: usize;
-  /** 1 if a line that the wrapper does not parse may continue the preceding line. */
-  takesBareLines: u32;
-}
-
-/** Per row (u16): the first row of its record, and the next row of its record or 0. */
-const FIRST_ROWS = memory.data(MAX_ROWS * 2, 16);
-const NEXT_ROWS = memory.data(MAX_ROWS * 2, 16);
-/** Per row (u16): the first row without which a batch would join it differently. */
-const NEEDED_ROWS = memory.data(MAX_ROWS * 2, 16);
-/** Per stream: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
-const STREAMS = memory.data(64 * 24, 16);
-const STREAM_BYTES: usize = 24;
+/** Per stream: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state, u32 last line as in crashes/crash-text.ts}. */
+const STREAMS = memory.data(64 * 32, 16);
+const STREAM_BYTES: usize = 32;
 
 /** State flag: the stream's last line was partial. */
 const IS_PART: u32 = 1;
 /** State flag: the stream's current record accepts continuation lines. */
 const IS_OPEN: u32 = 2;
-
-@inline
-function firstRowOf(row: u32): u32 {
-  return load<u16>(FIRST_ROWS + (usize(row) << 1));
-}
-
-@inline
-function nextRowOf(row: u32): u32 {
-  return load<u16>(NEXT_ROWS + (usize(row) << 1));
-}
-
-@inline
-function startOf(join: TextJoin, row: u32): usize {
-  return load<u32>(join.raw + (usize(row) << 3));
-}
 
 function hashOf(column: usize, row: u32, seed: u64): u64 {
   if (column == 0) return seed;
@@ -159,11 +92,12 @@ function priorityOf(join: TextJoin, row: u32): u32 {
 }
 
 /** See `mayFollow` in interpreter/join-texts.ts. */
-function mayFollow(join: TextJoin, previous: u32, row: u32): bool {
+function mayFollow(join: TextJoin, previous: u32, row: u32, role: u32): bool {
   if (startOf(join, row) - startOf(join, previous) > usize(join.gap)) return false;
   if (abs<i64>(valueAt(join.time, row) - valueAt(join.time, previous)) > MAX_PAUSE_MICROS) return false;
   const priority = priorityOf(join, row);
   if (priority != INFO && priority != priorityOf(join, previous)) return false;
+  if (role == INSIDE) return true;
   let at = usize(load<u32>(join.inner + (usize(previous) << 3)));
   const end = usize(load<u32>(join.inner + (usize(previous) << 3), 4));
   if (end > at && load<u8>(at) == 0x7b && load<u8>(end - 1) == 0x7d) return false;
@@ -182,14 +116,32 @@ function isExceptionAt(join: TextJoin, row: u32): bool {
 
 /** Joins the first `rows` lines, and returns the number of records emitted. */
 export function joinTexts(join: TextJoin, rows: u32): u32 {
-  const streams = linkRows(join, rows);
-  const cut = join.isLastText != 0 ? rows : cutBefore(join, rows, streams);
+  let streams = linkRows(join, rows, false);
+  const hasCrashRule = (rulesOf(join) & CRASHES) != 0;
+  if (hasCrashRule) beginRows(join.raw, join.inner, changetype<RecordShapes>(join.shapes));
+  const hasRoles = hasCrashRule && markCrashes(rows);
+  if (hasRoles) streams = linkRows(join, rows, true);
+  if (join.keepsRows != 0) linkRawLines(join, rows);
+  const cut = join.isLastText != 0 ? rows : cutBefore(join, rows, streams, hasRoles);
   join.cut = cut == rows ? join.next : startOf(join, cut);
-  return writeRecords(join, rows, cut);
+  return join.keepsRows != 0 ? writeLineRows(join, rows, cut) : writeRecords(join, rows, cut);
 }
 
-/** Links each row to its record. Returns the number of streams. */
-function linkRows(join: TextJoin, rows: u32): u32 {
+@inline
+function rulesOf(join: TextJoin): u32 {
+  return join.shapes == 0 ? 0 : changetype<RecordShapes>(join.shapes).rules;
+}
+
+/** Returns the unwrapped first line of the record of a stream that a crash at `row` can continue, or 0. */
+function openRecordOf(join: TextJoin, row: u32, stream: usize): u64 {
+  if (stream == 0 || (load<u32>(stream, 20) & IS_OPEN) == 0 || !hasRoom(join, row, stream)) return 0;
+  const isRecent = startOf(join, row) - startOf(join, load<u32>(stream, 12)) <= windowBytes();
+  return isRecent ? load<u64>(join.inner + (usize(load<u32>(stream, 8)) << 3)) : 0;
+}
+
+/** Links each row to its record. Returns the number of streams. Without `hasRoles`, no row is in a crash. */
+function linkRows(join: TextJoin, rows: u32, hasRoles: bool): u32 {
+  const isLinewise = (rulesOf(join) & LINES_BEGIN) != 0;
   let streams: u32 = 0;
   const shapes = changetype<RecordShapes>(join.shapes);
   let stream: usize = 0;
@@ -199,15 +151,18 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     store<u16>(NEXT_ROWS + (usize(row) << 1), 0);
     const inner = load<u64>(join.inner + (usize(row) << 3));
     if (u32(inner) == FAILED) {
+      setPreviousLine(row, NO_LINE);
       if (join.takesBareLines != 0 && stream != 0 && !linkBareLine(join, row, stream)) stream = 0;
       continue;
     }
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
-    let isFirst = join.shapes != 0 && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
     stream = streamOf(hash, streams);
+    const role = hasRoles ? roleOfRow(row) : OUTSIDE;
+    let isFirst = join.shapes != 0 && !isLinewise && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
+    if (role != OUTSIDE) isFirst = startsWithRole(usize(u32(inner)), usize(inner >> 32), role, openRecordOf(join, row, stream), shapes);
     if (join.gap != 0 && !isFirst) {
-      isFirst = stream == 0 || !mayFollow(join, load<u32>(stream, 12), row);
+      isFirst = stream == 0 || !mayFollow(join, load<u32>(stream, 12), row, role);
       if (!isFirst) store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(load<u32>(stream, 12)));
     }
     if (stream == 0) {
@@ -215,10 +170,14 @@ function linkRows(join: TextJoin, rows: u32): u32 {
       if (streams == MAX_STREAMS && join.gap != 0) stream = oldestStream();
       if (streams < MAX_STREAMS) streams++;
       store<u64>(stream, hash);
-      store<u32>(stream, 0, 20);
+      store<u64>(stream, 0, 20);
     }
     const state = load<u32>(stream, 20);
-    if (((state & IS_PART) != 0 || ((state & IS_OPEN) != 0 && !isFirst)) && hasRoom(join, row, stream)) {
+    setPreviousLine(row, (state & IS_PART) != 0 ? NO_LINE : load<u32>(stream, 24));
+    if ((state & IS_PART) == 0) store<u32>(stream, row + 1, 24);
+    // A line outside a crash is then a record that nothing continues.
+    const continues = (state & IS_OPEN) != 0 && !isFirst && (!isLinewise || role != OUTSIDE);
+    if (((state & IS_PART) != 0 || continues) && hasRoom(join, row, stream)) {
       append(row, stream);
       store<u32>(stream, (state & IS_OPEN) | isPart, 20);
     } else {
@@ -264,10 +223,11 @@ function linkBareLine(join: TextJoin, row: u32, stream: usize): bool {
 /**
  * Returns the first row to carry over because its record may continue in the next batch, or `rows` if there is none.
  */
-function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
+function cutBefore(join: TextJoin, rows: u32, streams: u32, hasRoles: bool): u32 {
   let cut = rows;
   for (let index: u32 = 0; index < streams; index++) {
     const stream = STREAMS + usize(index) * STREAM_BYTES;
+    if ((rulesOf(join) & CRASHES) != 0) cut = min(cut, firstUnsettledRow(load<u32>(stream, 24), join.next, rows));
     if (join.gap != 0) {
       const last = load<u32>(stream, 12);
       if (join.next - startOf(join, last) <= usize(join.gap)) cut = min(cut, last);
@@ -277,8 +237,12 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
     const mayContinue = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
     if (mayContinue && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
   }
+  if (join.rowShapes != 0) cut = min(cut, rows - 1);
   // Move the cut back so that it does not split a record of another stream.
-  for (let row = rows; row > cut; row--) cut = min<u32>(cut, load<u16>(NEEDED_ROWS + (usize(row - 1) << 1)));
+  for (let row = rows; row > cut; row--) {
+    cut = min<u32>(cut, load<u16>(NEEDED_ROWS + (usize(row - 1) << 1)));
+    if (hasRoles) cut = min(cut, rowNeededBy(row - 1));
+  }
   return cut == 0 && join.isFull != 0 ? rows : cut;
 }
 
@@ -309,6 +273,7 @@ function writeRecords(join: TextJoin, rows: u32, cut: u32): u32 {
     const raw = load<u64>(join.raw + (usize(row) << 3));
     if (nextRowOf(row) == 0) {
       store<u64>(join.records + offset, u64(1) << 32);
+      store<u64>(join.texts + offset, load<u64>(join.inner + (usize(row) << 3)));
       store<u64>(join.raws + offset, spanOf(usize(u32(raw)), u32(raw >> 32) - u32(raw)));
     } else {
       buffer = writeTexts(join, row, offset, buffer);

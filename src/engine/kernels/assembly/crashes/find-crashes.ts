@@ -1,0 +1,178 @@
+/** Finds the head and the end of the stack trace around a frame. formats/crashes/find-crashes.ts explains the rules. */
+
+import { isDigit, isLetter } from "../ascii";
+import { LOGGED_TRACES, MESSAGES } from "../record-shapes";
+import { byteAt, startsWith } from "../traces/text";
+import { crashShapes, kindAt, nextLine, positionOf, previousLine, windowBytes } from "./crash-text";
+import { AT, BLANK, EXCEPTION, GOROUTINE, HEADER, isBoundary, isFrame, isNameByte, LINK, mentionsProblem, NO_KIND, OPENER, FATAL, PYTHON, RAISED, SOURCE, STRUCTURED, TEXT, textBody, textEnd, textStart, TRACE, TRAILER } from "./line-kinds";
+
+/** The roles of a line. */
+export const OUTSIDE: u32 = 0;
+export const FIRST: u32 = 1;
+export const INSIDE: u32 = 2;
+
+const MAX_MESSAGE_LINES = 8;
+const MAX_GAP_LINES = 16;
+
+/** The position of the last line of the previous trace, or 0. */
+let takenUntil: usize = 0;
+/** Whether the last tail had a link, and the kind of the line after it. */
+let hasLink = false;
+let kindAfterTail: u32 = NO_KIND;
+
+@inline
+function isNear(frame: usize, line: usize): bool {
+  return usize(abs<i64>(i64(positionOf(line)) - i64(positionOf(frame)))) <= windowBytes();
+}
+
+function kindNear(frame: usize, line: usize): u32 {
+  return line != 0 && positionOf(line) > takenUntil && isNear(frame, line) ? kindAt(line) : NO_KIND;
+}
+
+function mayLogTrace(line: usize): bool {
+  return (crashShapes().rules & LOGGED_TRACES) != 0 || reportsProblem(line);
+}
+
+function reportsProblem(line: usize): bool {
+  kindAt(line);
+  return mentionsProblem();
+}
+
+function withLead(frame: usize, first: usize): usize {
+  if (kindAt(first) != EXCEPTION && !startsWith(textStart, textEnd, "Traceback ") && !startsWith(textStart, textEnd, "  +")) return first;
+  const lead = previousLine(first);
+  const before = kindNear(frame, lead);
+  return (before == HEADER || before == TEXT) && mayLogTrace(lead) ? lead : first;
+}
+
+function firstOpener(frame: usize, opener: usize): usize {
+  let first = opener;
+  while (kindNear(frame, previousLine(first)) == OPENER) first = previousLine(first);
+  let cause = first;
+  for (let back = 1; back <= 4; back++) {
+    cause = previousLine(cause);
+    if (kindNear(frame, cause) != (back == 2 ? LINK : back == 4 ? EXCEPTION : BLANK)) return first;
+  }
+  return cause;
+}
+
+/** Returns the first line of the crash, or 0. `taken` is the position of the last line of the stream's previous trace, or 0. */
+export function headOf(frame: usize, taken: usize): usize {
+  takenUntil = taken;
+  const own = kindAt(frame);
+  if (own == FATAL) return frame;
+  let top = frame;
+  let exception: usize = 0;
+  let text: usize = 0;
+  let at = previousLine(frame);
+  for (let texts = 0; texts <= MAX_MESSAGE_LINES; at = previousLine(at)) {
+    const kind = kindNear(frame, at);
+    if (kind == NO_KIND || isBoundary(kind)) break;
+    if (kind == OPENER || kind == RAISED) return withLead(frame, firstOpener(frame, at));
+    if (kind == EXCEPTION && exception == 0) exception = at;
+    if (kind == TEXT && text == 0) text = at;
+    if (kind == TEXT || kind == EXCEPTION) texts++;
+    if (kind != BLANK) top = at;
+  }
+  if (exception != 0) return withLead(frame, exception);
+  const before = kindNear(frame, at);
+  if (before == HEADER && reportsProblem(at)) return at;
+  const message = text != 0 ? text : before == HEADER ? at : 0;
+  if (message != 0) return own != SOURCE || mayLogTrace(message) ? message : 0;
+  return before == STRUCTURED && own != SOURCE ? top : 0;
+}
+
+function isExceptionName(): bool {
+  if (!isLetter(byteAt(textStart)) && byteAt(textStart) != 0x5f) return false;
+  let at = textStart;
+  while (at < textEnd && (isNameByte(byteAt(at)) || byteAt(at) == 0x3c || byteAt(at) == 0x3e)) at++;
+  return at == textEnd || byteAt(at) == 0x3a;
+}
+
+function isDetail(): bool {
+  if (byteAt(textStart) == 0x5b || byteAt(textStart) == 0x28) return true;
+  let at = textStart;
+  while (at < textEnd && byteAt(at) - 0x41 < 26) at++;
+  if (at < textStart + 4) return false;
+  if (at + 1 < textEnd && byteAt(at) == 0x20 && isDigit(byteAt(at + 1))) for (at++; at < textEnd && isDigit(byteAt(at)); ) at++;
+  return at < textEnd && byteAt(at) == 0x3a;
+}
+
+/** Returns the last line of a frame's tail, which may be the frame itself. Sets `hasLink` and `kindAfterTail`. */
+function tailOf(frame: usize, own: u32): usize {
+  const isPython = own == PYTHON;
+  let awaitsMessage = false;
+  let isIndented = false;
+  if (isPython || own == FATAL) {
+    kindAt(frame);
+    isIndented = textBody > textStart;
+    awaitsMessage = isPython ? byteAt(textBody) != 0x7c : byteAt(textEnd - 1) == 0x3a;
+  }
+  let messageLines = 0;
+  let last = frame;
+  hasLink = false;
+  for (let count = 1; ; count++) {
+    const at = nextLine(last);
+    const kind = kindAt(at);
+    kindAfterTail = kind;
+    if (kind == NO_KIND || isFrame(kind) || isBoundary(kind)) break;
+    const near = isNear(frame, at);
+    if (kind == BLANK) {
+      awaitsMessage = false;
+      messageLines = 0;
+    } else if (awaitsMessage && near && (kind == TEXT || kind == EXCEPTION || kind == TRACE) && textBody == textStart) {
+      if (!isPython || isExceptionName()) {
+        awaitsMessage = false;
+        messageLines = 1;
+      } else if (isIndented || count > 2) break;
+    } else if (kind == TEXT) {
+      const isMessage = (crashShapes().rules & MESSAGES) != 0 && messageLines <= MAX_MESSAGE_LINES;
+      if (messageLines == 0 || !near || !(isMessage || isDetail() || (kindNear(frame, nextLine(at)) == TRACE && textBody > textStart))) break;
+      messageLines++;
+    } else if (kind != TRACE && kind != LINK && !(kind == TRAILER && near)) break;
+    if (kind == LINK) hasLink = true;
+    if (kind == TRACE && textBody > textStart && startsWith(textBody, textEnd, "... ")) hasLink = false;
+    last = at;
+  }
+  return last;
+}
+
+@inline
+function familyOf(kind: u32): u32 {
+  return kind == GOROUTINE ? SOURCE : kind;
+}
+
+/** Returns the frame with which the trace continues after some lines that are not in the tail, or 0. `end` is the first of them. */
+function frameAfterGap(frame: usize, own: u32, end: usize): usize {
+  const needsLink = own == AT || own == PYTHON;
+  let gapLines = 0;
+  for (let at = end; needsLink ? hasLink || own != AT : gapLines <= MAX_GAP_LINES; at = nextLine(at)) {
+    gapLines++;
+    const kind = kindNear(frame, at);
+    if (kind == NO_KIND || isBoundary(kind) || kind == FATAL) break;
+    if (isFrame(kind)) return (own == FATAL || familyOf(kind) == familyOf(own)) && (hasLink || !needsLink) ? at : 0;
+    if (kind == OPENER && !(hasLink && own == PYTHON)) break;
+    if (kind == RAISED && !(own == SOURCE && at == end)) break;
+    if (kind == EXCEPTION && !needsLink && own != FATAL) break;
+    if (kind == LINK) hasLink = true;
+  }
+  return 0;
+}
+
+/** Returns the last line of the trace whose first frame was last passed to {@link headOf}. */
+export function lastLineOf(first: usize): usize {
+  let frame = first;
+  let own = kindAt(frame);
+  while (true) {
+    const last = tailOf(frame, own);
+    if (isFrame(kindAfterTail) && kindAfterTail != FATAL) {
+      frame = nextLine(last);
+      own = kindAfterTail;
+      continue;
+    }
+    frame = frameAfterGap(frame, own, nextLine(last));
+    if (frame == 0) return last;
+    own = kindAt(frame);
+  }
+  return 0;
+}

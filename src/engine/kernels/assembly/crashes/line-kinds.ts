@@ -1,0 +1,236 @@
+/** Classifies a line, to find crashes. The reference implementation, formats/crashes/line-kinds.ts, explains the kinds. */
+
+import { isDigit, isLetter } from "../ascii";
+import { cleanText, COLORS, ESCAPE } from "../clean-text";
+import { hasShape, hasShapeOf, isException, isTraceLine, LINKS, OPENERS, RecordShapes, START_BYTES, TRAILERS } from "../record-shapes";
+import { after, byteAt, equals, find, findEnd, startsWith } from "../traces/text";
+
+/** Stands for a line that does not exist. */
+export const NO_KIND: u32 = 0;
+export const STRUCTURED: u32 = 1;
+export const HEADER: u32 = 2;
+export const TEXT: u32 = 3;
+export const BLANK: u32 = 4;
+export const TRACE: u32 = 5;
+export const LINK: u32 = 6;
+export const TRAILER: u32 = 7;
+export const EXCEPTION: u32 = 8;
+export const OPENER: u32 = 9;
+export const RAISED: u32 = 10;
+/** The frames start here. */
+export const AT: u32 = 11;
+export const PYTHON: u32 = 12;
+export const NUMBERED: u32 = 13;
+export const GOROUTINE: u32 = 14;
+export const FATAL: u32 = 15;
+export const SOURCE: u32 = 16;
+
+/** A time of day starts within this many bytes. */
+const CLOCK_REACH: usize = 40;
+const UNCOLORED = memory.data(256 + 32);
+
+/** The part of the line that {@link kindOf} has last examined, without color codes, and the address after its indentation. */
+export let textStart: usize = 0;
+export let textEnd: usize = 0;
+export let textBody: usize = 0;
+
+@inline
+export function isFrame(kind: u32): bool {
+  return kind >= AT;
+}
+
+@inline
+export function isBoundary(kind: u32): bool {
+  return kind == STRUCTURED || kind == HEADER;
+}
+
+/** Returns false for most lines that are not frames, by their first four bytes. */
+@inline
+export function mayBeFrame(start: usize): bool {
+  const word = load<u32>(start);
+  const first = word & 0xff;
+  if (first <= 0x23) return first == 0x20 || first == 0x09 || first == 0x23 || first == u32(ESCAPE);
+  return first != 0x7b && first - 0x30 >= 10 && startsLikeFrame(word);
+}
+
+function startsLikeFrame(word: u32): bool {
+  // `/`, `| `, `> ` and `at `
+  if ((word & 0xff) == 0x2f || (word & 0xffff) == 0x207c || (word & 0xffff) == 0x203e || (word & 0xffffff) == 0x207461) return true;
+  // `goro`, `thre`, `term`, `File`, `Exce`, `PHP `, `Node` and `Caus`
+  return word == 0x6f726f67 || word == 0x65726874 || word == 0x6d726574 || word == 0x656c6946 || word == 0x65637845 || word == 0x20504850 || word == 0x65646f4e || word == 0x73756143;
+}
+
+@inline
+export function isNameByte(byte: u32): bool {
+  return isLetter(byte) || isDigit(byte) || byte == 0x5f || byte == 0x2e;
+}
+
+/** Whether a line starts with the first key of a logfmt record. */
+export function startsWithPair(start: usize, end: usize): bool {
+  const first = byteAt(start);
+  if (!isLetter(first) && first != 0x5f && first != 0x40) return false;
+  let at = start;
+  while (at < end && (isNameByte(byteAt(at)) || byteAt(at) == 0x40 || byteAt(at) == 0x2d)) at++;
+  return at < end && byteAt(at) == 0x3d && !startsWith(start, end, "PC=0x");
+}
+
+/** Returns STRUCTURED or HEADER if the first bytes of a line show that, and otherwise NO_KIND. It is much faster than `kindOf`. */
+export function evidentKind(start: usize, lineEnd: usize, shapes: RecordShapes): u32 {
+  const end = min(lineEnd, start + START_BYTES);
+  let at = start;
+  while (at < end && (byteAt(at) == 0x20 || byteAt(at) == 0x09)) at++;
+  if ((at + 2 <= end && load<u16>(at) == 0x227b) || startsWithPair(start, end)) return STRUCTURED;
+  if (start == end || !(byteAt(start) == 0 || hasShape(start, end, shapes))) return NO_KIND;
+  const isFalse = startsWith(start, end, "panic: ") || startsWith(start, end, "fatal error: ") || startsWith(start, end, "Fatal error: ") || startsWith(start, end, "PC=0x");
+  return isFalse ? NO_KIND : HEADER;
+}
+
+function hasEscape(start: usize, end: usize): bool {
+  for (let at = start; at < end; at += 16) {
+    const hits = i8x16.bitmask(i8x16.eq(v128.load(at), i8x16.splat(ESCAPE)));
+    if (hits != 0) return at + usize(ctz(hits)) < end;
+  }
+  return false;
+}
+
+function skipDigits(from: usize, end: usize): usize {
+  let at = from;
+  while (at < end && isDigit(byteAt(at))) at++;
+  return at;
+}
+
+function isAtFrame(call: usize, end: usize): bool {
+  let hasDot = false;
+  let at = call;
+  for (; at < end && byteAt(at) != 0x20 && byteAt(at) != 0x28; at++) if (byteAt(at) == 0x2e) hasDot = true;
+  if (hasDot && at < end && byteAt(at) == 0x28) return true;
+  for (at = call + 1; at + 1 < end; at++) {
+    if (byteAt(at) == 0x3a && isDigit(byteAt(at + 1)) && !isDigit(byteAt(at - 1)) && byteAt(at - 1) != 0x20) return true;
+  }
+  return false;
+}
+
+function isPythonFrame(start: usize, end: usize): bool {
+  let at = start;
+  if (startsWith(at, end, "| ") || startsWith(at, end, "> ")) for (at++; at < end && byteAt(at) == 0x20; ) at++;
+  at = after(at, end, 'File "');
+  while (at != 0) {
+    at = findEnd(at, end, '", line ');
+    if (at != 0 && at < end && isDigit(byteAt(at))) return true;
+  }
+  return false;
+}
+
+function isNumberedFrame(start: usize, end: usize): bool {
+  if (byteAt(start) != 0x23) return false;
+  const at = skipDigits(start + 1, end);
+  if (at == start + 1) return false;
+  return startsWith(at, end, " /") || startsWith(at, end, " {") || startsWith(at, end, " 0x") || startsWith(at, end, " [internal f") || startsWith(at, end, "   ");
+}
+
+/** Tests for `7:in `. */
+function hasRubyPosition(start: usize, end: usize): bool {
+  for (let at = find(start + 1, end, ":in "); at != 0; at = find(at + 1, end, ":in ")) if (isDigit(byteAt(at - 1))) return true;
+  return false;
+}
+
+/** Tests for `.go:7`. */
+function hasFilePosition(start: usize, end: usize): bool {
+  for (let colon = find(start, end, ":"); colon != 0 && colon + 1 < end; colon = find(colon + 1, end, ":")) {
+    let at = colon;
+    while (at > start && byteAt(at - 1) - 0x61 < 26) at--;
+    if (at < colon && at > start && byteAt(at - 1) == 0x2e && isDigit(byteAt(colon + 1))) return true;
+  }
+  return false;
+}
+
+function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
+  if (startsWith(body, end, "at ") && isAtFrame(body + 3, end)) return AT;
+  if (isPythonFrame(body, end)) return PYTHON;
+  const afterDigits = skipDigits(body, end);
+  if (isNumberedFrame(body, end) || (isIndented && afterDigits > body && startsWith(afterDigits, end, ": 0x"))) return NUMBERED;
+  if (isIndented) return hasFilePosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
+  if (startsWith(body, end, "goroutine ") && body + 10 < end && isDigit(byteAt(body + 10))) return GOROUTINE;
+  if (startsWith(body, end, "Node.js v") && body + 9 < end && isDigit(byteAt(body + 9))) return SOURCE;
+  if (equals(body, end, "Caused by:") || (byteAt(body) == 0x2f && hasGoAddress(body, end))) return SOURCE;
+  return isFatalReport(body, end) ? FATAL : NO_KIND;
+}
+
+/** Tests for `.go:7 (0x`. */
+function hasGoAddress(start: usize, end: usize): bool {
+  for (let at = findEnd(start, end, ".go:"); at != 0; at = findEnd(at, end, ".go:")) {
+    if (skipDigits(at, end) > at && startsWith(skipDigits(at, end), end, " (0x")) return true;
+  }
+  return false;
+}
+
+function isFatalReport(start: usize, end: usize): bool {
+  if (startsWith(start, end, "thread '")) return find(start + 8, end, " panicked at ") != 0 || find(start + 8, end, " has overflowed ") != 0;
+  return startsWith(start, end, 'Exception in thread "') || startsWith(start, end, "PHP Fatal error: ") || startsWith(start, end, "terminate called ");
+}
+
+function isScriptPosition(start: usize, end: usize): bool {
+  const isDrive = byteAt(start) - 0x41 < 26 && startsWith(start + 1, end, ":\\");
+  const lead: usize = byteAt(start) == 0x2f ? 1 : isDrive ? 3 : startsWith(start, end, "file:") || startsWith(start, end, "node:") ? 5 : 0;
+  if (lead == 0 || find(start, end, " ") != 0) return false;
+  let at = end;
+  while (at > start && isDigit(byteAt(at - 1))) at--;
+  return at < end && at > start + lead && byteAt(at - 1) == 0x3a;
+}
+
+function hasClock(start: usize, end: usize): bool {
+  for (let at = start; at <= start + CLOCK_REACH && at + 7 <= end; at++) {
+    const byte = byteAt(at);
+    if (byte == 0x22 || byte == 0x27 || load<u16>(at) == 0x203a) return false;
+    if (!isDigit(byte) || byteAt(at + 1) != 0x3a || byteAt(at + 4) != 0x3a) continue;
+    if (skipDigits(at + 2, end) == at + 4 && skipDigits(at + 5, end) >= at + 7) return true;
+  }
+  return false;
+}
+
+/** Also sets `textStart`, `textEnd` and `textBody`. */
+export function kindOf(lineStart: usize, lineEnd: usize, shapes: RecordShapes): u32 {
+  let start = lineStart;
+  let end = min(lineEnd, start + START_BYTES);
+  if (hasEscape(start, end)) {
+    end = cleanText(start, end, COLORS, UNCOLORED);
+    start = UNCOLORED;
+  }
+  let body = start;
+  while (body < end) {
+    if (byteAt(body) == 0x20 || byteAt(body) == 0x09) body++;
+    else if (startsWith(body, end, "#011")) body += 4;
+    else break;
+  }
+  textStart = start;
+  textEnd = end;
+  textBody = body;
+  const evident = evidentKind(start, end, shapes);
+  if (evident != NO_KIND) return evident;
+  if (body == end) return BLANK;
+  const frame = frameKindOf(body, end, body > start);
+  if (frame != NO_KIND) return frame;
+  if (hasShapeOf(OPENERS, start, end, shapes) || isScriptPosition(start, end)) return OPENER;
+  if (hasShapeOf(LINKS, body, end, shapes)) return LINK;
+  if (hasShapeOf(TRAILERS, start, end, shapes)) return TRAILER;
+  if (isException(start, end)) return EXCEPTION;
+  if (hasClock(start, end)) return HEADER;
+  if (body == start && hasRubyPosition(start, end)) return RAISED;
+  return body > start || byteAt(start) <= 0x20 || isTraceLine(start, end, shapes) ? TRACE : TEXT;
+}
+
+/** Whether the line that was last classified contains a word in any case. */
+function hasWord(word: string): bool {
+  const length = usize(word.length);
+  for (let at = textStart; at + length <= textEnd; at++) {
+    let index: usize = 0;
+    while (index < length && (byteAt(at + index) | 0x20) == u32(load<u16>(changetype<usize>(word) + (index << 1)))) index++;
+    if (index == length) return true;
+  }
+  return false;
+}
+
+/** Tests the line that was last classified. See `PROBLEM`. */
+export function mentionsProblem(): bool {
+  return hasWord("error") || hasWord("exception") || hasWord("fail") || hasWord("fatal") || hasWord("critical") || hasWord("panic");
+}

@@ -1,0 +1,169 @@
+/** Tests whether a line starts a record. The reference implementation is formats/lines/record-shapes.ts. */
+
+import { cleanText, COLORS, ESCAPE } from "./clean-text";
+import { monthOf } from "./timestamps";
+import { isWordByte, lowBytes } from "./vector";
+
+/**
+ * Patterns for lines that start a record. Followed by:
+ * - a u32 for each first byte of a line: the number of shapes up to the last one that allows it;
+ * - `count` shapes of {v128 lowest, v128 width, u32 length}, aligned to 16 bytes;
+ * - the shapes of each list, from {@link TRACES} to {@link TRAILERS}.
+ */
+@unmanaged
+export class RecordShapes {
+  count: u32;
+  reach: u32;
+  /** For each list, a byte with its number of shapes. */
+  listCounts: u32;
+  /** Flags for `RULES` in formats/lines/record-shapes.ts. */
+  rules: u32;
+}
+
+export const TEXT_BEGINS: u32 = 1;
+const EXCEPTIONS_BEGIN: u32 = 2;
+const ONLY_SHAPES: u32 = 4;
+export const CRASHES: u32 = 8;
+export const CRASH_STARTS: u32 = 16;
+export const LINES_BEGIN: u32 = 32;
+export const LOGGED_TRACES: u32 = 64;
+export const MESSAGES: u32 = 128;
+
+/** The lists of shapes. Keep in sync with operators/record-rule.ts. */
+const TRACES: u32 = 0;
+export const OPENERS: u32 = 1;
+export const LINKS: u32 = 2;
+export const TRAILERS: u32 = 3;
+
+const COUNTS_AT: usize = 16;
+const SHAPES_AT: usize = COUNTS_AT + 256 * 4;
+const SHAPE_BYTES: usize = 48;
+/** Only this many bytes of a line determine whether it starts a record. Keep in sync with formats/lines/record-shapes.ts. */
+export const START_BYTES: usize = 256;
+const UNCOLORED = memory.data(256 + 16);
+
+@inline
+export function startsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
+  return hasShape(start, end, shapes) || beginsOtherwise(start, min(end, start + START_BYTES), shapes);
+}
+
+export function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes): bool {
+  const first = load<u8>(start);
+  if (start >= end || first == 0x20 || first == 0x09) return false;
+  if (first == 0) return true;
+  if ((shapes.rules & ONLY_SHAPES) != 0) return false;
+  let at = start;
+  while (at < end && load<u8>(at) != ESCAPE) at++;
+  if (at == end) return isOtherRecord(start, end) || beginsByRule(start, end, shapes);
+  const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
+  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
+}
+
+function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
+  if ((shapes.rules & TEXT_BEGINS) == 0 || start >= end || load<u8>(start) <= 0x20) return false;
+  if (isException(start, end)) return (shapes.rules & EXCEPTIONS_BEGIN) != 0;
+  return !isTraceLine(start, end, shapes);
+}
+
+/** Whether an unindented line that is not an exception belongs to a stack trace. */
+export function isTraceLine(start: usize, end: usize, shapes: RecordShapes): bool {
+  return hasShapeOf(TRACES, start, end, shapes) || isFrame(start, end);
+}
+
+export function hasShapeOf(list: u32, start: usize, end: usize, shapes: RecordShapes): bool {
+  let index = shapes.count;
+  for (let before: u32 = 0; before < list; before++) index += (shapes.listCounts >> (8 * before)) & 0xff;
+  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT + usize(index) * SHAPE_BYTES, (shapes.listCounts >> (8 * list)) & 0xff);
+}
+
+/** See `EXCEPTION` in record-shapes.ts. */
+export function isException(start: usize, end: usize): bool {
+  let at = start;
+  let lastName = start;
+  for (; at < end; at++) {
+    const byte = load<u8>(at);
+    if (byte == 0x2e) lastName = at + 1;
+    if (!isWordByte(byte) && byte != 0x5f && byte != 0x2e && byte != 0x24 && byte != 0x5c) break;
+  }
+  const length = at - start;
+  const next = at < end ? load<u8>(at) : 0;
+  if (length == 9 && next == 0x20 && load<u64>(start) == 0x6361626563617254 && load<u8>(at - 1) == 0x6b) return true; // Traceback
+  if (next == 0x3a && u32(load<u8>(start)) - 0x61 < 26 && u32(load<u8>(lastName)) - 0x41 < 26) return true; // `shop.Gone:`
+  const isNamed =
+    (length >= 5 && load<u8>(at - 5) == 0x45 && load<u32>(at - 4) == 0x726f7272) || // Error
+    (length >= 9 && load<u8>(at - 9) == 0x45 && load<u64>(at - 8) == 0x6e6f697470656378); // Exception
+  const hasBracket = next == 0x20 && at + 1 < end && (load<u8>(at + 1) == 0x5b || load<u8>(at + 1) == 0x28);
+  return isNamed && (at == end || next == 0x3a || hasBracket);
+}
+
+/** See `FRAME` in record-shapes.ts. */
+function isFrame(start: usize, end: usize): bool {
+  for (let at = start; at + 5 <= end; at++) {
+    if (load<u32>(at, 1) == 0x206e693a && u32(load<u8>(at)) - 0x30 < 10) return true; // `7:in `
+  }
+  const first = u32(load<u8>(start));
+  if (first == 0x2f) return isGoFile(start, end);
+  if (first - 0x61 >= 26) return end - start == 1 && (first == 0x7b || first == 0x5b);
+  let hasDot = false;
+  let at = start;
+  for (; at < end && load<u8>(at) != 0x20 && load<u8>(at) != 0x28; at++) if (load<u8>(at) == 0x2e) hasDot = true;
+  return hasDot && (at == end || (load<u8>(at) == 0x28 && (at + 1 == end || u32(load<u8>(at + 1)) - 0x31 >= 9)));
+}
+
+/** Whether the first word has `.go:` and a digit. */
+function isGoFile(start: usize, end: usize): bool {
+  for (let at = start; at + 5 <= end && load<u8>(at) != 0x20; at++) {
+    if (load<u32>(at) == 0x3a6f672e && u32(load<u8>(at, 4)) - 0x30 < 10) return true;
+  }
+  return false;
+}
+
+/** See `OTHER_RECORD` in record-shapes.ts. */
+function isOtherRecord(start: usize, end: usize): bool {
+  const isObject = load<u8>(start) == 0x7b;
+  for (let at = start; at < end; at++) {
+    const byte = load<u8>(at);
+    if (isObject ? byte == 0x22 && isLogKey(at + 1, end) : byte == 0x5b && isAccessTime(at + 1, end)) return true;
+  }
+  return false;
+}
+
+function isLogKey(at: usize, end: usize): bool {
+  const word = (load<u64>(at) | 0x2020202020202020) & lowBytes(u32(min(end - at, 8)));
+  return (
+    (word & lowBytes(4)) == 0x656d6974 || // time
+    (word & lowBytes(5)) == 0x6c6576656c || // level
+    (word & lowBytes(4)) == 0x2267736d || // msg"
+    (word & lowBytes(3)) == 0x227374 || // ts"
+    (word & lowBytes(2)) == 0x7460 || // @t
+    (word & lowBytes(5)) == 0x6574616424 || // $date
+    word == 0x7974697265766573 // severity
+  );
+}
+
+/** Matches `02/Mar/2026:`. */
+function isAccessTime(at: usize, end: usize): bool {
+  return at + 12 <= end && load<u8>(at, 2) == 0x2f && load<u8>(at, 6) == 0x2f && load<u8>(at, 11) == 0x3a && monthOf(at + 3) != 0;
+}
+
+@inline
+export function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
+  const count = load<u32>(changetype<usize>(shapes) + (usize(load<u8>(start)) << 2), COUNTS_AT);
+  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, count);
+}
+
+/**
+ * Whether each of a line's first 16 bytes is within the byte range of some shape. Also checks the length, because the
+ * load may extend into the next line.
+ */
+@inline
+function matchesAny(start: usize, end: usize, first: usize, count: u32): bool {
+  const text = v128.load(start);
+  let shape = first;
+  for (let left = count; left > 0; left--) {
+    const distance = i8x16.sub(text, v128.load(shape));
+    if (i8x16.all_true(i8x16.le_u(distance, v128.load(shape, 16))) && end - start >= load<u32>(shape, 32)) return true;
+    shape += SHAPE_BYTES;
+  }
+  return false;
+}

@@ -1,0 +1,59 @@
+/** Gives the level `error` to a record that has a stack trace with an exception, but no level. A runtime prints none when a program dies. */
+
+import { lazy } from "../../base/lazy.js";
+import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
+import type { Batch } from "../batches/batch.js";
+import { canonicalValue } from "../formats/canonical/canonical-fields.js";
+import { hasCrashRule } from "../formats/lines/record-shapes.js";
+import type { Format } from "../formats/model/format.js";
+import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
+import { FieldColumns } from "./field-columns.js";
+import { levelSpan } from "./level-cache.js";
+import { SavedRows } from "./saved-rows.js";
+import { noFailures } from "./step.js";
+import { TraceMarks } from "./trace-marks.js";
+
+/** Outcomes of `keepOutcomes` in assembly/dropped-values.ts. */
+const [HAS_VALUE, IS_NULL] = [3, 4];
+
+/**
+ * Returns a step for a batch that has been parsed, or undefined if the plan reads no level that a crash can lack. `unparsed` must
+ * have the rows of each batch.
+ */
+export function crashLevelStep(
+  batch: Batch,
+  format: Format,
+  fields: FieldColumns,
+  unparsed: () => SavedRows,
+): ((rows: number) => void) | undefined {
+  const level = fields.find(canonicalValue("_level"));
+  if (level === undefined || level.isConstant === true || !hasCrashRule(format)) return undefined;
+  const { call, memory } = batch.kernels;
+  const nulls = memory.view.getUint32(level.vector + VECTOR.nulls, true);
+  const buffers = lazy(() => ({
+    parsed: new SavedRows(batch),
+    traces: new TraceMarks(batch, format),
+    chosen: memory.allocate(BATCH_ROWS).address,
+  }));
+  const exceptions = lazy(() => ({
+    columns: new FieldColumns(batch, format, new Set([EXCEPTION_COLUMNS.type])),
+    error: batch.constant("i64", levelSpan(batch, "error")),
+  }));
+  return (rows) => {
+    if (call.countNulls(nulls, rows) === 0) return;
+    const { parsed, traces, chosen } = buffers();
+    call.copyMemory(chosen, batch.live, rows);
+    call.keepOutcomes(level.vector, IS_NULL, chosen, rows);
+    parsed.save(rows);
+    unparsed().restore(rows);
+    call.keepTrue(traces.mark(rows).vector, chosen, rows);
+    if (memory.texts.subarray(chosen, chosen + rows).includes(1)) {
+      const { columns, error } = exceptions();
+      call.keepPendingLines(batch.lines, batch.records, chosen, rows);
+      columns.run(rows, noFailures());
+      call.keepOutcomes(columns.column(EXCEPTION_COLUMNS.type, "string").vector, HAS_VALUE, chosen, rows);
+      call.copyLiveValues(error.vector, chosen, level.vector, rows);
+    }
+    parsed.restore(rows);
+  };
+}

@@ -1,0 +1,117 @@
+/** Crashes and other unusual records have the same values within a file's sample and after it. */
+
+import { describe, expect, test } from "vitest";
+import { recordedTrace } from "../engine/traces/recorded-traces.js";
+import { ACCESS, PINO, query } from "./query-lines.js";
+
+const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2, 10, 0, second)).toISOString();
+const PADDING = "x".repeat(200);
+
+const USUAL = {
+  json: (second: number) => `{"time":"${timeOf(second)}","level":"info","msg":"served ${PADDING}"}`,
+  logfmt: (second: number) => `time=${timeOf(second)} level=info msg="served ${PADDING}"`,
+  text: (second: number) => `${timeOf(second).replace(/T(.*)\.(.*)Z/, " $1,$2")} - shop - INFO - served ${PADDING}`,
+};
+
+/** The first is within the sample. The second is after its start, and before its middle. */
+const PLACES = [20, 700];
+const USUAL_RECORDS = 2000;
+
+function logWith(usual: (second: number) => string, lines: readonly string[], place: number): readonly string[] {
+  return Array.from({ length: USUAL_RECORDS }, (_, second) => usual(second)).toSpliced(place, 0, ...lines);
+}
+
+const CRASHES = [
+  ["go-index", "panic", "fatal"],
+  ["java-uncaught", "com.shop.Cart$OutOfStock", "error"],
+  ["node-uncaught", "TypeError", "error"],
+  ["dotnet-uncaught", "System.Net.Sockets.SocketException", "error"],
+  ["ruby-uncaught", "Errno::ECONNREFUSED", "error"],
+  ["php-uncaught", "DivisionByZeroError", "error"],
+  ["python-uncaught", "KeyError", "error"],
+] as const;
+
+const CRASH = "SELECT _exception, _level, strftime(_time, '%H:%M:%S'), _raw WHERE _raw NOT LIKE '%served%'";
+
+describe.each(["json", "logfmt", "text"] as const)("among %s records", (kind) => {
+  // Python's loggers print a traceback in the same words, so it continues a text record.
+  const crashes = CRASHES.filter(([name]) => kind !== "text" || name !== "python-uncaught");
+
+  test.each(crashes)("%s is one row with the time of the preceding record", async (name, type, level) => {
+    const trace = recordedTrace(name).trim().replace(/^\s+/, "");
+    for (const place of PLACES) {
+      const { rows, unparsed } = await query(logWith(USUAL[kind], trace.split("\n"), place), CRASH);
+      const time = timeOf(place - 1).slice(11, 19);
+      expect({ rows, unparsed }).toEqual({ rows: [[type, level, time, trace].join("|")], unparsed: 0 });
+    }
+  });
+
+  test.each(CRASHES)("%s on a container's stderr has the time and the stream of its wrapper", async (name, type) => {
+    const usual = (second: number): string => `${timeOf(second)} stdout F ${USUAL[kind](second)}`;
+    const lines = recordedTrace(name)
+      .split("\n")
+      .flatMap((line) => [`2026-03-02T12:00:00Z stderr F ${line}`, usual(0)]);
+    const sql = "SELECT _exception, strftime(_time, '%H:%M'), stream WHERE _raw NOT LIKE '%served%'";
+    const { rows, unparsed } = await query(logWith(usual, lines, 700), sql);
+    expect({ rows, unparsed }).toEqual({ rows: [`${type}|12:00|stderr`], unparsed: 0 });
+  });
+
+  test.each([
+    ["a record of pino", PINO],
+    ["a request", ACCESS],
+    ["a record of env_logger", "[2026-03-02T10:15:30Z WARN  shop::stock] 17 items are missing"],
+    ["a record with color codes", USUAL[kind](5).replace("served", "\x1b[31mdone\x1b[0m").replace(/^\{/, "\x1b[0m{")],
+  ])("%s has the same values everywhere", async (_, line) => {
+    const sql = "SELECT _time, _level, _message, _raw WHERE _raw NOT LIKE '%served%'";
+    const [early, late] = await Promise.all(PLACES.map((place) => query(logWith(USUAL[kind], [line], place), sql)));
+    expect(early?.rows).toHaveLength(1);
+    expect(late?.rows).toEqual(early?.rows);
+  });
+});
+
+test("a search finds the whole crash by any of its lines", async () => {
+  const trace = recordedTrace("go-index");
+  const sql = "SELECT _raw FROM records() WHERE contains(_raw, 'goroutine')";
+  expect((await query(logWith(USUAL.json, trace.split("\n"), 700), sql)).rows).toEqual([trace]);
+});
+
+test("sentences, indented lines and damaged records among JSON stay unparsed", async () => {
+  const lines = ["Error: no frames follow", "a sentence", "  url: db.example.com", '{"time":"2026-03-02T10'];
+  const { rows, unparsed } = await query(logWith(USUAL.json, lines, 700), "SELECT count(*)");
+  expect({ rows, unparsed }).toEqual({ rows: [String(USUAL_RECORDS)], unparsed: lines.length });
+});
+
+test("the lines of a crash are unparsed with --format", async () => {
+  const lines = recordedTrace("java-uncaught").split("\n");
+  expect((await query(logWith(USUAL.json, lines, 700), "SELECT count(*)", "json")).unparsed).toBe(lines.length);
+});
+
+describe.each([
+  ["syslog", []],
+  ["the output of journalctl", ["Mar  2 10:00:00 web-1 cron[9]: two", "                              lines"]],
+])("in %s", (_, first) => {
+  test.each(CRASHES)("the lines of %s stay rows, and the first one has the exception", async (name, type) => {
+    const trace = recordedTrace(name).split("\n").filter(Boolean);
+    const lines = trace.flatMap((line) => [
+      `Mar  2 10:00:01 web-1 shop[7]: ${line.replace(/^\t/, "#011")}`,
+      "Mar  2 10:00:01 web-1 sshd[8]: Accepted publickey for ada",
+    ]);
+    const sql = "SELECT count(*), count(_exception), max(_exception), min(_raw) FILTER (WHERE _exception IS NOT NULL)";
+    const count = lines.length + first.length / 2;
+    expect((await query([...first, ...lines], sql)).rows).toEqual([[count, 1, type, lines[0]].join("|")]);
+  });
+});
+
+test("a field is found on a later line of its record, but not in the source code of a traceback", async () => {
+  const header = "2026-03-02 10:15:30,123 - shop - ERROR - ";
+  const traceback = ["Traceback (most recent call last):", '  File "a.py", line 1', "    pay(user=eve)", "KeyError: 7"];
+  const lines = [
+    `${header}no key`,
+    "DETAIL: user=ada",
+    `${header}user=bob`,
+    "user=eve",
+    `${header}failed`,
+    ...traceback,
+  ];
+  expect((await query(lines, 'SELECT "user"')).rows).toEqual(["ada", "bob", "null"]);
+});
