@@ -34,6 +34,10 @@ export const startOf = (line: string): string =>
         .replace(/[A-Za-z]+/g, "a")
         .slice(0, 10);
 
+/** Removes the color codes, and the pairs at the end. */
+export const undecorated = (line: string): string =>
+  line.replace(COLOR_CODES, "").replace(/(?: \w+=(?:"[^"]*"|\S*))+$/, "");
+
 /** Lines differ in shape if they start differently, or in color codes, pairs or the number of quotes. */
 export const shapeOf = (line: string): string =>
   [startOf(line), line.includes("\x1b"), line.includes("="), line.split('"').length].join();
