@@ -21,8 +21,8 @@ import type { ClientOptions, Snapshot, TimeRange } from "./query-client.js";
 export interface ProxiedRequests {
   /** A SQL condition that selects each request once. Undefined if no log is omitted. */
   readonly condition?: string;
-  /** Whether the response times must come from the omitted logs, because the others lack them. */
-  readonly areTimesOmitted?: boolean;
+  /** Set if the omitted logs have response times. `areOnly` says that the other logs mostly lack them. */
+  readonly omittedTimes?: { readonly condition: string; readonly areOnly: boolean } | undefined;
   readonly notes: readonly Note[];
 }
 
@@ -84,10 +84,11 @@ export async function omitProxiedRequests(
   if (omission.kind === "needless") return { notes: [] };
   if (omission.kind === "doubtful" || !repetition.isDirected)
     return { notes: [noteOn(snapshot, repetition, COUNTED_TWICE)] };
-  const { condition, direct, lost } = omission;
+  const { condition, direct, lost, timed } = omission;
   const exception = direct === 0 ? "" : `, and the ${direct === 1 ? "1 request" : `${direct} requests`} that it lacks`;
   const effect = `so the report counts only the proxy's log${exception}.${lossText(lost)}`;
-  return { condition, areTimesOmitted: lost.includes("request_time"), notes: [noteOn(snapshot, repetition, effect)] };
+  const omittedTimes = timed === undefined ? undefined : { condition: timed, areOnly: lost.includes("request_time") };
+  return { condition, omittedTimes, notes: [noteOn(snapshot, repetition, effect)] };
 }
 
 /** Returns a note if an aggregate query over `options.inputs` has counted requests twice. Throws what a query throws. */

@@ -13,6 +13,8 @@ import type { SourceFiles } from "./streams/keeper-ports.js";
 const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
 /** File times come from a coarser clock than the wall clock. */
 const CLOCK_MARGIN_MS = 1_000;
+/** No pod can be created, run, be deleted and lose its directory in less time. */
+const MIN_POD_LIFE_MS = 4_000;
 /** A gap with more directories applies to the whole source. */
 const MAX_DIRECTORIES = 256;
 
@@ -26,7 +28,11 @@ function lastPollOf({ watermarkMs, endMs, steady }: Segment, nowMs: number): num
  * Omits the directories in which the kubelet cannot have deleted an unseen file. It deletes a container's oldest file first, and
  * the loss of a file that was followed is a gap of its own.
  */
-function directoriesAtRisk(changed: readonly ChangedDirectory[], files: readonly KeptFile[]): readonly GapDirectory[] {
+function directoriesAtRisk(
+  changed: readonly ChangedDirectory[],
+  files: readonly KeptFile[],
+  lastPollMs: number,
+): readonly GapDirectory[] {
   const followed = new Set(
     files.flatMap(({ position: { path }, isSettled }) => (isSettled ? [] : `${dirname(path)}/`)),
   );
@@ -35,7 +41,7 @@ function directoriesAtRisk(changed: readonly ChangedDirectory[], files: readonly
     ({ position: { path, identity }, isSettled }) => isSettled && identity !== "" && /\/logmr\/\d+\.log$/.test(path),
   );
   const ownPod = own && dirname(dirname(own.position.path));
-  const uncollected = ownPod !== undefined && isReplaced(ownPod, changed) ? basename(ownPod) : undefined;
+  const uncollected = ownPod !== undefined && wasDeletedAt(ownPod, changed, lastPollMs) ? basename(ownPod) : undefined;
   return changed.flatMap(({ path, names }): GapDirectory | [] => {
     if (ownPod !== undefined && isPodDirectory(ownPod) && path.startsWith(ownPod)) return [];
     if (isPodDirectory(dirname(path))) return followed.has(path) || names.join() === "0.log" ? [] : { path };
@@ -44,16 +50,17 @@ function directoriesAtRisk(changed: readonly ChangedDirectory[], files: readonly
     if (isPodDirectory(path.slice(0, -1))) return [];
     if (!names.every(isPodDirectory)) return { path };
     // The kubelet removes the directories of all deleted pods in one pass per minute. If that of this node's predecessor is
-    // still there, none has been removed, and a pod that came and went has left its own changed directory.
+    // still there, none has been removed since its deletion, and a pod that came and went has left its own changed directory.
     return uncollected !== undefined && names.includes(uncollected) ? [] : { path, hasPods: true };
   });
 }
 
-/** Whether another pod of logmr has started in the namespace of this pod's directory. A DaemonSet first deletes the old pod. */
-function isReplaced(pod: string, changed: readonly ChangedDirectory[]): boolean {
-  const namespace = pod.slice(0, pod.lastIndexOf("_", pod.lastIndexOf("_") - 1) + 1);
-  return changed.some(({ path }) => path.startsWith(namespace) && path.endsWith("/logmr/") && !path.startsWith(pod));
-}
+/** Whether the log of this node's pod was removed right after a time. The kubelet does that once the container of a deleted pod has ended. */
+const wasDeletedAt = (pod: string, changed: readonly ChangedDirectory[], timeMs: number): boolean =>
+  changed.some(
+    ({ path, names, changedMs }) =>
+      path === `${pod}/logmr/` && names.length === 0 && changedMs - timeMs < MIN_POD_LIFE_MS,
+  );
 
 export class Downtime {
   readonly #files: Pick<SourceFiles, "lastChangeMs" | "changedDirectories">;
@@ -91,7 +98,7 @@ export class Downtime {
     if (!isGap) return undefined;
     const gap = { kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs } as const;
     const changed = this.#files.changedDirectories?.(gap.fromMs);
-    const directories = changed && directoriesAtRisk(changed, state?.files ?? []);
+    const directories = changed && directoriesAtRisk(changed, state?.files ?? [], seenMs);
     if (directories === undefined || directories.length > MAX_DIRECTORIES) return gap;
     return directories.length === 0 ? undefined : { ...gap, directories };
   }

@@ -73,6 +73,7 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   const proxied: ProxiedRequests = isAccess
     ? await reuse(() => omitProxiedRequests(snapshot, range, request.where))
     : { notes: [] };
+  const { omittedTimes } = proxied;
   const requestsWith = (condition: string | undefined): string | undefined =>
     allOf([isMixed ? IS_REQUEST : undefined, condition, request.where]);
   const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
@@ -84,7 +85,7 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     fields,
     top,
     where: requestsWith(proxied.condition),
-    timedWhere: proxied.areTimesOmitted ? requestsWith("request_time IS NOT NULL") : undefined,
+    omittedTimes: omittedTimes && { where: requestsWith(omittedTimes.condition), areOnly: omittedTimes.areOnly },
     isAnonymous,
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,

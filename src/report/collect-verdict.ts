@@ -52,11 +52,9 @@ export async function collectVerdict(
   summary: ReportSummary,
 ): Promise<Verdict> {
   const { periods, answers, traffic, moves, found } = await judgeTotals(run, parameters, summary);
-  const { timedWhere } = parameters;
-  const timed =
-    timedWhere === undefined ? undefined : await judgeTotals(run, { ...parameters, where: timedWhere }, summary);
-  const isOnTimes = ({ panel }: Finding): boolean => panel === LABELS.latency.panel;
-  const ofTotals = timed ? [...found.filter((one) => !isOnTimes(one)), ...timed.found.filter(isOnTimes)] : found;
+  const ofTotals = found.some(isOnTimes)
+    ? found
+    : [...found, ...(await findingsOnOmittedTimes(run, parameters, summary))];
   const ofFiles = answers?.files;
   const files = ofFiles !== undefined && ofFiles.groups > 1 ? rowsOf(ofFiles.table) : [];
   const byFile = files.map((row) => evidenceOf(row, parameters));
@@ -75,6 +73,21 @@ export async function collectVerdict(
     compared: periods?.text ?? null,
     changes: changesOf(moves, hits),
   };
+}
+
+const isOnTimes = ({ panel }: Finding): boolean => panel === LABELS.latency.panel;
+
+/** Judges the response times of the logs that the report omits. */
+async function findingsOnOmittedTimes(
+  run: RunQuery,
+  parameters: ReportOptions,
+  summary: ReportSummary,
+): Promise<readonly Finding[]> {
+  const { omittedTimes } = parameters;
+  if (omittedTimes === undefined) return [];
+  // A comparison with all requests would blame whatever sets a backend apart, such as the proxy's address.
+  const { found } = await judgeTotals(run, { ...parameters, where: omittedTimes.where, analysis: undefined }, summary);
+  return found.filter(isOnTimes);
 }
 
 interface JudgedTotals extends Collected {

@@ -8,8 +8,8 @@ export interface QueryParameters {
   readonly fields: ReadonlySet<string>;
   /** A SQL condition that requests must satisfy. */
   readonly where?: string | undefined;
-  /** Replaces `where` for response times, if that omits the logs that have them. */
-  readonly timedWhere?: string | undefined;
+  /** Selects the requests of logs that `where` omits, but that have response times. With `areOnly`, the others mostly lack them. */
+  readonly omittedTimes?: { readonly where: string | undefined; readonly areOnly: boolean } | undefined;
   /** Time zone for day and hour boundaries, such as `Europe/Berlin`. Defaults to UTC. */
   readonly timeZone?: string | undefined;
   /** Estimate visitor counts, which takes less memory. */
@@ -143,8 +143,11 @@ const QUERIES = {
       "max(request_time) AS longest",
     ];
     const tail = `GROUP BY 1 HAVING hits >= ${MIN_TIMED_REQUESTS} ORDER BY p95 DESC, 1 LIMIT ${parameters.top}`;
-    const where = parameters.timedWhere ?? parameters.where;
-    return select({ where }, columns, { where: "request_time IS NOT NULL", tail });
+    const { omittedTimes } = parameters;
+    return select(omittedTimes?.areOnly ? omittedTimes : parameters, columns, {
+      where: "request_time IS NOT NULL",
+      tail,
+    });
   },
   nodes: (parameters: QueryParameters) => (parameters.fields.has("_node") ? ranking(parameters, "_node") : undefined),
   virtualHosts: (parameters: QueryParameters) =>

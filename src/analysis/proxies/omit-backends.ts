@@ -21,6 +21,8 @@ export type Omission =
       readonly direct: number;
       /** The columns that the backends log, but the proxies mostly do not. */
       readonly lost: readonly OptionalColumn[];
+      /** Selects the requests of the backends, if they log response times. */
+      readonly timed: string | undefined;
     };
 
 /** The columns that a report uses, and that an access log may lack. */
@@ -127,5 +129,6 @@ export async function findOmission(
   if (isSelected === undefined) return { kind: "needless" };
   if (!isContained || !isSelected) return { kind: "doubtful" };
   const lost = OPTIONAL_COLUMNS.filter((_, index) => (back.values[index] ?? 0) > 2 * (front.values[index] ?? 0));
-  return { kind: "possible", condition, direct: sum(direct.map(({ excess }) => excess)), lost };
+  const timed = back.values[OPTIONAL_COLUMNS.indexOf("request_time")] ? back.condition : undefined;
+  return { kind: "possible", condition, direct: sum(direct.map(({ excess }) => excess)), lost, timed };
 }

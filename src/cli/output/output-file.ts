@@ -22,14 +22,19 @@ export function checkOutputFile(path: string): void {
   }
 }
 
+const parentsOf = (path: string): string[] =>
+  dirname(path) === path ? [] : [dirname(path), ...parentsOf(dirname(path))];
+
 /** Throws a {@link CommandError} if `path` is one of the input files, which the output would overwrite. */
 export function checkNotRead(path: string, inputs: readonly string[]): void {
   const existing = statOf(path);
-  if (existing === undefined) return;
+  if (existing === undefined || existing.isDirectory()) return;
   const target = realpathSync(path);
   // Comparing inode numbers first avoids resolving thousands of paths.
   const isTarget = (file: string): boolean => statOf(file)?.ino === existing.ino && realpathSync(file) === target;
-  if (inputs.some(isTarget)) throw cannotWrite(path, "it is one of the input files");
+  // The path of an archive's member continues that of the archive.
+  const archives = inputs.flatMap((file) => (statOf(file) === undefined ? parentsOf(file) : []));
+  if ([...inputs, ...new Set(archives)].some(isTarget)) throw cannotWrite(path, "it is one of the input files");
 }
 
 /**

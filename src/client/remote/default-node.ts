@@ -32,7 +32,7 @@ export function defaultNode(): string | undefined {
 
 /** The image names its data directory also in a container that runs only the client. It is the user's home directory too. */
 const isUnused = (dataDir: string): boolean =>
-  orElse(() => readdirSync(dataDir).every((name) => name.startsWith(".")), false);
+  orElse(() => readdirSync(dataDir).every((name) => name.startsWith(".") || name === "lost+found"), false);
 
 const isOfFullNode = (dataDir: string): boolean => !existsSync(enrollmentFile(dataDir));
 

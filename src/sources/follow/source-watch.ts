@@ -33,6 +33,8 @@ export interface ChangedDirectory {
   /** Relative to the root, with a trailing slash. It is empty for the root itself. */
   readonly path: string;
   readonly names: readonly string[];
+  /** When an entry was last added or removed, in Unix milliseconds. */
+  readonly changedMs: number;
 }
 
 /** Returns the directories whose entries have changed since a Unix time in milliseconds, or undefined if that is unknown. */
@@ -43,8 +45,13 @@ export function changedDirectories(
 ): readonly ChangedDirectory[] | undefined {
   try {
     return directoriesIn(root, excluded)
-      ?.filter((path) => statSync(path).mtimeMs >= sinceMs)
-      .map((path) => ({ path: path === root ? "" : `${relative(root, path)}/`, names: readdirSync(path) }));
+      ?.map((path) => ({ path, changedMs: statSync(path).mtimeMs }))
+      .filter(({ changedMs }) => changedMs >= sinceMs)
+      .map(({ path, changedMs }) => ({
+        path: path === root ? "" : `${relative(root, path)}/`,
+        names: readdirSync(path),
+        changedMs,
+      }));
   } catch {
     return undefined;
   }

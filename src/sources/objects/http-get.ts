@@ -144,7 +144,12 @@ export async function readFailure(response: Response): Promise<Failure> {
   const text = await readText(response, MAX_ERROR_BYTES).catch(() => "");
   const region = /<Region>([a-z0-9-]{1,64})<\/Region>/.exec(text)?.[1];
   const deniedAction = /not authorized to perform: ([\w-]{1,32}:\w{1,64})/.exec(text)?.[1];
-  return { code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "", region, deniedAction };
+  return {
+    code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "",
+    region,
+    deniedAction,
+    isExplicitDeny: text.includes("explicit deny"),
+  };
 }
 
 /** The parts of an error document of S3. */
@@ -154,6 +159,8 @@ export interface Failure {
   readonly region: string | undefined;
   /** `kms:Decrypt` for the message `User: … is not authorized to perform: kms:Decrypt on resource: …`. */
   readonly deniedAction: string | undefined;
+  /** Whether a policy forbids the action, so that no further permission can help. */
+  readonly isExplicitDeny: boolean;
 }
 
 export const changedError = (status?: number): FetchError =>

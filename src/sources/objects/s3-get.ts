@@ -89,13 +89,15 @@ export async function s3Get(request: S3Request): Promise<Response> {
 
 function adviceOn(
   status: number,
-  { code, deniedAction }: Failure,
+  { code, deniedAction, isExplicitDeny }: Failure,
   credentials: Credentials,
   isWrite: boolean,
 ): string | undefined {
   if (status === 403 && credentials.keys === undefined) {
     return `No AWS credentials were found (${credentials.problem}); set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`;
   }
+  if (isExplicitDeny && !isWrite)
+    return `A policy explicitly denies ${deniedAction ?? "this request"}; ask its owner for an exception`;
   if (deniedAction?.startsWith("kms:"))
     return `The credentials need ${deniedAction} on the KMS key, and its policy must allow that`;
   if (isWrite && code === "AccessDenied") return WRITE_ADVICE;

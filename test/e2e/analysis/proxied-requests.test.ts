@@ -1,5 +1,6 @@
 /** A request that is in the access logs of a proxy and of its backend counts once in a report. A ledger has the right count. */
 
+import { execFileSync } from "node:child_process";
 import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -186,3 +187,26 @@ test("a note names what else only the omitted log has", async () => {
   const found = await report(folder("agents", { "nginx/access.log": anonymous, "app/access.log": served }));
   expect(found).toMatchObject({ requests: 900, notes: expect.stringContaining("lacks user agents. To see them") });
 });
+
+test("a report finds a slow backend even if the proxy logs the times of most requests", async () => {
+  const hour = [1, 2, 3, 4].flatMap(traffic).map((request, second) => ({ ...request, second }));
+  const proxied = hour.map((request) => ({ ...request, tail: request.second > 3000 ? "" : " rt=0.022" }));
+  const timed = hour.map((request) => ({
+    ...request,
+    ...BACKEND,
+    tail: ` rt=${request.second > 3240 ? "4.500" : "0.021"}`,
+  }));
+  const { findings } = await report(folder("partly-timed", { "nginx/access.log": proxied, "app/access.log": timed }));
+  expect(findings).toMatchObject([{ panel: "slowest", text: expect.not.stringContaining("127.0.0.1") }]);
+});
+
+test.each([["report"], ["query", "SELECT count(*)"]])(
+  "%s does not overwrite the archive that it reads",
+  async (...words) => {
+    const archive = join(processes.directory, `${words[0]}.tar`);
+    execFileSync("tar", ["-cf", archive, "nginx", "app"], { cwd: folder(`archived-${words[0]}`, stack) });
+    expect(await runClient([...words, archive])).toMatchObject({ code: 0 });
+    const refused = await runClient([...words, archive, "--output", "json", "-o", archive]);
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("one of the input files") });
+  },
+);

@@ -1,9 +1,9 @@
 /** What notes and `logmr doctor` say about the lost logs of pods, on a secured node with a Kubernetes API. The tests run in order. */
 
 import { randomBytes, randomUUID } from "node:crypto";
-import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { untilProblems } from "../../support/doctor.js";
@@ -230,4 +230,20 @@ test("The lines that a search has shown survive the first truncation of a busy p
   }
   writeFileSync(busy.file, "");
   await expect.poll(shown, LONG).toBe("3\n");
+});
+
+test("A node that stops long before its pod is deleted has a gap for any pod", async () => {
+  const own = startPod("late", "logmr", { name: hostname(), container: "logmr" });
+  await restart({ size: "100MiB" });
+  await sleep(3_500);
+  const since = ["--since", new Date().toISOString()];
+  const meanwhile = (): void => {
+    server.setDown(true);
+    startPod("batch", "collected").remove();
+    rmSync(own.file);
+    const deleted = new Date(Date.now() + 60_000);
+    utimesSync(dirname(own.file), deleted, deleted);
+  };
+  await restart({ size: "100MiB", meanwhile });
+  await expect.poll(() => notesOf("_namespace:batch", ...since), LONG).toContain("node was stopped");
 });

@@ -16,7 +16,8 @@ import { type Place, readReviewedChanges } from "./since-previous/reviewed-chang
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const BUILDS = [RELEASED ?? "", process.env.LOGMR_COMPARED_BUILD ?? packageRoot()];
 const CLIENTS = BUILDS.map((build) => join(build, "dist/bin/logmr.js"));
-const VALUES_SQL = "SELECT _offset AS _at, _time, _level, _message, _client, _user, * FROM records()";
+const VALUES_SQL =
+  "SELECT _offset AS _at, _time, _level, _message, _client, _user, _exception, _exception_signature, * FROM records()";
 
 const MATRIX = KINDS.flatMap((kind) => (Object.keys(COMMANDS) as CommandName[]).map((command) => ({ kind, command })));
 /** The inputs of a set take turns through the matrix, with this many cells each on average. The gate has no time for more. */
@@ -57,6 +58,8 @@ async function commandChanges(input: Input, kind: Kind, command: CommandName): P
       return outcomeOf(client, command, reading, flags);
     }),
   );
+  // Two builds that fail alike would have no difference.
+  if (input.name.startsWith("stacks/")) expect(before.exit, `${input.name} ${kind} ${command}`).toEqual(["0"]);
   return [...differencesOf(before, now)].flatMap(([aspect, change]) =>
     unreviewed({ input: input.name, kind, command, aspect }, change),
   );

@@ -29,15 +29,17 @@ export const COMMANDS = {
       findings: pick(verdict.findings, "tone", "subject", "text"),
       rows: [
         ...pick([summary], "lines", "unparsed", "requests", "records"),
-        ...panels.flatMap(({ id, rows }) => pick(rows, "label", "hits", "count").map((row) => [id, row])),
+        ...panels.flatMap(({ id, rows }) =>
+          pick(rows, "label", "hits", "errors", "bytes", "share", "p95Seconds").map((row) => [id, row]),
+        ),
       ],
     }),
   },
   why: {
     words: ["why"],
-    aspectsOf: ({ onset, incidents, findings, patterns }) => ({
+    aspectsOf: ({ onset, cause, incidents, findings, patterns }) => ({
       verdict: [onset, ...pick(incidents, "kind", "onset", "end")],
-      findings: pick(findings, "field", "value"),
+      findings: [...pick(findings, "field", "value"), cause],
       rows: pick(patterns, "pattern", "matches"),
     }),
   },
