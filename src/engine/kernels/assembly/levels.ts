@@ -234,13 +234,18 @@ export function skipHeaders(
   rows: u32,
 ): void {
   for (let row: u32 = 0; row < rows; row++) {
-    const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
+    // At the address 0, "no level" would look like a level at the start, and the search for a bracket would cross all of memory.
+    if (isNull(text, row) != 0) {
+      setNoToken(out, row);
+      continue;
+    }
+    const span = u64(i64At(text, row));
     const start = spanAddress(span);
     const end = start + spanLength(span);
     let at = start;
     if (findTime(start, end, layout, parameter, reach) != i64.MIN_VALUE && !hasProse(start, timeStart)) at = timeEnd;
     const level = findLevel(start, end, changetype<LevelSearch>(search));
-    const isInHeader = level >= at && level - start < MAX_SEARCH_BYTES && !hasProse(at, level) && !hasSubject(at, level);
+    const isInHeader = level != 0 && level >= at && level - start < MAX_SEARCH_BYTES && !hasProse(at, level) && !hasSubject(at, level);
     if (isInHeader && (isLevelMarked || !startsSentence(level, end)) && !isDetailLabel(level, changetype<LevelSearch>(search))) at = levelEnd;
     if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
     const from = at == start ? afterSeparator(at, end) : afterClosers(isInBracket(start, at) || endsBracket(at, end) ? afterBracket(at, end) : at, end);
