@@ -70,8 +70,9 @@ async function replayRules(
       range.sinceMs ?? (scope.hasNodes && untilMs !== undefined ? untilMs - CLUSTER_PERIOD_MS : undefined);
     const bound = options.inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: options.inputs }));
     const run: RunRuleQuery = async ({ inputs, ...request }) => {
-      const result = await queryOf(inputs)(request);
-      notes.push(...result.notes);
+      const result = await queryOf(inputs)({ ...request, countsNearMisses: true });
+      // A rule has a note of its own on records without a level.
+      notes.push(...result.notes.filter(({ code }) => code !== "unleveled-records"));
       if (result.leftOut !== undefined) unparsed ??= { leftOut: result.leftOut, patterns: result.patterns };
       return result;
     };

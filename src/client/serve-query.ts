@@ -11,6 +11,7 @@ import type { Value as EngineValue, ResultColumn } from "../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../runtime/memory-size.js";
 import { platform } from "../runtime/platform.js";
 import { CommandError, EXIT, exitCodeOf } from "./exit-codes.js";
+import { explainedQuery } from "./explain-result.js";
 import type {
   PatternsMessage,
   QueryMessage,
@@ -93,7 +94,7 @@ async function runQuery(message: QueryMessage): Promise<Summary> {
   }
   const { sql } = message;
   const client = await openClient(settings, sql);
-  return await client.query({ sql, ...times }, deliver);
+  return await explainedQuery(client, settings, { sql, ...times }, deliver);
 }
 
 async function runSearch({ text, options }: SearchMessage): Promise<SearchSummary> {

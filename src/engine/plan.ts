@@ -208,7 +208,7 @@ export interface MapPlan {
   readonly withUnparsed?: true;
   /** The formats were detected, so the records of a program that no sample shows count as parsed. See operators/stray-records.ts. */
   readonly withStrays?: true;
-  /** The scan also counts the records that `filter` almost matches. See operators/near-miss-rules.ts. */
+  /** The scan also counts the records that the plan almost matches. See operators/plan-near-misses.ts. */
   readonly countsNearMisses?: true;
   /** The formats were detected, so they adapt to the records that no sample shows. See formats/definitions/adaptive-formats.ts. */
   readonly isAdaptive?: true;

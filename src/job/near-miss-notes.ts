@@ -1,9 +1,18 @@
 /** The notes on near misses: records that a filter rejected, although the user may have meant them. */
 
+import { sqlName } from "../base/sql-text.js";
 import { type Note, type NoteCode, noteOf } from "./note.js";
 
-/** `unparsed`: the record has no fields. `no-level`: it has no level. See engine/operators/near-miss-rules.ts. */
-export const NEAR_MISS_CAUSES = ["unparsed", "no-level"] as const;
+/**
+ * The rules are in engine/operators/plan-near-misses.ts.
+ *
+ * - `unparsed`: the record has no fields.
+ * - `no-level`: it has no level.
+ * - `case`: its value differs from a compared one only in case.
+ * - `list`: its value is a list that has a compared one.
+ * - `repeated`: it stands for several equal lines, but counts once.
+ */
+export const NEAR_MISS_CAUSES = ["unparsed", "no-level", "case", "list", "repeated"] as const;
 export type NearMissCause = (typeof NEAR_MISS_CAUSES)[number];
 
 export const isNearMiss = (cause: string): cause is NearMissCause => NEAR_MISS_CAUSES.some((one) => one === cause);
@@ -16,6 +25,15 @@ interface NearMisses {
 }
 
 const SEARCH_FOR_WORD = "search for a word to include them";
+const LINE_COUNT =
+  "sum(coalesce(TRY_CAST(regexp_extract(message, 'message repeated ([0-9]+) times', 1) AS BIGINT), 1))";
+
+const quoted = (column: string): string => (/^\w+$/.test(column) ? column : sqlName(column));
+
+const valueIn = ({ column, example, count }: NearMisses): string =>
+  count === 1
+    ? `in 1 record, ${column} is '${example}'`
+    : `in ${count} records, ${column} has a value such as '${example}'`;
 
 const WORDING: Readonly<Record<NearMissCause, readonly [NoteCode, (found: NearMisses) => string]>> = {
   unparsed: [
@@ -31,6 +49,21 @@ const WORDING: Readonly<Record<NearMissCause, readonly [NoteCode, (found: NearMi
       count === 1
         ? "1 record has no level, so level: cannot match it; search for a word to include it"
         : `${count} records have no level, so level: cannot match them; ${SEARCH_FOR_WORD}`,
+  ],
+  case: [
+    "other-case",
+    (found) =>
+      `${valueIn(found)}, which differs from a compared value only in case; to ignore case, compare lower(${quoted(found.column)}) with lowercase values`,
+  ],
+  list: [
+    "value-in-list",
+    (found) =>
+      `${valueIn(found)}, a list that has a compared value; to test its elements, write list_contains(regexp_extract_all(${quoted(found.column)}, '[^\\[\\]", ]+'), VALUE)`,
+  ],
+  repeated: [
+    "repeated-lines",
+    ({ count }) =>
+      `${count === 1 ? "1 line stands" : `${count} lines stand`} for several, as "message repeated 5 times" does, but each counts once; to add them up, use ${LINE_COUNT}`,
   ],
 };
 

@@ -1,12 +1,13 @@
 /** Compiles the next scan of a query, and resumes the query with the result of a scan that was not its last. */
 
-import { isDetected, keyedSpecOf } from "../engine/front/formats.js";
+import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import {
   type CompileOptions,
   compileQuery,
   type FieldsOfFiles,
   infersTypes,
   type Misfit,
+  nearMissRules,
   QueryError,
   TOO_MANY_ROWS,
   tooManyValues,
@@ -66,11 +67,14 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
   }
 }
 
-function withNearMisses({ request, lacking }: QueryState, plan: QueryPlan): QueryPlan {
-  const applies = request.countsNearMisses === true && plan.map.filter !== null && !hasJoin(plan);
-  return applies && hasFeature({ lacking }, "nearMisses")
-    ? { ...plan, map: { ...plan.map, countsNearMisses: true } }
-    : plan;
+/** A plan without any rule stays as it is, so that it shares cached partials with requests that count no near misses. */
+function withNearMisses(state: QueryState, plan: QueryPlan): QueryPlan {
+  const { request, lacking } = state;
+  if (request.countsNearMisses !== true || hasJoin(plan) || !hasFeature({ lacking }, "nearMisses")) return plan;
+  const formats = distinctFormats(state, plan.from).map((format) => formatByName(format));
+  return nearMissRules(plan.map, formats).length === 0
+    ? plan
+    : { ...plan, map: { ...plan.map, countsNearMisses: true } };
 }
 
 /** `--format` makes every other line unparsed, and `records()` has all lines anyway. */

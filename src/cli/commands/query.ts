@@ -8,6 +8,7 @@ import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { explainedQuery } from "../../client/explain-result.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
@@ -31,14 +32,7 @@ import {
 import { separateQuery } from "../options/sql-argument.js";
 import { checkNotRead, isParquetName, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
-import {
-  emptyResultNotes,
-  networkNotes,
-  notesJson,
-  noteWarnings,
-  printNotes,
-  seekNotes,
-} from "../output/result-notes.js";
+import { notesJson, noteWarnings, printNotes } from "../output/result-notes.js";
 import { binaryOutput, endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
 
 export interface Flags extends QueryFlags {
@@ -136,21 +130,17 @@ export async function runRequest(
     return await print(await client.explain({ sql, ...times }), flags);
   }
   try {
-    const { result, printed } = await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
+    const whole = { ...request, ...times, ...directOutput(flags) };
+    const { result, printed } = await explainedQuery(client, options, whole, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
-      const warnings = [...result.notes, ...requestNotes, ...seekNotes(result.stats.skippedBytes)];
+      const warnings = [...result.notes, ...requestNotes];
       const chart =
         flags.drawsChart && (await import("../output/print-chart.js")).chartOutput(sql, result.table, times);
-      const hints = [
-        ...(chart ? chart.notes : []),
-        ...(await networkNotes(sql)),
-        ...(result.isWritten ? [] : await emptyResultNotes(sql, result.table)),
-      ];
-      const notes = [...warnings, ...hints];
+      const notes = [...warnings, ...(chart ? chart.notes : [])];
       const report = (): readonly Note[] => noteWarnings({ ...result, notes }, { ...flags, node: client.node });
       // On a terminal, the rows would scroll the notes away. In a pipe, a reader that exits early ends this process, so
       // the notes come first, unless they are only hints or a count of unparsed lines.
-      const isUrgent = warnings.length > 0 || result.status.state !== "COMPLETED";
+      const isUrgent = warnings.some(({ code }) => code !== "suspect-condition") || result.status.state !== "COMPLETED";
       const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
       if (chart && chart.print !== undefined) await chart.print(flags.o);
       else if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);

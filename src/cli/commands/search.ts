@@ -197,7 +197,7 @@ function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layo
     after,
     seeks: flags.seek,
     cursor: flags.cursor === undefined ? undefined : parseCursor(flags.cursor),
-    explainsEmptyRange: flags.quiet !== true,
+    explainsRange: flags.quiet !== true,
     countsAll: printsNoRecords(flags),
     columns: fields && columnsOfFields(fields),
     isRawOnly: fields === undefined && isVerbatim(output),
@@ -339,7 +339,9 @@ class SearchOutput implements SearchEvents {
       const rise = footer?.riseFooter(this.#counts ?? [], this.#request, inputs, this.#flags) ?? "";
       errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines, rise].join(""));
     }
-    const notes = noteWarnings(summary, this.#flags, "brief");
+    // The summary has said what seeking skipped.
+    const unsaid = summary.notes.filter(({ code }) => code !== "seek-skipped" || printsNoRecords(this.#flags));
+    const notes = noteWarnings({ ...summary, notes: unsaid }, this.#flags, "brief");
     if (stats !== true) return;
     const { matches, lines, bytes, skippedBytes, ruledOutBytes = 0, cursor, status } = summary;
     const line = {

@@ -8,7 +8,6 @@ import {
   type Shortfall,
   shortfallOf,
 } from "../../analysis/shortfall.js";
-import { formatByteSize } from "../../base/byte-size.js";
 import { logList } from "../../base/log-names.js";
 import { safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
@@ -20,7 +19,6 @@ import { parseSpec, printSpec, withoutFieldSets } from "../../engine/front/forma
 import { coverageText } from "../../job/coverage-text.js";
 import { masksOf, withoutMasks } from "../../job/masks.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
-import type { LazyResultTable } from "../../job/result.js";
 import { commandFor, printMessage } from "./print-message.js";
 import { standardError } from "./standard-streams.js";
 
@@ -97,30 +95,6 @@ function coverageNotes(status: QueryResult["status"], shortfall: Shortfall, { ve
   const missing = missingText({ ...status, absentHolders: omitted }, verbose ? (files) => files.join(", ") : logList);
   const parts = [kept, !shortfall.lacksOnlyLater && `${cause}${coverageText(status)}. The rest is missing: ${missing}`];
   return [noteOf("incomplete", `incomplete result: ${parts.filter(Boolean).join("; ")}`, [...new Set(status.missing)])];
-}
-
-/** Says what `--seek` skipped, because a log that is out of order may have rows there. */
-export function seekNotes(skippedBytes: number): readonly Note[] {
-  const text = `skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; omit --seek to read everything`;
-  return skippedBytes > 0 ? [noteOf("seek-skipped", text)] : [];
-}
-
-/** If a result has no rows, or one row of zeros and NULLs, points out conditions that may be mistakes. */
-export async function emptyResultNotes(sql: string, { rows }: Pick<LazyResultTable, "rows">): Promise<readonly Note[]> {
-  if (rows.length > 1) return [];
-  const [first = []] = rows;
-  if (!first.every((value) => value === null || value === 0n)) return [];
-  // Most results have rows, so the hints are loaded only here.
-  const { hintsOnConditions } = await import("../../engine/front/sql.js");
-  return hintsOnConditions(sql).map((hint) => noteOf("suspect-condition", `nothing found: ${hint}`));
-}
-
-/** Points out conditions that compare an address range as text. */
-export async function networkNotes(sql: string): Promise<readonly Note[]> {
-  // Most queries have no address, and need not load the parser.
-  if (!/'\d+\.\d+\.\d+\.|:[\da-f]*\/\d/i.test(sql)) return [];
-  const { hintsOnNetworks } = await import("../../engine/front/sql.js");
-  return hintsOnNetworks(sql).map((hint) => noteOf("suspect-condition", hint));
 }
 
 /** Says how many lines did not parse, why the first did not, and which command shows them. */

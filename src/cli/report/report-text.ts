@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { nameList } from "../../base/name-list.js";
 import { EXIT } from "../../client/exit-codes.js";
+import { networkNotes, seekNotes } from "../../client/explain-result.js";
 import { zoneOfLog } from "../../client/log-zone.js";
 import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
@@ -16,7 +17,7 @@ import { displayName } from "../../sources/model/object-url.js";
 import { clientOptionsOf, type QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
 import { reportTerminal } from "../output/report-terminal.js";
-import { networkNotes, noteWarnings, printNotes, seekNotes } from "../output/result-notes.js";
+import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { REPORT_FORMATS, type ReportFormat } from "./report-formats.js";
 

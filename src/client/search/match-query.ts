@@ -126,7 +126,7 @@ export class MatchQuery {
       this.predicate = predicate;
       const sql = matchSql(this.request, predicate, { columns: columnsOf(this.request, this.snapshot), ...selection });
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
-      const countsNearMisses = fieldTestsOf(search.root).length > 0 || undefined;
+      const countsNearMisses = fieldTestsOf(search.root).length > 0 || this.request.countsAll;
       return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview, countsNearMisses }) }, (result) => {
         if (countsNearMisses && this.snapshot.traits.hasNodes && result.status.countsNearMisses !== true)
           this.#uncounted ??= { condition: selection.condition, ...definedOnly({ seek }) };

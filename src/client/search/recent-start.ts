@@ -20,7 +20,7 @@ export async function withRecentStart(
   for (const periodMs of PERIODS_MS) {
     const recent = { ...request, sinceMs: endMs - periodMs };
     try {
-      if (await hasOlder({ ...recent, before: 0, after: 0, isRawOnly: true, explainsEmptyRange: false })) return recent;
+      if (await hasOlder({ ...recent, before: 0, after: 0, isRawOnly: true, explainsRange: false })) return recent;
     } catch (error) {
       // The search itself reports what is wrong.
       if (exitCodeOf(error) === EXIT.internal) throw error;

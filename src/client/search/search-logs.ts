@@ -16,6 +16,7 @@ import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { withDefaultInputs } from "../default-inputs.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
+import { seekNotes } from "../explain-result.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-client.js";
 import { allSelection, streamAllMatches } from "./all-matches.js";
@@ -247,10 +248,10 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   }
   const isEmpty = count === 0 && limit !== 0 && cursor === undefined;
   const foundNothing = isEmpty || (limit === 0 && request.countsAll === true && !hasMatches);
-  const mayBeEmpty = isEmpty && request.explainsEmptyRange === true;
+  const explainsRange = request.explainsRange !== false;
   const hasZoneNote = query.coverage.notes.some(({ code }) => code === "zone-suggested");
   const advise = async (): Promise<readonly Note[]> => [
-    ...(mayBeEmpty ? await emptyRangeNotes(snapshot, request) : []),
+    ...(foundNothing && explainsRange ? await emptyRangeNotes(snapshot, request) : []),
     ...(foundNothing ? await shadowedFieldNotes(snapshot, request.search) : []),
     ...(await respellingNotes(snapshot, request.search, !foundNothing)),
     ...(foundNothing ? await missingUnitNotes(snapshot, request.search) : []),
@@ -263,8 +264,12 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     if (exitCodeOf(error) === EXIT.internal) throw error;
     return [];
   });
-  const notes = [...withoutNeedlessPlain(query.coverage.notes, request.search, snapshot, hasMatches), ...advice];
   const skippedBytes = query.coverage.skippedBytes + (snapshot.skippedBytes ?? 0);
+  const notes = [
+    ...withoutNeedlessPlain(query.coverage.notes, request.search, snapshot, hasMatches),
+    ...advice,
+    ...(explainsRange && sinceMs !== undefined ? seekNotes(skippedBytes, "--no-seek reads everything") : []),
+  ];
   const read = { skippedBytes, ...(skippedBytes === 0 && snapshot.screened) };
   return {
     ...query.coverage,

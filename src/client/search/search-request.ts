@@ -20,8 +20,8 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly readsJournal?: boolean | undefined;
   /** Makes `onCounts` receive all matches in the time range, whatever the size of the input and the cursor. */
   readonly countsAll?: boolean | undefined;
-  /** Adds a note if the time range has no records at all, which takes two more queries. */
-  readonly explainsEmptyRange?: boolean | undefined;
+  /** False to omit the notes on a time range without records, which costs further queries, and on skipped text. */
+  readonly explainsRange?: boolean | undefined;
   /** Columns of the logs to return in `LogRecord.values`. */
   readonly columns?: readonly string[] | undefined;
   /** Omits the level and message, which saves parsing. */

@@ -162,9 +162,13 @@ export class Tail {
     try {
       const inputs = [...live, ...(await this.#inputsWithKeptLogs(live))];
       if (inputs.length === 0) return;
-      const { notes, status } = await searchLogs({ ...this.#options, node: this.#node, inputs }, request, {
-        onRecords,
-      });
+      const { notes, status } = await searchLogs(
+        { ...this.#options, node: this.#node, inputs },
+        { ...request, explainsRange: false },
+        {
+          onRecords,
+        },
+      );
       this.#options.observer?.onNotes?.(notes.filter(({ code }) => code !== "no-match"));
       this.#hasSearched = true;
       const { missing, absentHolders = [] } = status;

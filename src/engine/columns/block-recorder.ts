@@ -1,8 +1,10 @@
 /** Collects the parser's output while the text of a block is scanned. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { Batch } from "../batches/batch.js";
+import { REPEATED_TEXT } from "../operators/repeated-message-rule.js";
 import type { ScanFailures } from "../operators/step.js";
 import { NO_FAILURES } from "./block-failures.js";
 import { type LeafCounters, type LeafFailures, OFFSETS, PARSED, type RecordedColumn } from "./column-cache.js";
@@ -17,7 +19,11 @@ export class BlockRecorder {
   readonly #encoders: readonly (PlanColumn & { readonly encoder: ColumnEncoder })[];
   #leaf = { rows: 0, unparsed: 0, hasStrays: false, ...NO_FAILURES };
 
-  constructor(batch: Batch, columns: readonly PlanColumn[]) {
+  /** Whether the current leaf may have a line that stands for several. Undefined for a format without such lines. */
+  #hasRepeats: boolean | undefined;
+
+  constructor(batch: Batch, columns: readonly PlanColumn[], isSyslog: boolean) {
+    this.#hasRepeats = isSyslog ? false : undefined;
     const live = batch.shared("live rows", () => batch.newColumnOver("bool", batch.live));
     const all: readonly PlanColumn[] = [...columns, { key: PARSED, name: "", column: live }];
     this.#batch = batch;
@@ -33,6 +39,7 @@ export class BlockRecorder {
   record(parse: () => boolean, rows: number, failures: ScanFailures): void {
     const { kernels, live } = this.#batch;
     const { unparsed, malformedFields } = failures;
+    if (this.#hasRepeats === false) this.#hasRepeats = this.#textOf(rows).includes(REPEATED_TEXT);
     const hasStrays = parse();
     const leaf = this.#leaf;
     leaf.hasStrays ||= hasStrays;
@@ -46,9 +53,18 @@ export class BlockRecorder {
     for (const { encoder } of this.#encoders) encoder.add(rows);
   }
 
+  /** Returns the text from the first line of a batch to its last. Call it before the tokenizer advances the cursors. */
+  #textOf(rows: number): Buffer {
+    const { kernels, lines } = this.#batch;
+    const { view, texts } = kernels.memory;
+    const bounds = new Uint32Array(view.buffer, lines, 2 * rows);
+    return texts.subarray(bounds[0], bounds.at(-1));
+  }
+
   endLeaf(lines: number, bytes: number): void {
     const { rows, unparsed, hasStrays, ...failures } = this.#leaf;
-    this.leaves.push({ rows, lines, bytes, unparsed, hasStrays });
+    this.leaves.push({ rows, lines, bytes, unparsed, hasStrays, ...definedOnly({ hasRepeats: this.#hasRepeats }) });
+    this.#hasRepeats &&= false;
     this.failures.push(failures);
     this.#leaf = { rows: 0, unparsed: 0, hasStrays: false, ...NO_FAILURES };
   }

@@ -7,6 +7,7 @@ import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
 import { mergeFindings } from "../../job/findings.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Batch } from "../batches/batch.js";
+import { isSyslog } from "../formats/definitions/mixed-formats.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { LineRange } from "../operators/line-splitter.js";
 import { noFailures, type ScanFailures } from "../operators/step.js";
@@ -117,7 +118,7 @@ export class BlockScan {
     );
     const isKnown = known !== undefined && missing.length === 0 && failuresOf(known.head, plan.keys) !== undefined;
     if (isKnown || !cache.accepts(start)) return false;
-    const recorder = new BlockRecorder(batch, missing);
+    const recorder = new BlockRecorder(batch, missing, isSyslog(program.parts.format));
     program.recorder = recorder;
     try {
       for (let at = start; at < end; at += cache.leafBytes) {
@@ -162,7 +163,8 @@ export class BlockScan {
       if (start < part.start || start >= end || end > part.end || !this.#canReplay(own)) continue;
       // A block has no values for lines that do not parse.
       if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
-      if (leaf.unparsed > 0 && (program.readsUnparsedTraces || program.nearMisses?.readsUnparsed)) continue;
+      if (leaf.unparsed > 0 && (program.readsUnparsedTraces || program.nearMisses?.counts("unparsed"))) continue;
+      if (leaf.hasRepeats !== false && program.nearMisses?.counts("repeated")) continue;
       const nearMisses = filter === undefined ? [] : this.#nearMissesIfNoMatch(filter, load, rows);
       if (nearMisses === undefined) continue;
       if (textStart < start) this.#context.scanText({ start: textStart, end: start });

@@ -41,6 +41,8 @@ export interface LeafCounters {
   readonly unparsed: number;
   /** See operators/stray-records.ts. Absent in the blocks of earlier releases. */
   readonly hasStrays?: boolean;
+  /** For syslog: whether a line may stand for several. See operators/repeated-message-rule.ts. Absent in the blocks of 0.8. */
+  readonly hasRepeats?: boolean;
 }
 
 /** What the parser reported for the fields that were read together. */

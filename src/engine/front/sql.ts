@@ -11,6 +11,7 @@ export { type Measure, scaledMeasureOf } from "../functions/scalar/quantity.js";
 export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
 export { convertedValue } from "../operators/plan-for-format.js";
+export { nearMissRules } from "../operators/plan-near-misses.js";
 export { planSteps } from "../plan-text.js";
 export { call, connected, flattened, negated } from "../sql/canonical.js";
 export {

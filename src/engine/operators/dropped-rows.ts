@@ -42,7 +42,7 @@ export class DroppedRows {
     const { view } = this.#batch.kernels.memory;
     let kept = 0;
     for (let at = list; at < list + count * 4; at += 4) {
-      if (!start.test(this.#exampleOf(tokens, at, 1))) continue;
+      if (!start.test(leastExample(this.#batch, tokens, at, 1))) continue;
       view.setUint32(list + kept * 4, view.getUint32(at, true), true);
       kept += 1;
     }
@@ -57,7 +57,7 @@ export class DroppedRows {
     const shown = name.startsWith(EMBEDDED_PREFIX) ? name.slice(EMBEDDED_PREFIX.length) : name;
     // The round trip through UTF-8 replaces a surrogate that was cut off, as encoding a partial would.
     const column = Buffer.from(shown.slice(0, MAX_COLUMN_LENGTH)).toString();
-    const example = this.#exampleOf(tokens, this.#list, count);
+    const example = leastExample(this.#batch, tokens, this.#list, count);
     failures.dropped = mergeDropped(failures.dropped, [{ column, cause, count, example }]);
   }
 
@@ -74,11 +74,11 @@ export class DroppedRows {
     this.#seen.set(name, seen);
     return seen;
   }
+}
 
-  #exampleOf(tokens: Column, list: Address, count: number): string {
-    const { call, memory } = this.#batch.kernels;
-    const span = call.leastToken(tokens.vector, list, count, MAX_EXAMPLE_BYTES);
-    const start = Number(BigInt.asUintN(32, span));
-    return memory.texts.toString("latin1", start, start + Number(span >> 32n));
-  }
+/** Returns `DroppedValues.example` for the `count` rows in `list`. */
+export function leastExample({ kernels }: Batch, tokens: Column, list: Address, count: number): string {
+  const span = kernels.call.leastToken(tokens.vector, list, count, MAX_EXAMPLE_BYTES);
+  const start = Number(BigInt.asUintN(32, span));
+  return kernels.memory.texts.toString("latin1", start, start + Number(span >> 32n));
 }

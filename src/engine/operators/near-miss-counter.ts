@@ -1,12 +1,14 @@
 /** Counts the near misses among the rows of each batch. See near-miss-rules.ts. */
 
 import { lazy } from "../../base/lazy.js";
-import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
+import { type DroppedValues, MAX_COLUMN_LENGTH, mergeDropped } from "../../job/dropped-values.js";
+import type { NearMissCause } from "../../job/near-miss-notes.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import type { Expression } from "../plan.js";
 import { fieldsOf } from "./dictionaries/string-uses.js";
+import { leastExample } from "./dropped-rows.js";
 import { ExpressionCompiler, type FieldSource } from "./expressions.js";
 import type { NearMissRule } from "./near-miss-rules.js";
 import { noFailures, type ScanFailures } from "./step.js";
@@ -21,11 +23,19 @@ interface Condition {
 interface CompiledRule {
   readonly rule: NearMissRule;
   readonly conditions: readonly Condition[];
+  readonly isRejected: readonly Condition[];
+  /** The column whose values are examples. */
+  readonly examples: Column | undefined;
 }
 
+/** Stored columns do not show these near misses, so a scan reads the text of the blocks that may have some. */
+const NEED_TEXT: readonly NearMissCause[] = ["unparsed", "repeated"];
+
+/** Returns the name under which a user knows a field. */
+const shownName = (field: string): string =>
+  Buffer.from(field.replace(/^record /, "_").slice(0, MAX_COLUMN_LENGTH)).toString();
+
 export class NearMissCounter {
-  /** Whether the counter needs the text of the records that did not parse. `fields` must then have `_raw`. */
-  readonly readsUnparsed: boolean;
   readonly #batch: Batch;
   readonly #fields: FieldSource;
   readonly #rules: readonly CompiledRule[];
@@ -38,16 +48,29 @@ export class NearMissCounter {
   constructor(batch: Batch, fields: FieldSource, rules: readonly NearMissRule[]) {
     this.#batch = batch;
     this.#fields = fields;
-    this.readsUnparsed = rules.some(({ cause }) => cause === "unparsed");
     this.#flags = batch.shared("near miss flags", () => {
       const flags = (): Address => batch.storeBytes(new Uint8Array(BATCH_ROWS));
       return { parsed: flags(), unparsed: flags(), live: flags() };
     });
     this.#text = batch.shared("near miss text", () => batch.newColumn("string"));
-    this.#rules = rules.map((rule) => ({
-      rule,
-      conditions: rule.conditions.map((test, index) => this.#compile(rule, test, index === 0)),
-    }));
+    this.#rules = rules.map((rule) => {
+      const { cause, near, conditions, isRejected } = rule;
+      const isFirstEager = near === undefined && cause !== "unparsed";
+      const examples = near && fields.column(near.field.name, "string");
+      return {
+        rule,
+        conditions: [
+          ...(near && examples ? [this.#compileNear(cause, near, examples)] : []),
+          ...conditions.map((test, index) => this.#compile(cause, test, isFirstEager && index === 0)),
+        ],
+        isRejected: isRejected === undefined ? [] : [this.#compile(cause, isRejected, false)],
+        examples,
+      };
+    });
+  }
+
+  counts(cause: NearMissCause): boolean {
+    return this.#rules.some(({ rule }) => rule.cause === cause);
   }
 
   /**
@@ -91,15 +114,18 @@ export class NearMissCounter {
     const found: DroppedValues[] = [];
     let isExact = true;
     call.copyMemory(this.#flags.live, live, rows);
-    for (const { rule, conditions: all } of this.#rules) {
+    for (const { rule, conditions, isRejected, examples } of this.#rules) {
+      const { cause } = rule;
+      if ((isFilled !== undefined || this.#batch.isStored) && NEED_TEXT.includes(cause)) continue;
       if (!this.#selectRows(rule, rows)) continue;
-      // The last condition is that the filter rejects the row.
-      const needed = isFilled === undefined ? all : all.slice(0, -1);
+      const needed = isFilled === undefined ? [...conditions, ...isRejected] : conditions;
       const usable = needed.filter(({ fields }) => isFilled === undefined || fields.every(isFilled));
       if (!usable.every((condition) => this.#keepsAny(condition, rows))) continue;
       isExact &&= usable.length === needed.length;
       const count = call.selectLive(live, rows, selection);
-      if (count > 0) found.push({ column: rule.column, cause: rule.cause, count, example: "" });
+      if (count === 0 || !isExact) continue;
+      const example = examples === undefined ? "" : leastExample(this.#batch, examples, selection, count);
+      found.push({ column: shownName(rule.column), cause, count, example });
     }
     call.copyMemory(live, this.#flags.live, rows);
     this.#hasMarks = false;
@@ -128,7 +154,15 @@ export class NearMissCounter {
     return true;
   }
 
-  #compile({ cause }: NearMissRule, test: Expression, isFirst: boolean): Condition {
+  #compileNear(cause: NearMissCause, { field, values }: NonNullable<NearMissRule["near"]>, column: Column): Condition {
+    const { kernels, live } = this.#batch;
+    const constants = this.#batch.storeSpans(values.map((value) => Buffer.from(value)));
+    const keep = cause === "case" ? "keepOtherCase" : "keepListing";
+    const apply = (rows: number): void => kernels.call[keep](column.vector, constants, values.length, live, rows);
+    return { fields: [field.name], apply };
+  }
+
+  #compile(cause: NearMissCause, test: Expression, isEager: boolean): Condition {
     const { kernels, live } = this.#batch;
     const compiled = lazy(() => {
       const compiler = new ExpressionCompiler(this.#batch, this.#fields);
@@ -136,7 +170,7 @@ export class NearMissCounter {
       return { result: compiler.compile(test), steps: compiler.takeSteps() };
     });
     // Columns that are created along with the program share their memory with the programs of other formats.
-    if (isFirst && cause !== "unparsed") compiled();
+    if (isEager) compiled();
     const apply = (rows: number): void => {
       const { result, steps } = compiled();
       // The filter counts the values that do not convert.

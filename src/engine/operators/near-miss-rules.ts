@@ -9,7 +9,7 @@ import { canonicalValue, RECORD_OFFSET, RECORD_TIME, RECORD_ZONE } from "../form
 import { latin1Of } from "../formats/model/latin1.js";
 import { LEVELS } from "../formats/model/levels.js";
 import { isOptionalColumn } from "../formats/model/pick.js";
-import type { CallExpression, Expression, MapPlan } from "../plan.js";
+import type { CallExpression, Expression, FieldExpression, MapPlan } from "../plan.js";
 import type { Needle } from "../regex/needles.js";
 import { callOf } from "./calls/call-compiler.js";
 import { conjunctsOf, testOfSource } from "./conditions.js";
@@ -22,11 +22,12 @@ export interface NearMissRule {
   readonly cause: NearMissCause;
   /** The column that the note names. */
   readonly column: string;
-  /**
-   * A record must satisfy all of them. Few satisfy the first, and the others run only for a batch that has one. The last is that
-   * the filter rejects the record.
-   */
+  /** For the causes `case` and `list`: the record's value must be near one of these. */
+  readonly near?: { readonly field: FieldExpression; readonly values: readonly string[] };
+  /** A record must satisfy all of them. Few satisfy `near` or the first, and the others run only for a batch that has one. */
   readonly conditions: readonly Expression[];
+  /** One more condition, which holds for every record that the plan's filter rejects. */
+  readonly isRejected?: Expression;
 }
 
 const TRUE: Expression = { kind: "literal", type: "bool", value: true };
@@ -63,11 +64,19 @@ function withTests(condition: Expression, replace: (test: Expression) => Express
   return condition.function === "and" ? allOf(operands) : anyOf(operands);
 }
 
-/** Returns the conditions for the records that `filter` rejects, but accepts once its tests are replaced. */
-function acceptedOnlyWith(filter: Expression, replace: (test: Expression) => Expression): readonly Expression[] {
-  const relaxed = conjunctsOf(withTests(filter, replace)).filter((condition) => !isTrue(condition));
-  return [...relaxed, callOf("not", "bool", callOf("coalesce", "bool", filter, FALSE))];
+/** Replaces the outermost parts of an expression for which `replace` returns another. */
+export function withParts(whole: Expression, replace: (part: Expression) => Expression | undefined): Expression {
+  const replaced = replace(whole);
+  if (replaced !== undefined || whole.kind !== "call") return replaced ?? whole;
+  return { ...whole, arguments: whole.arguments.map((part) => withParts(part, replace)) };
 }
+
+export const rejectedBy = (filter: Expression): Expression =>
+  callOf("not", "bool", callOf("coalesce", "bool", filter, FALSE));
+
+/** Returns the conditions of `filter` once its tests are replaced. */
+const relaxed = (filter: Expression, replace: (test: Expression) => Expression): readonly Expression[] =>
+  conjunctsOf(withTests(filter, replace)).filter((condition) => !isTrue(condition));
 
 /** The columns that need no parser, and the time, for which a search has rules of its own. */
 const UNPARSED_COLUMNS = ["_raw", "_file", "_node", RECORD_ZONE, RECORD_OFFSET, RECORD_TIME];
@@ -112,20 +121,24 @@ function asTestOfLine(test: Expression): Expression {
 
 function unparsedRules(filter: Expression): readonly NearMissRule[] {
   if (!testsOf(filter).some(needsParser)) return [];
-  return [{ cause: "unparsed", column: "", conditions: acceptedOnlyWith(filter, asTestOfLine) }];
+  return [{ cause: "unparsed", column: "", conditions: relaxed(filter, asTestOfLine), isRejected: rejectedBy(filter) }];
 }
 
 function unleveledRules(filter: Expression): readonly NearMissRule[] {
   const [level] = testsOf(filter).flatMap((test) => levelOf(test) ?? []);
   if (level === undefined) return [];
   const readsLevel = (test: Expression): boolean => expressionText(levelOf(test) ?? TRUE) === expressionText(level);
-  const accepted = acceptedOnlyWith(filter, (test) => (readsLevel(test) ? TRUE : test));
-  return [{ cause: "no-level", column: "", conditions: [callOf("is_null", "bool", level), ...accepted] }];
+  const accepted = relaxed(filter, (test) => (readsLevel(test) ? TRUE : test));
+  return [
+    {
+      cause: "no-level",
+      column: "",
+      conditions: [callOf("is_null", "bool", level), ...accepted],
+      isRejected: rejectedBy(filter),
+    },
+  ];
 }
 
-/** `plan` must be specialized for the format of the scan. */
-export function nearMissRules({ countsNearMisses, filter, withUnparsed, unnests }: MapPlan): readonly NearMissRule[] {
-  if (countsNearMisses !== true || filter === null || unnests !== undefined) return [];
-  // Any other scan counts all unparsed lines, and gets a note on levels from the samples.
-  return withUnparsed === true ? [...unparsedRules(filter), ...unleveledRules(filter)] : [];
-}
+/** Only a scan of `records()` has these. Any other counts all unparsed lines, and gets a note on levels from the samples. */
+export const missingFieldRules = ({ filter, withUnparsed }: MapPlan): readonly NearMissRule[] =>
+  withUnparsed === true && filter !== null ? [...unparsedRules(filter), ...unleveledRules(filter)] : [];

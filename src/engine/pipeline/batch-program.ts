@@ -28,8 +28,8 @@ import { prefilterOf } from "../operators/line-prefilter.js";
 import type { RecordRule, RowKind } from "../operators/line-splitter.js";
 import { mixedFormatStep } from "../operators/mixed-format-step.js";
 import { NearMissCounter } from "../operators/near-miss-counter.js";
-import { nearMissRules } from "../operators/near-miss-rules.js";
 import { runBetweenNuls } from "../operators/nul-parts.js";
+import { nearMissRules } from "../operators/plan-near-misses.js";
 import { fieldsRead } from "../operators/plan-steps.js";
 import { recordRule } from "../operators/record-rule.js";
 import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js";
@@ -157,10 +157,11 @@ export class BatchProgram {
     const takesStrays = plan.withStrays === true && takesStrayRows(format);
     this.readsStrays = takesStrays || strayFields.length > 0;
     this.readsUnparsedTraces = plan.withUnparsed === true && readsTraces;
-    const rules = nearMissRules(groupings[0]?.plan ?? plan);
+    const rules = plan.countsNearMisses === true ? nearMissRules(groupings[0]?.plan ?? plan, [format]) : [];
     const texts = [
       ...(strayFields.length > 0 ? [RECORD_TEXT] : []),
       ...(rules.some(({ cause }) => cause === "unparsed") ? ["_raw"] : []),
+      ...(rules.some(({ cause }) => cause === "repeated") ? ["message"] : []),
     ];
     this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored);
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);

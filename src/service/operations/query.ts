@@ -8,6 +8,7 @@ import { exactIsoOf } from "../../base/unix-time.js";
 import { chartInput } from "../../charts/chart-input.js";
 import type { ChartInput } from "../../charts/chart-model.js";
 import { bucketMsOf } from "../../charts/time-step.js";
+import { explainedQuery } from "../../client/explain-result.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
@@ -35,8 +36,8 @@ export async function runQuery<Output>(
 ): Promise<Output> {
   const { sql, allowIncomplete } = body;
   const hasFrom = sourcesOfQuery(sql).some((from) => from !== null);
-  const client = await openClient({ ...options, allowIncomplete, ...(hasFrom && { inputs: body.inputs ?? [] }) });
-  return await client.query({ sql, ...timesOf(body, undefined, "") }, consume);
+  const own = { ...options, allowIncomplete, ...(hasFrom && { inputs: body.inputs ?? [] }) };
+  return await explainedQuery(await openClient(own), own, { sql, ...timesOf(body, undefined, "") }, consume);
 }
 
 /** Replaces `$time`. A range without a start takes another scan, which finds the span of the logs. */

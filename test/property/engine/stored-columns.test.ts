@@ -147,3 +147,16 @@ test("Records without a level are counted from stored columns, and lines that do
   cut.build();
   expect(cut.compare(sql).dropped).toMatchObject([{ count: 20 }, { cause: "unparsed", count: 1 }]);
 });
+
+test("Values in another case are counted from stored columns, and only a repeated message needs its text", () => {
+  const log = logOf(1000, (n) => {
+    const [host, message] = [n % 100 === 50 ? "GATE" : "web", n === 700 ? "message repeated 5 times: [ up]" : "up"];
+    return `2026-03-02T10:00:00Z ${host} sshd[7]: ${message}`;
+  });
+  const [rows, count] = ["SELECT _raw WHERE host = 'gate'", "SELECT count(*) GROUP BY app"];
+  const textReads = [rows, count].map((sql) => log.compare(sql).reads);
+  expect(log.compare(rows)).toMatchObject({ reads: 0, dropped: [{ cause: "case", count: 10, example: "GATE" }] });
+  const { reads, dropped } = log.compare(count);
+  expect(dropped).toMatchObject([{ cause: "repeated", count: 1 }]);
+  expect(reads).toBeLessThan(Math.min(...textReads) / 4);
+});

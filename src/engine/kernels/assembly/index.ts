@@ -86,6 +86,7 @@ export { isInHashBucket, keepProbed, keepRanked } from "./partitions";
 export * from "./hash-join";
 export * from "./lookup";
 export * from "./pack";
+export * from "./near-values";
 export * from "./other-formats";
 export * from "./picks";
 export * from "./unread-values";

@@ -1,0 +1,38 @@
+/** The rule for the lines with which syslog replaces equal ones: `message repeated 5 times: [ Failed password]`. */
+
+import { canonicalValue } from "../formats/canonical/canonical-fields.js";
+import { isSyslog } from "../formats/definitions/mixed-formats.js";
+import type { Format } from "../formats/model/format.js";
+import type { Expression, MapPlan } from "../plan.js";
+import { callOf, integerOf } from "./calls/call-compiler.js";
+import { conjunctsOf } from "./conditions.js";
+import { type NearMissRule, withParts } from "./near-miss-rules.js";
+
+/** Every such line has this text. */
+export const REPEATED_TEXT = "message repeated ";
+const MESSAGE: Expression = { kind: "field", type: "string", name: "message" };
+
+const textOf = (value: string): Expression => ({ kind: "literal", type: "string", value });
+const startsWith = (start: string): Expression => callOf("like", "bool", MESSAGE, textOf(`${start}%`));
+
+/** The first is rsyslog's, and the second that of sysklogd and the BSDs, which does not quote the message. */
+const IS_REPEAT = callOf("or", "bool", startsWith(REPEATED_TEXT), startsWith(`last ${REPEATED_TEXT}`));
+/** `message repeated 1 times` stands for one line. */
+const IS_SEVERAL = callOf("regexp_matches", "bool", MESSAGE, textOf(`${REPEATED_TEXT}(?:[2-9]|[0-9][0-9]+) times`));
+const QUOTED = callOf("regexp_extract", "string", MESSAGE, textOf(String.raw`times: \[ ?(.*?) ?\]$`), integerOf(1n));
+
+/** Applies if a plan counts rows. A line matters if the filter accepts it, or the message that it quotes. */
+export function repeatedMessageRules({ filter, aggregates }: MapPlan, format: Format): readonly NearMissRule[] {
+  if (!isSyslog(format) || !aggregates.some((aggregate) => aggregate.function === "count")) return [];
+  const isMessage = (part: Expression): boolean =>
+    part.kind === "field" && part.type === "string" && ["message", canonicalValue("_message")].includes(part.name);
+  const accepts = conjunctsOf(filter).map((test) =>
+    callOf(
+      "or",
+      "bool",
+      test,
+      withParts(test, (part) => (isMessage(part) ? QUOTED : undefined)),
+    ),
+  );
+  return [{ cause: "repeated", column: "", conditions: [IS_REPEAT, IS_SEVERAL, ...accepts] }];
+}
