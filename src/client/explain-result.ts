@@ -5,6 +5,7 @@
 
 import { statSync } from "node:fs";
 import { formatByteSize } from "../base/byte-size.js";
+import { orElse } from "../base/or-else.js";
 import { extentOf } from "../job/extent.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -62,14 +63,8 @@ async function conditionNotes(sql: string, { notes }: QueryResult): Promise<read
   return hintsOnConditions(sql).map((hint) => noteOf("suspect-condition", `nothing found: ${hint}`));
 }
 
-/** Whether a path can be read again cheaply. Objects would be downloaded again, and a pipe cannot be read twice. */
-function isPlainFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
+/** Whether a path can be read again cheaply. That excludes objects, pipes and the members of archives. */
+export const isPlainFile = (path: string): boolean => orElse(() => statSync(path).isFile(), false);
 
 async function rangeNotes(
   options: ClientOptions,

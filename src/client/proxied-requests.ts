@@ -1,15 +1,11 @@
 /** A request that passes a proxy is in two access logs. These functions count it once, or say that it counts twice. */
 
+import { type ComparedLogs, compareLogs } from "../analysis/proxies/compare-logs.js";
 import { findOmission, type OptionalColumn } from "../analysis/proxies/omit-backends.js";
-import { findRepetition, type Repetition } from "../analysis/proxies/repeated-requests.js";
-import {
-  type AccessLog,
-  MAX_SAMPLED_FILES,
-  sampledBytes,
-  sampledLogsOf,
-  sampleSql,
-} from "../analysis/proxies/sampled-requests.js";
+import type { Repetition } from "../analysis/proxies/repeated-requests.js";
+import { type AccessLog, MAX_SAMPLED_FILES } from "../analysis/proxies/sampled-requests.js";
 import type { RunQuery } from "../analysis/run-query.js";
+import { definedOnly } from "../base/defined-only.js";
 import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { aggregatesRows, queryFactsOf } from "../engine/front/sql.js";
@@ -33,15 +29,20 @@ const usesOrigin = (sql: string): boolean => ORIGIN_COLUMNS.some((name) => query
 
 /** Comparing more logs would take longer than most queries do. */
 const MAX_QUERIED_LOGS = 64;
+/** For the note on a query, logs of a larger stored size are compared only at their ends. */
+const MAX_SCANNED_BYTES = 16 * 2 ** 20;
 
-async function repetitionIn(snapshot: Snapshot, maxLogs: number): Promise<Repetition | undefined> {
+async function repetitionIn(
+  snapshot: Snapshot,
+  maxLogs: number,
+  scans: ComparedLogs["scans"],
+): Promise<Repetition | undefined> {
   const { traits, paths, fields } = snapshot;
   // Objects would be downloaded again.
   if (snapshot.names.some(isUrl)) return undefined;
   const logs = traits.hasNodes ? (snapshot.files ?? 2) : rotatedFamilies(paths).length;
   if (logs < 2 || logs > maxLogs || !traits.hasAccessLog || !fields.has("_time")) return undefined;
-  const { table } = await snapshot.query({ sql: sampleSql(fields), seek: { newestBytes: sampledBytes(logs) } });
-  return findRepetition(sampledLogsOf(table));
+  return await compareLogs({ query: snapshot.query, fields, count: logs, isExact: !traits.hasNodes, scans });
 }
 
 /** `effect` ends the first sentence of the note. */
@@ -77,7 +78,7 @@ export async function omitProxiedRequests(
   where: string | undefined,
 ): Promise<ProxiedRequests> {
   if (where !== undefined && usesOrigin(`SELECT 1 WHERE (${where}\n)`)) return { notes: [] };
-  const repetition = await repetitionIn(snapshot, MAX_SAMPLED_FILES);
+  const repetition = await repetitionIn(snapshot, MAX_SAMPLED_FILES, definedOnly({ seek: range.seek }));
   if (repetition === undefined) return { notes: [] };
   const run: RunQuery = (request) => snapshot.query({ ...request, ...range });
   const omission = await findOmission(run, repetition, where, snapshot.fields);
@@ -96,7 +97,11 @@ export async function proxiedRequestNotes(options: ClientOptions, sql: string): 
   if (options.inputs.includes("-") || !aggregatesRows(sql) || usesOrigin(sql)) return [];
   const client = await openClient({ ...options, accessLogsOnly: true, clientKey: undefined, observer: undefined });
   return await client.snapshot("comparison", async (snapshot) => {
-    const repetition = await repetitionIn(snapshot, MAX_QUERIED_LOGS);
+    const repetition = await repetitionIn(
+      snapshot,
+      MAX_QUERIED_LOGS,
+      snapshot.bytes > MAX_SCANNED_BYTES ? undefined : {},
+    );
     return repetition === undefined ? [] : [noteOn(snapshot, repetition, COUNTED_TWICE)];
   });
 }

@@ -6,7 +6,7 @@ import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { sum } from "../series/statistics.js";
 import type { Repetition } from "./repeated-requests.js";
-import { type AccessLog, accessLogOf, logKey } from "./sampled-requests.js";
+import { type AccessLog, accessLogOf, logKey, type SampledLog } from "./sampled-requests.js";
 
 export type Omission =
   /** The backends or the proxies have no request in the range that satisfies the condition. */
@@ -65,6 +65,18 @@ function sideOf({ rows }: ResultTable, logs: readonly AccessLog[]): Side {
   };
 }
 
+/** Returns the URL of a request as the proxy has received it. */
+function receivedUrlSql(files: ResultTable, backends: readonly SampledLog[]): string {
+  const cases = backends.flatMap((log) => {
+    const side = sideOf(files, [log]);
+    if (log.rewrite === undefined || side.requests === 0) return [];
+    const { removed, added } = log.rewrite;
+    const restored = `concat(${sqlString(added)}, substring(url, ${[...removed].length + 1}))`;
+    return `WHEN ${side.condition} AND starts_with(url, ${sqlString(removed)}) THEN ${restored}`;
+  });
+  return cases.length === 0 ? "url" : `CASE ${cases.join(" ")} ELSE url END`;
+}
+
 /**
  * A condition can tell a request's two records apart, as one on a field that only the backend logs does. Returns whether the
  * proxies have what it selects of the `omitted` records, or undefined if it selects from one side only.
@@ -92,7 +104,8 @@ export async function findOmission(
   const [back, front] = [sideOf(table, backends), sideOf(table, proxies)];
   if (back.requests === 0 || front.requests === 0) return { kind: "needless" };
   const hasAgents = [...backends, ...proxies].every((log) => log.hasAgents);
-  const kind = hasAgents ? "concat(url, ' ', user_agent)" : "url";
+  const url = receivedUrlSql(table, backends);
+  const kind = hasAgents ? `concat(${url}, ' ', user_agent)` : url;
   const near = (ms: number): string => `_time BETWEEN ${sqlTime(ms - EDGE_MS)} AND ${sqlTime(ms + EDGE_MS)}`;
   const isAtEdge = `(${near(front.firstMs)} OR ${near(front.lastMs)})`;
   const isOutside = `(_time < ${sqlTime(front.firstMs - EDGE_MS)} OR _time > ${sqlTime(front.lastMs + EDGE_MS)})`;

@@ -6,6 +6,7 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import { isLoopback } from "../../base/host-port.js";
+import { rewriteFinder, withRewrite } from "./rewritten-urls.js";
 import type { SampledLog, SampledRequest } from "./sampled-requests.js";
 
 export interface Repetition {
@@ -118,9 +119,21 @@ const isForwarded = (own: SampledRequest, other: SampledRequest): boolean =>
 const isSameClient = (own: SampledRequest, other: SampledRequest): boolean =>
   own.peer === other.peer && own.bytes !== other.bytes;
 
-/** Returns undefined if no log repeats the requests of another. */
+/** Returns undefined if no log repeats the requests of another. The samples must overlap in time. */
 export function findRepetition(logs: readonly SampledLog[]): Repetition | undefined {
   const all = logs.map(indexed);
+  const found = repetitionAmong(all);
+  const rewriteOf = rewriteFinder();
+  const restored = all.map((one) => {
+    if (found?.backends.includes(one.log) || found?.proxies.includes(one.log)) return one;
+    const fronts = all.flatMap((front) => (isInFront(front, one) ? front.log : []));
+    const rewrite = rewriteOf(one.log, fronts);
+    return rewrite === undefined ? one : indexed(withRewrite(one.log, rewrite));
+  });
+  return restored.every((one, index) => one === all[index]) ? found : (repetitionAmong(restored) ?? found);
+}
+
+function repetitionAmong(all: readonly IndexedLog[]): Repetition | undefined {
   const logsByUrl = new Map<string, IndexedLog[]>();
   for (const one of all) for (const url of one.byUrl.keys()) getOrCreate(logsByUrl, url, () => []).push(one);
   const directed = all.map((one) => {

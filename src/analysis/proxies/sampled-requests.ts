@@ -1,4 +1,4 @@
-/** The newest requests of each access log, from which the logs that repeat each other are found. */
+/** Some requests of each access log, from which the logs that repeat each other are found. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
@@ -24,7 +24,15 @@ export interface SampledRequest {
   readonly status: string;
 }
 
+/** To get the URL that a proxy has received, replace `removed` at the start of the backend's URL with `added`. */
+export interface Rewrite {
+  readonly removed: string;
+  readonly added: string;
+}
+
 export interface SampledLog extends AccessLog {
+  /** Set if it has been applied to `requests`. */
+  readonly rewrite?: Rewrite;
   readonly requests: readonly SampledRequest[];
   readonly hasAgents: boolean;
 }
@@ -38,12 +46,15 @@ export const MAX_SAMPLED_FILES = 256;
 export const sampledBytes = (files: number): number =>
   Math.min(MAX_FILE_BYTES, Math.max(MIN_FILE_BYTES, Math.floor(SAMPLE_BYTES / files)));
 
+/** A compressed file has no end to seek to, and a burst may fill a window. */
+const MAX_REQUESTS = 120_000;
+
 /** `fields` are the columns of the logs. */
-export function sampleSql(fields: ReadonlySet<string>): string {
+export function sampleSql(fields: ReadonlySet<string>, condition = "_time IS NOT NULL"): string {
   const text = (name: string): string => (fields.has(name) ? `CAST(${name} AS VARCHAR)` : "''");
   const details = `${text("remote_addr")}, ${text("protocol")}, ${text("bytes")}, ${text("user_agent")} <> ''`;
   return `SELECT _node, _file, _time, url, ${details}, ${text("status")}
-    FROM logs WHERE url IS NOT NULL AND _time IS NOT NULL`;
+    FROM logs WHERE url IS NOT NULL AND ${condition} LIMIT ${MAX_REQUESTS}`;
 }
 
 /** Takes the values of `_node` and `_file`. */

@@ -1,14 +1,13 @@
 /** `logmr query`: runs one SQL query over local files or a cluster's sources. */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { extname } from "node:path";
 import { Command } from "commander";
-import { orElse } from "../../base/or-else.js";
 import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { explainedQuery } from "../../client/explain-result.js";
+import { explainedQuery, isPlainFile } from "../../client/explain-result.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
@@ -158,9 +157,7 @@ export async function runRequest(
 
 /** The result has been printed, so a failure to compare its logs must not fail the command. */
 async function notesOnProxies(options: ClientOptions, sql: string, result: QueryResult): Promise<readonly Note[]> {
-  // Objects would be downloaded again, a pipe cannot be read twice, and an archive would be decompressed again.
-  const isFile = (path: string): boolean => orElse(() => statSync(path).isFile(), false);
-  if (result.status.hasSeveralAccessLogs !== true || !result.paths.every(isFile)) return [];
+  if (result.status.hasSeveralAccessLogs !== true || !result.paths.every(isPlainFile)) return [];
   const { proxiedRequestNotes } = await import("../../client/proxied-requests.js");
   const { sourcesOfQuery } = await import("../../engine/front/sql.js");
   const [from = null, ...others] = new Set(sourcesOfQuery(sql));

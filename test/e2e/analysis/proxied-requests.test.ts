@@ -133,6 +133,13 @@ test.each([
       ],
     },
   ],
+  [
+    "two servers whose URLs differ in a prefix",
+    {
+      "a.log": requests.map((one) => ({ ...one, url: `/api${one.url}` })),
+      "b.log": traffic(3).map((one) => ({ ...one, ...BACKEND })),
+    },
+  ],
   ["two servers of one site", { "a.log": requests, "b.log": traffic(2) }],
   [
     "a public and an internal server",
@@ -152,6 +159,36 @@ test("an aggregate query counts both logs and says so, unless it tells them apar
   expect(JSON.parse(counted.stdout)).toEqual({ n: 1500 });
   expect(JSON.parse(counted.stderr.trim().split("\n").at(-1)).notes).toMatchObject([{ code: "proxied-requests" }]);
   expect((await runClient(["query", "SELECT _file, count(*) GROUP BY 1", directory])).stderr).toBe("");
+});
+
+const under = (prefix: string, all) => all.map((one) => ({ ...one, url: prefix + one.url }));
+
+test.each([
+  ["removes a prefix", { "access.log": under("/api", requests), "app.log": served }],
+  ["adds a prefix", { "access.log": requests, "app.log": under("/shop/v2", served) }],
+  ["rewrites the URLs for one backend", { ...stack, "app/2.log": under("/shop", stack["app/2.log"]) }],
+])("if the proxy %s, each request counts once", async (name, files) => {
+  expect(await report(folder(name, files))).toMatchObject({ requests: 900, busiest: expect.stringMatching(/^192/) });
+});
+
+/** Each third of these is larger than the sample from the end of a log. */
+const long = Array.from({ length: 39_000 }, (_, second) => ({
+  second,
+  url: `/products/${second % 5000}`,
+  peer: `192.0.2.${second % 97}`,
+}));
+const third = (index: number) =>
+  long.slice(13_000 * index, 13_000 * (index + 1)).map((one) => ({ ...one, ...BACKEND }));
+
+test.each([
+  ["replaced", { "access.log": long, "a.log": third(0), "b.log": third(1), "c.log": third(2) }],
+  ["compressed", { "access.log.gz": long, "app.log.gz": [0, 1, 2].flatMap(third) }],
+  ["both", { "access.log": long, "a.log.gz": third(0), "b.log.gz": third(1), "c.log": third(2) }],
+])("the requests of backends whose logs are %s count once, and a query has a note", async (name, files) => {
+  const directory = folder(name, files);
+  expect((await report(directory)).requests).toBe(long.length);
+  const { stderr } = await runClient(["query", "SELECT count(*)", directory]);
+  for (const file of Object.keys(files)) expect(stderr).toContain(file.replace(".gz", ""));
 });
 
 test("on a cluster, the proxy and the backend can be on different machines", async () => {
