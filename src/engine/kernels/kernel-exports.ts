@@ -223,6 +223,7 @@ export interface KernelExports {
   packColumns(columns: number, count: number, live: number, target: number, out: number, rows: number): void;
   keepOtherCase(column: number, constants: number, count: number, live: number, rows: number): void;
   keepListing(column: number, constants: number, count: number, live: number, rows: number): void;
+  keepPrefixed(column: number, constants: number, count: number, live: number, rows: number): void;
   keepPendingLines(lines: number, records: number, pending: number, rows: number): void;
   takePendingRows(live: number, pending: number, parsed: number, records: number, rows: number): number;
   chooseShaped(lines: number, shapes: number, list: number, listed: number, pending: number, chosen: number, rows: number): number;

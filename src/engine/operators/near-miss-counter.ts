@@ -42,7 +42,7 @@ export class NearMissCounter {
   /** One byte per row each. The first two are valid only while `#hasMarks` is set. */
   readonly #flags: Readonly<Record<"parsed" | "unparsed" | "live", Address>>;
   #hasMarks = false;
-  /** `_raw` in the rows that did not parse. It is empty in the others, so that tests of their text cost nothing. */
+  /** The subject of the current rule in the rows that passed its first test. It is empty in the others, which then cost little. */
   readonly #text: Column;
 
   constructor(batch: Batch, fields: FieldSource, rules: readonly NearMissRule[]) {
@@ -54,17 +54,19 @@ export class NearMissCounter {
     });
     this.#text = batch.shared("near miss text", () => batch.newColumn("string"));
     this.#rules = rules.map((rule) => {
-      const { cause, near, conditions, isRejected } = rule;
-      const isFirstEager = near === undefined && cause !== "unparsed";
-      const examples = near && fields.column(near.field.name, "string");
+      const { cause, subject, near, conditions, isRejected } = rule;
+      const column = subject === undefined ? undefined : fields.column(subject, "string");
+      const compile = (test: Expression, isFirst = false): Condition => this.#compile(test, subject, isFirst);
+      const [first, ...others] = [
+        ...(near && column ? [this.#compileNear(rule, column)] : []),
+        ...(cause === "unparsed" ? [{ fields: [], apply: () => undefined }] : []),
+        ...conditions.map((test, index) => compile(test, index === 0 && near === undefined && cause !== "unparsed")),
+      ];
       return {
         rule,
-        conditions: [
-          ...(near && examples ? [this.#compileNear(cause, near, examples)] : []),
-          ...conditions.map((test, index) => this.#compile(cause, test, isFirstEager && index === 0)),
-        ],
-        isRejected: isRejected === undefined ? [] : [this.#compile(cause, isRejected, false)],
-        examples,
+        conditions: first === undefined ? [] : [column ? this.#narrowing(first, column) : first, ...others],
+        isRejected: isRejected === undefined ? [] : [compile(isRejected)],
+        examples: rule.column === "" ? undefined : column,
       };
     });
   }
@@ -147,30 +149,40 @@ export class NearMissCounter {
     }
     if (!this.#hasMarks) return false;
     call.copyMemory(live, this.#flags.unparsed, rows);
-    if (!this.#batch.hasLiveRow(rows)) return false;
-    const spans = kernels.memory.view.getUint32(this.#text.vector + VECTOR.values, true);
-    kernels.memory.bytes.fill(0, spans, spans + rows * LINE_BYTES);
-    call.copyLiveValues(this.#fields.column("_raw", "string").vector, live, this.#text.vector, rows);
     return true;
   }
 
-  #compileNear(cause: NearMissCause, { field, values }: NonNullable<NearMissRule["near"]>, column: Column): Condition {
+  /** Returns a condition that also fills `#text` from `subject`. */
+  #narrowing({ fields, apply }: Condition, subject: Column): Condition {
     const { kernels, live } = this.#batch;
-    const constants = this.#batch.storeSpans(values.map((value) => Buffer.from(value)));
-    const keep = cause === "case" ? "keepOtherCase" : "keepListing";
-    const apply = (rows: number): void => kernels.call[keep](column.vector, constants, values.length, live, rows);
-    return { fields: [field.name], apply };
+    const narrow = (rows: number): void => {
+      apply(rows);
+      if (!this.#batch.hasLiveRow(rows)) return;
+      const spans = kernels.memory.view.getUint32(this.#text.vector + VECTOR.values, true);
+      kernels.call.clearMemory(spans, BATCH_ROWS * LINE_BYTES);
+      kernels.call.copyLiveValues(subject.vector, live, this.#text.vector, rows);
+    };
+    return { fields, apply: narrow };
   }
 
-  #compile(cause: NearMissCause, test: Expression, isEager: boolean): Condition {
+  #compileNear({ cause, subject = "", near: values = [] }: NearMissRule, column: Column): Condition {
+    const { kernels, live } = this.#batch;
+    const constants = this.#batch.storeSpans(values.map((value) => Buffer.from(value)));
+    const keep = cause === "case" ? "keepOtherCase" : cause === "list" ? "keepListing" : "keepPrefixed";
+    const apply = (rows: number): void => kernels.call[keep](column.vector, constants, values.length, live, rows);
+    return { fields: [subject], apply };
+  }
+
+  #compile(test: Expression, subject: string | undefined, isFirst: boolean): Condition {
     const { kernels, live } = this.#batch;
     const compiled = lazy(() => {
       const compiler = new ExpressionCompiler(this.#batch, this.#fields);
-      if (cause === "unparsed") compiler.define({ kind: "field", type: "string", name: "_raw" }, this.#text);
+      for (const field of isFirst ? [] : fieldsOf(test))
+        if (field.name === subject && field.type === "string") compiler.define(field, this.#text);
       return { result: compiler.compile(test), steps: compiler.takeSteps() };
     });
     // Columns that are created along with the program share their memory with the programs of other formats.
-    if (isEager) compiled();
+    if (isFirst) compiled();
     const apply = (rows: number): void => {
       const { result, steps } = compiled();
       // The filter counts the values that do not convert.

@@ -9,7 +9,7 @@ import { canonicalValue, RECORD_OFFSET, RECORD_TIME, RECORD_ZONE } from "../form
 import { latin1Of } from "../formats/model/latin1.js";
 import { LEVELS } from "../formats/model/levels.js";
 import { isOptionalColumn } from "../formats/model/pick.js";
-import type { CallExpression, Expression, FieldExpression, MapPlan } from "../plan.js";
+import type { CallExpression, Expression, MapPlan } from "../plan.js";
 import type { Needle } from "../regex/needles.js";
 import { callOf } from "./calls/call-compiler.js";
 import { conjunctsOf, testOfSource } from "./conditions.js";
@@ -22,8 +22,10 @@ export interface NearMissRule {
   readonly cause: NearMissCause;
   /** The column that the note names. */
   readonly column: string;
-  /** For the causes `case` and `list`: the record's value must be near one of these. */
-  readonly near?: { readonly field: FieldExpression; readonly values: readonly string[] };
+  /** The string field that the rule examines. It must not be NULL in a record that passes the first test. */
+  readonly subject?: string;
+  /** The first test, if any: the subject is near one of these values, as the kernel of the cause defines in assembly/near-values.ts. */
+  readonly near?: readonly string[];
   /** A record must satisfy all of them. Few satisfy `near` or the first, and the others run only for a batch that has one. */
   readonly conditions: readonly Expression[];
   /** One more condition, which holds for every record that the plan's filter rejects. */
@@ -121,7 +123,15 @@ function asTestOfLine(test: Expression): Expression {
 
 function unparsedRules(filter: Expression): readonly NearMissRule[] {
   if (!testsOf(filter).some(needsParser)) return [];
-  return [{ cause: "unparsed", column: "", conditions: relaxed(filter, asTestOfLine), isRejected: rejectedBy(filter) }];
+  return [
+    {
+      cause: "unparsed",
+      column: "",
+      subject: "_raw",
+      conditions: relaxed(filter, asTestOfLine),
+      isRejected: rejectedBy(filter),
+    },
+  ];
 }
 
 function unleveledRules(filter: Expression): readonly NearMissRule[] {

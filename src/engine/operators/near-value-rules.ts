@@ -47,6 +47,9 @@ const PATTERNS = {
   list: (values: string): string => String.raw`(?:^|,)[ "\[]*(?:${values})[ "\]]*(?:,|$)`,
 } as const;
 
+/** The values that have another case, and the codes, tags and addresses that lists consist of. */
+const APPLIES = { case: /[a-z]/i, list: /^[\w.:@-]+$/ } as const;
+
 /** Returns `filter` with comparisons that also accept near values. */
 function lenientFilter(filter: Expression, cause: keyof typeof PATTERNS): Expression {
   return withParts(filter, (test) => {
@@ -69,13 +72,13 @@ export function nearValueRules({ filter, keys, aggregates, withUnparsed }: MapPl
   const columns = new Map<string, { readonly field: FieldExpression; readonly values: Set<string> }>();
   for (const { field, values } of [...comparisonsIn(filter), ...inResult]) {
     const column = getOrCreate(columns, field.name, () => ({ field, values: new Set<string>() }));
-    for (const value of values) if (value !== "") column.values.add(value);
+    for (const value of values) column.values.add(value);
   }
   return [...columns.values()].flatMap(({ field, values: all }) =>
     (["case", "list"] as const).flatMap((cause): readonly NearMissRule[] => {
-      const values = [...all].filter((value) => cause === "list" || /[a-z]/i.test(value));
+      const values = [...all].filter((value) => APPLIES[cause].test(value));
       if (values.length === 0 || all.size > MAX_VALUES) return [];
-      const rule = { cause, column: field.name, near: { field, values } };
+      const rule = { cause, column: field.name, subject: field.name, near: values };
       if (filter === null) return [{ ...rule, conditions: [] }];
       const lenient = lenientFilter(filter, cause);
       const changesResult = inResult.some((comparison) => comparison.field.name === field.name);

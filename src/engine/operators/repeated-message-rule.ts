@@ -13,12 +13,16 @@ export const REPEATED_TEXT = "message repeated ";
 const MESSAGE: Expression = { kind: "field", type: "string", name: "message" };
 
 const textOf = (value: string): Expression => ({ kind: "literal", type: "string", value });
-const startsWith = (start: string): Expression => callOf("like", "bool", MESSAGE, textOf(`${start}%`));
 
 /** The first is rsyslog's, and the second that of sysklogd and the BSDs, which does not quote the message. */
-const IS_REPEAT = callOf("or", "bool", startsWith(REPEATED_TEXT), startsWith(`last ${REPEATED_TEXT}`));
+const STARTS = [REPEATED_TEXT, `last ${REPEATED_TEXT}`];
 /** `message repeated 1 times` stands for one line. */
-const IS_SEVERAL = callOf("regexp_matches", "bool", MESSAGE, textOf(`${REPEATED_TEXT}(?:[2-9]|[0-9][0-9]+) times`));
+const IS_SEVERAL = callOf(
+  "regexp_matches",
+  "bool",
+  MESSAGE,
+  textOf(`^(?:${STARTS.join("|")})(?:[2-9]|[0-9][0-9]+) times`),
+);
 const QUOTED = callOf("regexp_extract", "string", MESSAGE, textOf(String.raw`times: \[ ?(.*?) ?\]$`), integerOf(1n));
 
 /** Applies if a plan counts rows. A line matters if the filter accepts it, or the message that it quotes. */
@@ -34,5 +38,5 @@ export function repeatedMessageRules({ filter, aggregates }: MapPlan, format: Fo
       withParts(test, (part) => (isMessage(part) ? QUOTED : undefined)),
     ),
   );
-  return [{ cause: "repeated", column: "", conditions: [IS_REPEAT, IS_SEVERAL, ...accepts] }];
+  return [{ cause: "repeated", column: "", subject: "message", near: STARTS, conditions: [IS_SEVERAL, ...accepts] }];
 }

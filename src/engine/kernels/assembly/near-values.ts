@@ -2,16 +2,15 @@
 
 import { isLetter } from "./ascii";
 import { equalBytes } from "./bytes";
-import { i64At, isNull, spanAddress, spanLength, Vector } from "./vector";
+import { spanAddress, spanLength, Vector } from "./vector";
 
 const COMMA: u8 = 0x2c;
 const SPACE: u8 = 0x20;
 
-/** Returns a set of the lengths, modulo 64. */
-function lengthsOf(constants: usize, count: u32): u64 {
-  let lengths: u64 = 0;
-  for (let index: u32 = 0; index < count; index++) lengths |= u64(1) << spanLength(load<u64>(constants + (index << 3)));
-  return lengths;
+/** Returns one of 64 bits, which is the same for strings that differ only in case. */
+@inline
+function bitOf(span: u64): u64 {
+  return u64(1) << (spanLength(span) * 11 + (load<u8>(spanAddress(span)) & 0x1f));
 }
 
 function equalsInAnyCase(left: usize, right: usize, length: u32): bool {
@@ -36,17 +35,23 @@ function isConstant(start: usize, length: u32, constants: usize, count: u32, ign
 
 /** Keeps the rows live whose value is none of the constants, but equals one if the case of ASCII letters is ignored. */
 export function keepOtherCase(column: Vector, constants: usize, count: u32, live: usize, rows: u32): void {
-  const lengths = lengthsOf(constants, count);
+  let bits: u64 = 0;
+  for (let index: u32 = 0; index < count; index++) bits |= bitOf(load<u64>(constants + (index << 3)));
+  const values = column.values;
+  const stride = column.stride;
+  const nulls = column.nulls;
+  const nullStride = column.nullStride;
   for (let row: u32 = 0; row < rows; row++) {
-    const span = u64(i64At(column, row));
-    const length = spanLength(span);
-    const isCandidate = ((lengths >> length) & load<u8>(live + row)) != 0 && isNull(column, row) == 0;
-    const isNear =
-      isCandidate &&
-      !isConstant(spanAddress(span), length, constants, count, false) &&
-      isConstant(spanAddress(span), length, constants, count, true);
-    store<u8>(live + row, u8(isNear));
+    if (load<u8>(live + row) == 0) continue;
+    store<u8>(live + row, 0);
+    const span = load<u64>(values + row * stride);
+    if (load<u8>(nulls + row * nullStride) != 0 || (bits & bitOf(span)) == 0) continue;
+    if (isOtherCase(spanAddress(span), spanLength(span), constants, count)) store<u8>(live + row, 1);
   }
+}
+
+function isOtherCase(start: usize, length: u32, constants: usize, count: u32): bool {
+  return !isConstant(start, length, constants, count, false) && isConstant(start, length, constants, count, true);
 }
 
 @inline
@@ -80,16 +85,38 @@ function listsConstant(start: usize, end: usize, constants: usize, count: u32): 
   return isFound;
 }
 
-/** Keeps the rows live whose value is none of the constants, but is a list that has one. */
+/** Keeps the rows live whose value is a list that has one of the constants, none of which has a comma or a bracket. */
 export function keepListing(column: Vector, constants: usize, count: u32, live: usize, rows: u32): void {
+  let shortest = u32.MAX_VALUE;
+  for (let index: u32 = 0; index < count; index++) shortest = min(shortest, spanLength(load<u64>(constants + (index << 3))));
+  const values = column.values;
+  const stride = column.stride;
+  const nulls = column.nulls;
+  const nullStride = column.nullStride;
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0) continue;
-    const span = u64(i64At(column, row));
+    store<u8>(live + row, 0);
+    const span = load<u64>(values + row * stride);
+    if (spanLength(span) < shortest + 2 || load<u8>(nulls + row * nullStride) != 0) continue;
     const start = spanAddress(span);
-    const end = isNull(column, row) != 0 ? start : start + spanLength(span);
-    const isList = findComma(start, end) < end || (start < end && load<u8>(start) == 0x5b); // [
-    const isNear =
-      isList && listsConstant(start, end, constants, count) && !isConstant(start, spanLength(span), constants, count, false);
-    store<u8>(live + row, u8(isNear));
+    const end = start + spanLength(span);
+    if (load<u8>(start) != 0x5b && findComma(start, end) == end) continue; // [
+    if (listsConstant(start, end, constants, count)) store<u8>(live + row, 1);
+  }
+}
+
+/** Keeps the rows live whose value starts with the first 8 bytes of one of two constants. */
+export function keepPrefixed(column: Vector, constants: usize, count: u32, live: usize, rows: u32): void {
+  const first = load<u64>(spanAddress(load<u64>(constants)));
+  const last = load<u64>(spanAddress(load<u64>(constants + ((count - 1) << 3))));
+  const values = column.values;
+  const stride = column.stride;
+  const nulls = column.nulls;
+  const nullStride = column.nullStride;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (load<u8>(live + row) == 0) continue;
+    const span = load<u64>(values + row * stride);
+    const word = spanLength(span) < 8 || load<u8>(nulls + row * nullStride) != 0 ? 0 : load<u64>(spanAddress(span));
+    store<u8>(live + row, u8(word == first || word == last));
   }
 }
