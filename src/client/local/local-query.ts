@@ -22,6 +22,7 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
+import { withZoneOfArchive } from "../../sources/local/archive-zone.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
@@ -148,7 +149,8 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
     options.inputs === undefined
       ? await inspectQuery(options, { onUnreadable: missing.add, ...sampling })
       : { inputs: options.inputs, sources: undefined };
-  const { inputs: found, sources } = inspected;
+  const { inputs: described, sources } = inspected;
+  const found = options.inputs === undefined && sampling.extent ? withZoneOfArchive(described) : described;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
   const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected, format);

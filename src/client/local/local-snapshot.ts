@@ -7,6 +7,7 @@ import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
+import { withZoneOfArchive } from "../../sources/local/archive-zone.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
@@ -56,7 +57,8 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     screened,
     skippedBytes,
   }: ScreenedInputs = defersDetection ? await screenInputs(all, screen, overAll) : { inputs: all };
-  const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
+  const zoned = extent === undefined ? found : withZoneOfArchive(found);
+  const inputs = kept === undefined ? zoned : withWholeLines(found, Date.now());
   const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));
   const skippedPaths = new Set(skipped.map(({ path }) => path));

@@ -54,7 +54,7 @@ export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, NO_ROWS, withDeclaredColumns } from "../formats/inference/declared-columns.js";
-export { suggestedOffset } from "../formats/inference/file-times.js";
+export { lacksZone, suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";
 export {

@@ -144,6 +144,10 @@ const WITHOUT_ZONE = /\d\d:\d\d:\d\d(?:[.,]\d+)?(?![\d.,:]*(?:Z| ?[+-]\d\d))/;
 const AT_ONCE_MS = 2000;
 const ANOTHER_ZONE: TimeZone = { name: "+01:00", rules: "0:3600" };
 
+/** Whether some text of a log may have timestamps whose zone is unknown. */
+export const lacksZone = (formatText: string, text: Uint8Array): boolean =>
+  formatByName(formatText).zone === undefined && WITHOUT_ZONE.test(latin1Of(text));
+
 /** Whether a file was written at once, or faster than its lines were logged, as by `cp` or a download. */
 function isCopy(format: Format, sample: FormatSample, lastMs: number): boolean {
   const writingMs = sample.referenceMs - (sample.createdMs ?? 0);
