@@ -13,11 +13,14 @@ import { EXIT, exitCodeOf } from "./exit-codes.js";
 import { openClient } from "./open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult } from "./query-client.js";
 
-/** Like `client.query`. `options` are those with which the client was opened. */
+/** A compressed file cannot be sought, so only this much of its text is read again to explain an empty result. */
+const MAX_REREAD_BYTES = 64 * 2 ** 20;
+
+/** Like `client.query`. `options` are those with which the client was opened. See `SearchRequest` for `explainsRange`. */
 export async function explainedQuery<Output>(
   client: QueryClient,
   options: ClientOptions,
-  request: QueryRequest,
+  { explainsRange = true, ...request }: QueryRequest & { readonly explainsRange?: boolean },
   consume: (result: QueryResult) => Promise<Output>,
 ): Promise<Output> {
   // A key must identify the same job as it does for `logmr submit`, and for a client of any release.
@@ -29,7 +32,7 @@ export async function explainedQuery<Output>(
       ...seekNotes(result.stats.skippedBytes),
       ...(await networkNotes(request.sql)),
       ...(isEmpty ? await conditionNotes(request.sql, result) : []),
-      ...(isEmpty ? await rangeNotes({ ...options, node: client.node }, request, result) : []),
+      ...(isEmpty && explainsRange ? await rangeNotes({ ...options, node: client.node }, request, result) : []),
     ];
     return await consume({ ...result, notes });
   });
@@ -69,7 +72,7 @@ export const isPlainFile = (path: string): boolean => orElse(() => statSync(path
 async function rangeNotes(
   options: ClientOptions,
   request: QueryRequest,
-  { paths, status }: QueryResult,
+  { paths, status, table }: QueryResult,
 ): Promise<readonly Note[]> {
   const { sql, sinceMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY } = request;
   const hasRange = (request.sinceMs ?? request.untilMs) !== undefined && sinceMs < untilMs;
@@ -79,7 +82,10 @@ async function rangeNotes(
   const { emptyRangeNotes } = await import("./search/empty-range.js");
   try {
     const own = { ...options, inputs, clientKey: undefined, observer: undefined, extent: extentOf(request) };
-    return await (await openClient(own)).snapshot("time range", (snapshot) => emptyRangeNotes(snapshot, request));
+    return await (await openClient(own)).snapshot("time range", async (snapshot) => {
+      const { bytes } = table.counters;
+      return bytes > MAX_REREAD_BYTES && bytes > 2 * snapshot.bytes ? [] : await emptyRangeNotes(snapshot, request);
+    });
   } catch (error) {
     // The result is complete, even if a file has since been rotated or a node has stopped.
     if (exitCodeOf(error) === EXIT.internal) throw error;

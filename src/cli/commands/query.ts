@@ -129,7 +129,7 @@ export async function runRequest(
     return await print(await client.explain({ sql, ...times }), flags);
   }
   try {
-    const whole = { ...request, ...times, ...directOutput(flags) };
+    const whole = { ...request, ...times, ...directOutput(flags), explainsRange: flags.quiet !== true };
     const { result, printed } = await explainedQuery(client, options, whole, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
       const warnings = [...result.notes, ...requestNotes];
