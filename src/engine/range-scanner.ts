@@ -144,8 +144,9 @@ export class RangeScanner {
     };
     const onBatch = (rows: number, textBytes: number, origin: number, skipped: number): void => {
       const known = program.unparsed;
+      const { mayHaveNuls, areObjects } = this.#lines;
       if (rows > 0)
-        tally.answered += program.run(rows, tally.failures, filePosition + BigInt(origin), this.#lines.mayHaveNuls);
+        tally.answered += program.run(rows, tally.failures, filePosition + BigInt(origin), mayHaveNuls, areObjects);
       if (program.unparsed !== undefined && program.unparsed !== known) {
         const line = range.start === 0 ? tally.lines + (program.unparsed.line ?? 0) : undefined;
         this.#totals.noteUnparsed({ ...program.unparsed, line });

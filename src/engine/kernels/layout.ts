@@ -30,7 +30,8 @@ export const LINE_SPLIT = {
   lastLine: 24,
   lookaheadBudget: 28,
   mayHaveNuls: 32,
-  sizeBytes: 36,
+  commonStart: 36,
+  sizeBytes: 40,
 } as const;
 
 /** `RecordShapes` in assembly/join-records.ts: four words, a u32 per first byte, then {v128 lowest, v128 width, u32 length} per shape. */
@@ -68,7 +69,8 @@ export const TEXT_JOIN = {
   takesBareLines: 108,
   keepsRows: 112,
   rowShapes: 116,
-  sizeBytes: 120,
+  areObjects: 120,
+  sizeBytes: 124,
 } as const;
 
 /** `GroupTable` in assembly/group-table.ts. */

@@ -54,6 +54,11 @@ export class LineReader {
     return this.#splitter.mayHaveNuls;
   }
 
+  /** See `LineSplitter.areObjects`. */
+  get areObjects(): boolean {
+    return this.#splitter.areObjects;
+  }
+
   /** Propagates the reader's errors. Throws a {@link ScanError} if the input ends before the range's `scanSize`. */
   read(reader: ByteReader, range: LineRange, events: LineEvents, kind: RowKind = {}): void {
     if (kind.elements !== undefined) {

@@ -49,6 +49,8 @@ export interface JoinedRows {
   readonly rows: number;
   readonly lines: number;
   readonly bytes: number;
+  /** Whether the text of each starts with `{"`. */
+  readonly areObjects: boolean;
   /** Where the next batch starts. Records that may be incomplete are carried over. */
   readonly cut: Address;
 }
@@ -132,7 +134,12 @@ const ONLY_PARTIAL_LINES: Address = 0;
 /** Keep in sync with assembly/split-csv.ts. */
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 
+/** `{"` as a little-endian word. */
+const OBJECT_START = 0x227b;
+
 export class LineSplitter {
+  /** True only if the text of every row of the current batch starts with `{"`. */
+  areObjects = false;
   readonly #kernels: Kernels;
   readonly #lines: Address;
   readonly #records: Address;
@@ -148,6 +155,7 @@ export class LineSplitter {
 
   /** Call this at the start of each range. */
   begin(): void {
+    this.areObjects = false;
     this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.lookaheadBudget, MAX_LOOKAHEAD_BYTES, true);
     this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.mayHaveNuls, 0, true);
   }
@@ -194,6 +202,7 @@ export class LineSplitter {
       const isBefore = lineStart < text.rangeStart;
       const settled = { ...text, textEnd: end, searchFrom: lineStart, lastLine: 0 };
       let rows = rule.crashes?.isLinewise && !isBefore ? this.#linesWithoutCrashes(settled, kind, textEnd) : undefined;
+      this.areObjects = rows !== undefined && this.#word(LINE_SPLIT.commonStart) === OBJECT_START;
       if (rows === undefined) {
         call.beginCrashes(textStart, textEnd, rule.shapes);
         this.#store(settled, isBefore ? text.rangeStart : text.rangeEnd);
@@ -217,6 +226,9 @@ export class LineSplitter {
     const limit = Math.min(text.rangeEnd, text.isLastText ? textEnd : lineOf(lineOf(textEnd) - 1));
     this.#store(text, limit);
     if (limit <= lineStart) return 0;
+    const { view } = this.#kernels.memory;
+    if (kind.needle === undefined)
+      view.setUint32(this.#split + LINE_SPLIT.commonStart, view.getUint16(lineStart, true), true);
     const rows = this.#nextRows({ ...kind, records: undefined });
     call.beginCrashes(text.textStart, bufferEnd, kind.records?.shapes ?? 0);
     const areAll = Number(kind.needle === undefined);
@@ -255,6 +267,7 @@ export class LineSplitter {
       view.setUint32(this.#split + LINE_SPLIT.lineStart, joined.cut, true);
       view.setUint32(this.#split + LINE_SPLIT.searchFrom, joined.cut, true);
       if (joined.cut === lineStart && batchBytes === BATCH_TEXT_BYTES) break;
+      this.areObjects = joined.areObjects;
       events.onBatch(joined.rows, joined.bytes, text.origin, joined.lines - joined.rows);
       lineStart = joined.cut;
       if (events.isEnough?.() === true) break;
@@ -339,6 +352,7 @@ export class LineSplitter {
     view.setUint32(this.#split + LINE_SPLIT.rangeEnd, Math.min(rangeEnd, MAX_ADDRESS), true);
     view.setUint32(this.#split + LINE_SPLIT.isLastText, text.isLastText ? 1 : 0, true);
     view.setUint32(this.#split + LINE_SPLIT.skipped, 0, true);
+    view.setUint32(this.#split + LINE_SPLIT.commonStart, 0, true);
   }
 
   #load(text: SplitText): void {

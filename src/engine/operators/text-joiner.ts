@@ -105,6 +105,7 @@ export class TextJoiner implements RowJoiner {
       rows: records,
       lines: word(TEXT_JOIN.lineCount),
       bytes: word(TEXT_JOIN.byteCount),
+      areObjects: word(TEXT_JOIN.areObjects) !== 0,
       cut: word(TEXT_JOIN.cut),
     };
   }

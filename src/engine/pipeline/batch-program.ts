@@ -229,9 +229,10 @@ export class BatchProgram {
 
   /**
    * Aggregates the first `rows` lines of the batch, and returns the number that passed the filter. `origin` is the
-   * position that corresponds to address 0.
+   * position that corresponds to address 0. The flags describe the rows, and only save work.
    */
-  run(rows: number, failures: ScanFailures, origin: bigint, mayHaveNuls = true): number {
+  run(rows: number, failures: ScanFailures, origin: bigint, mayHaveNuls = true, areObjects = false): number {
+    if (!areObjects) this.#uncolor?.(rows);
     if (!mayHaveNuls || !this.#splitsAtNuls) return this.#runPart(rows, failures, origin, 0, mayHaveNuls);
     return runBetweenNuls(this.#batch, rows, (count, before) => this.#runPart(count, failures, origin, before, true));
   }
@@ -253,7 +254,6 @@ export class BatchProgram {
     }
     const { malformedFields: malformedBefore, dropped: droppedBefore } = failures;
     failures.dropped = [];
-    this.#uncolor?.(rows);
     this.inheritedTimes?.saveLines(rows);
     if (mayHaveNuls && this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin, linesBefore);

@@ -55,7 +55,7 @@ export class SegmentedProgram {
   }
 
   /** See {@link BatchProgram.run}. */
-  run(rows: number, failures: ScanFailures, origin: bigint, mayHaveNuls: boolean): number {
+  run(rows: number, failures: ScanFailures, origin: bigint, mayHaveNuls: boolean, areObjects = false): number {
     const { memory } = this.#batch.kernels;
     const { lines } = this.#batch;
     const offset = Number(origin - this.#range.filePosition);
@@ -75,7 +75,7 @@ export class SegmentedProgram {
       program.setOrigin(...this.#origin);
       const partStart = this.#lineStart(0);
       const previous = program.unparsed;
-      matched += program.run(count, failures, origin, mayHaveNuls);
+      matched += program.run(count, failures, origin, mayHaveNuls, areObjects);
       if (program.unparsed !== previous)
         this.#recordUnparsed(program.unparsed, memory.bytes.subarray(textStart, partStart));
       memory.bytes.set(rest, lines);

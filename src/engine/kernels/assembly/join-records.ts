@@ -20,15 +20,13 @@ const NO_END: usize = 0xffffffff;
 /** After this many starts that a crash may contain, it is faster to split all the text that can matter. */
 const MAX_DOUBTS = 64;
 
-/** `open` is the entry of the first line of the record that may continue, or 0. Looks for a crash only where one matters. */
+/** `open` is the entry of the first line of the record that may continue, or 0. Unless crashes start records, the line has no shape. */
 function startsAmongCrashes(start: usize, end: usize, open: u64, shapes: RecordShapes): bool {
-  const record = start - usize(u32(open)) <= usize(shapes.reach) ? open : 0;
   if ((shapes.rules & CRASH_STARTS) == 0) {
-    if (hasShape(start, end, shapes)) return true;
-    const isAppended = record != 0 && !beginsOtherwise(start, min(end, start + START_BYTES), shapes);
-    if (isAppended && !endsRecord(start, end, record, shapes)) return false;
+    const isAppended = open != 0 && !beginsOtherwise(start, min(end, start + START_BYTES), shapes);
+    if (isAppended && !endsRecord(start, end, open, shapes)) return false;
   }
-  return startsWithRole(start, end, roleOf(start), record, shapes);
+  return startsWithRole(start, end, roleOf(start), open, shapes);
 }
 
 /**
@@ -49,6 +47,7 @@ export function splitRecords(
   const isLastText = split.isLastText;
   const batchEnd = split.lineStart + batchBytes;
   const hasCrashes = (shapes.rules & CRASHES) != 0;
+  const haveCrashesPriority = (shapes.rules & CRASH_STARTS) != 0;
   let rows: u32 = 0;
   let joined: u32 = 0;
   let isOpen = false;
@@ -69,9 +68,16 @@ export function splitRecords(
       const line = load<u64>(lines + (usize(row) << 3));
       const start = usize(u32(line));
       const end = usize(line >> 32);
-      const open = isOpen ? load<u64>(lines + (usize(rows - 1) << 3)) : 0;
-      const isFirst = hasCrashes ? startsAmongCrashes(start, end, open, shapes) : startsRecord(start, end, shapes);
-      if (isFirst || !isOpen || start - usize(load<u32>(lines + (usize(rows - 1) << 3))) > usize(shapes.reach)) {
+      const previous = lines + (usize(rows - 1) << 3);
+      const mayContinue = isOpen && start - usize(load<u32>(previous)) <= usize(shapes.reach);
+      let isFirst = !haveCrashesPriority && hasShape(start, end, shapes);
+      // Most other lines are indented, and continue a record whether or not they are in a crash.
+      if (!isFirst && (haveCrashesPriority || !mayContinue || (load<u8>(start) != 0x20 && load<u8>(start) != 0x09))) {
+        isFirst = hasCrashes
+          ? startsAmongCrashes(start, end, mayContinue ? load<u64>(previous) : 0, shapes)
+          : beginsOtherwise(start, min(end, start + START_BYTES), shapes);
+      }
+      if (isFirst || !mayContinue) {
         if (start >= rangeEnd) {
           split.lineStart = start;
           isComplete = true;

@@ -15,6 +15,8 @@ import { FIRST_ROWS, firstRowOf, NEEDED_ROWS, NEXT_ROWS, nextRowOf, startOf, Tex
 import { isNull, i64At, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
+/** `{"` */
+const OBJECT_START: u32 = 0x227b;
 const MAX_STREAMS: u32 = 64;
 const MAX_KEYS: u32 = 4;
 /** Maximum lines per record. A batch must hold a whole record, including interleaved lines from other streams. */
@@ -119,7 +121,7 @@ export function joinTexts(join: TextJoin, rows: u32): u32 {
   let streams = linkRows(join, rows, false);
   const hasCrashRule = (rulesOf(join) & CRASHES) != 0;
   if (hasCrashRule) beginRows(join.raw, join.inner, changetype<RecordShapes>(join.shapes));
-  const hasRoles = hasCrashRule && markCrashes(rows);
+  const hasRoles = hasCrashRule && join.areObjects == 0 && markCrashes(rows);
   if (hasRoles) streams = linkRows(join, rows, true);
   if (join.keepsRows != 0) linkRawLines(join, rows);
   const cut = join.isLastText != 0 ? rows : cutBefore(join, rows, streams, hasRoles);
@@ -145,6 +147,7 @@ function linkRows(join: TextJoin, rows: u32, hasRoles: bool): u32 {
   let streams: u32 = 0;
   const shapes = changetype<RecordShapes>(join.shapes);
   let stream: usize = 0;
+  let otherStarts: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     store<u16>(FIRST_ROWS + (usize(row) << 1), u16(row));
     store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(row));
@@ -155,6 +158,7 @@ function linkRows(join: TextJoin, rows: u32, hasRoles: bool): u32 {
       if (join.takesBareLines != 0 && stream != 0 && !linkBareLine(join, row, stream)) stream = 0;
       continue;
     }
+    otherStarts |= load<u16>(u32(inner)) ^ OBJECT_START;
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
     stream = streamOf(hash, streams);
@@ -187,6 +191,7 @@ function linkRows(join: TextJoin, rows: u32, hasRoles: bool): u32 {
     }
     store<u32>(stream, row, 12);
   }
+  join.areObjects = u32(otherStarts == 0);
   return streams;
 }
 

@@ -28,6 +28,8 @@ export class LineSplit {
   lookaheadBudget: u32;
   /** Stays 0 only while no emitted line has a NUL byte. A line may be searched over several calls, so only the host clears it. */
   mayHaveNuls: u32;
+  /** If the host sets it to the first two bytes of a line, it is cleared unless all emitted lines start with them. */
+  commonStart: u32;
 }
 
 /**
@@ -47,6 +49,7 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
     const first = out;
     out = findNewlines(split, min(split.searchFrom + WINDOW_BYTES, blocksEnd), first, limit);
     if (out > first) start = completeLines(first, out, start);
+    if (split.commonStart != 0) compareStarts(split, first, out);
   }
   if (out == limit) {
     split.lineStart = start;
@@ -63,6 +66,7 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
       if (newlineAt >= textEnd) break;
       hits &= hits - 1;
       storeLine(out, start, newlineAt);
+      if (load<u16>(start) != split.commonStart) split.commonStart = 0;
       out += 8;
       start = newlineAt + 1;
       if (out == limit || start >= stop) {
@@ -75,12 +79,22 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
   }
   if (split.isLastText != 0 && start < textEnd) {
     storeLine(out, start, textEnd);
+    split.commonStart = 0;
     out += 8;
     start = textEnd;
   }
   split.lineStart = start;
   split.searchFrom = textEnd;
   return u32(out - lines) >> 3;
+}
+
+/** Reading the lines in the entries [first, end) later would miss the L1 cache. */
+@inline
+function compareStarts(split: LineSplit, first: usize, end: usize): void {
+  const common = split.commonStart;
+  let differences: u32 = 0;
+  for (let line = first; line < end; line += 8) differences |= load<u16>(load<u32>(line)) ^ common;
+  if (differences != 0) split.commonStart = 0;
 }
 
 /** Turns the newline addresses in the entries [first, end) into lines from `lineStart` on. Returns the start of the next line. */

@@ -56,6 +56,8 @@ export class TextJoin {
   keepsRows: u32;
   /** With `keepsRows`: the `RecordShapes` by which raw lines continue a row, or 0. */
   rowShapes: usize;
+  /** Output: 1 if every unwrapped line starts with `{"`, and so is neither in a crash nor colored. */
+  areObjects: u32;
 }
 
 /** Per row (u16): the first row of its record, and the next row of its record or 0. */

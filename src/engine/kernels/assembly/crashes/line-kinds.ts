@@ -53,6 +53,13 @@ export function mayBeFrame(start: usize): bool {
   return first != 0x7b && first - 0x30 >= 10 && startsLikeFrame(word);
 }
 
+/** Like {@link mayBeFrame}, by the first two bytes. Records mostly start with a brace, a bracket, a digit, or a key for the time or the level. */
+export function mayStartFrame(pair: u32): bool {
+  const first = pair & 0xff;
+  // `ti`, `ts` and `t=`
+  return !(first == 0x7b || first == 0x5b || isDigit(first) || first == 0x6c || pair == 0x6974 || pair == 0x7374 || pair == 0x3d74);
+}
+
 function startsLikeFrame(word: u32): bool {
   // `/`, `| `, `> ` and `at `
   if ((word & 0xff) == 0x2f || (word & 0xffff) == 0x207c || (word & 0xffff) == 0x203e || (word & 0xffffff) == 0x207461) return true;

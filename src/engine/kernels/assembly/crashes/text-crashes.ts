@@ -5,7 +5,7 @@ import { startOfLine } from "../prefilter-lines";
 import { RecordShapes, START_BYTES } from "../record-shapes";
 import { evidentKindAt, floor, kindAt, nextLine, previousLine, reachBytes, useText, windowBytes } from "./crash-text";
 import { FIRST, headOf, INSIDE, lastLineOf, OUTSIDE } from "./find-crashes";
-import { FATAL, isFrame, mayBeFrame, NO_KIND, STRUCTURED } from "./line-kinds";
+import { FATAL, isFrame, mayBeFrame, mayStartFrame, NO_KIND, STRUCTURED } from "./line-kinds";
 
 const NO_MORE: usize = 0xffffffff;
 
@@ -81,7 +81,8 @@ export function isCrashBoundary(line: usize, end: usize): bool {
 export function mayHaveCrashes(split: LineSplit, lines: usize, rows: u32, areAll: bool, textEnd: usize): bool {
   const end = lines + (usize(rows) << 3);
   if (areAll) {
-    for (let entry = lines; entry < end; entry += 8) if (mayBeFrame(load<u32>(entry)) && isFrame(kindAt(load<u32>(entry)))) return true;
+    const isUniform = split.commonStart != 0 && !mayStartFrame(split.commonStart);
+    for (let entry = lines; entry < end && !isUniform; entry += 8) if (mayBeFrame(load<u32>(entry)) && isFrame(kindAt(load<u32>(entry)))) return true;
   } else {
     for (let entry = lines; entry < end; entry += 8) {
       const line = usize(load<u32>(entry));
