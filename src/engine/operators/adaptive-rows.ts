@@ -6,9 +6,11 @@
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
+import { embeddingFormat } from "../formats/definitions/embedded-keys.js";
 import { COMMON_COLUMNS } from "../formats/definitions/mixed-formats.js";
 import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format, StrayFormat } from "../formats/model/format.js";
+import type { EmbeddedColumn } from "../formats/model/format-spec.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import { crashLevelStep } from "./crash-levels.js";
@@ -109,9 +111,14 @@ interface StrayReader {
 function readerOf(batch: Batch, { format, fields, names }: Parser, stray: StrayFormat): StrayReader {
   const { call } = batch.kernels;
   const { cleanup, zone } = format;
-  const supplied = [...names].filter((name) => COMMON_COLUMNS.test(name));
+  // Any other column comes from the stray format's own field of that name, or from a field inside the text.
+  const embedded = [...names].flatMap((name): EmbeddedColumn | [] => {
+    const type = COMMON_COLUMNS.test(name) || name.startsWith("_") ? undefined : fields.find(name)?.type;
+    return type === "string" || type === "i64" || type === "f64" ? { name, type } : [];
+  });
+  const supplied = [...[...names].filter((name) => COMMON_COLUMNS.test(name)), ...embedded.map(({ name }) => name)];
   const evidence = stray.evidence === "trace" ? [] : stray.evidence.map(canonicalValue);
-  const own = { ...stray.format, ...(cleanup && { cleanup }), ...(zone && { zone }) };
+  const own = { ...embeddingFormat(stray.format, embedded), ...(cleanup && { cleanup }), ...(zone && { zone }) };
   const sourceOf = (name: string): string =>
     name === "message" && stray.omitsHeader ? canonicalValue("_message") : name;
   const columns = new FieldColumns(batch, own, new Set([...supplied.map(sourceOf), ...evidence]));

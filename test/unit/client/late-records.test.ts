@@ -1,6 +1,10 @@
 /** Crashes and other unusual records have the same values within a file's sample and after it. */
 
-import { describe, expect, test } from "vitest";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { recordedTrace } from "../engine/traces/recorded-traces.js";
 import { ACCESS, PINO, query } from "./query-lines.js";
 
@@ -38,7 +42,7 @@ describe.each(["json", "logfmt", "text"] as const)("among %s records", (kind) =>
   const crashes = CRASHES.filter(([name]) => kind !== "text" || name !== "python-uncaught");
 
   test.each(crashes)("%s is one row with the time of the preceding record", async (name, type, level) => {
-    const trace = recordedTrace(name).trim().replace(/^\s+/, "");
+    const trace = recordedTrace(name).trim();
     for (const place of PLACES) {
       const { rows, unparsed } = await query(logWith(USUAL[kind], trace.split("\n"), place), CRASH);
       const time = timeOf(place - 1).slice(11, 19);
@@ -73,6 +77,33 @@ test("a search finds the whole crash by any of its lines", async () => {
   const trace = recordedTrace("go-index");
   const sql = "SELECT _raw FROM records() WHERE contains(_raw, 'goroutine')";
   expect((await query(logWith(USUAL.json, trace.split("\n"), 700), sql)).rows).toEqual([trace]);
+});
+
+test("the record of another program has the fields inside its text everywhere", async () => {
+  const line = "[2026-03-02T10:15:30Z WARN  shop::stock] msg=late";
+  for (const place of PLACES)
+    expect((await query(logWith(USUAL.json, [line], place), "SELECT _level WHERE msg = 'late'")).rows).toEqual([
+      "warn",
+    ]);
+});
+
+test("a request after the sample has the pairs at its end, if another log has that column", async () => {
+  const lines = Array.from({ length: 2 * USUAL_RECORDS }, (_, index) =>
+    index === 1800 ? `${ACCESS} rt=2.500` : ACCESS,
+  );
+  const directory = temporaryDirectory("pairs");
+  onTestFinished(() => removeDirectory(directory));
+  writeFileSync(join(directory, "access.log.1"), `${lines.join("\n")}\n`);
+  writeFileSync(join(directory, "access.log"), `${ACCESS} rt=0.500\n`);
+  const { table } = await runLocalQuery({ sql: "SELECT sum(request_time)", files: [directory], threads: 1 });
+  expect([...table.rows]).toEqual([[3]]);
+});
+
+test("an audit record after the sample has the pairs inside its quotes", async () => {
+  const usual = (second: number): string => `type=SYSCALL msg=audit(1772445600.000:${second}): pid=7 op=${PADDING}`;
+  const line = "type=USER_LOGIN msg=audit(1772445600.000:1): pid=8 msg='op=login res=failed'";
+  for (const place of PLACES)
+    expect((await query(logWith(usual, [line], place), "SELECT op WHERE pid = 8")).rows).toEqual(["login"]);
 });
 
 test("sentences, indented lines and damaged records among JSON stay unparsed", async () => {
