@@ -4,6 +4,6 @@ export interface IndexNeedles {
   readonly clauses: readonly (readonly string[])[];
   /** Whether a needle may also be in the joined text of lines that a container runtime split. */
   readonly joinsLines: boolean;
-  /** Set if every record is known to be a single line. */
+  /** Set if every record other than a crash is known to be a single line. */
   readonly isSingleLine?: boolean | undefined;
 }

@@ -13,6 +13,7 @@ export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
+export { CRASH_REACH_BYTES } from "../formats/lines/record-shapes.js";
 export { adaptiveFormat, reachOf } from "../formats/definitions/adaptive-formats.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";

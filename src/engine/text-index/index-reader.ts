@@ -3,7 +3,7 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
-import { adaptiveFormat } from "../formats/definitions/adaptive-formats.js";
+import { formatByName } from "../formats/definitions/formats.js";
 import { gramBits } from "./grams.js";
 import { INCOMPLETE, type Reading, StoredIndex, UNJOINED } from "./index-format.js";
 
@@ -35,7 +35,7 @@ export const bitsOfClauses = ({ clauses }: IndexNeedles): ClauseBits =>
 
 /** Narrows the needles of a scan to one of its formats. Throws a FormatError. */
 export function needlesFor(needles: IndexNeedles, format: string): IndexNeedles {
-  const { joins, startShapes, elements, required } = adaptiveFormat(format);
+  const { joins, startShapes, elements, required } = formatByName(format);
   const isSingleLine = (joins ?? startShapes ?? elements) === undefined && required[0]?.kind !== "csv";
   return { ...needles, joinsLines: needles.joinsLines && joins?.part !== undefined, isSingleLine };
 }

@@ -1,6 +1,7 @@
 /** Removes records from the segments of one source on one node. */
 
 import { messageOf } from "../../base/message-of.js";
+import { isDetected } from "../../engine/front/formats.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Keeper } from "../keeper.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
@@ -94,7 +95,7 @@ async function findAll(
     try {
       const format = await formatOfKept(kept, requested);
       if (!isSearchable(format)) throw new Error("its records are parts of a JSON document, or are not UTF-8");
-      for await (const { text, ranges: own } of recordRanges(kept, format, offsets)) {
+      for await (const { text, ranges: own } of recordRanges(kept, format, offsets, isDetected(requested))) {
         records += 1;
         if (examples.length < MAX_EXAMPLES) examples.push(text.toString().trimEnd().slice(0, MAX_EXAMPLE_CHARACTERS));
         for (const range of own) bytes += range.end - range.start;

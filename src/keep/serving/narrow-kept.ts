@@ -1,6 +1,7 @@
 /** Narrows what a job reads of kept logs to the frames that the indexes of their segments do not rule out. */
 
 import { Cache } from "../../base/cache.js";
+import { CRASH_REACH_BYTES } from "../../engine/front/formats.js";
 import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -57,7 +58,7 @@ export async function narrowKept(
   );
   return files.flatMap(({ path, version, frames }) => {
     const coverage = coverageOf(frames);
-    const ranges = intersect(version.ranges, fewRanges(coverageOf(framesWithMatches(frames, absent, needles))));
+    const ranges = intersect(version.ranges, fewRanges(coverageOf(partsWithMatches(frames, absent, needles))));
     const parts = intersect(ranges, coverage);
     const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
     if (ruledOutBytes <= 0) return [];
@@ -66,24 +67,29 @@ export async function narrowKept(
   });
 }
 
-/** The index covers every line that starts in a frame. A multiline record may have its needles in the following frames. */
-function framesWithMatches(
+/**
+ * Returns the parts of frames in which a match can start. The index covers every line that starts in a frame. A multiline record may
+ * have its needles in the following frames, and so may a crash that starts near the end of a frame.
+ */
+function partsWithMatches(
   frames: readonly PlacedFrame[],
   absent: ReadonlyMap<KeptFrame, number>,
   { isSingleLine }: IndexNeedles,
-): readonly PlacedFrame[] {
+): readonly Pick<PlacedFrame, "offset" | "bytes">[] {
   const masks = frames.map((frame) => absent.get(frame.original ?? frame) ?? 0);
-  if (isSingleLine === true) return frames.filter((_, index) => masks[index] === 0);
-  return frames.filter((frame, first) => {
-    let clauses = -1;
+  const reachBytes = isSingleLine === true ? CRASH_REACH_BYTES : RECORD_REACH_BYTES;
+  return frames.flatMap((frame, first) => {
+    const end = frame.offset + frame.bytes;
+    let [clauses, offset] = [-1, frame.offset];
     for (let next = first; clauses !== 0; next += 1) {
       const other = frames[next];
-      if (other === undefined || other.offset > frame.offset + frame.bytes + RECORD_REACH_BYTES) return false;
       // A record ends with its file in a bundle.
-      if (other.stream !== frame.stream) return false;
+      if (other === undefined || other.offset > end + reachBytes || other.stream !== frame.stream) return [];
       clauses &= masks[next] ?? 0;
+      if (isSingleLine === true) offset = Math.max(offset, other.offset - reachBytes);
     }
-    return true;
+    const parts = offset < end ? intersect(coverageOf([frame]), [{ start: offset, end }]) : [];
+    return parts.map((part) => ({ offset: part.start, bytes: part.end - part.start }));
   });
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
+import { hasCrashRule } from "../lines/record-shapes.js";
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
 import type { MessageDerivation } from "../model/message-derivations.js";
 import {
@@ -128,7 +129,9 @@ export function extendLike(format: Format, sampled: Format): Format {
   for (const field of CANONICAL_FIELDS) add(field, canonicalValue(field.name));
   if (format.joins !== undefined) {
     // Only the message includes the continuation lines of a multiline record, and the text of journald's byte arrays.
-    const inner = [...(format.joins.startShapes === undefined ? [] : sources.message), { field: RECORD_TEXT }];
+    const { startShapes, entries } = format.joins;
+    const isLine = startShapes === undefined || (keys !== undefined && entries === undefined && hasCrashRule(format));
+    const inner = [...(isLine ? [] : sources.message), { field: RECORD_TEXT }];
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: inner });
   }
   if (templateKey !== undefined) add(FILLED_FIELD, FILLED_TEMPLATE);

@@ -409,7 +409,7 @@ export interface IndexNeedles {
   clauses: NeedleClause[];
   /** A needle may also be in the joined text of lines that a container runtime split. */
   joinsLines: boolean;
-  /** Every record is known to be a single line. */
+  /** Every record other than a crash is known to be a single line. */
   isSingleLine?: boolean | undefined;
 }
 
