@@ -78,8 +78,9 @@ test("Findings are replayed, and a widened type invalidates only its own column"
 test("A plan that needs text reads only the leaves with a match", () => {
   const log = orders();
   log.build();
+  // One read finds the record before the leaf, which a crash could continue.
   expect([500, -1].map((n) => log.compare(`SELECT _raw, _message FROM records() WHERE n = ${n}`).reads)).toEqual([
-    1, 0,
+    2, 0,
   ]);
 });
 
@@ -108,7 +109,8 @@ test("A column that is too large is refused once", () => {
   const log = orders();
   log.limits = { ...log.limits, columnShare: 0 };
   log.compare("SELECT sum(n)");
-  expect(log.compare("SELECT sum(n)").reads).toBe(log.files.length);
+  // Each block is read once, and all but the first also look back for a crash.
+  expect(log.compare("SELECT sum(n)").reads).toBe(2 * log.files.length - 1);
 });
 
 test("Nothing is stored without room, or after the directory was deleted", () => {

@@ -100,7 +100,8 @@ test("a request after the sample has the pairs at its end, if another log has th
 });
 
 test("an audit record after the sample has the pairs inside its quotes", async () => {
-  const usual = (second: number): string => `type=SYSCALL msg=audit(1772445600.000:${second}): pid=7 op=${PADDING}`;
+  const usual = (second: number): string =>
+    `type=SYSCALL msg=audit(1772445600.000:${second}): pid=7 auid=0 op=${PADDING}`;
   const line = "type=USER_LOGIN msg=audit(1772445600.000:1): pid=8 msg='op=login res=failed'";
   for (const place of PLACES)
     expect((await query(logWith(usual, [line], place), "SELECT op WHERE pid = 8")).rows).toEqual(["login"]);
