@@ -5,8 +5,10 @@
 
 import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { segmentsOf } from "../../../job/format-segments.js";
+import { exceptionValuesOf } from "../../traces/exception-values.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
+import { adaptiveFormat } from "../definitions/adaptive-formats.js";
 import { directiveOf } from "../definitions/changing-format.js";
 import { formatByName } from "../definitions/formats.js";
 import { supplyOf } from "../definitions/mixed-formats.js";
@@ -174,12 +176,28 @@ function partsOfSample(
   });
 }
 
+/** The lines of a crash cause these, although a scan joins them, and gives the record a time and a level. */
+const CRASH_DOUBTS: readonly Doubt[] = ["no-time", "no-level", "split", "joined"];
+
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
+  const doubts = doubtsIn(text, sample, false);
+  if (!doubts.some((doubt) => CRASH_DOUBTS.includes(doubt))) return doubts;
+  const others = doubtsIn(text, sample, true);
+  return doubts.filter((doubt) => !CRASH_DOUBTS.includes(doubt) || others.includes(doubt));
+}
+
+/** Whether a record is a stack trace without a timestamp. */
+function isCrash(format: Format, record: LogRecord): boolean {
+  const row = rowOf(format, record);
+  return row !== undefined && row.time === row.containerTime && exceptionValuesOf(latin1Of(record.text)) !== undefined;
+}
+
+function doubtsIn(text: string, sample: FormatSample, omitsCrashes: boolean): readonly Doubt[] {
   const segments = segmentsOf(text);
   const isLocal = directiveOf(text) !== undefined && declaresLocalTime(sample.bytes);
   const lacksLocalZone = isLocal && formatByName(segments[0]?.format ?? text).zone === undefined;
   if (segments.length > 1) return [...doubtsOfSegments(text), ...(lacksLocalZone ? (["local-time"] as const) : [])];
-  const format = formatByName(text);
+  const format = omitsCrashes ? adaptiveFormat(text) : formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
   const { head, sampled, cuts = [] } = linesOf(sample, format.cleanup);
@@ -195,12 +213,15 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   // A part can end within an XML record.
   const isCutShort = format.elements !== undefined && sample.isWhole !== true;
   const whole = partsOfSample(format, withoutBanners(sampled, head), cuts, hasHeader);
-  const parts = whole.map((part) => (isCutShort ? part.slice(0, -1) : part));
+  // A crash at the start of a file has no record to take its time from.
+  const isKept = (record: LogRecord): boolean =>
+    !omitsCrashes || record === whole[0]?.[0] || record.lines === 1 || !isCrash(format, record);
+  const parts = whole.map((part) => (isCutShort ? part.slice(0, -1) : part).filter(isKept));
   const records = parts.flat();
   const starts = records.filter(({ first }) => !isIndented(first));
   const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
   const excerpts = (isCutShort ? [] : excerptsOf(format, sample, sampled)).map((lines) =>
-    wholeRecords(format, lines, hasHeader),
+    wholeRecords(format, lines, hasHeader).filter(isKept),
   );
   const runs = [...parts, ...excerpts];
   const rows = rowsOf([...oneOfEachKind(records), ...excerpts.flat()]);
