@@ -3,6 +3,7 @@
 import { compare } from "../base/compare.js";
 import { sqlName, sqlString } from "../base/sql-text.js";
 import { columnTestOf, keyOfColumn } from "../engine/front/masking.js";
+import { EXCEPTION_COLUMNS } from "../job/exception-columns.js";
 import { kindsOfMask, MASK_KINDS } from "../job/masks.js";
 import { type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import type { ClientOptions, TimeRange } from "./query-client.js";
@@ -28,7 +29,8 @@ const textOf = (column: string): string => `regexp_replace(CAST(${sqlName(column
 function sqlFor(fields: ReadonlySet<string>): string {
   const names = [...fields];
   const pairs = names.flatMap((name, at) => {
-    if (columnTestOf([name], SECRETS) === undefined) return [];
+    // The signature of an exception is named like a secret, but is derived from the text.
+    if (name === EXCEPTION_COLUMNS.signature || columnTestOf([name], SECRETS) === undefined) return [];
     const isIndirect = name.toLowerCase() === "value";
     const key = isIndirect ? `CAST(${sqlName(names[at - 1] ?? name)} AS VARCHAR)` : sqlString(keyOfColumn(name));
     return `chr(10) || ${key} || '=' || ${textOf(name)}`;

@@ -59,7 +59,8 @@ async function commandChanges(input: Input, kind: Kind, command: CommandName): P
     }),
   );
   // Two builds that fail alike would have no difference.
-  if (input.name.startsWith("stacks/")) expect(before.exit, `${input.name} ${kind} ${command}`).toEqual(["0"]);
+  if (input.name.startsWith("stacks/") && now[STACK_TRACE].length === 0)
+    expect(now.exit, `${input.name} ${kind} ${command}`).toEqual(["0"]);
   return [...differencesOf(before, now)].flatMap(([aspect, change]) =>
     unreviewed({ input: input.name, kind, command, aspect }, change),
   );

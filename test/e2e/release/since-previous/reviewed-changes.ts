@@ -19,7 +19,7 @@ export function readReviewedChanges(): (place: Place) => boolean {
   const lines = readFileSync(LIST, "utf8").split("\n");
   const entries = lines.flatMap((line) => {
     if (line.trim() === "" || line.startsWith("#")) return [];
-    const [, ...globs] = /^(\w+\/\S+) +(\S+) +(\S+) +([^\s*]+) +# \S/.exec(line) ?? [];
+    const [, ...globs] = /^([^\s*]+\/\S+) +(\S+) +(\S+) +([^\s*]+) +# \S/.exec(line) ?? [];
     if (globs.length === 0) throw new Error(`expected SET/INPUT KIND COMMAND ASPECT # REASON in ${LIST}: ${line}`);
     return [globs.map((glob) => compileGlob(glob))];
   });
