@@ -23,6 +23,10 @@ export const FEATURES = {
     release: "0.9",
     without: "scans do not count the records that a condition almost matches",
   },
+  extendedSql: {
+    release: "0.9",
+    without: "queries are limited to the SQL of the previous version",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

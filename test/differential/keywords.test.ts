@@ -126,8 +126,8 @@ test.each(["anti", "semi", "asof", "positional", "any"])("%s still works as a na
 });
 
 test.each([
-  [`SELECT 1 FROM logs ASOF JOIN ${CODES} c ON status >= code`, "ASOF JOIN is not supported"],
-  [`SELECT 1 FROM logs l ASOF LEFT JOIN ${CODES} c ON status >= code`, "ASOF JOIN is not supported"],
+  [`SELECT 1 FROM logs ASOF JOIN ${CODES} c ON status = code`, "ASOF JOIN needs one inequality"],
+  [`SELECT 1 FROM logs l ASOF FULL JOIN ${CODES} c ON status >= code`, "ASOF JOIN is not supported"],
   [`SELECT 1 FROM logs ANTI LEFT JOIN ${CODES} c ON status = code`, "write ANTI JOIN"],
   [`SELECT 1 FROM logs AS LEFT JOIN ${CODES} c ON status = code`, "expected a name after AS"],
   [`SELECT code FROM logs SEMI JOIN ${CODES} c ON status = code`, 'unknown column "code"'],

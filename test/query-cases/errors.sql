@@ -75,8 +75,8 @@ unknown function "groupuniqarray"; write list(column), or list(DISTINCT column)
 -- A comparison with any of several values.
 SELECT count(*) WHERE url LIKE ANY ('/a%', '/b%')
 ----
-error unknown-function
-unknown function "any"; write column IN (…), conditions with OR, or list_contains(list, value)
+error not-supported
+LIKE ANY takes a list; write ANY (ARRAY['a', 'b'])
   SELECT count(*) WHERE url LIKE ANY ('/a%', '/b%')
                                  ^
 

@@ -242,10 +242,10 @@ this SELECT has 2 columns, but the first SELECT has 1
   SELECT status FROM logs INTERSECT SELECT…
   ^
 
--- A correlated subquery.
-SELECT url FROM logs AS l WHERE bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status = l.status)
+-- A correlated subquery with an inequality.
+SELECT url FROM logs AS l WHERE bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status < l.status)
 ----
 error not-supported
-a subquery cannot use "l.status" from the enclosing query; write a JOIN or a window function instead
-  … bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status = l.status)
+a subquery that refers to the enclosing query can compare its columns only with =; write ASOF JOIN or a window function
+  … AS l WHERE bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status < l.status)
                                                                ^

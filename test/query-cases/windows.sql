@@ -154,11 +154,11 @@ row_number() is a window function; write row_number(…) OVER (PARTITION BY … 
          ^
 
 -- An aggregate that is not supported over a window.
-SELECT median(bytes) OVER () FROM logs
+SELECT mode(bytes) OVER () FROM logs
 ----
 error not-supported
-median() OVER is not supported; compute it in a subquery with GROUP BY
-  SELECT median(bytes) OVER () FROM logs
+mode() OVER is not supported; compute it in a subquery with GROUP BY
+  SELECT mode(bytes) OVER () FROM logs
          ^
 
 -- A frame that ends before it starts.

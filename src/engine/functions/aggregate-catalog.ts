@@ -67,7 +67,7 @@ const AGGREGATES: readonly Documented[] = [
     same,
     [
       "quantile(x, fraction)",
-      "The exact quantile (percentile), for a fraction from 0 to 1.",
+      "The exact quantile (percentile), for a fraction from 0 to 1, or a list of fractions.",
       "quantile(bytes, 0.75)",
       "300",
     ],
@@ -110,6 +110,16 @@ const AGGREGATES: readonly Documented[] = [
     ["stddev(x)", "The sample standard deviation.", "round(stddev(bytes), 2)", "191.49"],
     { synonyms: ["stddev_samp"] },
   ),
+  entry("stddev_pop", NUMBERS, double, [
+    "stddev_pop(x)",
+    "The population standard deviation.",
+    "round(stddev_pop(bytes), 2)",
+    "165.83",
+  ]),
+  entry("var_samp", NUMBERS, double, ["var_samp(x)", "The sample variance.", "round(var_samp(bytes), 2)", "36666.67"], {
+    synonyms: ["variance"],
+  }),
+  entry("var_pop", NUMBERS, double, ["var_pop(x)", "The population variance.", "var_pop(bytes)", "27500"]),
   entry("first", EVERY_TYPE, same, ["first(x)", "The value in the earliest row.", "first(url)", "/cart/17"]),
   entry("last", EVERY_TYPE, same, ["last(x)", "The value in the latest row.", "last(url)", "/pay/23"]),
   entry("any_value", EVERY_TYPE, same, ["any_value(x)", "The earliest non-NULL value.", "any_value(client)", "ada"], {

@@ -30,6 +30,7 @@ import { TEXT_SHAPES } from "./scalar/text-shapes.js";
 import { TIME } from "./scalar/time.js";
 import { TIME_DIFFERENCES } from "./scalar/time-differences.js";
 import { TIME_PARTS } from "./scalar/time-parts.js";
+import { TYPED_LISTS } from "./scalar/typed-lists.js";
 import { URLS } from "./scalar/urls.js";
 import { USER_AGENTS } from "./scalar/user-agents.js";
 import { WRITTEN_TIME } from "./scalar/written-time.js";
@@ -54,6 +55,7 @@ const ALL: readonly ScalarFunction[] = [
     DURATIONS,
   ].flat(),
   ...LIST_VALUES,
+  ...TYPED_LISTS,
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

@@ -49,6 +49,12 @@ export const CURRENT_TIME_FUNCTIONS: readonly FunctionManual[] = [
     value: "2024-03-04",
   },
   {
+    form: "date_bin(width, time, origin)",
+    description: "Like `time_bucket`, with fixed-length buckets that start at origin.",
+    example: "date_bin('1 hour', TIMESTAMP '2024-03-04 08:58:30', TIMESTAMP '2024-01-01 00:30:00')",
+    value: "2024-03-04T08:30:00Z",
+  },
+  {
     form: "year(time)",
     description:
       "The year. The other date parts work the same way: `quarter month week day hour minute second dayofweek dayofyear isodow isoyear yearweek`.",

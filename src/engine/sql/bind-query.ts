@@ -3,7 +3,7 @@
  * logs, all but one run first as separate queries, and their results are embedded in the plans that follow.
  */
 
-import type { RowSequence, Value } from "../../job/result.js";
+import type { RowSequence } from "../../job/result.js";
 import { QueryError, type QueryErrorCode } from "../errors/query-error.js";
 import type { Expression, QueryPlan } from "../plan.js";
 import { innerName } from "../plan.js";
@@ -12,11 +12,13 @@ import { call, negated } from "./canonical.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "./compile-options.js";
 import { ExpansionBudget } from "./expansion-budget.js";
 import { zoneOf } from "./expressions/bind-zone.js";
+import { asOfRelation } from "./joins/asof-join.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "./joins/bind-join.js";
-import { existsName, withCorrelatedExists } from "./joins/correlated-exists.js";
+import { existsName } from "./joins/correlated-exists.js";
+import { asCorrelationError } from "./joins/correlated-values.js";
 import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
 import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
-import { functionTable, unnestJoin, withSelectedUnnests } from "./joins/unnest-relation.js";
+import { functionTable, unnestJoin } from "./joins/unnest-relation.js";
 import { listOf } from "./json-values.js";
 import { literalOf } from "./literals.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
@@ -34,15 +36,16 @@ import type {
 } from "./parsing/syntax.js";
 import type { FieldName, JoinedList, OuterScope, Subqueries, SubqueryValues } from "./scope.js";
 import { definitionOf } from "./scope.js";
+import { selectRows } from "./select-rows.js";
 import { RowKeys, rowPlans } from "./selects/bind-rows.js";
 import { bindSelect, type StatementContext } from "./selects/bind-select.js";
 import { commonColumns } from "./selects/common-column.js";
 import { constantOf, withoutWideIntegers } from "./selects/constant-of.js";
-import { withoutDistinctOn } from "./selects/distinct-on.js";
 import { MISFIT_PART, NeedsScan, type Scan, ScannedTypes } from "./selects/element-types.js";
 import { allOf, markedColumns, setOperationSelects } from "./selects/intersect-except.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelectedTime } from "./selects/relation.js";
 import { shownFields } from "./selects/select-items.js";
+import { alignedByName, type SubqueryResult } from "./selects/union-by-name.js";
 import { holding, holdsList } from "./text-values.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
@@ -50,16 +53,10 @@ const JOIN_PARTS = 2 ** 24;
 /** Added to the number of a subquery of IN whose result may be dropped for its size. */
 const LIST_PARTS = 2 ** 25;
 
-type Row = readonly Value[];
-
 /** A table that is embedded in the plan. `rows` is undefined until its query has run. */
 interface Constants {
   readonly columns: readonly FieldName[];
   readonly rows: RowSequence | undefined;
-}
-
-interface SubqueryResult extends Constants {
-  readonly rows: readonly Row[] | undefined;
 }
 
 export class QueryBinder implements Subqueries {
@@ -103,7 +100,7 @@ export class QueryBinder implements Subqueries {
   }
 
   #bindQuery(query: SyntaxQuery): BoundQuery {
-    if (query.kind === "select") return this.#bindWithLists(withoutDistinctOn(this.#sql, query));
+    if (query.kind === "select") return this.#bindWithLists(query);
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
 
@@ -155,19 +152,14 @@ export class QueryBinder implements Subqueries {
   }
 
   /** Binds a SELECT again if an IN has too many values: with a join, or else with all values in memory. */
-  #bindWithLists(select: SyntaxSelect): BoundQuery {
-    const relation = this.#collecting(undefined, () => {
-      const rows = withCorrelatedExists(
-        this.#context,
-        select,
-        this.#relationOf(select.source, select.stars.length > 0),
-        {
-          relation: (source) => (source.kind === "query" ? this.#subqueryOf(source) : this.#relationOf(source)),
-          table: (source) => this.#joinedOf(source, false),
-        },
-      );
-      return withSelectedUnnests(this.#context, select, rows);
-    });
+  #bindWithLists(written: SyntaxSelect): BoundQuery {
+    const { select, rows: relation } = this.#collecting(undefined, () =>
+      selectRows(this.#context, written, {
+        own: (source, hasStar) => this.#relationOf(source, hasStar),
+        relation: (source) => (source.kind === "query" ? this.#subqueryOf(source) : this.#relationOf(source)),
+        table: (source) => this.#joinedOf(source, false),
+      }),
+    );
     const longLists = new Set<SyntaxNode<"in-query">>();
     const bound = this.#bindSelect(select, relation, longLists);
     if (longLists.size === 0 || this.pending !== undefined) return bound;
@@ -249,8 +241,13 @@ export class QueryBinder implements Subqueries {
     const { relation, ...rows } = this.#joinedOf(join.right, hasStar && join.filter === undefined);
     const left = join.left.kind === "query" ? this.#subqueryOf(join.left) : this.#relationOf(join.left, hasStar);
     const columns = withPrecedence(join, left, relation.columns);
+    const right = { ...relation, columns };
+    const read = () =>
+      join.right.kind === "logs" ? namedColumns(columns, this.#statement.columnNames, hasStar) : columns;
     return this.#withTypes(left, `join ${join.start}`, false, (context) =>
-      bindJoin(context, join, left, { relation: { ...relation, columns }, ...rows }),
+      join.isAsOf
+        ? asOfRelation(context, join, { left, right }, read())
+        : bindJoin(context, join, left, { relation: right, ...rows }),
     );
   }
 
@@ -352,13 +349,7 @@ export class QueryBinder implements Subqueries {
     try {
       return this.bind(query);
     } catch (error) {
-      if (!(error instanceof QueryError) || error.code !== "unknown-column") throw error;
-      const name = /^[\w$]+(?:\.[\w$]+)?/.exec(this.#sql.slice(error.position))?.[0] ?? "";
-      const [column = "", table] = name.split(".").toReversed();
-      const isOutside = table === undefined || outer?.qualifiers.has(table.toLowerCase()) === true;
-      if (!isOutside || outer?.fields.get(column) === undefined) throw error;
-      const problem = `a subquery cannot use "${name}" from the enclosing query`;
-      throw this.#failure("not-supported", error.position, `${problem}; write a JOIN or a window function instead`);
+      throw asCorrelationError(this.#sql, error, outer);
     }
   }
 
@@ -370,12 +361,18 @@ export class QueryBinder implements Subqueries {
     return queryRelation({ plan: nothing, columns }, names, rows ?? []);
   }
 
-  #unionOf({ arms, start }: SyntaxUnion): Relation {
-    const parts = arms.slice(0, -1).map((arm) => this.#resultOf(arm));
+  #unionOf(query: SyntaxUnion): Relation {
+    const { arms, start } = query;
+    let parts = arms.slice(0, -1).map((arm) => this.#resultOf(arm));
     const last = arms.at(-1);
     if (last === undefined) throw this.#failure("syntax", start, "UNION needs at least one SELECT");
-    const bound = this.bind(last);
-    if (parts.length === 0) return queryRelation(bound, []);
+    let bound = this.bind(last);
+    if (parts[0] === undefined) return queryRelation(bound, []);
+    if (query.isByName) {
+      const { first, second } = alignedByName(query, parts[0], bound.columns);
+      parts = [first];
+      bound = this.#bindSelect(second, queryRelation({ plan: bound.plan, columns: bound.columns }, []));
+    }
     const columns = commonColumns(this.#sql, arms, [...parts.map((part) => part.columns), bound.columns]);
     const before = parts.flatMap(({ rows = [] }) => rows);
     return queryRelation({ plan: bound.plan, columns }, [], before);

@@ -7,7 +7,7 @@ import { APPROX_QUANTILE } from "./approximate-quantile.js";
 import { CODE_VALUES } from "./code-values.js";
 import { COUNT } from "./count.js";
 import { COUNT_DISTINCT, MAX_TEXT, MIN_TEXT } from "./distinct.js";
-import { STDDEV, SUM_DOUBLES } from "./double-sums.js";
+import { DISPERSION_AGGREGATES, SUM_DOUBLES } from "./double-sums.js";
 import { MAX, MIN } from "./extremes.js";
 import { ANY_VALUE, FIRST, LAST } from "./first-last.js";
 import { HISTOGRAM, MEDIAN, MODE, QUANTILE, QUANTILE_CONT } from "./frequencies.js";
@@ -33,7 +33,7 @@ const LISTED: readonly ListedAggregate[] = [
   MODE,
   QUANTILE,
   QUANTILE_CONT,
-  STDDEV,
+  ...DISPERSION_AGGREGATES,
   SUM_DOUBLES,
 ];
 

@@ -8,7 +8,7 @@ import { PartialError } from "../../errors/partial-error.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
 
-type Cell = string | boolean | null;
+export type Cell = string | boolean | null;
 
 const word = new DataView(new ArrayBuffer(8));
 
@@ -19,7 +19,7 @@ function cellOf(value: Value): Cell {
   return String(word.getBigInt64(0));
 }
 
-function valueOfCell(cell: Cell, type: ValueType): Value {
+export function valueOfCell(cell: Cell, type: ValueType): Value {
   if (typeof cell !== "string" || type === "string") return cell;
   if (type !== "f64") return BigInt(cell);
   word.setBigInt64(0, BigInt(cell));

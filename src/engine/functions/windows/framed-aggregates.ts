@@ -5,7 +5,8 @@
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
-import { type ExactSums, sumOf, varianceOf } from "../aggregates/exact-parts.js";
+import { DISPERSIONS } from "../aggregates/double-sums.js";
+import { type ExactSums, sumOf } from "../aggregates/exact-parts.js";
 import { compareValues } from "../scalar/compare-values.js";
 import {
   type ArgumentValues,
@@ -16,13 +17,13 @@ import {
 } from "./window-function.js";
 
 /** The running state of a frame. NULLs are never added. */
-interface RunningValue {
+export interface RunningValue {
   add(value: Exclude<Value, null>): void;
   remove(value: Exclude<Value, null>): void;
   value(): Value;
 }
 
-function overFrames({ length, frames }: Run, values: ArgumentValues, running: RunningValue): readonly Value[] {
+export function overFrames({ length, frames }: Run, values: ArgumentValues, running: RunningValue): readonly Value[] {
   let start = 0;
   let end = 0;
   const change = (row: number, how: "add" | "remove"): void => {
@@ -204,9 +205,7 @@ export const FRAMED_AGGREGATES: readonly WindowFunction[] = [
   running("sum_doubles", double, () => {
     return new RunningDouble((sums) => (sums.count === 0n ? null : sumOf(sums)), false);
   }),
-  running("stddev", double, () => {
-    return new RunningDouble((sums) => (sums.count < 2n ? null : Math.sqrt(varianceOf(sums))), true);
-  }),
+  ...Array.from(DISPERSIONS, ([name, compute]) => running(name, double, () => new RunningDouble(compute, true))),
   aggregate("min", ofArgument, () => runningExtremes(1)),
   aggregate("max", ofArgument, () => runningExtremes(-1)),
 ];

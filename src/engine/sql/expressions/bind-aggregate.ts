@@ -38,7 +38,10 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
   const filter = node.call.filter === null ? null : asFilter(binder.predicate(node.call.filter, filterScope));
   if (ORDERED_AGGREGATES.has(name)) return bindOrdered(binder, node, name, filter, inside);
   if (node.call.orderBy !== undefined) {
-    throw binder.failure("not-supported", node.start, `ORDER BY inside ${name}() has no effect; remove it`);
+    const problem = ["first", "last", "any_value"].includes(name)
+      ? "is not supported; write min_by(x, key) or max_by(x, key)"
+      : "has no effect; remove it";
+    throw binder.failure("not-supported", node.start, `ORDER BY inside ${name}() ${problem}`);
   }
   const fraction = NAMED_QUANTILES.get(name);
   const definition = definitionOf(binder, node, fraction === undefined ? name : "approx_quantile");
@@ -182,7 +185,7 @@ const hiddenFieldHint = (value: Expression): string =>
 const typeNames = ({ takes }: AggregateFunction): string => takes.map((type) => TYPE_NAMES[type]).join(", ");
 
 /** Returns the second argument of a quantile, which must be a constant. */
-function fractionOf(binder: Binder, name: string, operand: Operand | undefined): number {
+export function fractionOf(binder: Binder, name: string, operand: Operand | undefined): number {
   const expression = operand?.expression;
   if (operand === undefined || expression === undefined) return 0;
   const isNumber = isLiteral(expression) && (expression.type === "f64" || expression.type === "i64");

@@ -33,6 +33,7 @@ import {
 import { withoutMonthBucket } from "./bind-months.js";
 import { compared } from "./bind-predicates.js";
 import { plainPatternCall } from "./bind-regexp.js";
+import { bindDateBin, bindExtendedAggregate } from "./bind-rewritten.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
@@ -62,6 +63,7 @@ const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope:
   ["any_element", bindAnyElement],
   ["array_length", bindArrayLength],
   ["date", bindDate],
+  ["date_bin", bindDateBin],
   ["list_value", bindListValue],
   ["unnest", bindUnnested],
   ["if", bindIf],
@@ -111,6 +113,8 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (name === "count_if") return bindCountIf(binder, node, scope);
   if (name === "bool_or" || name === "bool_and") return bindBoolAggregate(binder, node, scope);
   const isAggregate = AGGREGATE_NAMES.includes(name);
+  const extended = isAggregate ? bindExtendedAggregate(binder, node, name, scope) : undefined;
+  if (extended !== undefined) return extended;
   if (WINDOW_ONLY.has(name) || (isAggregate && node.call.over !== null)) return bindWindow(binder, node, name, scope);
   if (isAggregate) return bindAggregate(binder, node, name, scope);
   const definition = scalarFunction(name);

@@ -1,6 +1,7 @@
 import { QueryError } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import { parseJsonPath } from "../../functions/scalar/json.js";
+import { TYPED_LISTS } from "../../functions/scalar/typed-lists.js";
 import { countsMalformed } from "../../operators/conditions.js";
 import { expressionText } from "../../operators/expression-text.js";
 import { type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
@@ -51,7 +52,9 @@ const bindExtract: Bind = (binder, [operand, index]) => {
   const list = jsonOperand(binder, operand);
   const element = elementOf(list, call("json_element", "string", listOf(list), converted(sql, index, "i64")));
   const aggregate = list.kind === "aggregate" ? aggregates[list.index] : undefined;
-  const type = aggregate?.function.startsWith("list") === true ? aggregate.argument?.type : undefined;
+  const isTyped = list.kind === "call" && TYPED_LISTS.some(({ name }) => name === list.function);
+  const aggregated = aggregate?.function.startsWith("list") === true ? aggregate.argument : undefined;
+  const type = (isTyped ? list.arguments[0] : aggregated)?.type;
   return type === undefined || type === "string" ? element : call("cast", type, element);
 };
 

@@ -4,13 +4,15 @@
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import { aggregateFunction } from "../../functions/aggregate-catalog.js";
+import type { PackedSortKey } from "../../functions/scalar/typed-lists.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
-import { type Operand, quoteOperand } from "../coerce.js";
+import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
+import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { holdsOf, orderedValuesOf } from "../text-values.js";
+import { holding, holdsOf, orderedValuesOf, sortedBy } from "../text-values.js";
 import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import type { Binder } from "./binder.js";
 
@@ -88,10 +90,7 @@ function listOf(
 ): Expression {
   const { distinct, orderBy = [] } = node.call;
   const [key, ...others] = orderBy;
-  if (others.length > 0 || key?.nullsFirst === true || key?.expression === "all") {
-    const problem = "ORDER BY inside an aggregate takes one expression, with or without DESC";
-    throw binder.failure("not-supported", node.start, problem);
-  }
+  if (others.length > 0 || key?.nullsFirst === true) return sortedList(binder, node, argument, filter, scope);
   const parameters = key?.descending === true ? [1] : [];
   const [value] = node.call.arguments;
   if (
@@ -113,9 +112,45 @@ function listOf(
     const byValue = [key?.descending === true ? 1 : 0, 1];
     return aggregateReference(binder, { definition: definitionOf("list"), argument, parameters: byValue }, filter);
   }
+  if (sorted !== undefined && orderedValuesOf(sorted.expression).type === "string")
+    return sortedList(binder, node, argument, filter, scope);
   const order = sorted === undefined ? listOrderOf(binder) : sortable(binder, "ORDER BY", sorted);
   const target = { definition: definitionOf("list"), argument, parameters, order };
   return aggregateReference(binder, target, filter);
+}
+
+/** Binds a list whose order is not that of one 64-bit key. Each value is collected with its keys, and sorted in the finish phase. */
+function sortedList(
+  binder: Binder,
+  node: CallNode,
+  argument: Expression,
+  filter: Expression | null,
+  scope: Scope,
+): Expression {
+  const { distinct, orderBy = [] } = node.call;
+  if (distinct)
+    throw binder.failure(
+      "not-supported",
+      node.start,
+      "with DISTINCT, an aggregate can only be ordered by its argument",
+    );
+  requireExtendedSql(binder.context, { name: "this ORDER BY inside an aggregate", start: node.start });
+  const keys = orderBy.flatMap((key) => {
+    const operand = operandOf(binder, key, scope);
+    refuseAmbiguous(binder.context.sql, operand);
+    return sortedBy(operand.expression).map((expression) => ({ ...key, expression }));
+  });
+  const row = call("pack", "string", ...keys.map(({ expression }) => expression), argument);
+  const target = { definition: definitionOf("list"), argument: row, parameters: [], order: listOrderOf(binder) };
+  const order = keys.map(
+    ({ expression: { type }, descending, nullsFirst }): PackedSortKey => ({ type, descending, nullsFirst }),
+  );
+  const operands = [
+    literalOf(argument.type, null),
+    aggregateReference(binder, target, filter),
+    literalOf("string", JSON.stringify(order)),
+  ];
+  return holding(call("sorted_list", "string", ...operands), "lists");
 }
 
 /** Precedes every timestamp that a log can have. */

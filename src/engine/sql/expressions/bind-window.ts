@@ -4,6 +4,9 @@
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import { NAMED_QUANTILES } from "../../functions/aggregate-catalog.js";
+import { DISPERSIONS } from "../../functions/aggregates/double-sums.js";
+import { FRAMED_QUANTILES } from "../../functions/windows/framed-quantiles.js";
 import { MAX_KEPT_ROWS } from "../../functions/windows/navigation.js";
 import type { WindowFunction } from "../../functions/windows/window-function.js";
 import { WINDOW_ONLY, windowFunction } from "../../functions/windows/windows.js";
@@ -17,10 +20,12 @@ import {
 } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
+import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
 import { holdsOf, orderedValuesOf, sortedBy, valuesOf } from "../text-values.js";
+import { fractionOf } from "./bind-aggregate.js";
 import type { Binder } from "./binder.js";
 
 const WINDOW_PREFIX = innerName("window ");
@@ -117,7 +122,8 @@ function operandsOf(binder: Binder, node: CallNode, name: string, scope: Scope):
     throw binder.failure("not-supported", node.start, `${name}() does not accept FILTER; filter in a subquery`);
   }
   const condition = binder.predicate(filter, scope);
-  return operands.map((operand) => {
+  return operands.map((operand, index) => {
+    if (index > 0 || isNull(operand.expression)) return operand;
     const { type } = operand.expression;
     return { ...operand, expression: call("case", type, condition, operand.expression, literalOf(type, null)) };
   });
@@ -137,8 +143,15 @@ function reference(binder: Binder, node: CallNode, { name, operands }: Target, s
   const definition = windowFunction(called);
   if (definition === undefined || (node.call.distinct && !isDistinct && name !== "min" && name !== "max")) {
     const written = node.call.distinct ? `${name}(DISTINCT …)` : `${name}()`;
-    const problem = `${written} OVER is not supported; compute it in a subquery with GROUP BY`;
+    const isApproximate = name === "approx_quantile" || NAMED_QUANTILES.has(name);
+    const help = isApproximate ? "write quantile(x, fraction) OVER" : "compute it in a subquery with GROUP BY";
+    const problem = `${written} OVER is not supported; ${help}`;
     throw binder.failure("not-supported", node.start, problem);
+  }
+  if (FRAMED_QUANTILES.includes(definition)) {
+    requireExtendedSql(binder.context, { name: `${name}() OVER`, start: node.start });
+    if (first?.type === "interval" && name !== "quantile")
+      throw binder.failure("not-supported", node.start, `${name}() OVER takes no intervals; convert them with epoch()`);
   }
   const { minArguments: min, maxArguments: max } = definition;
   if (typed.length < min || typed.length > max) {
@@ -170,7 +183,14 @@ function isWithinRuns(
   return offset === undefined || (isLiteral(offset) && Math.abs(Number(offset.value)) <= MAX_KEPT_ROWS);
 }
 
-const NUMERIC_FUNCTIONS: ReadonlySet<string> = new Set(["sum", "stddev"]);
+const NUMERIC_FUNCTIONS: ReadonlySet<string> = new Set([
+  "sum",
+  "median",
+  "quantile",
+  "quantile_cont",
+  ...DISPERSIONS.keys(),
+]);
+const TAKES_FRACTION: ReadonlySet<string> = new Set(["quantile", "quantile_cont"]);
 
 function typedOperand(
   binder: Binder,
@@ -182,6 +202,8 @@ function typedOperand(
 ): Expression {
   const { sql } = binder.context;
   if (windowFunction(name)?.integerArguments?.includes(index) === true) return converted(sql, operand, "i64");
+  if (index === 1 && TAKES_FRACTION.has(name)) return literalOf("f64", fractionOf(binder, name, operand));
+  if (name === "quantile" && operand.expression.type === "timestamp") return operand.expression;
   const [first] = all;
   // The default value of `lag` and `lead` takes the type of the first argument.
   if (index > 0 && first !== undefined) return converted(sql, operand, first.expression.type);
@@ -193,7 +215,7 @@ function typedOperand(
   if (isNull(expression)) return literalOf("i64", null);
   if (expression.type === "bool") return binder.invoke("cast", "i64", [expression], node);
   const isNumber = expression.type === "i64" || expression.type === "f64" || expression.type === "interval";
-  if (isNumber) return name === "stddev" ? converted(sql, { ...operand, expression }, "f64") : expression;
+  if (isNumber) return DISPERSIONS.has(name) ? converted(sql, { ...operand, expression }, "f64") : expression;
   const problem = `${name}() takes numbers, but ${quoteOperand(sql, operand)} is ${TYPE_NAMES[expression.type]}`;
   throw binder.failure("type-mismatch", operand.start, problem);
 }

@@ -22,21 +22,21 @@ export interface InnerSources {
   table(source: SyntaxJoin["right"]): JoinedTable;
 }
 
-/** Returns the join of `left` with the source of a subquery, if that only filters one table, and uses names of `left` for it. */
-function joinOf(
+/** An alias hides the name `logs`. */
+export const ownQualifiers = ({ kind, qualifiers }: SyntaxSource): readonly string[] =>
+  kind === "join" ? qualifiers : qualifiers.slice(-1);
+
+/** Returns a test for the names in a subquery that refer to the enclosing query, whose source is `left`. */
+export function outerNameTest(
   left: SyntaxSource,
   outer: Relation,
-  query: SyntaxQuery,
+  { source, items }: SyntaxSelect,
   sources: InnerSources,
-): SyntaxJoin | undefined {
-  if (query.kind !== "select" || query.source.kind === "join" || query.items.some(isAggregated)) return undefined;
-  const { source, where, having, qualify, limit, offset, items, start } = query;
-  if (having !== null || qualify !== null || limit === 0 || offset > 0) return undefined;
+): (node: SyntaxNode<"name">) => boolean {
   const has = (qualifiers: readonly string[], name: string): boolean =>
     qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
-  // An alias hides the name `logs`.
-  const qualifiers = source.qualifiers.slice(-1);
-  const isOuter = ({ qualifier, name }: SyntaxNode<"name">): boolean => {
+  const qualifiers = ownQualifiers(source);
+  return ({ qualifier, name }: SyntaxNode<"name">): boolean => {
     if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
     if (
       new FieldNames(outer.columns).get(name) === undefined ||
@@ -50,6 +50,20 @@ function joinOf(
     // Logs may have a key that no sample shows.
     return source.kind !== "logs" && (inner.get(name) ?? inner.synonym(name)) === undefined;
   };
+}
+
+/** Returns the join of `left` with the source of a subquery, if that only filters one table, and uses names of `left` for it. */
+function joinOf(
+  left: SyntaxSource,
+  outer: Relation,
+  query: SyntaxQuery,
+  sources: InnerSources,
+): SyntaxJoin | undefined {
+  if (query.kind !== "select" || query.source.kind === "join" || query.items.some(isAggregated)) return undefined;
+  const { source, where, having, qualify, limit, offset, start } = query;
+  if (having !== null || qualify !== null || limit === 0 || offset > 0) return undefined;
+  const qualifiers = ownQualifiers(source);
+  const isOuter = outerNameTest(left, outer, query, sources);
   if (!partsOf([where], (part) => "id" in part).some((part) => part.kind === "name" && isOuter(part))) return undefined;
   return {
     kind: "join",

@@ -1,11 +1,12 @@
 /** Binds ON and USING, and divides them into join keys and other conditions. */
 
+import { QueryError } from "../../errors/query-error.js";
 import { type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
 import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { comparableLists } from "../expressions/bind-lists.js";
-import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
+import type { SyntaxExpression, SyntaxJoin, SyntaxNode } from "../parsing/syntax.js";
 import { definitionOf, type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
 import type { Relation } from "../selects/relation.js";
@@ -94,13 +95,12 @@ export function bindCondition(
   for (const node of conjuncts(join.on)) {
     const isEquality = node.kind === "binary" && node.operator === "=";
     const operands = isEquality ? [binder.operand(node.left, ON), binder.operand(node.right, ON)] : [];
-    const order = operands
-      .map(({ expression }) => (holdsOf(expression) === "several" ? "any" : sideOf(expression)))
-      .join();
+    const order = sidesOf(operands);
     if (order === "left,right") equal.push(operands);
     else if (order === "right,left") equal.push(operands.toReversed());
     else others.push(...flattened("and", binder.predicate(node, ON)));
   }
+  for (const node of join.equalities ?? []) equal.push(...keyOperands(binder, node));
   const keys = equal.flatMap((operands) => {
     const [leftKey, rightKey] = comparableLists(binder, unify(statement.sql, withIntegerKeys(operands)), {
       start,
@@ -109,6 +109,21 @@ export function bindCondition(
     return leftKey === undefined || rightKey === undefined ? [] : { left: leftKey, right: rightKey };
   });
   return { keys, others: others.filter((condition) => !isBool(condition, true)) };
+}
+
+const sidesOf = (operands: readonly Operand[]): string =>
+  operands.map(({ expression }) => (holdsOf(expression) === "several" ? "any" : sideOf(expression))).join();
+
+/** Returns the left and right operand of an equality in WHERE, or nothing unless it compares the two sides. */
+function keyOperands(binder: ExpressionBinder, { left, right }: SyntaxNode<"binary">): readonly (readonly Operand[])[] {
+  try {
+    const operands = [binder.operand(left, ON), binder.operand(right, ON)];
+    return [operands, operands.toReversed()].filter((pair) => sidesOf(pair) === "left,right");
+  } catch (error) {
+    // It reads a later table or an alias. WHERE reports any real mistake.
+    if (error instanceof QueryError) return [];
+    throw error;
+  }
 }
 
 /** Numeric strings would otherwise be compared with integers as doubles, which confuses long IDs. */

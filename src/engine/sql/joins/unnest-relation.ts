@@ -13,6 +13,7 @@ import type { FieldName } from "../scope.js";
 import { POSITION } from "../selects/bind-rows.js";
 import { rowBinder, rowScope, type StatementContext } from "../selects/bind-select.js";
 import { bindSeries } from "../selects/bind-series.js";
+import { bindValues } from "../selects/bind-values.js";
 import type { Relation } from "../selects/relation.js";
 import { holdsOf } from "../text-values.js";
 import { functionOf, isWindowCall, normalized } from "../tree/expression-facts.js";
@@ -187,6 +188,10 @@ export function functionTable(
       start,
     } as const;
     return { relation: unnestJoin(statement, join, source, oneRow) };
+  }
+  if (source.name === "values") {
+    const { columns, rows } = bindValues(rowBinder(statement, source, oneRow), source);
+    return { relation: tableOf(columns, rows), rows };
   }
   const series = bindSeries(rowBinder(statement, source, oneRow), source);
   const columns = functionColumns(statement.sql, source, [{ type: series.type }]);

@@ -30,7 +30,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "printf format": "a || b, or concat(a, b, …)",
     age: "date_diff('day', start, end)",
     "to_days to_hours to_minutes to_seconds to_weeks to_milliseconds": "x * INTERVAL '1 hour'",
-    "variance var_samp": "power(stddev(column), 2)",
+    "grouping grouping_id": "it in a SELECT with GROUP BY ROLLUP, CUBE or GROUPING SETS",
     "fsum favg kahan_sum sumkahan sum_no_overflow": "sum(column) or avg(column): both are exact",
     "add subtract multiply divide mod": "the operator: + - * / %",
     "random uuid gen_random_uuid uuidv4 uuidv7": "hash(column): results must be deterministic",
@@ -48,7 +48,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "todate tostartofday": "date_trunc('day', time)",
     "tostartofhour tohour": "date_trunc('hour', time)",
     "tostartofminute tominute": "date_trunc('minute', time)",
-    "tostartofinterval date_bin": "time_bucket(INTERVAL '5 minutes', time)",
+    tostartofinterval: "time_bucket(INTERVAL '5 minutes', time)",
     "unix_timestamp tounixtimestamp": "epoch(time)",
     "domain netloc": "url_host(url)",
     "any some": "column IN (…), conditions with OR, or list_contains(list, value)",
@@ -62,8 +62,6 @@ export const replacementFor = (name: string): string | undefined => REPLACEMENTS
 /** Unsupported operators, with their replacements. */
 const SYMBOLS: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    "~*": "write ~ '(?i)pattern'",
-    "!~*": "write !~ '(?i)pattern'",
     "**": "write power(a, b)",
     "^": "write power(a, b)",
     "&&": "write AND",
@@ -113,7 +111,7 @@ export function refuseTop(cursor: TokenCursor): void {
 }
 
 const STATEMENTS: ReadonlySet<string> = new Set(
-  "insert update delete create drop alter copy pragma set attach merge truncate values use".split(" "),
+  "insert update delete create drop alter copy pragma set attach merge truncate use".split(" "),
 );
 const SHOWS_COLUMNS: ReadonlySet<string> = new Set(["describe", "desc", "show"]);
 const EXAMPLE = "SELECT status, count(*) GROUP BY status";

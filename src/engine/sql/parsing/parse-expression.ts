@@ -5,6 +5,7 @@
 
 import { refuseOperator, refuseSymbol } from "./other-dialects.js";
 import { isQueryAhead, parseKey, parsePrimary, parseSubquery } from "./parse-primary.js";
+import { isQuantifierAhead, parseQuantified } from "./parse-quantified.js";
 import { parseTypeName } from "./parse-type-name.js";
 import { type BinaryOperator, callNode, type SyntaxExpression, type SyntaxNode } from "./syntax.js";
 import { MAX_NESTING, type TokenCursor } from "./token-cursor.js";
@@ -25,7 +26,7 @@ const ADDITIVE: ReadonlyMap<string, BinaryOperator> = new Map([
 ]);
 const CONCATENATION: ReadonlyMap<string, BinaryOperator> = new Map([["||", "||"]]);
 /** The regular expression operators. */
-const MATCHING: ReadonlySet<string> = new Set(["~", "!~"]);
+const MATCHING: ReadonlySet<string> = new Set(["~", "!~", "~*", "!~*"]);
 const MULTIPLICATIVE: ReadonlyMap<string, BinaryOperator> = new Map([
   ["*", "*"],
   ["/", "/"],
@@ -84,7 +85,7 @@ function parsePredicate(cursor: TokenCursor): SyntaxExpression {
       cursor.isKeyword("not") &&
       ["in", "like", "ilike", "between", "similar"].some((word) => cursor.isKeyword(word, 1));
     if (negated) cursor.next();
-    const predicate = parsePredicateTail(cursor, operand, start);
+    const predicate = parsePredicateTail(cursor, operand, start, negated);
     if (predicate === undefined) return operand;
     operand = negateIf(negated, predicate);
   }
@@ -94,6 +95,7 @@ function parsePredicateTail(
   cursor: TokenCursor,
   operand: SyntaxExpression,
   start: number,
+  isNegated: boolean,
 ): SyntaxExpression | undefined {
   if (cursor.takeKeywords("between")) {
     const low = parseConcatenation(cursor);
@@ -118,6 +120,8 @@ function parsePredicateTail(
   }
   for (const kind of ["like", "ilike"] as const) {
     if (!cursor.takeKeywords(kind)) continue;
+    if (isQuantifierAhead(cursor))
+      return parseQuantified(cursor, { operand, operator: kind, isNegated, start }, parseExpression);
     const pattern = parseConcatenation(cursor);
     if (cursor.takeKeywords("escape")) return { ...escapedLike(cursor, kind, operand, pattern), start };
     return { kind, operand, pattern, start, end: cursor.lastEnd };
@@ -130,8 +134,13 @@ function parsePredicateTail(
   if (symbol.kind === "symbol" && MATCHING.has(symbol.text)) {
     cursor.next();
     const pattern = parseConcatenation(cursor);
-    const match: SyntaxExpression = { kind: "matches", operand, pattern, start, end: cursor.lastEnd };
-    return negateIf(symbol.text === "!~", match);
+    const range = { start, end: cursor.lastEnd };
+    const ignoresCase = symbol.text.endsWith("*");
+    if (ignoresCase) cursor.queries.noteExtension(`the operator ${symbol.text}`, symbol.start);
+    const match: SyntaxExpression = ignoresCase
+      ? callNode("regexp_matches", [operand, pattern, { kind: "string", value: "i", ...range }], range)
+      : { kind: "matches", operand, pattern, ...range };
+    return negateIf(symbol.text.startsWith("!"), match);
   }
   if (cursor.takeKeywords("isnull")) return { kind: "is-null", operand, start, end: cursor.lastEnd };
   if (cursor.takeKeywords("notnull")) {
@@ -200,6 +209,10 @@ function parseBinary(
       throw cursor.failure("too-deep", `this chain of "${token.text}" is longer than ${MAX_NESTING}; simplify it`);
     }
     cursor.next();
+    if (operators === COMPARISONS && isQuantifierAhead(cursor)) {
+      left = parseQuantified(cursor, { operand: left, operator, start }, parseExpression);
+      continue;
+    }
     const right = readOperand(cursor);
     left = { kind: "binary", operator, left, right, start, end: cursor.lastEnd };
   }

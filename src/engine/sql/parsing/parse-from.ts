@@ -16,10 +16,18 @@ export function parseFrom(cursor: TokenCursor): SyntaxSource {
     return registerLogs(cursor, { from: null, readsUnparsed: false, reference, qualifiers: ["logs"] });
   }
   let source: SyntaxSource = parseTable(cursor);
-  while (isJoinAhead(cursor) || (cursor.isSymbol(",") && functionAhead(cursor, 1) !== undefined))
-    source = parseJoin(cursor, source);
+  let hasComma = false;
+  while (isJoinAhead(cursor) || cursor.isSymbol(",")) {
+    const join = parseJoin(cursor, source);
+    // A comma has a lower precedence than JOIN, which changes the result only for these.
+    if (hasComma && (join.keeps === "right" || join.keeps === "both")) {
+      const problem = "RIGHT and FULL JOIN are not supported after a comma; write CROSS JOIN, or use a subquery";
+      throw cursor.failure("not-supported", problem, join.start);
+    }
+    hasComma ||= join.equalities !== undefined;
+    source = join;
+  }
   refuseOtherJoin(cursor);
-  if (cursor.isSymbol(",")) throw cursor.failure("not-supported", "several tables in FROM need JOIN … ON a = b");
   return source;
 }
 
@@ -39,16 +47,14 @@ const FILTERS = ["semi", "anti"] as const;
 
 /** The kinds of joins that other dialects have, with their replacements. */
 const OTHER_JOINS: ReadonlyMap<string, string> = new Map([
-  [
-    "asof",
-    "write JOIN … ON a.id = b.id AND a.time >= b.time QUALIFY row_number() OVER (PARTITION BY a._file, a._offset ORDER BY b.time DESC) = 1",
-  ],
   ["positional", "select row_number() OVER () AS n on each side, and write JOIN … USING (n)"],
   ["any", "write SEMI JOIN, or group the right side by its key"],
 ]);
 
 const isJoinAhead = (cursor: TokenCursor, ahead = 0): boolean =>
-  [...JOINS.keys()].some((word) => cursor.isKeyword(word, ahead)) && !isAliasAhead(cursor, ahead);
+  cursor.isKeyword("asof", ahead)
+    ? !cursor.isKeyword("asof", ahead + 1) && isJoinAhead(cursor, ahead + 1) && !cursor.isTableName("asof")
+    : [...JOINS.keys()].some((word) => cursor.isKeyword(word, ahead)) && !isAliasAhead(cursor, ahead);
 
 /** Whether SEMI or ANTI is an alias. These words are not reserved. */
 const isAliasAhead = (cursor: TokenCursor, ahead: number): boolean =>
@@ -86,7 +92,19 @@ function parseTableAlias(cursor: TokenCursor): string | null {
 
 const isReserved = ({ text }: Token): boolean => RESERVED_WORDS.has(text.toLowerCase());
 
-function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
+function parseAsOfJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
+  const { start } = cursor.next();
+  cursor.queries.noteExtension("ASOF JOIN", start);
+  const join = parseJoin(cursor, left);
+  if (join.on !== null && join.filter === undefined && (join.keeps === "matches" || join.keeps === "left"))
+    return { ...join, isAsOf: true };
+  const problem =
+    "this kind of ASOF JOIN is not supported; write ASOF [LEFT] JOIN … ON a.id = b.id AND a.time >= b.time";
+  throw cursor.failure("not-supported", problem, start);
+}
+
+function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
+  if (cursor.isKeyword("asof")) return parseAsOfJoin(cursor, left);
   const { start, text } = cursor.peek();
   const first = text.toLowerCase();
   if (first !== "join") cursor.next();
@@ -98,6 +116,10 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
   const qualifiers = filter === undefined ? [...left.qualifiers, ...right.qualifiers] : left.qualifiers;
   const filtering = filter && { filter, omitsLeft: first === filter };
   const join = { kind: "join", left, right, keeps, ...filtering, qualifiers, start } as const;
+  if (first === "," && right.kind !== "function") {
+    cursor.queries.noteExtension("a comma between tables", start);
+    return { ...join, on: null, using: [], equalities: [] };
+  }
   if (first === "cross" || first === ",") return { ...join, on: null, using: [] };
   if (cursor.takeKeywords("using")) {
     const using = parseColumnNames(cursor);
@@ -178,6 +200,10 @@ function parseRelation(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
     if (READERS.test(token.text) && cursor.peek(2).kind === "string" && cursor.isSymbol(")", 3)) {
       return logs(parseTableFunction(cursor));
     }
+    if (cursor.isKeyword("values"))
+      throw cursor.failure("syntax", "VALUES needs parentheses here: FROM (VALUES (1, 'a')) AS t(id, name)");
+    if (cursor.isKeyword("lateral"))
+      throw cursor.failure("not-supported", "LATERAL subqueries are not supported; write a JOIN, or ASOF JOIN");
     const help = "write the files in single quotes: FROM 'logs/*.log'";
     throw cursor.failure("not-supported", `FROM ${token.text}(…) is not supported; ${help}`);
   }

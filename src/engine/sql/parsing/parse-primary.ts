@@ -51,7 +51,10 @@ function parseParentheses(cursor: TokenCursor, readExpression: ReadExpression): 
 
 /** Returns whether a query starts `ahead` tokens from here. */
 export const isQueryAhead = (cursor: TokenCursor, ahead: number): boolean =>
-  ["select", "with", "from"].some((word) => cursor.isKeyword(word, ahead));
+  ["select", "with", "from"].some((word) => cursor.isKeyword(word, ahead)) || isValuesAhead(cursor, ahead);
+
+export const isValuesAhead = (cursor: TokenCursor, ahead: number): boolean =>
+  cursor.isKeyword("values", ahead) && cursor.isSymbol("(", ahead + 1);
 
 /** Parses `(SELECT …)`. */
 export function parseSubquery(cursor: TokenCursor): SyntaxQuery {
@@ -79,11 +82,26 @@ function parseWord(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
     cursor.next();
     return { kind: "call", call: { ...NO_ARGUMENTS, name: word }, ...range };
   }
+  if (word === "array" && cursor.isSymbol("[", 1) && !isSubscriptAhead(cursor)) {
+    cursor.queries.noteExtension("ARRAY[…]", cursor.next().start);
+    return { ...parseListValue(cursor, readExpression), start: range.start };
+  }
   const literal = parseTypedLiteral(cursor);
   if (literal !== undefined) return literal;
   if (cursor.isSymbol("(", 1)) return parseCall(cursor, readExpression);
   if (RESERVED_WORDS.has(word)) throw cursor.unexpected("expected an expression");
   return parseName(cursor);
+}
+
+/** Whether the brackets after the next word hold exactly one value. `array[1]` is an element of a column of that name. */
+function isSubscriptAhead(cursor: TokenCursor): boolean {
+  for (let ahead = 2, depth = 0; cursor.peek(ahead).kind !== "end"; ahead += 1) {
+    if (depth === 0 && cursor.isSymbol(",", ahead)) return false;
+    if (depth === 0 && cursor.isSymbol("]", ahead)) return ahead > 2;
+    if (cursor.isSymbol("(", ahead) || cursor.isSymbol("[", ahead)) depth += 1;
+    if (cursor.isSymbol(")", ahead) || cursor.isSymbol("]", ahead)) depth -= 1;
+  }
+  return true;
 }
 
 const NO_ARGUMENTS: Omit<SyntaxCall, "name"> = {

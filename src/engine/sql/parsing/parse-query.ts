@@ -1,10 +1,11 @@
 /** Parses a statement: WITH, set operations, and ORDER BY and LIMIT. Subqueries use the same code. */
 
+import type { Extension } from "../extended-sql.js";
 import { refuseOtherLanguage } from "./other-dialects.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames } from "./parse-from.js";
-import { parseSubquery } from "./parse-primary.js";
-import { CLAUSE_ORDER, CLAUSES, NO_TAIL, parseSelect, parseTail, refuseRest } from "./parse-select.js";
+import { isQueryAhead, isValuesAhead, parseSubquery } from "./parse-primary.js";
+import { CLAUSE_ORDER, CLAUSES, NO_TAIL, parseSelect, parseTail, parseValues, refuseRest } from "./parse-select.js";
 import type { NamedQuery, SyntaxIntersectOrExcept, SyntaxLogs, SyntaxQuery, SyntaxSource } from "./syntax.js";
 import { type QueryReader, TokenCursor } from "./token-cursor.js";
 
@@ -28,6 +29,8 @@ export interface SyntaxStatement {
   readonly hasStars: boolean;
   /** Whether the query may run in several stages: it has a subquery, a CTE, a JOIN, a set operation or a window function. */
   readonly hasStages: boolean;
+  /** The first use of syntax that the previous release lacks. */
+  readonly extension: Extension | undefined;
 }
 
 /** A command asks for several properties of its queries before it compiles them, and a scan can have a hundred. */
@@ -59,7 +62,7 @@ function readStatement(sql: string): SyntaxStatement {
   refuseRest(cursor);
   if (cursor.peek().kind === "end") {
     reader.resolveDottedNames();
-    const { uses, hasStars, hasStages } = reader;
+    const { uses, hasStars, hasStages, extension } = reader;
     const [main] = [...reader.logs, ...reader.joined];
     // A log that is joined with a summary of itself is not a lookup table.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
@@ -79,6 +82,7 @@ function readStatement(sql: string): SyntaxStatement {
       uses,
       hasStars,
       hasStages,
+      extension,
     };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
@@ -90,7 +94,7 @@ function readStatement(sql: string): SyntaxStatement {
 }
 
 function refuseOthers(cursor: TokenCursor): void {
-  if (["select", "with", "from"].some((word) => cursor.isKeyword(word)) || cursor.isSymbol("(")) return;
+  if (isQueryAhead(cursor, 0) || cursor.isSymbol("(")) return;
   refuseOtherLanguage(cursor);
   throw cursor.unexpected("expected SELECT", ["SELECT"]);
 }
@@ -99,10 +103,17 @@ function refuseOthers(cursor: TokenCursor): void {
 function takeAll(cursor: TokenCursor): boolean {
   const isAll = cursor.takeKeywords("all");
   if (!isAll) cursor.takeKeywords("distinct");
-  if (cursor.isKeyword("by")) {
-    throw cursor.failure("not-supported", "UNION BY NAME is not supported; select the columns in the same order");
-  }
   return isAll;
+}
+
+/** Consumes BY NAME after a set operator. */
+function takeByName(cursor: TokenCursor, isUnion: boolean): boolean {
+  const { start } = cursor.peek();
+  if (!cursor.takeKeywords("by", "name")) return false;
+  if (!isUnion)
+    throw cursor.failure("not-supported", "only UNION supports BY NAME; select the columns in the same order", start);
+  cursor.queries.noteExtension("UNION BY NAME", start);
+  return true;
 }
 
 /** Whether FROM names logs outside of its subqueries. */
@@ -126,6 +137,7 @@ class StatementReader implements QueryReader {
   readonly uses = new Map<number, number>();
   hasStars = false;
   hasStages = false;
+  extension: Extension | undefined;
   #selectCount = 0;
   /** By query number: the UNION arms that feed it, counting each use of a CTE. */
   readonly #arms = new Map<number, number>();
@@ -162,6 +174,10 @@ class StatementReader implements QueryReader {
 
   noteWindow(): void {
     this.hasStages = true;
+  }
+
+  noteExtension(name: string, start: number): void {
+    this.extension ??= { name, start };
   }
 
   resolveDottedNames(): void {
@@ -210,13 +226,14 @@ class StatementReader implements QueryReader {
     while (cursor.isKeyword("union") || cursor.isKeyword("except")) {
       const isUnion = cursor.next().text.toLowerCase() === "union";
       const isAll = takeAll(cursor);
+      const isByName = takeByName(cursor, isUnion);
       const right = this.#readIntersections(cursor);
       if (!isUnion) {
         query = this.#compared("except", isAll, [query, right], start);
         isOpen = false;
         continue;
       }
-      const isSame = isOpen && query.kind === "union" && query.isAll === isAll;
+      const isSame = isOpen && query.kind === "union" && query.isAll === isAll && !isByName;
       const arms: readonly SyntaxQuery[] = isSame && query.kind === "union" ? [...query.arms, right] : [query, right];
       const armCount = this.#armsOf(query) + this.#armsOf(right);
       if (armCount > this.#selectCount + MAX_REPEATED_ARMS) {
@@ -224,7 +241,8 @@ class StatementReader implements QueryReader {
         throw cursor.failure("too-deep", `${problem}; simplify the query`, start);
       }
       query = { kind: "union", id: this.#nextNumber(armCount), isAll, arms, start, ...NO_TAIL };
-      isOpen = true;
+      if (isByName) query = { ...query, isByName };
+      isOpen = !isByName;
     }
     const tail = parseTail(cursor);
     const hasTail = tail.orderBy.length > 0 || tail.limit !== null || tail.offset > 0;
@@ -241,6 +259,7 @@ class StatementReader implements QueryReader {
     let query = this.#readTerm(cursor);
     while (cursor.takeKeywords("intersect")) {
       const isAll = takeAll(cursor);
+      takeByName(cursor, false);
       query = this.#compared("intersect", isAll, [query, this.#readTerm(cursor)], start);
     }
     return query;
@@ -280,7 +299,7 @@ class StatementReader implements QueryReader {
 
   #readTerm(cursor: TokenCursor): SyntaxQuery {
     if (cursor.isSymbol("(")) return parseSubquery(cursor);
-    const select = parseSelect(cursor);
+    const select = isValuesAhead(cursor, 0) ? parseValues(cursor) : parseSelect(cursor);
     this.hasStars ||= select.stars.length > 0 && readsLogs(select.source);
     this.#selectCount += 1;
     return { ...select, id: this.#nextNumber(this.#armsOf(select.source)) };

@@ -4,6 +4,7 @@ import { refuseTop } from "./other-dialects.js";
 import { takeAlias } from "./parse-alias.js";
 import { parseExpression, parseList } from "./parse-expression.js";
 import { parseColumnNames, parseFrom } from "./parse-from.js";
+import { parseGroupBy } from "./parse-group-by.js";
 import { isQueryAhead } from "./parse-primary.js";
 import { parseOrderBy, parseWindow } from "./parse-window.js";
 import type {
@@ -11,6 +12,7 @@ import type {
   SyntaxItem,
   SyntaxSelect,
   SyntaxSource,
+  SyntaxStar,
   SyntaxTail,
   SyntaxWindow,
   TextRange,
@@ -23,7 +25,6 @@ export const CLAUSE_ORDER = "SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER BY, LI
 /** Unsupported keywords that can follow FROM or end a query, with their names in messages. */
 const REFUSED_WORDS: ReadonlyMap<string, string> = new Map([
   ["natural", "NATURAL JOIN is"],
-  ["fetch", "FETCH is"],
   ["using", "USING SAMPLE is"],
   ["percent", "LIMIT … PERCENT is"],
 ]);
@@ -54,6 +55,37 @@ type SelectList = Pick<SyntaxSelect, "items" | "stars">;
 
 const ALL_COLUMNS: SelectList = { items: [], stars: [{ start: 0, end: 0, before: 0, qualifier: null, excluded: [] }] };
 
+/** Parses `VALUES (1, 'a'), (2, 'b')` as a SELECT of all columns of those rows. */
+export function parseValues(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
+  const { start } = cursor.next();
+  cursor.queries.noteWindow();
+  cursor.queries.noteExtension("VALUES", start);
+  const rows: SyntaxExpression[] = [];
+  do rows.push({ kind: "row", start: cursor.peek().start, values: parseList(cursor), end: cursor.lastEnd });
+  while (cursor.takeSymbol(","));
+  const table = { columnNames: null, qualifiers: [], start };
+  return {
+    ...plainSelect({ kind: "function", name: "values", arguments: rows, hasOrdinality: false, ...table }),
+    ...ALL_COLUMNS,
+  };
+}
+
+/** Returns a SELECT with no clause but FROM, and an empty select list. */
+export const plainSelect = (source: SyntaxSource): Omit<SyntaxSelect, "id"> => ({
+  kind: "select",
+  distinct: false,
+  items: [],
+  stars: [],
+  source,
+  where: null,
+  groupBy: [],
+  having: null,
+  qualify: null,
+  windows: new Map(),
+  start: source.start,
+  ...NO_TAIL,
+});
+
 /** Parses the clauses after FROM. */
 function parseClauses(
   cursor: TokenCursor,
@@ -64,7 +96,9 @@ function parseClauses(
 ): Omit<SyntaxSelect, "id"> {
   refuseRest(cursor);
   const [where, wherePlace] = parseCondition(cursor, "where");
-  const [groupBy, groupPlace] = placed(cursor, 2, () => (takeWithBy(cursor, "group") ? parseGroupBy(cursor) : []));
+  const [grouping, groupPlace] = placed(cursor, 2, () =>
+    takeWithBy(cursor, "group") ? parseGroupBy(cursor) : { groupBy: [] },
+  );
   const [having, havingPlace] = parseCondition(cursor, "having");
   const windows = new Map<string, SyntaxWindow>();
   if (cursor.takeKeywords("window")) {
@@ -77,7 +111,7 @@ function parseClauses(
   }
   const qualify = cursor.takeKeywords("qualify") ? parseExpression(cursor) : null;
   refuseRest(cursor);
-  const clauses = { distinct, items, stars, source, where, groupBy, having, qualify, windows };
+  const clauses = { distinct, items, stars, source, where, ...grouping, having, qualify, windows };
   const rest = { start: havingPlace.end, end: cursor.lastEnd };
   const places = { list, from, where: wherePlace, groupBy: groupPlace, having: havingPlace, rest };
   return { kind: "select", ...clauses, ...NO_TAIL, start, places };
@@ -111,22 +145,39 @@ function parseItems(cursor: TokenCursor): SelectList {
   do {
     const { start, end } = cursor.peek();
     const before = items.length;
-    if (cursor.takeSymbol("*")) stars.push({ start, end, before, qualifier: null, excluded: parseExcluded(cursor) });
+    if (cursor.takeSymbol("*")) stars.push({ start, end, before, qualifier: null, ...parseModifiers(cursor) });
     else if (cursor.isSymbol(".", 1) && cursor.isSymbol("*", 2)) {
       const qualifier = cursor.next().text;
       cursor.next();
       const last = cursor.next().end;
-      stars.push({ start, end: last, before, qualifier, excluded: parseExcluded(cursor) });
+      stars.push({ start, end: last, before, qualifier, ...parseModifiers(cursor) });
     } else items.push(parseItem(cursor));
   } while (cursor.takeSymbol(","));
   return { items, stars };
 }
 
+/** Parses `EXCLUDE (a) REPLACE (lower(b) AS b)` after a `*`. Both are optional. */
+function parseModifiers(cursor: TokenCursor): Pick<SyntaxStar, "excluded" | "replaced"> {
+  const excluded = parseExcluded(cursor);
+  if (!cursor.isKeyword("replace")) return { excluded };
+  cursor.queries.noteExtension("* REPLACE", cursor.next().start);
+  const isList = cursor.takeSymbol("(");
+  const replaced: SyntaxItem[] = [];
+  do {
+    const item = parseItem(cursor);
+    if (item.alias === null) throw cursor.unexpected("expected AS and the name of the column to replace");
+    const name = item.alias.toLowerCase();
+    if ([...excluded, ...replaced.map(({ alias }) => alias)].some((other) => other?.toLowerCase() === name))
+      throw cursor.failure("syntax", `"${item.alias}" is already excluded or replaced; name it once`, item.start);
+    cursor.queries.columnNames.add(item.alias);
+    replaced.push(item);
+  } while (isList && cursor.takeSymbol(","));
+  if (isList) cursor.expectSymbol(")");
+  return { excluded, replaced };
+}
+
 /** Parses `EXCLUDE (a, b)` or `EXCEPT (a, b)` after a `*`. */
 function parseExcluded(cursor: TokenCursor): readonly string[] {
-  if (cursor.isKeyword("replace")) {
-    throw cursor.failure("not-supported", "* REPLACE is not supported; write * EXCLUDE (url), lower(url) AS url");
-  }
   const isExcept = cursor.isKeyword("except") && cursor.isSymbol("(", 1) && !isQueryAhead(cursor, 2);
   if (!isExcept && !cursor.isKeyword("exclude")) return [];
   cursor.next();
@@ -157,20 +208,6 @@ function takeWithBy(cursor: TokenCursor, keyword: string): boolean {
   return true;
 }
 
-function parseGroupBy(cursor: TokenCursor): readonly SyntaxExpression[] | "all" {
-  if (cursor.takeKeywords("all")) return "all";
-  for (const word of ["rollup", "cube", "grouping"]) {
-    if (cursor.isKeyword(word))
-      throw cursor.failure(
-        "not-supported",
-        `GROUP BY ${word.toUpperCase()} is not supported; combine several grouped SELECTs with UNION ALL, as in SELECT status, count(*) GROUP BY status UNION ALL SELECT NULL, count(*)`,
-      );
-  }
-  const keys = [parseExpression(cursor)];
-  while (cursor.takeSymbol(",")) keys.push(parseExpression(cursor));
-  return keys;
-}
-
 function parseLimit(cursor: TokenCursor): { limit: number | null; offset: number } {
   let limit: number | null = null;
   let offset = 0;
@@ -184,6 +221,9 @@ function parseLimit(cursor: TokenCursor): { limit: number | null; offset: number
         const count = cursor.peek(1).text || "count";
         throw cursor.failure("not-supported", `LIMIT takes one number; write LIMIT ${count} OFFSET ${limit}`);
       }
+    } else if (!sawLimit && cursor.isKeyword("fetch")) {
+      sawLimit = true;
+      limit = parseFetch(cursor);
     } else if (!sawOffset && cursor.takeKeywords("offset")) {
       sawOffset = true;
       offset = parseCount(cursor, "OFFSET");
@@ -192,6 +232,22 @@ function parseLimit(cursor: TokenCursor): { limit: number | null; offset: number
       return { limit, offset };
     }
   }
+}
+
+/** Parses `FETCH FIRST 10 ROWS ONLY`, and returns the count. */
+function parseFetch(cursor: TokenCursor): number {
+  cursor.queries.noteExtension("FETCH FIRST", cursor.next().start);
+  if (!cursor.takeKeywords("next")) cursor.expectKeyword("first");
+  const count = cursor.isKeyword("row") || cursor.isKeyword("rows") ? 1 : parseCount(cursor, "FETCH FIRST");
+  refuseRest(cursor);
+  if (!cursor.takeKeywords("row")) cursor.expectKeyword("rows");
+  if (cursor.isKeyword("with"))
+    throw cursor.failure(
+      "not-supported",
+      `WITH TIES is not supported; write QUALIFY rank() OVER (ORDER BY …) <= ${count}`,
+    );
+  cursor.expectKeyword("only");
+  return count;
 }
 
 function parseCount(cursor: TokenCursor, clause: string): number {

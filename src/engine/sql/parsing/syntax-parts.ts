@@ -60,6 +60,7 @@ function childrenOf(part: SyntaxPart): readonly (SyntaxPart | null)[] {
       return [
         ...(part.distinctOn ?? []),
         ...part.items.map(({ expression }) => expression),
+        ...part.stars.flatMap(({ replaced = [] }) => replaced.map(({ expression }) => expression)),
         ...[part.source, part.where, ...groupKeysOf(part), part.having, part.qualify],
         ...[...part.windows.values()].flatMap(windowParts),
         ...sortedExpressions(part.orderBy),

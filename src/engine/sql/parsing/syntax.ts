@@ -128,6 +128,8 @@ export interface SyntaxStar extends TextRange {
   readonly qualifier: string | null;
   /** The names in `EXCLUDE (…)`. */
   readonly excluded: readonly string[];
+  /** The items in `REPLACE (…)`. Each alias names the column that it replaces. */
+  readonly replaced?: readonly SyntaxItem[];
 }
 
 export interface SyntaxSortKey {
@@ -140,10 +142,10 @@ export interface SyntaxSortKey {
 /** The contents of FROM. */
 export type SyntaxSource = SyntaxLogs | SyntaxTable | SyntaxFunction | SyntaxJoin;
 
-/** A function that returns rows. `unnest` may read the columns of the tables before it. */
+/** A function that returns rows. `unnest` may read the columns of the tables before it. The arguments of `values` are rows. */
 export interface SyntaxFunction extends Pick<SyntaxTable, "columnNames" | "qualifiers" | "start"> {
   readonly kind: "function";
-  readonly name: "unnest" | "generate_series" | "range";
+  readonly name: "unnest" | "generate_series" | "range" | "values";
   readonly arguments: readonly SyntaxExpression[];
   readonly hasOrdinality: boolean;
 }
@@ -184,6 +186,9 @@ export interface SyntaxJoin {
   readonly omitsLeft?: boolean;
   /** Set if ON comes from a subquery, in which the names of the right side hide those of the left. */
   readonly isCorrelated?: boolean;
+  readonly isAsOf?: boolean;
+  /** For a comma, the equalities of WHERE. Those that compare the two sides become join keys. */
+  readonly equalities?: readonly SyntaxNode<"binary">[];
   /** Null for CROSS JOIN and USING. */
   readonly on: SyntaxExpression | null;
   /** The columns of USING. */
@@ -214,6 +219,8 @@ export interface SyntaxUnion extends SyntaxTail {
   readonly id: QueryNumber;
   /** Whether duplicates are kept. */
   readonly isAll: boolean;
+  /** Whether columns are matched by name instead of position. */
+  readonly isByName?: boolean;
   readonly arms: readonly SyntaxQuery[];
   readonly start: number;
 }
@@ -239,6 +246,8 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly where: SyntaxExpression | null;
   /** `all`: every selected expression without an aggregate. */
   readonly groupBy: readonly SyntaxExpression[] | "all";
+  /** For ROLLUP, CUBE and GROUPING SETS, the keys of each set. `groupBy` then has the keys of all sets. */
+  readonly groupingSets?: readonly (readonly SyntaxExpression[])[];
   readonly having: SyntaxExpression | null;
   readonly qualify: SyntaxExpression | null;
   /**

@@ -29,18 +29,26 @@ export function expandStars(
     : columns.filter(({ name }) => !isInnerName(name));
   const items: SyntaxItem[] = [];
   for (let before = 0; before <= select.items.length; before += 1) {
-    for (const { start, end, qualifier, excluded } of select.stars.filter((star) => star.before === before)) {
+    for (const { start, end, qualifier, excluded, replaced = [] } of select.stars.filter(
+      (star) => star.before === before,
+    )) {
       const left = new Set(excluded.map((name) => name.toLowerCase()));
       for (const { name, table = null } of shown) {
         if (left.has(name.toLowerCase())) continue;
         if (qualifier !== null && table !== null && table.toLowerCase() !== qualifier.toLowerCase()) continue;
         const expression: SyntaxExpression = { kind: "name", qualifier: qualifier ?? table, name, start, end };
-        if (items.push({ expression, alias: null, start, end }) <= MAX_STAR_COLUMNS) continue;
+        const replacement = replaced.find(({ alias }) => alias?.toLowerCase() === name.toLowerCase());
+        if (items.push(replacement ?? { expression, alias: null, start, end }) <= MAX_STAR_COLUMNS) continue;
         throw binder.failure(
           "too-long",
           start,
           `* expands to more than ${MAX_STAR_COLUMNS} columns; name the ones you need`,
         );
+      }
+      const unused = replaced.find((item) => !items.includes(item));
+      if (unused !== undefined && !binder.context.fields.areOpen) {
+        const problem = `* has no column "${unused.alias}" to replace; add the expression to the select list instead`;
+        throw binder.failure("unknown-column", unused.start, problem);
       }
     }
     const item = select.items[before];

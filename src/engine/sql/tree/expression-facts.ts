@@ -16,7 +16,7 @@ export const isClock = (part: SyntaxPart): part is Call => ["now", "today"].incl
 
 export const isWindowCall = (part: SyntaxPart): boolean => part.kind === "call" && part.call.over !== null;
 
-const isAggregate = (part: SyntaxPart): part is Call => !isWindowCall(part) && isAggregateName(functionOf(part));
+export const isAggregate = (part: SyntaxPart): part is Call => !isWindowCall(part) && isAggregateName(functionOf(part));
 
 export const aggregatesIn = (roots: readonly (SyntaxPart | null)[]): readonly Call[] =>
   partsOf(roots, isAggregate).filter(isAggregate);

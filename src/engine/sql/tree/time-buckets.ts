@@ -12,7 +12,7 @@ import { isWrittenSelect, selectsOf, type WrittenSelect } from "./walk.js";
 export function sharableSelect(sql: string): WrittenSelect | undefined {
   const { query } = parseStatement(sql);
   if (!isWrittenSelect(query) || selectsOf(query).length > 1 || usesCurrentTime(sql)) return undefined;
-  if (query.source.kind !== "logs" || query.source.readsUnparsed) return undefined;
+  if (query.source.kind !== "logs" || query.source.readsUnparsed || query.groupingSets !== undefined) return undefined;
   const aggregates = aggregatesIn(query.items.map(({ expression }) => expression));
   const hasKeys = query.groupBy === "all" ? !query.items.some(isAggregated) : query.groupBy.length > 0;
   return aggregates.length > 0 || hasKeys ? query : undefined;
@@ -51,6 +51,7 @@ export function windowedSql(sql: string): WindowedSql | undefined {
 export function withoutTimeBuckets(sql: string): string {
   const { query } = parseStatement(sql);
   if (!isWrittenSelect(query) || query.stars.length > 0 || query.distinctOn !== undefined) return sql;
+  if (query.groupingSets !== undefined) return sql;
   const { items, distinct, places, tailPlaces } = query;
   const kept = items.filter(({ expression }) => !["time_bucket", "date_trunc"].includes(functionOf(expression)));
   if (kept.length === items.length || kept.length === 0) return sql;
