@@ -27,6 +27,10 @@ export const FEATURES = {
     release: "0.9",
     without: "queries are limited to the SQL of the previous version",
   },
+  unicodeCase: {
+    release: "0.9",
+    without: "lower, upper, ILIKE and (?i) apply only to ASCII letters",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

@@ -99,14 +99,14 @@ const like: Production = (grammar, depth) => {
   return termOf("bool", both`(${text}${not} LIKE ${pattern})`, []);
 };
 
-/** ILIKE folds only a to z, which DuckDB emulates with `translate`. */
-export const LETTERS = ["'ABCDEFGHIJKLMNOPQRSTUVWXYZ'", "'abcdefghijklmnopqrstuvwxyz'"] as const;
-
 const ilike: Production = (grammar, depth) => {
   const text = grammar.exact("string", depth);
-  const pattern = grammar.random.pick(LIKES.filter((entry) => !entry.includes("ü"))).toUpperCase();
-  const theirs = `(translate(${text.theirs}, ${LETTERS.join(", ")}) LIKE ${quoteText(pattern.toLowerCase())})`;
-  return termOf("bool", [`(${text.ours} ILIKE ${quoteText(pattern)})`, theirs], []);
+  const pattern = grammar.random.pick(LIKES).toUpperCase();
+  return termOf(
+    "bool",
+    [`(${text.ours} ILIKE ${quoteText(pattern)})`, `(${text.theirs} ILIKE ${quoteText(pattern)})`],
+    [],
+  );
 };
 
 const matches: Production = (grammar, depth) => {

@@ -1,7 +1,6 @@
 /** String expressions. Positions count code points, and case folding covers only a to z. */
 
 import type { Production } from "./grammar.js";
-import { LETTERS } from "./grammar-booleans.js";
 import { choices } from "./grammar-choices.js";
 import { randomPattern } from "./pattern-grammar.js";
 import { both, quoteText, type Term, termOf } from "./term.js";
@@ -25,10 +24,7 @@ const joined: Production = (grammar, depth) => {
 
 const lowered: Production = (grammar, depth) => {
   const text = grammar.exact("string", depth);
-  const [upper, lower] = LETTERS;
-  return grammar.random.chance(0.5)
-    ? termOf("string", [`lower(${text.ours})`, `translate(${text.theirs}, ${upper}, ${lower})`], [])
-    : termOf("string", [`upper(${text.ours})`, `translate(${text.theirs}, ${lower}, ${upper})`], []);
+  return termOf("string", grammar.random.chance(0.5) ? both`lower(${text})` : both`upper(${text})`, []);
 };
 
 const extracted: Production = (grammar, depth) => {

@@ -38,5 +38,5 @@ export function randomPattern(random: RandomStream): string {
   const end = random.chance(0.2) ? "$" : "";
   const pattern = `${start}${alternatives(random, 2)}${end}`;
   // logmr folds the case of a to z only, and DuckDB that of all Unicode letters.
-  return random.chance(0.15) && !pattern.includes("ü") ? `(?i)${pattern}` : pattern;
+  return random.chance(0.15) ? `(?i)${pattern}` : pattern;
 }

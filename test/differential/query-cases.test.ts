@@ -56,6 +56,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map([
   ["A regular expression filters and groups.", "~ matches all of the text there"],
   ["A pattern with non-ASCII bytes.", "~ matches all of the text there"],
   ["Buckets before and after an origin.", "date_bin is PostgreSQL's"],
+  ["A regular expression that ignores case.", "~* is PostgreSQL's"],
   ["Conversions from text.", "a text that does not convert is an error there"],
   ["Text as timestamps.", "a text that does not convert is an error there"],
   ["Numbers.", "the root of -1 is an error there"],

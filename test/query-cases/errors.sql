@@ -428,14 +428,6 @@ median() takes numbers, but time is a timestamp; for a time: … inside the text
   SELECT median(time)
                 ^
 
--- ILIKE with non-ASCII letters is rejected.
-SELECT count(*) WHERE url ILIKE '%É%'
-----
-error not-supported
-ILIKE only ignores the case of ASCII letters, and this pattern has others; use LIKE
-  SELECT count(*) WHERE url ILIKE '%É%'
-                                  ^
-
 -- A number beyond the range of doubles is rejected at its position.
 SELECT count(*) WHERE status = 1e999
 ----

@@ -351,3 +351,13 @@ SELECT sensitive_kinds(method) AS a, sensitive_kinds('8.8.8.8 token=' || method)
 ----
 a | b | c | d
 NULL | secrets,ips | NULL | NULL
+
+-- Case follows Unicode, in columns that also have ASCII values.
+SELECT s, lower(s) AS l, upper(s) AS u, s ILIKE '%éCHE_' AS a, regexp_matches(s, '(?i)ошибка') AS b, 'ÉCHEC' ILIKE s AS c, s ILIKE 'é%' ESCAPE '!' AS d FROM (SELECT DISTINCT CASE status WHEN 200 THEN 'Échec' WHEN 302 THEN 'ОШИБКА Straße' WHEN 400 THEN 'İ ΟΔΟΣ' WHEN 404 THEN 'Plain' END AS s FROM logs)
+----
+s | l | u | a | b | c | d
+Plain | plain | PLAIN | false | false | false | false
+Échec | échec | ÉCHEC | true | false | true | true
+İ ΟΔΟΣ | i οδοσ | İ ΟΔΟΣ | false | false | false | false
+ОШИБКА Straße | ошибка straße | ОШИБКА STRAẞE | false | true | false | false
+NULL | NULL | NULL | NULL | NULL | NULL | NULL

@@ -40,7 +40,7 @@ error not-supported
                                      ^
 
 -- Tables separated by commas.
-SELECT a.status AS s, b.status AS t, c.n FROM logs a, logs b, (SELECT count(*) AS n FROM logs) c WHERE a.remote_addr = b.remote_addr AND a.status < b.status
+SELECT a.status AS s, b.status AS t, c.n FROM logs a, (SELECT DISTINCT remote_addr, status FROM logs) b, (SELECT count(*) AS n FROM logs) c WHERE a.remote_addr = b.remote_addr AND a.status < b.status
 ----
 s | t | n
 302 | 404 | 8

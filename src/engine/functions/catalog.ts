@@ -12,6 +12,7 @@ import { COMPARISONS } from "./scalar/comparison.js";
 import { COUNTRIES, COUNTRY_IN } from "./scalar/countries.js";
 import { DURATIONS } from "./scalar/durations.js";
 import { ENCODINGS } from "./scalar/encodings.js";
+import { LETTER_CASE } from "./scalar/letter-case.js";
 import { LIST_VALUES } from "./scalar/list-values.js";
 import { LISTS } from "./scalar/lists.js";
 import { LOGIC } from "./scalar/logic.js";
@@ -56,6 +57,7 @@ const ALL: readonly ScalarFunction[] = [
   ].flat(),
   ...LIST_VALUES,
   ...TYPED_LISTS,
+  ...LETTER_CASE,
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

@@ -315,6 +315,7 @@ export interface KernelExports {
   measureStrings(text: number, out: number, rows: number): void;
   stringBytes(text: number, rows: number): bigint;
   foldCase(text: number, firstLetter: number, target: number, out: number, rows: number): void;
+  foldAsciiCase(text: number, live: number, firstLetter: number, target: number, out: number, rest: number, rows: number): number;
   classifyStatus(status: number, names: number, out: number, rows: number): void;
   joinStrings(left: number, right: number, target: number, out: number, rows: number): void;
   trimStrings(text: number, characters: number, ends: number, out: number, rows: number): void;

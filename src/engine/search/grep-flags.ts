@@ -2,12 +2,12 @@
 
 import { groupsOf } from "../../base/group-by.js";
 import { orElse } from "../../base/or-else.js";
+import { nonWordClass } from "../regex/word-boundary.js";
 import { phraseTerm } from "./edit-search.js";
 import { ignoringCase } from "./ignore-case.js";
 import { type FieldTest, type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
 import { posixRegexTerm } from "./posix-regex.js";
-import { nonWordClass } from "./word-boundary.js";
 
 export interface GrepFlags {
   /** `-F` */

@@ -1,6 +1,6 @@
 /** Implements `-i` by removing the capitals from a search, so that every node and command understands the result. */
 
-import { BRACKETS } from "./case-folding.js";
+import { BRACKETS } from "../regex/case-folding.js";
 import { type Pattern, parseSearch, type SearchNode } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOfParts } from "./pattern-regex.js";
 

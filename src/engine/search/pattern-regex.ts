@@ -1,6 +1,6 @@
 /** Translates the patterns of a search to RE2 syntax, with the rule that case is ignored unless there is a capital. */
 
-import { BRACKETS, withBothCases } from "./case-folding.js";
+import { BRACKETS, withBothCases } from "../regex/case-folding.js";
 import type { Pattern } from "./parse-search.js";
 
 /** In a regex, escapes such as `\S` and the `P` of a named group are not capitals. A class that names a case counts as one. */

@@ -1,8 +1,8 @@
 /** Translates an extended regular expression of POSIX, as `-E` takes it, to a term of a search. */
 
 import { QueryError } from "../errors/query-error.js";
+import { hexEscape } from "../regex/word-boundary.js";
 import { parseSearch } from "./parse-search.js";
-import { hexEscape } from "./word-boundary.js";
 
 /** A bracket expression, an escape, an interval without a minimum, or a slash. */
 const POSIX_TOKEN = /\[\^?\]?(?:\[:\w+:\]|\[=[^=]+?=\]|\[\..+?\.\]|\[===\]|\\[^\]]|[^\]])*\]|\\.|\{(?=,\d+\})|\//gs;

@@ -54,26 +54,40 @@ function clausesOf(condition: Expression, isCovered: (field: string) => boolean)
   const texts = operands.map((operand) =>
     operand.kind === "literal" && typeof operand.value === "string" ? operand.value : "",
   );
-  if (condition.function === "in") return disjunction(texts.map((text) => withGrams(needlesOfText(text, false))));
-  return texts.length === 1 ? withGrams(needlesOfTest(condition.function, texts[0] ?? "")) : [];
+  const gaps = convertedLetters(subject);
+  if (condition.function === "in") return disjunction(texts.map((text) => withGrams(needlesOfText(text, false), gaps)));
+  return texts.length === 1 ? withGrams(needlesOfTest(condition.function, texts[0] ?? ""), gaps) : [];
 }
+
+/** The functions that convert case, with the ASCII letters that they also produce from `İ`, the Kelvin sign, `ı` and `ſ`. */
+const CASE_FUNCTIONS: ReadonlyMap<string, string> = new Map([
+  ["lower", ""],
+  ["upper", ""],
+  ["unicode_lower", "ik"],
+  ["unicode_upper", "is"],
+]);
+
+/** Returns the lowercase letters that a string may have where its record has a letter outside ASCII. */
+const convertedLetters = (text: Expression): string =>
+  text.kind === "call" ? (CASE_FUNCTIONS.get(text.function) ?? "") + text.arguments.map(convertedLetters).join("") : "";
 
 /** Whether every gram of a string is a gram of the record. */
 function isRecordText(text: Expression, isCovered: (field: string) => boolean, mayFoldCase = true): boolean {
   // A column without values so far may yet get another type.
   if (text.kind === "field") return text.type === "string" && text.holds !== "nothing" && isCovered(text.name);
   if (text.kind !== "call") return false;
-  const foldsCase = mayFoldCase && (text.function === "lower" || text.function === "upper");
+  const foldsCase = mayFoldCase && CASE_FUNCTIONS.has(text.function);
   const isTransparent = foldsCase || text.function === "decode_escapes";
   return isTransparent && text.arguments.every((operand) => isRecordText(operand, isCovered, foldsCase));
 }
 
-/** Reduces needles to the parts that the index covers. A needle without grams can be anywhere. */
-function withGrams(needles: Needles): Clauses {
+/** Reduces needles to the parts that the index covers, without the letters in `gaps`. A needle without grams can be anywhere. */
+function withGrams(needles: Needles, gaps: string): Clauses {
   const texts = needles?.map(({ bytes }) => {
     const runs =
       Buffer.from(bytes)
         .toString("latin1")
+        .replace(/[a-z]/gi, (letter) => (gaps.includes(letter.toLowerCase()) ? " " : letter))
         .match(/[\w.@-]{4,}/g) ?? [];
     return runs.join(" ").toLowerCase();
   });

@@ -84,6 +84,7 @@ describe.skipIf(RELEASED === undefined)(
       "SELECT last(a.day) FROM logs a FULL JOIN logs b USING (day)",
       "SELECT list_distinct(tags), count(*) WHERE tags = ['a', 'a'] GROUP BY 1",
       "SELECT count(*) WHERE lower(items.sku) = 'a'",
+      "SELECT DISTINCT lower('É' || level), 'É' || level ~ '(?i)é'",
       "SELECT DISTINCT SRC, Took FROM 't:quoted'",
       "SELECT DISTINCT _level, message, \"_fields.id\" FROM 't:spelled'",
       "SELECT DISTINCT message FROM 't:exported' ORDER BY 1",
@@ -97,6 +98,12 @@ describe.skipIf(RELEASED === undefined)(
     test.each(REVISED)("either node can plan %s", async (sql, answer) => {
       for (const node of [current, old])
         expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
+    });
+
+    test("the new node refuses SQL that the old one lacks, and names the old one", async () => {
+      const { code, stderr } = await query("SELECT day, count(*) GROUP BY ROLLUP (day)", current);
+      expect(code).toBe(2);
+      expect(stderr).toMatch(/ROLLUP.* is not available yet: .*\bold\b/);
     });
 
     test("either node notes the records that a level cannot match", async () => {

@@ -1,6 +1,6 @@
 /**
  * Basic string functions. `length` counts code points. LIKE supports `%` and `_` and, as in DuckDB, has no default
- * escape character. Case folding is ASCII-only, because the kernels fold bytes and both phases of a query must agree.
+ * escape character. Case folding here is ASCII-only; sql/expressions/bind-case.ts extends it to Unicode.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -73,12 +73,12 @@ export const TEXT: readonly ScalarFunction[] = [
   onText("like", 2, "bool", matchesLike),
   onText("ilike", 2, "bool", (text, pattern) => matchesLike(lowerCase(text), lowerCase(pattern))),
   documented(
-    ["lower(text)", "Converts ASCII letters to lowercase.", "lower('GET')", "get"],
+    ["lower(text)", "Converts to lowercase.", "lower('GET')", "get"],
     onText("lower", 1, "string", lowerCase),
     "lcase",
   ),
   documented(
-    ["upper(text)", "Converts ASCII letters to uppercase.", "upper('get')", "GET"],
+    ["upper(text)", "Converts to uppercase.", "upper('get')", "GET"],
     onText("upper", 1, "string", upperCase),
     "ucase",
   ),

@@ -95,6 +95,32 @@ export function foldCase(text: Vector, firstLetter: u32, target: usize, out: Vec
   }
 }
 
+/** Like {@link foldCase}, but live strings with other than ASCII are NULL in `out` and go to `rest`. Returns their count. */
+export function foldAsciiCase(text: Vector, live: usize, firstLetter: u32, target: usize, out: Vector, rest: Vector, rows: u32): u32 {
+  let top = target;
+  let restCount: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const missing = isNull(text, row);
+    const span = missing != 0 ? 0 : u64(i64At(text, row));
+    const start = top;
+    const end = spanAddress(span) + spanLength(span);
+    let seen: u32 = 0;
+    for (let at = spanAddress(span); at < end; at++) {
+      const byte = u32(load<u8>(at));
+      seen |= byte;
+      store<u8>(top, byte - firstLetter < 26 ? byte ^ 0x20 : byte);
+      top++;
+    }
+    const isRest = u32(seen >= 0x80 && load<u8>(live + row) != 0);
+    setI64(out, row, spanOf(start, u32(top - start)));
+    setNull(out, row, missing | isRest);
+    setI64(rest, row, i64(span));
+    setNull(rest, row, isRest ^ 1);
+    restCount += isRest;
+  }
+  return restCount;
+}
+
 /** Maps statuses 100 to 599 to `1xx` through `5xx`, and others to NULL. `names` holds the five spans. */
 export function classifyStatus(status: Vector, names: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {

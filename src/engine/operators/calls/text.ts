@@ -1,4 +1,4 @@
-/** Compiles string functions. Case conversion covers only ASCII letters. */
+/** Compiles string functions. */
 
 import type { Batch } from "../../batches/batch.js";
 import { PlanError } from "../../errors/plan-error.js";
@@ -96,6 +96,21 @@ const folding =
     return out;
   };
 
+/** The kernel converts ASCII strings, and the others are memoized. */
+const unicodeFolding =
+  (firstLetter: string): CallCompiler =>
+  (compiler, call) => {
+    if (argumentOf(call, 0).kind === "literal") return compileMemoized(compiler, call);
+    const { batch } = compiler;
+    const { call: kernels } = batch.kernels;
+    const text = compiler.compile(argumentOf(call, 0));
+    const buffer = new ScratchBuffer(batch);
+    return compileWithRest(compiler, call, (out, rest, rows) => {
+      const target = buffer.take(Number(kernels.stringBytes(text.vector, rows)));
+      return kernels.foldAsciiCase(text.vector, batch.live, firstLetter.charCodeAt(0), target, out, rest, rows);
+    });
+  };
+
 /** Compiles `a || b`. */
 const compileConcatenation: CallCompiler = (compiler, call) =>
   joinColumns(compiler, compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1)));
@@ -132,5 +147,7 @@ export const TEXT: Readonly<Record<string, CallCompiler>> = {
   lower: folding("A"),
   message_template: compileTemplate,
   pattern_of: compilePattern,
+  unicode_lower: unicodeFolding("A"),
+  unicode_upper: unicodeFolding("a"),
   upper: folding("a"),
 };

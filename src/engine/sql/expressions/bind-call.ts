@@ -19,6 +19,7 @@ import type { Scope } from "../scope.js";
 import { holding, holdsList, holdsOf, valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { bindAggregate } from "./bind-aggregate.js";
+import { bindCaseConversion } from "./bind-case.js";
 import { constantArgument } from "./bind-constants.js";
 import {
   asListLike,
@@ -287,6 +288,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   }
   if (name.startsWith("regexp_extract") && second !== undefined) checkGroup(binder, node, second, group);
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
+  if ((name === "lower" || name === "upper") && unit !== undefined) return bindCaseConversion(binder, name, unit, node);
   if (name === "list_distinct" && unit !== undefined) {
     return holding(
       binder.invoke("distinct_elements", "string", operands, node),

@@ -7,7 +7,7 @@ import { DATE_PARTS } from "../../functions/scalar/time-parts.js";
 import type { Expression } from "../../plan.js";
 import { type Operand, quoteOperand } from "../coerce.js";
 import { isLiteral, literalOf, normalizedUnit } from "../literals.js";
-import { compiledPattern } from "./bind-pattern.js";
+import { bindPattern } from "./bind-pattern.js";
 import type { Binder } from "./binder.js";
 
 /** Returns the normalized argument. Throws a QueryError if the function cannot accept it. */
@@ -55,11 +55,6 @@ const timeFormat =
     throw binder.failure("bad-literal", operand.start, `${name} does not support ${unknown}; it supports ${known}`);
   };
 
-const pattern: ConstantCheck = (binder, operand, name) => {
-  compiledPattern(binder, operand, name);
-  return operand.expression;
-};
-
 const CHECKS: ReadonlyMap<string, ConstantCheck> = new Map([
   ["date_trunc 0", oneOf(TRUNCATION_UNITS)],
   ["date_part 0", oneOf([...DATE_PARTS, "epoch"])],
@@ -68,10 +63,10 @@ const CHECKS: ReadonlyMap<string, ConstantCheck> = new Map([
   ["time_bucket 0", width],
   ["strftime 1", timeFormat(STRFTIME_SPECIFIERS)],
   ["strptime 1", timeFormat(STRPTIME_SPECIFIERS)],
-  ["regexp_matches 1", pattern],
-  ["regexp_extract 1", pattern],
-  ["regexp_extract_all 1", pattern],
-  ["regexp_replace 1", pattern],
+  ["regexp_matches 1", bindPattern],
+  ["regexp_extract 1", bindPattern],
+  ["regexp_extract_all 1", bindPattern],
+  ["regexp_replace 1", bindPattern],
 ]);
 
 /** Validates the argument at `index` if it must be a constant. It has already been converted to its type. */

@@ -1,10 +1,12 @@
 /** Binds `~` and validates patterns, with errors that point into the pattern. */
 
+import { hasFeature } from "../../../job/features.js";
 import type { Expression } from "../../plan.js";
+import { withBothCases } from "../../regex/case-folding.js";
 import { type CompiledPattern, compilePattern } from "../../regex/compiled-pattern.js";
 import { PatternError } from "../../regex/pattern.js";
 import { converted, type Operand } from "../coerce.js";
-import { isLiteral } from "../literals.js";
+import { isLiteral, literalOf } from "../literals.js";
 import type { SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import type { Binder } from "./binder.js";
@@ -15,8 +17,19 @@ export function bindMatch(binder: Binder, node: SyntaxNode<"matches">, scope: Sc
   const text = converted(sql, binder.operand(node.operand, scope), "string");
   const written = binder.operand(node.pattern, scope);
   const pattern = { ...written, expression: converted(sql, written, "string") };
-  compiledPattern(binder, pattern, "~");
-  return binder.invoke("regexp_matches", "bool", [text, pattern.expression], node);
+  return binder.invoke("regexp_matches", "bool", [text, bindPattern(binder, pattern, "~")], node);
+}
+
+/** Validates a regular expression, and adds the other cases of its letters where it ignores case. Throws a QueryError. */
+export function bindPattern(binder: Binder, pattern: Operand, name: string): Expression {
+  const { expression } = pattern;
+  compiledPattern(binder, pattern, name);
+  if (!isLiteral(expression) || typeof expression.value !== "string") return expression;
+  const source = withBothCases(expression.value, false);
+  if (source === expression.value || !hasFeature(binder.context, "unicodeCase")) return expression;
+  const folded = literalOf("string", source);
+  compiledPattern(binder, { ...pattern, expression: folded }, name);
+  return folded;
 }
 
 /** Compiles a constant pattern. Returns undefined for NULL, and throws a QueryError at the position of a mistake. */

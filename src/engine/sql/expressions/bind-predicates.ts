@@ -8,7 +8,6 @@ import { castValue } from "../../functions/scalar/cast.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
 import { lookupTable } from "../../functions/scalar/lookup.js";
 import { hasClearUnit, quantityOf } from "../../functions/scalar/quantity.js";
-import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { type Expression, innerName } from "../../plan.js";
 import { parseTimestamp } from "../../time/calendar.js";
 import { call, connected, negated } from "../canonical.js";
@@ -30,6 +29,7 @@ import {
   isLongInteger,
   numberOfText,
 } from "../text-values.js";
+import { bindUnicodeLike } from "./bind-case.js";
 import { comparableLists } from "./bind-lists.js";
 import { unifyTimeForms } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
@@ -312,11 +312,10 @@ export function bindLike(binder: Binder, node: SyntaxNode<"like" | "ilike">, sco
     const message = `${problem}; ${textAlternative(quoted)}`;
     throw new TextComparisonError(subject.name, "type-mismatch", binder.context.sql, start, message);
   }
+  const written = { ...node.pattern, expression: pattern };
+  const folded = node.kind === "ilike" ? bindUnicodeLike(binder, operand.expression, written, node) : undefined;
+  if (folded !== undefined) return folded;
   if (!isLiteral(pattern)) return binder.invoke(node.kind, "bool", [operand.expression, pattern], node);
-  if (node.kind === "ilike" && hasCaseBeyondAscii(String(pattern.value))) {
-    const problem = "ILIKE only ignores the case of ASCII letters, and this pattern has others; use LIKE";
-    throw binder.failure("not-supported", node.pattern.start, problem);
-  }
   const special = node.kind === "like" ? /[%_]/ : /[%_a-z]/i;
   const isExact = typeof pattern.value === "string" && !special.test(pattern.value);
   return binder.invoke(isExact ? "eq" : node.kind, "bool", [operand.expression, pattern], node);

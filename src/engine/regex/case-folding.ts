@@ -2,9 +2,9 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import { lazy } from "../../base/lazy.js";
-import { parseClass } from "../regex/parse-class.js";
-import type { CodeRange } from "../regex/pattern.js";
-import { PatternReader } from "../regex/pattern-reader.js";
+import { parseClass } from "./parse-class.js";
+import type { CodeRange } from "./pattern.js";
+import { PatternReader } from "./pattern-reader.js";
 import { hexEscape, nonWordClass } from "./word-boundary.js";
 
 /** The blocks outside ASCII that have lowercase letters. Testing every code point would delay each search. */

@@ -1,0 +1,64 @@
+/**
+ * Extends `lower`, `upper` and ILIKE beyond ASCII. A constant pattern gets the cases of its other letters spelled out, so
+ * kernels, prefilters and indexes fold only ASCII, and an ASCII pattern costs nothing more.
+ */
+
+import { hasFeature } from "../../../job/features.js";
+import { simpleLower, simpleUpper } from "../../functions/scalar/letter-case.js";
+import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
+import type { Expression } from "../../plan.js";
+import type { Operand } from "../coerce.js";
+import { isLiteral, literalOf } from "../literals.js";
+import type { TextRange } from "../parsing/syntax.js";
+import { compiledPattern } from "./bind-pattern.js";
+import type { Binder } from "./binder.js";
+
+/** Binds `lower` or `upper` of a string. */
+export function bindCaseConversion(
+  binder: Binder,
+  name: "lower" | "upper",
+  text: Expression,
+  range: TextRange,
+): Expression {
+  const isAscii = isLiteral(text) && !hasCaseBeyondAscii(String(text.value));
+  const isUnicode = !isAscii && hasFeature(binder.context, "unicodeCase");
+  return binder.invoke(isUnicode ? `unicode_${name}` : name, "string", [text], range);
+}
+
+/** Binds ILIKE as LIKE of the lowercase strings. Returns undefined if folding ASCII is enough. Throws a QueryError. */
+export function bindUnicodeLike(
+  binder: Binder,
+  text: Expression,
+  pattern: Operand,
+  range: TextRange,
+): Expression | undefined {
+  const { context } = binder;
+  const { expression } = pattern;
+  if (!isLiteral(expression)) {
+    if (!hasFeature(context, "unicodeCase")) return undefined;
+    const operands = [text, expression].map((operand) => bindCaseConversion(binder, "lower", operand, range));
+    return binder.invoke("like", "bool", operands, range);
+  }
+  if (!hasCaseBeyondAscii(String(expression.value))) return undefined;
+  if (!hasFeature(context, "unicodeCase"))
+    throw binder.failure(
+      "not-supported",
+      pattern.start,
+      `this pattern is not supported yet: ${context.lacking?.unicodeCase}`,
+    );
+  const regex = literalOf("string", regexOfLike(String(expression.value)));
+  compiledPattern(binder, { ...pattern, expression: regex }, "ILIKE");
+  return binder.invoke("regexp_matches", "bool", [text, regex], range);
+}
+
+/** `%é_` becomes `(?is)[éÉ].\z`. */
+function regexOfLike(pattern: string): string {
+  const body = Array.from(pattern.replace(/^%+|%+$/g, ""), (character) => {
+    if (character === "%" || character === "_") return character === "%" ? ".*" : ".";
+    if (!hasCaseBeyondAscii(character)) return character.replace(/[\\^$.*+?()[\]{}|]/, "\\$&");
+    const lower = simpleLower(character);
+    const cases = new Set([character, lower, simpleUpper(lower)].filter((other) => simpleLower(other) === lower));
+    return `[${[...cases].join("")}]`;
+  });
+  return `(?is)${pattern.startsWith("%") ? "" : "\\A"}${body.join("")}${pattern.endsWith("%") ? "" : "\\z"}`;
+}
