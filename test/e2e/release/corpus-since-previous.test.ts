@@ -19,21 +19,24 @@ const CLIENTS = BUILDS.map((build) => join(build, "dist/bin/logmr.js"));
 const VALUES_SQL =
   "SELECT _offset AS _at, _time, _level, _message, _client, _user, _exception, _exception_signature, * FROM records()";
 
-const MATRIX = KINDS.flatMap((kind) => (Object.keys(COMMANDS) as CommandName[]).map((command) => ({ kind, command })));
-/** The inputs of a set take turns through the matrix, with this many cells each on average. The gate has no time for more. */
+const NAMES = Object.keys(COMMANDS) as CommandName[];
+/** The two counts have no common factor, so five consecutive cells have every kind, and seven have every command. */
+const MATRIX = Array.from({ length: KINDS.length * NAMES.length }, (_, cell) => ({
+  kind: KINDS[cell % KINDS.length],
+  command: NAMES[cell % NAMES.length],
+}));
+/** The inputs of a set take turns through the matrix, with this many cells each on average. */
 const CELLS = {
-  gate: { stacks: 14, corpus: 0.5, traces: 0.5, real: 1, shop: 1, orders: 1 },
-  all: { stacks: MATRIX.length, corpus: 7, traces: 7, real: MATRIX.length, shop: 12, orders: 12 },
+  gate: { stacks: 14, corpus: 0.5, traces: 7, real: 1, shop: 1, orders: 1 },
+  all: { stacks: MATRIX.length, corpus: 5, traces: MATRIX.length, real: 7, shop: 7, orders: 7 },
 }[process.env.LOGMR_TIER === "gate" ? "gate" : "all"];
-/** It has no factor in common with the size of the matrix, so consecutive cells differ in both kind and command. */
-const STRIDE = 8;
 
 function cellsOf(set: string, index: number): typeof MATRIX {
   const [first, end] = [index, index + 1].map((count) => Math.ceil(count * CELLS[set]));
-  const turns = Array.from({ length: end - first }, (_, turn) => MATRIX[((first + turn) * STRIDE) % MATRIX.length]);
+  const turns = Array.from({ length: end - first }, (_, turn) => MATRIX[(first + turn) % MATRIX.length]);
   // These two commands do the most with several logs, so a whole site always gets them first.
   const preferred = set === "stacks" ? MATRIX.filter(({ command }) => command === "query" || command === "report") : [];
-  return [...new Set([...preferred, ...turns])].slice(0, Math.max(preferred.length, end - first));
+  return [...new Set([...preferred, ...turns])].slice(0, end - first);
 }
 
 const processes = new Processes();

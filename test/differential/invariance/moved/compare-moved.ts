@@ -130,10 +130,12 @@ class Round {
     mkdirSync(join(path, ".."), { recursive: true });
     writeFileSync(path, form === "gzip" ? gzipSync(text, { level: 1 }) : text);
     const input =
-      form === "kept" ? [`${place}${scenario.number}:`, "--node", this.#node] : [form === "pipe" ? "-" : path];
+      form === "kept"
+        ? [`${place}${scenario.number}:`, "--node", this.#node]
+        : [form === "pipe" ? "-" : path, "--threads", "1"];
     const sql = `SELECT ${columns} FROM logs WHERE _offset >= ${start} AND _offset < ${end} ORDER BY _offset`;
     const client = join(this.#build, "dist/bin/logmr.js");
-    const words = ["query", sql, ...input, "--threads", "1", "--output", "json", "--stats"];
+    const words = ["query", sql, ...input, "--output", "json", "--stats"];
     return (form === "pipe" ? runPiped(client, path, words) : runInHost(client, words, environment())).then(answerOf);
   }
 

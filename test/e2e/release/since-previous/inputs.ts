@@ -54,8 +54,10 @@ export function writeInputs(root: string): readonly Input[] {
   const modified = new Date("2026-06-01T00:00:00Z");
   for (const [name, files] of Object.entries(STACKS)) add({ name: `stacks/${name}`, modified }, files());
   for (const input of readdirSync(CORPUS).sort().map(corpusInput)) add(input, { "app.log": input.text });
-  for (const name of filesIn(TRACES))
-    add({ name: `traces/${name.replace(/\.txt$/, "")}`, modified }, { "app.log": readFileSync(join(TRACES, name)) });
+  add(
+    { name: "traces/recorded", modified },
+    Object.fromEntries(filesIn(TRACES).map((name) => [name, readFileSync(join(TRACES, name))])),
+  );
   for (const name of existsSync(REAL_LOGS) ? filesIn(REAL_LOGS).filter((one) => one.endsWith(".log")) : [])
     add({ name: `real/${name.replace(/\.log$/, "")}`, modified }, { [name]: readFileSync(join(REAL_LOGS, name)) });
   for (const set of RECORDED_SETS.filter((one) => existsSync(join(INCIDENTS, `${one}.tar.zst`)))) {
