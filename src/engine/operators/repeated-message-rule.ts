@@ -25,18 +25,22 @@ const IS_SEVERAL = callOf(
 );
 const QUOTED = callOf("regexp_extract", "string", MESSAGE, textOf(String.raw`times: \[ ?(.*?) ?\]$`), integerOf(1n));
 
-/** Applies if a plan counts rows. A line matters if the filter accepts it, or the message that it quotes. */
+/** Applies if a plan counts rows. A line matters if the filters of the plan and of a count accept it, or the message that it quotes. */
 export function repeatedMessageRules({ filter, aggregates }: MapPlan, format: Format): readonly NearMissRule[] {
-  if (!isSyslog(format) || !aggregates.some((aggregate) => aggregate.function === "count")) return [];
+  const counts = aggregates.filter((aggregate) => aggregate.function === "count");
+  if (!isSyslog(format) || counts.length === 0) return [];
   const isMessage = (part: Expression): boolean =>
     part.kind === "field" && part.type === "string" && ["message", canonicalValue("_message")].includes(part.name);
-  const accepts = conjunctsOf(filter).map((test) =>
+  const acceptsEither = (test: Expression): Expression =>
     callOf(
       "or",
       "bool",
       test,
       withParts(test, (part) => (isMessage(part) ? QUOTED : undefined)),
-    ),
-  );
+    );
+  const countFilters = counts.flatMap((count) => count.filter ?? []).map(acceptsEither);
+  const isCounted =
+    countFilters.length < counts.length ? [] : [countFilters.reduce((any, test) => callOf("or", "bool", any, test))];
+  const accepts = [...conjunctsOf(filter).map(acceptsEither), ...isCounted];
   return [{ cause: "repeated", column: "", subject: "message", near: STARTS, conditions: [IS_SEVERAL, ...accepts] }];
 }

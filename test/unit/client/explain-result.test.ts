@@ -80,6 +80,9 @@ test.each([
   ["count(*) WHERE message = 'Failed password for root'", ["repeated-lines 1"]],
   ["count(*) WHERE message LIKE 'Accepted%'", []],
   ["count(*) WHERE app = 'cron'", []],
+  ["count(*) FILTER (WHERE message LIKE 'Accepted%')", []],
+  ["count(*) FILTER (WHERE app = 'cron'), count(*) FILTER (WHERE message LIKE 'Failed%')", ["repeated-lines 1"]],
+  ["count(*) FILTER (WHERE app = 'cron'), count(*)", ["repeated-lines 1"]],
   ["max(time)", []],
   ["message", []],
 ])("SELECT %s of a syslog has the notes %j", async (sql, codes) => {
