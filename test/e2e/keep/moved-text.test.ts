@@ -81,6 +81,7 @@ test("A scan locates its frames again if their segment is replaced", async () =>
   const request = {
     source: "web",
     records: new Map([[stream, [0]]]),
+    isAdaptive: true,
     removes: true,
     members: undefined,
   };

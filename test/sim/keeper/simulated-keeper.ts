@@ -233,7 +233,7 @@ export class SimulatedKeeper {
         id,
         (await linesOf(kept)).flatMap(({ line, offset }) => (lines.has(line) ? offset : [])),
       );
-    const request = { source: "s", records, removes: true, members: undefined };
+    const request = { source: "s", records, isAdaptive: true, removes: true, members: undefined };
     return (await forgetRecords({ node: "n", archive, keeper, requested: undefined }, request)).problems;
   }
 }

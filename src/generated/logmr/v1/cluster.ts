@@ -239,6 +239,8 @@ export interface ForgetRequest {
 
 export interface ForgetSelection {
   streams: SelectedRecords[];
+  /** Whether the search read the lines of a crash as one record, which it does once all nodes are upgraded. */
+  joinsCrashes: boolean;
 }
 
 export interface SelectedRecords {
@@ -1744,13 +1746,16 @@ export const ForgetRequest: MessageFns<ForgetRequest> = {
 };
 
 function createBaseForgetSelection(): ForgetSelection {
-  return { streams: [] };
+  return { streams: [], joinsCrashes: false };
 }
 
 export const ForgetSelection: MessageFns<ForgetSelection> = {
   encode(message: ForgetSelection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.streams) {
       SelectedRecords.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.joinsCrashes !== false) {
+      writer.uint32(16).bool(message.joinsCrashes);
     }
     return writer;
   },
@@ -1774,6 +1779,14 @@ export const ForgetSelection: MessageFns<ForgetSelection> = {
             }
 
             message.streams.push(SelectedRecords.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.joinsCrashes = reader.bool();
             continue;
           }
         }

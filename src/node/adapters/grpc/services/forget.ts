@@ -16,6 +16,7 @@ import {
   type ForgetSelection,
 } from "../../../../generated/logmr/v1/cluster.js";
 import { type Extent, extentOf } from "../../../../job/extent.js";
+import { clusterScope, hasFeature } from "../../../../job/features.js";
 import { isOutdated, TOO_OLD } from "../../../../job/releases.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/source-files.js";
@@ -71,6 +72,10 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
   const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
   if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
+  if (joinsCrashes(view) !== joinsCrashes(parts.node.view()))
+    throw new Error(
+      "the versions of the nodes changed during the search, so nothing was removed; run the command again",
+    );
   const members = view.members.filter(({ state }) => state !== "left");
   const holders = members.filter(({ sources }) =>
     sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
@@ -79,7 +84,7 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     holders.map(async (holder): Promise<Outcome> => {
       const own = {
         query,
-        selection: selectionFor(holder, streams),
+        selection: { ...selectionFor(holder, streams), joinsCrashes: joinsCrashes(view) },
         thisNodeOnly: true,
         members: members.map(keeperName),
         standsInFor: standInSources(
@@ -107,6 +112,8 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   };
 }
 
+const joinsCrashes = ({ members }: View): boolean => hasFeature(clusterScope(members), "revisedFormats");
+
 const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
 
 const extentOfQuery = (query: ForgetQuery | undefined): Extent | undefined =>
@@ -120,7 +127,7 @@ function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly So
 }
 
 /** A stream without a holder was read by a stand-in. Its node may have returned since. A restricted node learns only of its own. */
-const selectionFor = (member: Member, streams: readonly SelectedStream[]): ForgetSelection => ({
+const selectionFor = (member: Member, streams: readonly SelectedStream[]): Pick<ForgetSelection, "streams"> => ({
   streams: streams
     .filter(({ holder, keeper }) =>
       holder === undefined ? isFull(member) || keeper === keeperName(member) : holder === member.id,
@@ -172,6 +179,7 @@ async function forgetOwn(
     const { source } = glob;
     const forgotten = await catalog.forget({
       records,
+      isAdaptive: selection?.joinsCrashes === true,
       removes,
       source,
       members: standsInFor.includes(source) ? members : undefined,
