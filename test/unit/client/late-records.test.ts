@@ -113,6 +113,65 @@ test("sentences, indented lines and damaged records among JSON stay unparsed", a
   expect({ rows, unparsed }).toEqual({ rows: [String(USUAL_RECORDS)], unparsed: lines.length });
 });
 
+const TRACEBACK = ["Traceback (most recent call last):", '  File "a.py", line 3, in main', "    pay()", "KeyError: 7"];
+const repeated = (lines: readonly string[], times: number): string[] => Array(times).fill(lines).flat();
+const SERVED = "SELECT count(*) FROM records() WHERE contains(_raw, 'served')";
+
+describe.each([
+  ["a file", ""],
+  ["a container", `${timeOf(0)} stdout F `],
+])("ordinary records of %s", (_, wrapper) => {
+  const countServed = async (lines: readonly string[]) =>
+    (
+      await query(
+        lines.map((line) => wrapper + line),
+        SERVED,
+      )
+    ).rows;
+
+  test.each([
+    [["--- FAIL: TestCart served (0.00s)", "    cart_test.go:12: got 1"]],
+    [["not served: connection failed", "  host: db.example.com:5432", "retrying soon"]],
+    [["not served: request failed", "main.pay", "\t/app/cart.go:3", "retrying soon"]],
+    [["Top clients served", "#1   10.0.0.1 500", "#2 /api/cart 400"]],
+  ])("stay apart around %j", async (lines) => {
+    expect(await countServed(repeated(lines, 50))).toEqual(["50"]);
+  });
+
+  test.each(["goroutine 7 served", "at node-a:8080 served", 'File "a.csv", line 3: served'])(
+    "do not take %j after the sample for a frame",
+    async (line) => {
+      const lines = logWith(() => `request served ${PADDING}`, repeated(["request served", line], 10), 700);
+      expect(await countServed(lines)).toEqual([String(USUAL_RECORDS + 20)]);
+    },
+  );
+
+  test.each([
+    "INFO: request served",
+    "[worker-1] request served",
+    "[1772445600001] INFO (12 on web): request served",
+    "request served",
+    '{ "time": "2026-03-02T10:00:00Z", "level": "info", "msg": "served" }',
+  ])("such as %j do not continue a traceback", async (line) => {
+    expect(await countServed([...repeated([line], 300), ...TRACEBACK, ...repeated([line], 100)])).toEqual(["400"]);
+  });
+});
+
+test("a traceback among JSON takes the details of a database driver, but not the records of another program", async () => {
+  const crash = [...TRACEBACK, "DETAIL:  Key (id)=(7) already exists.", "[SQL: INSERT INTO carts]"];
+  const sql = "SELECT _raw WHERE _exception IS NOT NULL";
+  for (const next of ["INFO: ready", "[worker-1] ready"])
+    expect((await query(logWith(USUAL.json, [...crash, next], 700), sql)).rows).toEqual([crash.join("\n")]);
+});
+
+test.each([
+  ["before", ['vel":"error","msg":"torn"}', "TypeError: x", "    at f (/app/a.js:3:1)"]],
+  ["after", [...TRACEBACK, 'vel":"error","msg":"torn"}']],
+])("a torn record directly %s a crash stays unparsed", async (_, lines) => {
+  const { rows, unparsed } = await query(logWith(USUAL.json, lines, 700), "SELECT count(_exception)");
+  expect({ rows, unparsed }).toEqual({ rows: ["1"], unparsed: 1 });
+});
+
 test("the lines of a crash are unparsed with --format", async () => {
   const lines = recordedTrace("java-uncaught").split("\n");
   expect((await query(logWith(USUAL.json, lines, 700), "SELECT count(*)", "json")).unparsed).toBe(lines.length);

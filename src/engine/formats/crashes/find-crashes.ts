@@ -32,7 +32,13 @@ const MAX_GAP_LINES = 16;
 /** The line after Python's frames, as in `shop.Gone: no cart`. */
 const EXCEPTION_NAME = /^[A-Za-z_][\w.<>]*(?::|$)/;
 /** Database drivers add such lines to a message, as in `DETAIL:  Key (id)=(7) already exists.` and `[SQL: …]`. */
-const DETAIL = /^(?:[[(]|[A-Z]{4,}(?: \d+)?:)/;
+const DETAIL = /^(?:(?:DETAIL|HINT|CONTEXT|QUERY): {2}|LINE \d|\[SQL: |\[parameters: |\(Background on )/;
+/** Starts with a word that is not a level such as `INFO`. */
+const SENTENCE = /^[A-Za-z][^A-Z]/;
+/** The rest of a JSON or logfmt record whose start is lost, as in `vel":"error"}`. */
+const TORN = /^[^{]*(?:": ?"|","|"\}|=")/;
+/** What PHP, sanitizers and Go print between two frames: a wrapper, an address, a heading, omitted frames, or a call. */
+const GAP_START = /^(?:Next |0x|previously |Thread T|runtime stack:|\[originating |\.\.\.|[^ (]+\()/;
 
 class CrashFinder {
   readonly roles: CrashRole[];
@@ -95,7 +101,7 @@ class CrashFinder {
     const before = this.#kindNear(frame, at);
     if (before === "header" && PROBLEM.test(this.#textAt(at))) return at;
     const message = text ?? (before === "header" ? at : undefined);
-    // Settings and addresses look like the frames of this kind.
+    if (text !== undefined && TORN.test(this.#textAt(text))) return undefined;
     const isWeak = this.#kinds[frame] === "source";
     if (message !== undefined) return !isWeak || this.#mayLogTrace(message) ? message : undefined;
     return before === "structured" && !isWeak ? top : undefined;
@@ -113,7 +119,8 @@ class CrashFinder {
   #withLead(frame: number, first: number): number {
     const before = this.#kindNear(frame, first - 1);
     const isCaught = this.#kinds[first] === "exception" || /^(?:Traceback | {2}\+)/.test(this.#textAt(first));
-    return isCaught && (before === "header" || before === "text") && this.#mayLogTrace(first - 1) ? first - 1 : first;
+    const isLead = before === "header" || (before === "text" && !TORN.test(this.#textAt(first - 1)));
+    return isCaught && isLead && this.#mayLogTrace(first - 1) ? first - 1 : first;
   }
 
   #mayLogTrace(at: number): boolean {
@@ -150,16 +157,18 @@ class CrashFinder {
         // Syslog may have removed the indentation of the source code and of its markers.
         else if (indentOf(own) > 0 || at > frame + 2) return at;
       } else if (kind === "text") {
-        const isMessage = this.#takesSentences && messageLines <= MAX_MESSAGE_LINES;
-        if (messageLines === 0 || !isNear || !(isMessage || DETAIL.test(text) || this.#precedesIndented(frame, at)))
+        if (messageLines === 0 || messageLines > MAX_MESSAGE_LINES || !isNear || !this.#continuesMessage(frame, at))
           return at;
         messageLines += 1;
       } else if (kind !== "trace" && kind !== "link" && !(kind === "trailer" && isNear)) return at;
     }
   }
 
-  #precedesIndented(frame: number, at: number): boolean {
-    return this.#kindNear(frame, at + 1) === "trace" && indentOf(this.#textAt(at + 1)) > 0;
+  #continuesMessage(frame: number, at: number): boolean {
+    const text = this.#textAt(at);
+    if (DETAIL.test(text) || (this.#takesSentences && SENTENCE.test(text) && !TORN.test(text))) return true;
+    // Validators print the name of each field, and its problem on an indented line.
+    return !text.includes(" ") && this.#kindNear(frame, at + 1) === "trace" && indentOf(this.#textAt(at + 1)) > 0;
   }
 
   /** Returns the frame with which the trace continues after the tail of `frame`, which ends at `end`. */
@@ -168,6 +177,7 @@ class CrashFinder {
     if (adjacent !== undefined && isFrame(adjacent)) return adjacent === "fatal" ? undefined : end;
     // These runtimes announce each further exception. Any other one is a new crash.
     const needsLink = own === "at" || own === "python";
+    if (!needsLink && own !== "fatal" && adjacent !== "raised" && !GAP_START.test(this.#textAt(end))) return undefined;
     const tail = this.#kinds.slice(frame, end);
     // The JVM omits the frames that a cause shares with its wrapper.
     const omitted = tail.findLastIndex(

@@ -18,8 +18,10 @@ import { cleanText } from "../model/cleanup.js";
  * - `numbered`: `#0 /app/cart.php(3): total()`, also in Dart and in native code;
  * - `goroutine`: `goroutine 1 [running]:`;
  * - `fatal`: `thread 'main' panicked at src/main.rs:2:5:`, or another report of a runtime that may have no frames;
- * - `source`: any other indented line with a file and a line number, as in Go, Ruby, Elixir and Lua. Such a line can also be a setting,
+ * - `source`: `\t/app/cart.go:3 +0x1b` or `\tfrom cart.rb:3:in 'total'`. Loggers also print such a line as the origin of a record,
  *   so it needs a head that reports a problem. The same holds for the last line of Node.js, and for the list of causes in Rust.
+ *
+ * Each needs the exact syntax of its runtime, since addresses, settings and rankings look similar.
  */
 export type FrameKind = "at" | "python" | "numbered" | "goroutine" | "fatal" | "source";
 
@@ -52,7 +54,7 @@ const FALSE_STARTS = ["panic: ", "fatal error: ", "Fatal error: ", "PC=0x"];
 export const OPENER_SHAPES: readonly string[] = [
   ...[
     ...["Traceback (", "  + Exception Group", "Exception ignored", "Fatal Python error"],
-    ...["panic: ", "fatal error: ", "runtime: ", "unexpected fault", "** (", "#<Thread:"],
+    ...["panic: ", "fatal error: ", "runtime: ", "unexpected fault", "#<Thread:"],
     ...["Exception in thread", "Unhandled exception", "Unhandled Exception", "Uncaught "],
     ...["Fatal error: ", "Fatal error. ", "Stack overflow.", "Process terminated"],
   ].map(literal),
@@ -82,12 +84,12 @@ export const PROBLEM = /error|exception|fail|fatal|critical|panic/i;
 
 /** rsyslog writes a tab as `#011`. */
 const INDENT = /^(?:[ \t]|#011)*/;
-const OBJECT = /^[ \t]*\{"/;
+const OBJECT = /^[ \t]*\{ *"/;
 const PAIR = /^[A-Za-z_@][\w.@-]*=/;
 /** As in `/app/cart.js:12` and `node:events:496`, which precede a line of source code. */
 const SCRIPT_POSITION = /^(?:\/|file:|node:|[A-Z]:\\)[^ ]*:\d+$/;
 const FATAL_REPORT =
-  /^(?:thread '.* (?:panicked at |has overflowed )|Exception in thread "|PHP Fatal error: |terminate called )/s;
+  /^(?:thread '.* (?:panicked at |has overflowed )|Exception in thread "|PHP Fatal error: |terminate called |\*\* \([^)]*\) )/s;
 /** A time of day that no label or quote precedes. */
 const CLOCK = /^(?:(?!: )[^"']){0,40}?\d:\d\d:\d\d/s;
 
@@ -103,12 +105,13 @@ function uncolored(line: Uint8Array): Uint8Array {
 export const indentOf = (start: string): number => INDENT.exec(start)?.[0].length ?? 0;
 
 function frameKindOf(text: string, isIndented: boolean): FrameKind | undefined {
-  if (/^at (?:[^ (.]*\.[^ (]*\(|.*[^\d ]:\d)/s.test(text)) return "at";
-  if (/^(?:[|>] +)?File ".*", line \d/s.test(text)) return "python";
-  if (/^#\d+ (?:\/|\{|0x|\[internal f| {2})/.test(text) || (isIndented && /^\d+: 0x/.test(text))) return "numbered";
-  if (isIndented) return /\.[a-z]+:\d|\d:in /.test(text) ? "source" : undefined;
-  if (/^goroutine \d/.test(text)) return "goroutine";
-  if (/^(?:Node\.js v\d|Caused by:$|\/.*\.go:\d+ \(0x)/s.test(text)) return "source";
+  if (/^at (?:[^ (.]*\.[^ (]*\(|.*[^\d ]:\d+:\d)/s.test(text)) return "at";
+  if (/^(?:[|>] +)?File ".*", line \d+(?:$|,? in )/s.test(text)) return "python";
+  if (/^#\d+ (?:\/.*\): |\{main\}|0x|\[internal f| {2}.*\.dart)/s.test(text)) return "numbered";
+  if (isIndented && /^\d+: 0x/.test(text)) return "numbered";
+  if (isIndented) return /^[^ \t]*\.go:\d+(?:$| \+0x| fp=)|\d:in /.test(text) ? "source" : undefined;
+  if (/^goroutine \d+ (?:\[|gp=)/.test(text)) return "goroutine";
+  if (/^(?:Node\.js v\d[^ ]*$|Caused by:$|\/.*\.(?:go|s):\d+ \(0x)/s.test(text)) return "source";
   return FATAL_REPORT.test(text) ? "fatal" : undefined;
 }
 

@@ -95,7 +95,8 @@ function traceJoinOf({ startShapes }: Format, main: Format): RecordJoin {
 }
 
 function crashShapesOf({ startShapes }: Format, main: Format): readonly string[] {
-  const rules = [RULES.crashes, RULES.crashStarts, ...(main.isPlain === true ? [] : [RULES.messages])];
+  const isStructured = main.required[0]?.kind === "json" || main.required[0]?.kind === "logfmt";
+  const rules = [RULES.crashes, RULES.crashStarts, ...(isStructured ? [RULES.messages] : [])];
   if (startShapes === undefined) {
     const isTimedText = main.isPlain === true && main.fields.some(({ name }) => name === "time");
     return [...rules, RULES.lines, ...(isTimedText ? [RULES.loggedTraces] : [])];

@@ -2,7 +2,7 @@
 
 import { isDigit, isLetter } from "../ascii";
 import { LOGGED_TRACES, MESSAGES } from "../record-shapes";
-import { byteAt, startsWith } from "../traces/text";
+import { byteAt, find, isUpper, startsWith } from "../traces/text";
 import { crashShapes, kindAt, nextLine, positionOf, previousLine, windowBytes } from "./crash-text";
 import { AT, BLANK, EXCEPTION, GOROUTINE, HEADER, isBoundary, isFrame, isNameByte, LINK, mentionsProblem, NO_KIND, OPENER, FATAL, PYTHON, RAISED, SOURCE, STRUCTURED, TEXT, textBody, textEnd, textStart, TRACE, TRAILER } from "./line-kinds";
 
@@ -42,7 +42,7 @@ function withLead(frame: usize, first: usize): usize {
   if (kindAt(first) != EXCEPTION && !startsWith(textStart, textEnd, "Traceback ") && !startsWith(textStart, textEnd, "  +")) return first;
   const lead = previousLine(first);
   const before = kindNear(frame, lead);
-  return (before == HEADER || before == TEXT) && mayLogTrace(lead) ? lead : first;
+  return (before == HEADER || (before == TEXT && !isTorn(lead))) && mayLogTrace(lead) ? lead : first;
 }
 
 function firstOpener(frame: usize, opener: usize): usize {
@@ -77,6 +77,7 @@ export function headOf(frame: usize, taken: usize): usize {
   if (exception != 0) return withLead(frame, exception);
   const before = kindNear(frame, at);
   if (before == HEADER && reportsProblem(at)) return at;
+  if (text != 0 && isTorn(text)) return 0;
   const message = text != 0 ? text : before == HEADER ? at : 0;
   if (message != 0) return own != SOURCE || mayLogTrace(message) ? message : 0;
   return before == STRUCTURED && own != SOURCE ? top : 0;
@@ -89,13 +90,40 @@ function isExceptionName(): bool {
   return at == textEnd || byteAt(at) == 0x3a;
 }
 
+@inline
+function textStartsWith(word: string): bool {
+  return startsWith(textStart, textEnd, word);
+}
+
 function isDetail(): bool {
-  if (byteAt(textStart) == 0x5b || byteAt(textStart) == 0x28) return true;
-  let at = textStart;
-  while (at < textEnd && byteAt(at) - 0x41 < 26) at++;
-  if (at < textStart + 4) return false;
-  if (at + 1 < textEnd && byteAt(at) == 0x20 && isDigit(byteAt(at + 1))) for (at++; at < textEnd && isDigit(byteAt(at)); ) at++;
-  return at < textEnd && byteAt(at) == 0x3a;
+  if (textStartsWith("LINE ")) return textStart + 5 < textEnd && isDigit(byteAt(textStart + 5));
+  if (textStartsWith("DETAIL:  ") || textStartsWith("HINT:  ") || textStartsWith("CONTEXT:  ") || textStartsWith("QUERY:  ")) return true;
+  return textStartsWith("[SQL: ") || textStartsWith("[parameters: ") || textStartsWith("(Background on ");
+}
+
+function isTorn(line: usize): bool {
+  kindAt(line);
+  const brace = find(textStart, textEnd, "{");
+  const end = brace == 0 ? textEnd : brace;
+  if (find(textStart, end, '":"') != 0 || find(textStart, end, '": "') != 0 || find(textStart, end, '","') != 0) return true;
+  return find(textStart, end, '"}') != 0 || find(textStart, end, '="') != 0;
+}
+
+/** `line` was last classified. */
+function continuesMessage(frame: usize, line: usize): bool {
+  const isSentence = textStart + 1 < textEnd && isLetter(byteAt(textStart)) && !isUpper(byteAt(textStart + 1));
+  if (isDetail() || ((crashShapes().rules & MESSAGES) != 0 && isSentence && !isTorn(line))) return true;
+  return find(textStart, textEnd, " ") == 0 && kindNear(frame, nextLine(line)) == TRACE && textBody > textStart;
+}
+
+/** See `GAP_START`. */
+function startsGap(line: usize): bool {
+  const kind = kindAt(line);
+  if (kind == NO_KIND) return false;
+  if (kind == RAISED || textStartsWith("Next ") || textStartsWith("0x") || textStartsWith("previously ") || textStartsWith("Thread T")) return true;
+  if (textStartsWith("runtime stack:") || textStartsWith("[originating ") || textStartsWith("...")) return true;
+  const open = find(textStart, textEnd, "(");
+  return open > textStart && find(textStart, open, " ") == 0;
 }
 
 /** Returns the last line of a frame's tail, which may be the frame itself. Sets `hasLink` and `kindAfterTail`. */
@@ -126,8 +154,7 @@ function tailOf(frame: usize, own: u32): usize {
         messageLines = 1;
       } else if (isIndented || count > 2) break;
     } else if (kind == TEXT) {
-      const isMessage = (crashShapes().rules & MESSAGES) != 0 && messageLines <= MAX_MESSAGE_LINES;
-      if (messageLines == 0 || !near || !(isMessage || isDetail() || (kindNear(frame, nextLine(at)) == TRACE && textBody > textStart))) break;
+      if (messageLines == 0 || messageLines > MAX_MESSAGE_LINES || !near || !continuesMessage(frame, at)) break;
       messageLines++;
     } else if (kind != TRACE && kind != LINK && !(kind == TRAILER && near)) break;
     if (kind == LINK) hasLink = true;
@@ -145,6 +172,7 @@ function familyOf(kind: u32): u32 {
 /** Returns the frame with which the trace continues after some lines that are not in the tail, or 0. `end` is the first of them. */
 function frameAfterGap(frame: usize, own: u32, end: usize): usize {
   const needsLink = own == AT || own == PYTHON;
+  if (!needsLink && own != FATAL && !startsGap(end)) return 0;
   let gapLines = 0;
   for (let at = end; needsLink ? hasLink || own != AT : gapLines <= MAX_GAP_LINES; at = nextLine(at)) {
     gapLines++;

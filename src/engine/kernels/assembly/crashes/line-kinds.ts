@@ -63,6 +63,8 @@ export function mayStartFrame(pair: u32): bool {
 function startsLikeFrame(word: u32): bool {
   // `/`, `| `, `> ` and `at `
   if ((word & 0xff) == 0x2f || (word & 0xffff) == 0x207c || (word & 0xffff) == 0x203e || (word & 0xffffff) == 0x207461) return true;
+  // `** (`
+  if (word == 0x28202a2a) return true;
   // `goro`, `thre`, `term`, `File`, `Exce`, `PHP `, `Node` and `Caus`
   return word == 0x6f726f67 || word == 0x65726874 || word == 0x6d726574 || word == 0x656c6946 || word == 0x65637845 || word == 0x20504850 || word == 0x65646f4e || word == 0x73756143;
 }
@@ -81,12 +83,20 @@ export function startsWithPair(start: usize, end: usize): bool {
   return at < end && byteAt(at) == 0x3d && !startsWith(start, end, "PC=0x");
 }
 
+@inline
+function startsObject(start: usize, end: usize): bool {
+  if (byteAt(start) != 0x7b) return false;
+  let at = start + 1;
+  while (at < end && byteAt(at) == 0x20) at++;
+  return at < end && byteAt(at) == 0x22;
+}
+
 /** Returns STRUCTURED or HEADER if the first bytes of a line show that, and otherwise NO_KIND. It is much faster than `kindOf`. */
 export function evidentKind(start: usize, lineEnd: usize, shapes: RecordShapes): u32 {
   const end = min(lineEnd, start + START_BYTES);
   let at = start;
   while (at < end && (byteAt(at) == 0x20 || byteAt(at) == 0x09)) at++;
-  if ((at + 2 <= end && load<u16>(at) == 0x227b) || startsWithPair(start, end)) return STRUCTURED;
+  if (startsObject(at, end) || startsWithPair(start, end)) return STRUCTURED;
   if (start == end || !(byteAt(start) == 0 || hasShape(start, end, shapes))) return NO_KIND;
   const isFalse = startsWith(start, end, "panic: ") || startsWith(start, end, "fatal error: ") || startsWith(start, end, "Fatal error: ") || startsWith(start, end, "PC=0x");
   return isFalse ? NO_KIND : HEADER;
@@ -112,7 +122,9 @@ function isAtFrame(call: usize, end: usize): bool {
   for (; at < end && byteAt(at) != 0x20 && byteAt(at) != 0x28; at++) if (byteAt(at) == 0x2e) hasDot = true;
   if (hasDot && at < end && byteAt(at) == 0x28) return true;
   for (at = call + 1; at + 1 < end; at++) {
-    if (byteAt(at) == 0x3a && isDigit(byteAt(at + 1)) && !isDigit(byteAt(at - 1)) && byteAt(at - 1) != 0x20) return true;
+    if (byteAt(at) != 0x3a || isDigit(byteAt(at - 1)) || byteAt(at - 1) == 0x20) continue;
+    const colon = skipDigits(at + 1, end);
+    if (colon > at + 1 && colon + 1 < end && byteAt(colon) == 0x3a && isDigit(byteAt(colon + 1))) return true;
   }
   return false;
 }
@@ -123,7 +135,9 @@ function isPythonFrame(start: usize, end: usize): bool {
   at = after(at, end, 'File "');
   while (at != 0) {
     at = findEnd(at, end, '", line ');
-    if (at != 0 && at < end && isDigit(byteAt(at))) return true;
+    if (at == 0) break;
+    const rest = skipDigits(at, end);
+    if (rest > at && (rest == end || startsWith(rest, end, ", in ") || startsWith(rest, end, " in "))) return true;
   }
   return false;
 }
@@ -132,7 +146,16 @@ function isNumberedFrame(start: usize, end: usize): bool {
   if (byteAt(start) != 0x23) return false;
   const at = skipDigits(start + 1, end);
   if (at == start + 1) return false;
-  return startsWith(at, end, " /") || startsWith(at, end, " {") || startsWith(at, end, " 0x") || startsWith(at, end, " [internal f") || startsWith(at, end, "   ");
+  if (startsWith(at, end, " /")) return find(at, end, "): ") != 0;
+  if (startsWith(at, end, "   ")) return find(at, end, ".dart") != 0;
+  return startsWith(at, end, " {main}") || startsWith(at, end, " 0x") || startsWith(at, end, " [internal f");
+}
+
+function isGoroutine(start: usize, end: usize): bool {
+  const id = after(start, end, "goroutine ");
+  if (id == 0) return false;
+  const rest = skipDigits(id, end);
+  return rest > id && (startsWith(rest, end, " [") || startsWith(rest, end, " gp="));
 }
 
 /** Tests for `7:in `. */
@@ -141,12 +164,12 @@ function hasRubyPosition(start: usize, end: usize): bool {
   return false;
 }
 
-/** Tests for `.go:7`. */
-function hasFilePosition(start: usize, end: usize): bool {
-  for (let colon = find(start, end, ":"); colon != 0 && colon + 1 < end; colon = find(colon + 1, end, ":")) {
-    let at = colon;
-    while (at > start && byteAt(at - 1) - 0x61 < 26) at--;
-    if (at < colon && at > start && byteAt(at - 1) == 0x2e && isDigit(byteAt(colon + 1))) return true;
+/** Tests for `/app/cart.go:7 +0x1b`. */
+function isGoPosition(start: usize, end: usize): bool {
+  for (let at = start; at < end && byteAt(at) != 0x20 && byteAt(at) != 0x09; at++) {
+    if (!startsWith(at, end, ".go:")) continue;
+    const rest = skipDigits(at + 4, end);
+    if (rest > at + 4 && (rest == end || startsWith(rest, end, " +0x") || startsWith(rest, end, " fp="))) return true;
   }
   return false;
 }
@@ -156,22 +179,26 @@ function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
   if (isPythonFrame(body, end)) return PYTHON;
   const afterDigits = skipDigits(body, end);
   if (isNumberedFrame(body, end) || (isIndented && afterDigits > body && startsWith(afterDigits, end, ": 0x"))) return NUMBERED;
-  if (isIndented) return hasFilePosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
-  if (startsWith(body, end, "goroutine ") && body + 10 < end && isDigit(byteAt(body + 10))) return GOROUTINE;
-  if (startsWith(body, end, "Node.js v") && body + 9 < end && isDigit(byteAt(body + 9))) return SOURCE;
-  if (equals(body, end, "Caused by:") || (byteAt(body) == 0x2f && hasGoAddress(body, end))) return SOURCE;
+  if (isIndented) return isGoPosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
+  if (isGoroutine(body, end)) return GOROUTINE;
+  if (startsWith(body, end, "Node.js v") && body + 9 < end && isDigit(byteAt(body + 9)) && find(body + 9, end, " ") == 0) return SOURCE;
+  if (equals(body, end, "Caused by:") || (byteAt(body) == 0x2f && (hasAddress(body, end, ".go:") || hasAddress(body, end, ".s:")))) return SOURCE;
   return isFatalReport(body, end) ? FATAL : NO_KIND;
 }
 
 /** Tests for `.go:7 (0x`. */
-function hasGoAddress(start: usize, end: usize): bool {
-  for (let at = findEnd(start, end, ".go:"); at != 0; at = findEnd(at, end, ".go:")) {
+function hasAddress(start: usize, end: usize, extension: string): bool {
+  for (let at = findEnd(start, end, extension); at != 0; at = findEnd(at, end, extension)) {
     if (skipDigits(at, end) > at && startsWith(skipDigits(at, end), end, " (0x")) return true;
   }
   return false;
 }
 
 function isFatalReport(start: usize, end: usize): bool {
+  if (startsWith(start, end, "** (")) {
+    const close = find(start, end, ")");
+    return close != 0 && startsWith(close, end, ") ");
+  }
   if (startsWith(start, end, "thread '")) return find(start + 8, end, " panicked at ") != 0 || find(start + 8, end, " has overflowed ") != 0;
   return startsWith(start, end, 'Exception in thread "') || startsWith(start, end, "PHP Fatal error: ") || startsWith(start, end, "terminate called ");
 }
