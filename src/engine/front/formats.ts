@@ -13,6 +13,7 @@ export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
+export { kindOf } from "../formats/crashes/line-kinds.js";
 export { adaptiveFormat, reachOf } from "../formats/definitions/adaptive-formats.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
@@ -90,7 +91,7 @@ export { startOfOpenCrash } from "../formats/interpreter/open-crash.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";
-export { CRASH_REACH_BYTES } from "../formats/lines/record-shapes.js";
+export { CRASH_REACH_BYTES, RECORD_START_BYTES } from "../formats/lines/record-shapes.js";
 export { isFrameWithHeader } from "../formats/lines/repeated-headers.js";
 export { SAMPLED_LINES } from "../formats/lines/sample-lines.js";
 export {

@@ -8,7 +8,7 @@ import type { BlockFile, BlockQuestion, NarrowedBlocks } from "../../ports/sourc
 import { takeTurn } from "../../runtime/thread-turns.js";
 import type { ReadAt } from "../files/read-at.js";
 import { MAX_PRESUMED_MS } from "../model/quiet-time.js";
-import { candidateRanges, joinRanges, needleReachOf, type SearchedRange } from "./candidate-ranges.js";
+import { candidateRanges, joinRanges, needleReachOf, recordStartTest, type SearchedRange } from "./candidate-ranges.js";
 import { type Check, type CheckedRange, isDue, recheck } from "./checks.js";
 import type { Block, FileBlocks } from "./file-blocks.js";
 import type { KeptBlocks } from "./kept-blocks.js";
@@ -74,7 +74,7 @@ export class BlockSearch {
       const absentClauses = needles === undefined ? 0 : block.filter.absentClauses(needles);
       searched.push({ start: block.start, end: block.end, absentClauses });
     }
-    const candidates = candidateRanges(searched, { start, end: scanSize }, reachBytes);
+    const candidates = candidateRanges(searched, { start, end: scanSize }, reachBytes, recordStartTest(format, read));
     // Dating a block costs more than scanning it once, so it pays only if the needles are common.
     const areCommon = 2 * bytesIn(candidates) > scanSize - start;
     const finished = blocks.filter((block) => block !== own.blocks.at(-1) && block.end < scanSize);

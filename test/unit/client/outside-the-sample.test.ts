@@ -67,6 +67,9 @@ test.each([
   [JSON_LINE, '{"MessageTemplate":"odd \\"{N}\\"","Properties":{"N":7}}', "_message", 'odd "7"'],
   [JSON_LINE, '{"@t":"2026-03-02T11:00:00Z","@m":"odd {N}","@mt":"odd {M}","M":"{N}","N":1}', "_message", "odd {N}"],
   ['{"n":1}', '{"n":"odd"}', "n", "odd"],
+  [PLAIN, "web-1 | 2026-03-02 11:00:00 | \x1b[31mERROR\x1b[0m | odd", COLUMNS, "03-02 11:00:00.000|error|odd"],
+  [LOGFMT, "time=2026-03-02T11:00:00Z \x1b[31mlevel=error\x1b[0m msg=odd", COLUMNS, "03-02 11:00:00.000|error|odd"],
+  [PYTHON, '{"time":"2026-03-02T11:00:00Z","level":"error","msg":"odd"}', COLUMNS, "03-02 11:00:00.000|error|odd"],
   [
     '{"timestampSeconds":1772445600}',
     '{"timestampSeconds":1772449200,"timestampNanos":5000000,"odd":1}',
@@ -88,8 +91,6 @@ test.each([
   ["an unknown key for its level", JSON_LINE, '{"time":"2026-03-02T11:00:00Z","app_level":"error","msg":"odd"}'],
   ["a key for its zone", LOCAL_JSON, '{"time":"2026-03-02 20:00:00","tz":"Asia/Tokyo","level":"info","msg":"odd"}'],
   ["a zone in logfmt", LOGFMT, "time=2026-03-02T20:00:00 timezone=+09:00 level=info msg=odd"],
-  ["a colored level", PLAIN, "web-1 | 2026-03-02 11:00:00 | \x1b[31mERROR\x1b[0m | odd"],
-  ["a colored key", LOGFMT, "time=2026-03-02T11:00:00Z \x1b[31mlevel=error\x1b[0m msg=odd"],
   ["another start", PYTHON, "web-1 | 2026-03-02 11:00:00 | ERROR | odd"],
   ["PM", DOTTED, "02.03.2026 11:00:00 PM ERROR odd"],
   ["a zone", DOTTED, "02.03.2026 12:00:00.250 CET ERROR odd"],
@@ -101,7 +102,6 @@ test.each([
 
 test.each([
   [PLAIN, "web-1 | 02.03.2026 11:00:00 | ERROR | odd"],
-  [PYTHON, '{"time":"2026-03-02T11:00:00Z","level":"error","msg":"odd"}'],
   [XML, '<alarm date="2026-03-02T11:00:00Z" priority="ERROR"><text>odd</text></alarm>'],
 ])("after %s, %s is counted as unparsed", async (usual, record) => {
   expect((await read(usual, record, COLUMNS)).codes).toEqual(["unparsed-lines"]);

@@ -72,6 +72,15 @@ test("A search for an ID reads a small part of the file, and none if the ID is a
   expect(await textFor(NEW_ID)).toBe("");
 });
 
+test("A search for a word at the end of a long crash reads that crash from its first line", async () => {
+  const frames = "\tat com.shop.Cart.total(Cart.java:10)\n".repeat(2500);
+  // Several of these cross the end of a block.
+  const ids = Array.from({ length: 12 }, (_, index) => `c0ffee${index}c0ffee`);
+  const crashOf = (id: string): string => `java.lang.Error: no cart\n${frames}Caused by: java.lang.Error: ${id}\n`;
+  appendFileSync(path, ids.map((id, index) => crashOf(id) + lineOf(LINES + index)).join(""));
+  for (const id of ids) expect((await textFor(id))?.includes(crashOf(id)), id).toBe(true);
+});
+
 test("The next search finds a new line, even before its newline is written", async () => {
   await textFor(NEW_ID);
   appendFileSync(path, lineOf(LINES, NEW_ID).trimEnd());
