@@ -37,6 +37,12 @@ const casesByLetter = lazy((): ReadonlyMap<number, readonly string[]> => {
   );
 });
 
+/** Omits `ı` and `ſ`, whose capitals are ASCII. In SQL, `(?i)[À-ž]` would otherwise match `i` and `s`. */
+export const casesBeyondAscii = lazy(
+  (): ReadonlyMap<number, readonly string[]> =>
+    new Map([...casesByLetter()].filter(([, cases]) => cases.every((one) => one > "\x7f"))),
+);
+
 const pointOf = (character: string): number => character.codePointAt(0) ?? 0;
 
 /** A bracket expression in RE2 syntax. */
@@ -52,31 +58,31 @@ const TOKEN = new RegExp(
  * Adds the other cases of each letter outside ASCII, wherever a valid regex ignores case: `é` becomes `[éÉ]`. `isIgnored`
  * applies until a flag changes it.
  */
-export function withBothCases(source: string, isIgnored: boolean): string {
+export function withBothCases(source: string, isIgnored: boolean, table = casesByLetter): string {
   if (!/[^\0-\x7f]|\\x/.test(source)) return source;
   const outer: boolean[] = [];
   let isFolded = isIgnored;
   return source.replace(TOKEN, (token: string, on: string | undefined, off: string | undefined) => {
     if (token === ")") isFolded = outer.pop() ?? isIgnored;
-    else if (!token.startsWith("(")) return isFolded ? folded(token) : token;
+    else if (!token.startsWith("(")) return isFolded ? folded(token, table) : token;
     else if (!token.endsWith(")")) outer.push(isFolded);
     if (on !== undefined) isFolded = (isFolded || on.includes("i")) && off?.includes("i") !== true;
     return token;
   });
 }
 
-function folded(token: string): string {
+function folded(token: string, table: typeof casesByLetter): string {
   const isClass = token.startsWith("[");
   if (token === nonWordClass() || !/[^\0-\x7f]|\\x/.test(token)) return token;
   if (!isClass && !token.startsWith("\\")) {
-    const cases = casesByLetter().get(pointOf(token));
+    const cases = table().get(pointOf(token));
     return cases === undefined ? token : `[${cases.join("")}]`;
   }
   const start = token.startsWith("[^") ? "[^" : "[";
   const members = isClass ? token.slice(start.length, -1).replace(/^\^/, "\\^") : token;
   const ranges = parseClass(new PatternReader(`[${members}]`), false);
   const has = (point: number): boolean => ranges.some(([first, last]) => first <= point && point <= last);
-  const cases = [...casesByLetter()].flatMap(([point, letters]) => (has(point) ? letters : []));
+  const cases = [...table()].flatMap(([point, letters]) => (has(point) ? letters : []));
   const added = [...new Set(cases)].filter((letter) => !has(pointOf(letter)));
   if (added.length === 0) return token;
   // The members are written again, because a letter after a final hyphen would form a range.

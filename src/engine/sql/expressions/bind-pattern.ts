@@ -2,7 +2,7 @@
 
 import { hasFeature } from "../../../job/features.js";
 import type { Expression } from "../../plan.js";
-import { withBothCases } from "../../regex/case-folding.js";
+import { casesBeyondAscii, withBothCases } from "../../regex/case-folding.js";
 import { type CompiledPattern, compilePattern } from "../../regex/compiled-pattern.js";
 import { PatternError } from "../../regex/pattern.js";
 import { converted, type Operand } from "../coerce.js";
@@ -25,7 +25,7 @@ export function bindPattern(binder: Binder, pattern: Operand, name: string): Exp
   const { expression } = pattern;
   compiledPattern(binder, pattern, name);
   if (!isLiteral(expression) || typeof expression.value !== "string") return expression;
-  const source = withBothCases(expression.value, false);
+  const source = withBothCases(expression.value, false, casesBeyondAscii);
   if (source === expression.value || !hasFeature(binder.context, "unicodeCase")) return expression;
   const folded = literalOf("string", source);
   compiledPattern(binder, { ...pattern, expression: folded }, name);

@@ -23,8 +23,10 @@ export interface InnerSources {
 }
 
 /** An alias hides the name `logs`. */
-export const ownQualifiers = ({ kind, qualifiers }: SyntaxSource): readonly string[] =>
-  kind === "join" ? qualifiers : qualifiers.slice(-1);
+export const ownQualifiers = (source: SyntaxSource): readonly string[] =>
+  source.kind === "join"
+    ? [...ownQualifiers(source.left), ...ownQualifiers(source.right)]
+    : source.qualifiers.slice(-1);
 
 /** Returns a test for the names in a subquery that refer to the enclosing query, whose source is `left`. */
 export function outerNameTest(
@@ -61,7 +63,8 @@ function joinOf(
 ): SyntaxJoin | undefined {
   if (query.kind !== "select" || query.source.kind === "join" || query.items.some(isAggregated)) return undefined;
   const { source, where, having, qualify, limit, offset, start } = query;
-  if (having !== null || qualify !== null || limit === 0 || offset > 0) return undefined;
+  if (having !== null || qualify !== null || limit === 0 || offset > 0 || query.groupingSets !== undefined)
+    return undefined;
   const qualifiers = ownQualifiers(source);
   const isOuter = outerNameTest(left, outer, query, sources);
   if (!partsOf([where], (part) => "id" in part).some((part) => part.kind === "name" && isOuter(part))) return undefined;

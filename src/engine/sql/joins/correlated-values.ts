@@ -81,9 +81,15 @@ export function withCorrelatedValues(
     const correlation = correlationOf(statement.sql, query, outerNameTest(select.source, source, query, sources));
     if (correlation === undefined) continue;
     requireExtendedSql(statement, { name: "a correlated subquery", start: node.start });
-    const { table, value } = decorrelated(statement, query, correlation);
-    rows = joined(statement, { select, rows }, { query, table, correlation }, sources);
-    values.set(node, value);
+    try {
+      const { table, value } = decorrelated(statement, query, correlation);
+      rows = joined(statement, { select, rows }, { query, table, correlation }, sources);
+      values.set(node, value);
+    } catch (error) {
+      // Otherwise, the planner would look for a deeper reference to the enclosing query among the keys of the logs.
+      const qualifiers = new Set(select.source.qualifiers.map((name) => name.toLowerCase()));
+      throw asCorrelationError(statement.sql, error, { fields: new FieldNames(source.columns), qualifiers });
+    }
   }
   if (values.size === 0) return { select, rows };
   const replace = (node: SyntaxExpression) => values.get(node);

@@ -44,7 +44,9 @@ export function parseQuantified(
   cursor.expectSymbol(")");
   if (list.kind !== "call" || list.call.name !== "list_value") {
     if (!isMembership) throw refusal("needs a list in brackets; for a column, write FROM logs, unnest(list) AS t(x)");
-    return membership(callNode("list_contains", [list, operand], range()));
+    // `list_contains` is false for a list with a NULL, where ALL must be NULL.
+    if (isAll) throw refusal("needs a list in brackets; for a column, write NOT list_contains(list, value)");
+    return callNode("list_contains", [list, operand], range());
   }
   const candidates = list.call.arguments;
   if (candidates.length === 0) return { kind: "boolean", value: isAll, ...range() };

@@ -112,6 +112,8 @@ class GroupingSets {
     const selected = written.kind === "number" ? this.#select.items[Number(written.text) - 1]?.expression : written;
     if (selected === undefined) throw this.#failure(written.start, "this position in GROUP BY is out of range");
     const key = this.#withoutAliases(selected);
+    if (["number", "string", "boolean"].includes(key.kind))
+      throw this.#failure(written.start, "a constant cannot be a key of grouping sets; remove it from GROUP BY");
     const index = this.#indexOf(key);
     return index < 0 ? this.#keys.push(key) - 1 : index;
   }
