@@ -183,7 +183,9 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const doubts = doubtsIn(text, sample, false);
   if (!doubts.some((doubt) => CRASH_DOUBTS.includes(doubt))) return doubts;
   const others = doubtsIn(text, sample, true);
-  return doubts.filter((doubt) => !CRASH_DOUBTS.includes(doubt) || others.includes(doubt));
+  // Among lines without a time, nothing shows whether a traceback belongs to the line before it.
+  const remaining = others.includes("no-time") ? [...others, "split"] : others;
+  return doubts.filter((doubt) => !CRASH_DOUBTS.includes(doubt) || remaining.includes(doubt));
 }
 
 /** Whether a record is a stack trace without a timestamp. */
