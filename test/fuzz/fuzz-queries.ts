@@ -4,7 +4,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { canonicalJson } from "../../src/base/canonical-json.js";
+import { CONTENT_DIGEST, canonicalJson } from "../../src/base/canonical-json.js";
 import { packageRoot } from "../../src/base/package-root.js";
 import { QueryError } from "../../src/engine/errors/query-error.js";
 import { COMBINED } from "../../src/engine/formats/definitions/known/access-log.js";
@@ -107,9 +107,20 @@ function querySoup(random: RandomStream): string {
   return `SELECT ${Array.from({ length: random.integer(1, 14) }, () => random.pick(WORDS)).join(random.chance(0.5) ? " " : "")}`;
 }
 
+/** `RowStage.before` has typed values, such as the bigints of VALUES. It is the only part of a plan that is never serialized. */
+function withRowsAsText(plan: unknown): unknown {
+  if (Array.isArray(plan)) return plan.map(withRowsAsText);
+  if (typeof plan !== "object" || plan === null || CONTENT_DIGEST in plan) return plan;
+  const entries = Object.entries(plan).map(([key, value]) => [
+    key,
+    key === "before" ? String(value) : withRowsAsText(value),
+  ]);
+  return Object.fromEntries(entries);
+}
+
 function compiled(sql: string): string | undefined {
   try {
-    return canonicalJson(compileQuery(sql, OPTIONS));
+    return canonicalJson(withRowsAsText(compileQuery(sql, OPTIONS)));
   } catch (error) {
     if (!(error instanceof QueryError)) throw new FuzzError(String((error as Error).stack), sql);
     if (!(error.position >= 0 && error.position <= sql.length)) throw new FuzzError(`place ${error.position}`, sql);
