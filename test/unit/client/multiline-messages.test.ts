@@ -80,9 +80,9 @@ test("data continues a record of a plain log, but a sentence does not", async ()
   expect(rows).toEqual([record.join("\n"), "Rebuilding...", "[info] ready"]);
 });
 
-test("a crash of Ruby after a routine message gets a note", async () => {
+test("a crash of Ruby after a routine message is a record of its own", async () => {
   const lines = ["I, [2026-03-02T10:15:30.1 #9]  INFO -- : ready", "/a.rb:5:in `run': gone", "\tfrom /b.rb:7:in `go'"];
-  expect((await query(lines)).notes).toMatch(/may be unrelated/);
+  expect(await rowsOf(lines, "_raw")).toEqual([lines[0], lines.slice(1).join("\n")]);
 });
 
 test("the lines of Redis's signal handler are rows with a time", async () => {
