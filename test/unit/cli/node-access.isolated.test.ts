@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { defaultNode } from "../../../src/client/remote/default-node.js";
 import { SignedAccess } from "../../../src/client/remote/node-access.js";
+import { NodeClient } from "../../../src/client/remote/node-client.js";
 import { saveSignedIn } from "../../../src/client/remote/signed-in.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../src/credentials/cluster-file.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
@@ -82,6 +83,9 @@ test("A node that drops the probe for its cluster is reported as unresponsive, n
 test("A node at a saved address that drops the first probe is reported as unresponsive too", async () => {
   const { file } = await makeCluster();
   const port = Number((await nodeOf(file)).split(":")[1]);
+  // The client's own connection starts with the first probe, and could take the place of a later one at the proxy.
+  const connecting = vi.spyOn(NodeClient.prototype, "connect").mockReturnValue();
+  closers.push(() => connecting.mockRestore());
   let followsPlaintext = false;
   // Only the diagnosis gets through: a plaintext probe, and then a TLS probe without a certificate.
   const proxy = createServer((client) =>
