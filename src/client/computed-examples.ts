@@ -2,7 +2,7 @@
 
 import { sqlName } from "../base/sql-text.js";
 import type { ResultTable } from "../job/result.js";
-import { allComputedNames } from "../planner/computed-fields.js";
+import { allComputedNames } from "../planner/columns/computed-fields.js";
 import type { DetectedFile } from "./query-client.js";
 
 const EXAMPLE_ROWS = 100;

@@ -6,7 +6,7 @@ import { fileCountOf } from "../job/manifest-entry.js";
 import type { JobRequest } from "../job/request.js";
 import { isLimited } from "../job/source-rights.js";
 import type { PlanJob } from "../ports/planner.js";
-import { labelColumnsOf } from "./query-pods.js";
+import { labelColumnsOf } from "./columns/query-pods.js";
 
 /** Workloads, labels, limited rights and overlapping globs need the path of each file. A plain query keeps its order of files. */
 export const mayBundleLogs = ({ request }: PlanJob, globsOfSource: number): boolean =>

@@ -16,10 +16,10 @@ import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/
 import { withoutMasks } from "../job/masks.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
-import { computedNamesIn } from "./computed-fields.js";
+import { computedNamesIn } from "./columns/computed-fields.js";
+import { isFileColumn } from "./columns/query-containers.js";
+import type { QueryState } from "./columns/query-state.js";
 import { missedColumnNotes, missedColumnsIn } from "./missed-column-notes.js";
-import { isFileColumn } from "./query-containers.js";
-import type { QueryState } from "./query-state.js";
 
 /** The part of a query's state that its notes depend on. */
 export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom" | "lacking">;

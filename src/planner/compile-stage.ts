@@ -20,18 +20,18 @@ import type { Note } from "../job/note.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
-import { allComputedNames, appliedSetsOf, keysOfOtherFiles } from "./computed-fields.js";
-import { embeddedFieldColumns } from "./embedded-search.js";
-import { emptyColumnSearch } from "./empty-columns.js";
-import { nextMisfitProbe } from "./misfits.js";
-import { withRecordKeys } from "./named-keys.js";
-import { nestedColumns } from "./nested-columns.js";
-import { withContainerColumns } from "./query-containers.js";
-import { podColumnsOf } from "./query-pods.js";
-import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
-import { QueryVariants } from "./query-variants.js";
-import { compileUnlessShadowed } from "./shadowed-aliases.js";
-import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
+import { allComputedNames, appliedSetsOf, keysOfOtherFiles } from "./columns/computed-fields.js";
+import { embeddedFieldColumns } from "./columns/embedded-search.js";
+import { emptyColumnSearch } from "./columns/empty-columns.js";
+import { nextMisfitProbe } from "./columns/misfits.js";
+import { withRecordKeys } from "./columns/named-keys.js";
+import { nestedColumns } from "./columns/nested-columns.js";
+import { withContainerColumns } from "./columns/query-containers.js";
+import { podColumnsOf } from "./columns/query-pods.js";
+import { distinctFormats, filesOf, type QueryState } from "./columns/query-state.js";
+import { QueryVariants } from "./columns/query-variants.js";
+import { compileUnlessShadowed } from "./columns/shadowed-aliases.js";
+import { type ColumnSearch, nextSearch } from "./columns/unknown-columns.js";
 
 /** One scan of a query. */
 export interface Stage {

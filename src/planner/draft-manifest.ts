@@ -19,8 +19,10 @@ import type { PlanJob } from "../ports/planner.js";
 import type { TextOfFormat } from "../sources/model/format-fields.js";
 import { hasSeveralAccessLogs, noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { chooseSpans, isRepeated } from "./choose-spans.js";
+import { type FilesByFrom, formatsToScan, mergeSelections } from "./columns/query-state.js";
 import { kindsOf, MAX_PATHS, notedFilesOf } from "./file-kinds.js";
-import { fileNotes } from "./file-notes.js";
+import { fileNotes } from "./finding/file-notes.js";
+import type { FoundFiles, SourceFile, SourceList } from "./finding/source-files.js";
 import { formatNotes, queryNotes } from "./format-notes.js";
 import { jobZonesOf } from "./job-zones.js";
 import { joinedTables } from "./joined-tables.js";
@@ -35,9 +37,7 @@ import {
   unreachedNotes,
   versionNotes,
 } from "./missing-files.js";
-import { type FilesByFrom, formatsToScan, mergeSelections } from "./query-state.js";
 import { withRestrictions } from "./restricted-scans.js";
-import type { FoundFiles, SourceFile, SourceList } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 import { hasUntrustedFiles, withTrust } from "./untrusted-files.js";
 

@@ -10,11 +10,11 @@ import { withoutMasks } from "../job/masks.js";
 import type { ResultTable } from "../job/result.js";
 import { chooseRunLevel, chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
 import { selectAccessLogs } from "./access-logs.js";
+import { mergeSelections, type QueryParameters, type QueryState } from "./columns/query-state.js";
 import { compileStage } from "./compile-stage.js";
 import { counted, explanation } from "./explanation.js";
+import { sourceNames } from "./finding/source-files.js";
 import { decodeLookups } from "./manifest-state.js";
-import { mergeSelections, type QueryParameters, type QueryState } from "./query-state.js";
-import { sourceNames } from "./source-files.js";
 import { noFilesIn, sourceGlobsOf } from "./source-glob.js";
 
 /** A file that a cluster offers. */

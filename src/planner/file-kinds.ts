@@ -14,7 +14,7 @@ import {
 } from "../job/manifest.js";
 import { isFile, type ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
-import { matchingSetsOf } from "./computed-fields.js";
+import { matchingSetsOf } from "./columns/computed-fields.js";
 import type { Described } from "./manifest-files.js";
 
 /** Notes name and count only the paths that the kinds have. These limits apply to all kinds together, and to each. */

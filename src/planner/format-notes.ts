@@ -15,12 +15,12 @@ import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note
 import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
 import { canonicalNotes, isCanonicalEnough, levelScaleNotes, type NotedState, wordedNote } from "./canonical-notes.js";
+import { containerNotes } from "./columns/query-containers.js";
+import { podNotes } from "./columns/query-pods.js";
+import { hasDeclaredColumns } from "./columns/query-state.js";
+import { unitNotes } from "./columns/unit-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { maskNotes } from "./mask-notes.js";
-import { containerNotes } from "./query-containers.js";
-import { podNotes } from "./query-pods.js";
-import { hasDeclaredColumns } from "./query-state.js";
-import { unitNotes } from "./unit-notes.js";
 
 export interface NotedFiles {
   /** Returns the name of a file as the user knows it. */

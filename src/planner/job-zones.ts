@@ -3,7 +3,7 @@
 import type { Member, View } from "../cluster/member.js";
 import { weightOf } from "../cluster/placement/ring.js";
 import type { JobZone } from "../job/span-zones.js";
-import type { SourceFile } from "./source-files.js";
+import type { SourceFile } from "./finding/source-files.js";
 
 /** Returns `Manifest.zones`, sorted by name, or undefined if the whole cluster is in one zone. */
 export function jobZonesOf(

@@ -2,7 +2,7 @@
 
 import { tablesOfQuery } from "../engine/front/sql.js";
 import { isLog } from "../sources/model/format-fields.js";
-import type { FilesByFrom } from "./query-state.js";
+import type { FilesByFrom } from "./columns/query-state.js";
 
 /** Returns the indexes of those files. `formatOf` returns undefined for an empty file, and all formats of a listing. */
 export function joinedTables(

@@ -6,8 +6,8 @@ import { getOrCreate } from "../base/get-or-create.js";
 import { jobScope } from "../job/features.js";
 import type { ScanHeader } from "../job/manifest.js";
 import { scanHeaderOf } from "../job/manifest-parts.js";
+import type { QueryState } from "./columns/query-state.js";
 import { compileStage, type Stage } from "./compile-stage.js";
-import type { QueryState } from "./query-state.js";
 
 /** A plan takes about this much memory for each character of what it depends on. */
 const BYTES_PER_CHARACTER = 16;

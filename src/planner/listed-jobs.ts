@@ -12,9 +12,9 @@ import { scanHeaderOf } from "../job/manifest-parts.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
 import { isRepeated } from "./choose-spans.js";
-import type { StoredListing } from "./listing-store.js";
+import { offersOf } from "./finding/source-files.js";
+import type { StoredListing } from "./holder/listing-store.js";
 import { jobPlanDigest } from "./manifest-state.js";
-import { offersOf } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
 import { isJournalSource } from "./source-glob.js";
 

@@ -9,8 +9,8 @@ import type { ManifestEntry, ManifestListing } from "../job/manifest-entry.js";
 import type { Seek } from "../job/request.js";
 import { LEAF_BYTES, MIN_REFINED_FILE_BYTES, type SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
+import type { SourceFile, SourceList } from "./finding/source-files.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
-import type { SourceFile, SourceList } from "./source-files.js";
 
 interface Held extends Pick<SourceFile, "source" | "node"> {
   readonly holders: readonly Pick<Member, "id" | "zone">[];

@@ -7,7 +7,7 @@ import { tokenize } from "../engine/front/sql.js";
 import { segmentsOf } from "../job/format-segments.js";
 import { hasPseudonyms, kindsOfMask, masksOf, type ScanMask } from "../job/masks.js";
 import { type Note, noteOf } from "../job/note.js";
-import type { QueryState } from "./query-state.js";
+import type { QueryState } from "./columns/query-state.js";
 
 const NETWORK_FUNCTIONS: ReadonlySet<string> = new Set(["country", "ip_in_network", "ip_prefix"]);
 

@@ -11,8 +11,8 @@ import {
 } from "../engine/front/formats.js";
 import type { QueryFacts } from "../engine/front/sql.js";
 import { type Note, noteOf } from "../job/note.js";
-import { computedNamesIn } from "./computed-fields.js";
-import type { QueryState } from "./query-state.js";
+import { computedNamesIn } from "./columns/computed-fields.js";
+import type { QueryState } from "./columns/query-state.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
 

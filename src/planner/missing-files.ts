@@ -14,7 +14,7 @@ import { isOutdated, PREVIOUS_RELEASE } from "../job/releases.js";
 import type { JobRequest } from "../job/request.js";
 import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
-import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
+import type { FoundFiles, SourceFile, UnreachableHolder } from "./finding/source-files.js";
 import type { SourceGlob } from "./source-glob.js";
 
 /** A FROM clause and its files. */

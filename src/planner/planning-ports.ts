@@ -5,11 +5,11 @@ import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { SourceCatalog } from "../ports/source-catalog.js";
 import type { Store } from "../ports/store.js";
-import { HeldLists } from "./held-lists.js";
-import { ListingCatalog } from "./listing-catalog.js";
-import { ListingStore } from "./listing-store.js";
+import { SourceFinder } from "./finding/source-files.js";
+import { HeldLists } from "./holder/held-lists.js";
+import { ListingCatalog } from "./holder/listing-catalog.js";
+import { ListingStore } from "./holder/listing-store.js";
 import { SourcePlanner } from "./planner.js";
-import { SourceFinder } from "./source-files.js";
 
 interface Needed {
   /** The node's own files. */

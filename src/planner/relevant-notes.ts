@@ -9,7 +9,7 @@ import type { Note } from "../job/note.js";
 import { type PodScope, scopeOfPath } from "../job/pods.js";
 import { loadNotes } from "../job/stored-notes.js";
 import { podValueOf } from "../sources/model/pod-columns.js";
-import { endOf, gapNotes } from "./gap-notes.js";
+import { endOf, gapNotes } from "./finding/gap-notes.js";
 
 type Draft = Pick<Manifest, "gaps" | "notes" | "typedNotes" | "parts" | "request">;
 

@@ -9,8 +9,8 @@ import { LISTING_LIMITS } from "../job/description-limits.js";
 import { noteOf } from "../job/note.js";
 import type { JobRequest } from "../job/request.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
+import type { SourceFile, SourceList } from "./finding/source-files.js";
 import { type FoundInput, isReadable } from "./missing-files.js";
-import type { SourceFile, SourceList } from "./source-files.js";
 
 /** The position of a row must fit in an i64. */
 const MAX_ORDERED_FILES = 2 ** 63 / POSITION_FILE_BYTES;

@@ -8,9 +8,9 @@ import { QueryError } from "../engine/front/sql.js";
 import { type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
 import type { FileKind, Manifest, ScanHeader } from "../job/manifest.js";
 import type { LazyResultTable } from "../job/result.js";
+import type { QueryState } from "./columns/query-state.js";
 import { compileStage } from "./compile-stage.js";
-import type { QueryState } from "./query-state.js";
-import type { SourceFile } from "./source-files.js";
+import type { SourceFile } from "./finding/source-files.js";
 
 /** Marks the kinds of the sources that have files on a restricted node. */
 export function withRestrictions(

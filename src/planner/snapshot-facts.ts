@@ -7,7 +7,7 @@ import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
 import { fileCountOf } from "../job/manifest-entry.js";
 import { type FormatTraits, parseSuppliedFields, suppliedFields } from "../sources/model/format-fields.js";
-import { allComputedNames } from "./computed-fields.js";
+import { allComputedNames } from "./columns/computed-fields.js";
 import { plannedFilesOf } from "./file-kinds.js";
 import { scannedFormats, stateOf } from "./manifest-state.js";
 

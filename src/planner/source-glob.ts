@@ -6,7 +6,7 @@ import { nearestName } from "../engine/front/display.js";
 import { sourcesOfQuery, tablesOfQuery } from "../engine/front/sql.js";
 import { includesPartOf } from "../job/source-rights.js";
 import type { Submitter } from "../job/submitter.js";
-import type { QueryParameters } from "./query-state.js";
+import type { QueryParameters } from "./columns/query-state.js";
 
 /** Each input is a separate request to the holders of its source. */
 const MAX_INPUTS = 64;

@@ -3,7 +3,7 @@
 import { nameOfKeeper } from "../base/ids.js";
 import { isFull, type View } from "../cluster/member.js";
 import type { FileKind } from "../job/manifest.js";
-import type { SourceFile, SourceList } from "./source-files.js";
+import type { SourceFile, SourceList } from "./finding/source-files.js";
 
 type HeldFile = Pick<SourceList, "holders" | "keepers"> & {
   readonly list?: SourceList["list"] | undefined;

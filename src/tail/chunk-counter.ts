@@ -10,8 +10,8 @@ import { columnNamesOf, definitionQuery, QueryError } from "../engine/front/sql.
 import { combinePlans, type QueryPlan } from "../engine/plan.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import type { ResultTable } from "../job/result.js";
+import { type QueryState, widenFormats } from "../planner/columns/query-state.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
-import { type QueryState, widenFormats } from "../planner/query-state.js";
 import { type Chunk, lastOf, readerOf, releaseKernels, scan, withDirectives } from "./chunk-scanner.js";
 import { fieldSetOf, type MetricQuery, metricSql } from "./metric-query.js";
 

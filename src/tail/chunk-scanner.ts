@@ -21,9 +21,9 @@ import { segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { inMemory, type ResultTable } from "../job/result.js";
+import { mayHaveEmbeddedFields } from "../planner/columns/embedded-search.js";
+import { type QueryState, widenFormats } from "../planner/columns/query-state.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
-import { mayHaveEmbeddedFields } from "../planner/embedded-search.js";
-import { type QueryState, widenFormats } from "../planner/query-state.js";
 import { addressSpaceLimitBytes } from "../runtime/address-space.js";
 import { findDirectives } from "../sources/sampling/find-directives.js";
 

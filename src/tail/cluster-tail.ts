@@ -8,8 +8,8 @@ import { messageOf } from "../base/message-of.js";
 import { isFull, type Member, type View } from "../cluster/member.js";
 import type { Feed, FeedBatch, FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
 import { isOutdated, TOO_OLD } from "../job/releases.js";
-import { firstHolders } from "../planner/ask-holders.js";
-import { offersOf, sourceNames } from "../planner/source-files.js";
+import { firstHolders } from "../planner/finding/ask-holders.js";
+import { offersOf, sourceNames } from "../planner/finding/source-files.js";
 import type { Cursors } from "./cursors.js";
 import type { FeedRequest } from "./feed.js";
 

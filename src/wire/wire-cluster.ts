@@ -11,7 +11,7 @@ import {
   type SourceFile as WireSourceFile,
   MemberState as WireState,
 } from "../generated/logmr/v1/cluster.js";
-import type { SourceFile } from "../planner/source-files.js";
+import type { SourceFile } from "../planner/finding/source-files.js";
 import { lastTimeOf } from "../sources/sampling/time-span.js";
 
 const STATES = {

@@ -13,8 +13,8 @@ import { FeedBatch } from "../../src/generated/logmr/v1/tail.js";
 import { GuardedServices } from "../../src/node/adapters/links/guard/guarded-services.js";
 import { Inspector } from "../../src/node/adapters/links/guard/inspector.js";
 import { formatsIn, listingReplyOf } from "../../src/node/adapters/links/guard/listing-rules.js";
+import { SourceFinder } from "../../src/planner/finding/source-files.js";
 import { SourcePlanner } from "../../src/planner/planner.js";
-import { SourceFinder } from "../../src/planner/source-files.js";
 import { fieldsOfFiles } from "../../src/sources/model/format-fields.js";
 import { isWellFormedListing } from "../../src/wire/listing-shapes.js";
 import {

@@ -7,7 +7,7 @@ import { scanShape } from "../../executor/local-pool.js";
 import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
 import { selectAccessLogs } from "../../planner/access-logs.js";
-import { queriesOf } from "../../planner/computed-fields.js";
+import { queriesOf } from "../../planner/columns/computed-fields.js";
 import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
 import { LocalPlanner } from "../../planner/local/local-planner.js";
 import { inspectQuery } from "../../planner/local/query-inputs.js";

@@ -13,7 +13,7 @@ import type { Note } from "../../job/note.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { hasSeveralAccessLogs, noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { mayReportDoubts } from "../../planner/canonical-notes.js";
-import { queriesOf } from "../../planner/computed-fields.js";
+import { queriesOf } from "../../planner/columns/computed-fields.js";
 import { joinedTables } from "../../planner/joined-tables.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";

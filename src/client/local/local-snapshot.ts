@@ -5,7 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { CONTAINER_NAME } from "../../job/containers.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
-import { allComputedNames } from "../../planner/computed-fields.js";
+import { allComputedNames } from "../../planner/columns/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { collectAbove } from "../../runtime/return-memory.js";

@@ -57,7 +57,7 @@ export async function jobRequestOf(
   // A computed field may need the country database.
   const queries =
     format !== undefined && /country/i.test(format)
-      ? (await import("../../planner/computed-fields.js")).queriesOf({ sql: bound.sql, also, format })
+      ? (await import("../../planner/columns/computed-fields.js")).queriesOf({ sql: bound.sql, also, format })
       : [bound.sql, ...also];
   return {
     ...bound,

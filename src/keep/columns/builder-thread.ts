@@ -2,7 +2,7 @@
 
 import { BLOCK_REACH_BYTES, Kernels } from "../../engine/front/bytes.js";
 import { isOperatingError } from "../../executor/protocol.js";
-import { formatsToScan } from "../../planner/query-state.js";
+import { formatsToScan } from "../../planner/columns/query-state.js";
 import type { ColumnPlace, Locator } from "../../ports/executor.js";
 import { serveCalls } from "../../runtime/service-thread.js";
 import { lowerThreadPriority } from "../../runtime/thread-priority.js";

@@ -32,7 +32,7 @@ import type { RuleSet } from "../../job/alert-rule.js";
 import { type Mask, masksOf, withMasks, withoutMasks } from "../../job/masks.js";
 import { outdatedMembers, remedyFor } from "../../job/releases.js";
 import type { Sources } from "../../job/submitter.js";
-import { sourceNames } from "../../planner/source-files.js";
+import { sourceNames } from "../../planner/finding/source-files.js";
 import type { Log } from "../../ports/log.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { NodeService } from "../node-service.js";

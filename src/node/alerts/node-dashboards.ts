@@ -19,7 +19,7 @@ import type { View } from "../../cluster/member.js";
 import type { Saved } from "../../job/dashboard.js";
 import { type ApplyRequest, changedMeanwhile, type DeleteRequest, type SavedChange } from "../../job/saved-changes.js";
 import { sourceOfEntry } from "../../job/source-rights.js";
-import { sourceNames } from "../../planner/source-files.js";
+import { sourceNames } from "../../planner/finding/source-files.js";
 import type { Permit } from "../security/rights.js";
 import type { AlertRefusal } from "./alert-refusal.js";
 

@@ -5,7 +5,7 @@ import { isFull } from "../../cluster/member.js";
 import { isPlaced } from "../../cluster/placement/ring.js";
 import { isOutdatedFor, outdatedJobMessage } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
-import { listingFor } from "../../planner/revisions/previous-listing.js";
+import { listingFor } from "../../planner/finding/previous-listing.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";

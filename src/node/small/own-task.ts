@@ -11,7 +11,7 @@ import { usesIndexes } from "../../job/request.js";
 import { computes } from "../../job/revisions.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import { isRepeated } from "../../planner/choose-spans.js";
-import type { HeldList } from "../../planner/held-lists.js";
+import type { HeldList } from "../../planner/holder/held-lists.js";
 import { listedFilesOf } from "../../planner/listed-jobs.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";

@@ -1,7 +1,7 @@
 /** What small queries need from the rest of a node. */
 
 import type { JobStatus } from "../../job/status.js";
-import type { HeldLists } from "../../planner/held-lists.js";
+import type { HeldLists } from "../../planner/holder/held-lists.js";
 import type { SourcePlanner } from "../../planner/planner.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";

@@ -35,10 +35,7 @@ import type { PlanJob, Planner } from "../../ports/planner.js";
 import type { InputFile } from "../../sources/model/source.js";
 import { formatThroughout } from "../../sources/sampling/find-directives.js";
 import { KEY_SAMPLE_BYTES, sampleKeys } from "../../sources/sampling/sample-keys.js";
-import { compileStage, resumeAfter, type Stage } from "../compile-stage.js";
-import { convertsJoinedText } from "../converted-tables.js";
-import { formatNotes } from "../format-notes.js";
-import { misfitNotes } from "../misfits.js";
+import { misfitNotes } from "../columns/misfits.js";
 import {
   type FilesByFrom,
   formatsToScan,
@@ -47,7 +44,10 @@ import {
   type QueryState,
   scannedFiles,
   widenFormats,
-} from "../query-state.js";
+} from "../columns/query-state.js";
+import { compileStage, resumeAfter, type Stage } from "../compile-stage.js";
+import { convertsJoinedText } from "../converted-tables.js";
+import { formatNotes } from "../format-notes.js";
 import { GivenFile } from "./given-files.js";
 
 /** No partial outlives the process, so plans are numbered rather than hashed, which is faster. */

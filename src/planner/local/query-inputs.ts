@@ -7,7 +7,7 @@ import { type InputFile, type InspectionOptions, inspectInputs } from "../../sou
 import { hasTime, isLog } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/model/object-url.js";
-import { type FilesByFrom, mergeSelections } from "../query-state.js";
+import { type FilesByFrom, mergeSelections } from "../columns/query-state.js";
 
 interface LocalQuery {
   readonly sql: string;

@@ -2,7 +2,7 @@
 
 import type { Feature } from "../../job/features.js";
 import { type Note, noteOf } from "../../job/note.js";
-import type { QueryState } from "../query-state.js";
+import type { QueryState } from "../columns/query-state.js";
 
 export const fallbackNotes = ({ lacking }: QueryState, fallbacks: Iterable<Feature> = []): readonly Note[] =>
   [...fallbacks].flatMap((feature) => lacking?.[feature] ?? []).map((text) => noteOf("upgrade-pending", text));

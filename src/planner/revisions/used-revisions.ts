@@ -23,8 +23,8 @@ import {
   USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
-import type { CachedFile } from "../last-listings.js";
-import type { FoundFiles, SourceFile, SourceList, UnreachableHolder } from "../source-files.js";
+import type { CachedFile } from "../finding/last-listings.js";
+import type { FoundFiles, SourceFile, SourceList, UnreachableHolder } from "../finding/source-files.js";
 import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
 
 const ownRevisionsOf = (names: Iterable<string>): Revisions =>

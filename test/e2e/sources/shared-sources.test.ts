@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { NodeId } from "../../../src/base/ids.js";
 import type { Member } from "../../../src/cluster/member.js";
-import { firstHolders } from "../../../src/planner/ask-holders.js";
+import { firstHolders } from "../../../src/planner/finding/ask-holders.js";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 

@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { resolveFormat, widenOwnTypes } from "../../../src/engine/front/formats.js";
-import { formatsToScan } from "../../../src/planner/query-state.js";
+import { formatsToScan } from "../../../src/planner/columns/query-state.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { ColumnLog, runHistory } from "./column-log.js";
 

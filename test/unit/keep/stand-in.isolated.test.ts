@@ -6,8 +6,8 @@ import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segm
 import { selectStreams } from "../../../src/keep/serving/select-streams.js";
 import { StandIn } from "../../../src/keep/serving/stand-in.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
-import { gapNotes, sourceGapsOf } from "../../../src/planner/gap-notes.js";
-import { goneNodeNotes } from "../../../src/planner/kept-notes.js";
+import { gapNotes, sourceGapsOf } from "../../../src/planner/finding/gap-notes.js";
+import { goneNodeNotes } from "../../../src/planner/finding/kept-notes.js";
 import type { DescribeRequest } from "../../../src/ports/source-catalog.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";

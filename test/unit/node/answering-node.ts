@@ -6,7 +6,7 @@ import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
 import type { Trust } from "../../../src/node/security/trust.js";
 import type { SmallService } from "../../../src/node/small/small-service.js";
-import { SourceFinder } from "../../../src/planner/source-files.js";
+import { SourceFinder } from "../../../src/planner/finding/source-files.js";
 import { processClock } from "../../../src/runtime/clock.js";
 import { TableThread } from "../../../src/sources/catalog/table-thread.js";
 import { NodeFeeds } from "../../../src/tail/node-feeds.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Member } from "../../../src/cluster/member.js";
-import { askRemoteHolders, type Describe } from "../../../src/planner/ask-remote-holders.js";
+import { askRemoteHolders, type Describe } from "../../../src/planner/finding/ask-remote-holders.js";
 import { unreadableFile } from "../../../src/sources/model/unreadable-file.js";
 import { SimulatedTime } from "../../sim/simulated-time.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { NodeId } from "../../../src/base/ids.js";
-import { LastListings } from "../../../src/planner/last-listings.js";
+import { LastListings } from "../../../src/planner/finding/last-listings.js";
 import type { FileDescription } from "../../../src/ports/source-catalog.js";
 
 test("Only the listings of shared sources and of members that may return are retained", () => {

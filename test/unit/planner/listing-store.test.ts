@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { deflateJson, inflateJson } from "../../../src/base/deflated-json.js";
 import { limitsKeyOf } from "../../../src/job/source-rights.js";
-import { ListingStore } from "../../../src/planner/listing-store.js";
+import { ListingStore } from "../../../src/planner/holder/listing-store.js";
 
 const END = { kind: "file", identity: "8 18446744073709551615", offset: 90, mtimeMs: 1.25, lastCrc32: 7 };
 const STORED_END = "listed:8 18446744073709551615:90:1.25:7";

@@ -9,9 +9,9 @@ import type { JobRequest } from "../../../src/job/request.js";
 import type { Revisions } from "../../../src/job/revisions.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
+import { SourceFinder } from "../../../src/planner/finding/source-files.js";
 import { SourcePlanner } from "../../../src/planner/planner.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
-import { SourceFinder } from "../../../src/planner/source-files.js";
 import type { PlanJob } from "../../../src/ports/planner.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../../src/ports/source-catalog.js";
 

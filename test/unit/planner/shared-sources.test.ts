@@ -5,7 +5,7 @@ import { digestOf } from "../../../src/base/digest.js";
 import { nodeId } from "../../../src/base/ids.js";
 import { noteTexts } from "../../../src/job/note.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
-import { type HolderAnswer, mergeHolders } from "../../../src/planner/merge-holders.js";
+import { type HolderAnswer, mergeHolders } from "../../../src/planner/finding/merge-holders.js";
 import type { FileDescription } from "../../../src/ports/source-catalog.js";
 
 /** A file whose sampled pages are represented by letters. */

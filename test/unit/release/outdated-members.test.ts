@@ -14,7 +14,7 @@ import { PREVIOUS_REVISION, RELEASE_REVISION, SETTLED_IN_JOBS } from "../../../s
 import { jobIdOf } from "../../../src/job/request.js";
 import { computes } from "../../../src/job/revisions.js";
 import { forgetHandler, forgetter } from "../../../src/node/adapters/grpc/services/forget.js";
-import { SourceFinder } from "../../../src/planner/source-files.js";
+import { SourceFinder } from "../../../src/planner/finding/source-files.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
 import { manifestOf } from "../cluster/cluster-cores.js";

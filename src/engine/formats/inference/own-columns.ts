@@ -1,6 +1,6 @@
 /**
  * What a name means in one format, whatever the other logs of a query have. A format keeps the types of its own sample. Where
- * those of a query differ, the plan says how a scan reads each (`RecordKey.varies`), and `planner/column-variants.ts` decides that.
+ * those of a query differ, the plan says how a scan reads each (`RecordKey.varies`), and `planner/columns/column-variants.ts` decides that.
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";

@@ -23,7 +23,7 @@ import type {
   RenewResponse,
 } from "../../../../generated/logmr/v1/admin.js";
 import { sourceOfEntry } from "../../../../job/source-rights.js";
-import { sourceNames } from "../../../../planner/source-files.js";
+import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
 import { grantOf, ineffectiveLimits, restrictedSourcesOf, rightsOf } from "../../../security/grants.js";
 import { reusableToken } from "../../../security/reusable-tokens.js";

@@ -8,9 +8,14 @@ import { isUserName } from "../../../../credentials/certificates.js";
 import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
 import { noteTexts } from "../../../../job/note.js";
-import { fileNotes } from "../../../../planner/file-notes.js";
+import { fileNotes } from "../../../../planner/finding/file-notes.js";
+import {
+  type FoundFiles,
+  type SourceFile,
+  type SourceFinder,
+  sourceNames,
+} from "../../../../planner/finding/source-files.js";
 import { noteOnUnreadable, versionNotes } from "../../../../planner/missing-files.js";
-import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../../planner/source-files.js";
 import { refusal } from "../../../../wire/error-details.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wire/wire-cluster.js";
 import { type ClockSkew, skewOf } from "../../../clock-skew.js";

@@ -19,7 +19,7 @@ import { type Extent, extentOf } from "../../../../job/extent.js";
 import { clusterScope, hasFeature } from "../../../../job/features.js";
 import { isOutdated, TOO_OLD } from "../../../../job/releases.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
-import { sourceNames } from "../../../../planner/source-files.js";
+import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
 import type { Log } from "../../../../ports/log.js";
 import { refusal } from "../../../../wire/error-details.js";

@@ -11,8 +11,8 @@ import {
   status,
 } from "@grpc/grpc-js";
 import type { JobStatus } from "../../../../job/status.js";
+import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { readRefusal } from "../../../../planner/read-refusal.js";
-import { sourceNames } from "../../../../planner/source-files.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import { callName } from "../../../../transport/grpc/call-name.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";

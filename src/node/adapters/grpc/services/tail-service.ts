@@ -17,7 +17,7 @@ import {
 } from "../../../../generated/logmr/v1/tail.js";
 import { includesPartOf } from "../../../../job/source-rights.js";
 import { forbiddenMessage, type Submitter } from "../../../../job/submitter.js";
-import { sourceNames } from "../../../../planner/source-files.js";
+import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { sourceGlobsOf } from "../../../../planner/source-glob.js";
 import { ClusterTail, type ClusterTailRequest, NO_RESPONSE } from "../../../../tail/cluster-tail.js";
 import { Cursors } from "../../../../tail/cursors.js";
