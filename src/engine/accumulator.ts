@@ -9,7 +9,7 @@ import type { RowFormat, RowWriter } from "./finish/row-writer.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import type { GroupBucket } from "./partial/group-bucket.js";
-import type { GroupRow, GroupRows } from "./partial/group-rows.js";
+import type { GroupRowList, GroupRows } from "./partial/group-rows.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSource } from "./partial/row-source.js";
 import type { PendingPartial } from "./partial/seal-partial.js";
@@ -60,7 +60,7 @@ export interface PlanFamily {
 export interface MergeAccumulator {
   readonly groupCount: number;
   readonly families: readonly PlanFamily[];
-  /** Whether threads can merge the tables by bucket. Not without keys, with a row limit or with side tables that are pruned. */
+  /** Whether threads can merge the tables by bucket. Not without keys, with a row limit or with user code. */
   readonly isDivisible: boolean;
   /** Merges a sealed partial. Throws a `PartialError` if it is invalid, and then changes nothing unless it is packed. */
   absorb(partial: Uint8Array, share?: GroupBucket): void;
@@ -108,9 +108,9 @@ export interface SealAccumulator extends FoundGroups {
   /** Like `seal`, but lets the caller choose where the bytes go once their size is known. */
   beginSeal(): PendingPartial;
   /** Seals only the `chosen` groups of the latest `rows`. Not for a shared scan. */
-  sealRows(chosen: readonly GroupRow[]): Uint8Array;
+  sealRows(chosen: GroupRowList): Uint8Array;
   /** Copies the `chosen` groups of the latest `rows`, as one block per table. Not for a shared scan. */
-  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[];
+  copyRows(chosen: GroupRowList): readonly RowBlock[];
 }
 
 export interface Accumulator extends ScanAccumulator, MergeAccumulator, SealAccumulator {

@@ -17,7 +17,7 @@ import type { Kernels } from "./kernels/kernels.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import { ALL_GROUPS, type GroupBucket } from "./partial/group-bucket.js";
-import type { GroupRow, GroupRows } from "./partial/group-rows.js";
+import type { GroupRowList, GroupRows } from "./partial/group-rows.js";
 import { isPackedPartial, openEnds, openPartial, type PartialHead, verifyChecksum } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSchema } from "./partial/row-schema.js";
@@ -252,7 +252,7 @@ export class VertexAccumulator implements Accumulator {
     return this.#groups.rowWriter(finish, format);
   }
 
-  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[] {
+  copyRows(chosen: GroupRowList): readonly RowBlock[] {
     return this.#groups.copyRows(chosen);
   }
 
@@ -297,7 +297,7 @@ export class VertexAccumulator implements Accumulator {
     return this.#groupings.flatMap(({ schema }) => schema.tables);
   }
 
-  sealRows(chosen: readonly GroupRow[]): Uint8Array {
+  sealRows(chosen: GroupRowList): Uint8Array {
     return this.#groups.sealRows(this.#head, chosen);
   }
 

@@ -45,7 +45,7 @@ export function streamFirstRows(
   const keepsFew = windows === undefined && (having !== null || rowsWanted(plan) <= MAX_STREAMED_ROWS);
   if (!keepsFew || !accumulator.isStreamable || bytesOf(partials) < MIN_STREAMED_BYTES) return false;
   const isMerged = streamAll(accumulator, partials, (sources) =>
-    accumulator.streamChosen(sources, share, (rows) => firstRows(plan, rows)) ? true : undefined,
+    accumulator.streamChosen(sources, share, (rows) => [...firstRows(plan, rows)]) ? true : undefined,
   );
   return isMerged === true;
 }

@@ -15,11 +15,26 @@ import {
 } from "../../job/result.js";
 import { ConstantTable } from "../constant-table.js";
 import { isCounting } from "../functions/aggregates/aggregates.js";
-import type { GroupReader, GroupRow, GroupRows, RankedRows, RankOrder } from "../partial/group-rows.js";
+import type {
+  GroupReader,
+  GroupRow,
+  GroupRowList,
+  GroupRows,
+  Partitioning,
+  RankedRows,
+  RankOrder,
+} from "../partial/group-rows.js";
 import type { Expression, QueryPlan, SortKey } from "../plan.js";
 import { exactReader, truthReader } from "./evaluate.js";
-import { withinRankLimit } from "./rank-limit.js";
-import { firstKeyRank, fullSortKeys, groupedKeysOf, isOrderObservable, rankOrder, rowComparison } from "./row-order.js";
+import { maxRankOf, withinRankLimit } from "./rank-limit.js";
+import {
+  firstKeyRank,
+  fullSortKeys,
+  isOrderObservable,
+  partitioningOf,
+  rankOrder,
+  rowComparison,
+} from "./row-order.js";
 import { batchColumns } from "./stage-input.js";
 import { TopRows } from "./top-rows.js";
 
@@ -27,7 +42,7 @@ import { TopRows } from "./top-rows.js";
 export interface OutputGroups {
   readonly groups: GroupRows;
   /** The groups in output order. Undefined means all groups, when their order is not observable. */
-  readonly rows: readonly GroupRow[] | undefined;
+  readonly rows: GroupRowList | undefined;
 }
 
 /** Applies HAVING, ORDER BY, OFFSET, LIMIT and the output columns to `rows`. `counters` is passed through. */
@@ -46,7 +61,7 @@ export function outputGroups(plan: QueryPlan, rows: GroupRows): OutputGroups {
   const { having, offset } = plan.finish;
   const areAllShown = having === null && offset === 0 && rowsWanted(plan) >= groups.count;
   if (areAllShown && !isOrderObservable(plan)) return { groups, rows: undefined };
-  const first = firstRows(plan, groups, groupedKeysOf(plan));
+  const first = firstRows(plan, groups, partitioningOf(plan, maxRankOf(plan)));
   return { groups, rows: withinRankLimit(plan, groups, offset === 0 ? first : first.slice(offset)) };
 }
 
@@ -103,11 +118,8 @@ function allRows(groups: GroupRows, holds?: (row: GroupRow) => boolean): GroupRo
   return all;
 }
 
-/**
- * Returns the groups that pass HAVING, up to OFFSET plus LIMIT. They are sorted if the order matters. For `groupedKeys`, see
- * `GroupRows.firstInOrder`.
- */
-export function firstRows(plan: QueryPlan, groups: GroupRows, groupedKeys = 0): readonly GroupRow[] {
+/** Returns the groups that pass HAVING, up to OFFSET plus LIMIT. They are sorted if the order matters. */
+export function firstRows(plan: QueryPlan, groups: GroupRows, partitioning?: Partitioning): GroupRowList {
   const { having, limit, offset } = plan.finish;
   if (limit === null && offset === 0 && !isOrderObservable(plan)) {
     return allRows(groups, having === null ? undefined : truthReader(having, groups));
@@ -116,7 +128,8 @@ export function firstRows(plan: QueryPlan, groups: GroupRows, groupedKeys = 0): 
   const order = { rank: firstKeyRank(sortKeys[0], groups), compare: rowComparison(sortKeys, groups) };
   const holds = having === null ? undefined : truthReader(having, groups);
   const wanted = rowsWanted(plan);
-  const ordered = having === null && wanted > FEW_ROWS ? groups.firstInOrder(sortKeys, wanted, groupedKeys) : undefined;
+  const ordered =
+    having === null && wanted > FEW_ROWS ? groups.firstInOrder(sortKeys, wanted, partitioning) : undefined;
   if (ordered !== undefined) return ordered;
   if (wanted < groups.count) {
     const top = new TopRows(order, wanted);

@@ -5,8 +5,8 @@
  */
 
 import { conjunctsOf } from "../operators/conditions.js";
-import type { GroupRow, GroupRows } from "../partial/group-rows.js";
-import { ascending, type Expression, type QueryPlan, type RowStage, type SortKey, type WindowStep } from "../plan.js";
+import type { GroupRowList, GroupRows } from "../partial/group-rows.js";
+import { ascending, type Expression, type QueryPlan, type SortKey } from "../plan.js";
 
 /** Functions that return 1 plus the number of preceding rows. Peers may share a value. */
 const PLACES: ReadonlySet<string> = new Set(["row_number", "rank"]);
@@ -17,9 +17,9 @@ const WITHOUT_PEERS: ReadonlySet<string> = new Set(["row_number", "lag"]);
 /**
  * Drops the rows whose rank cannot pass a filter that follows the plan's windows. `rows` must be in the plan's order.
  */
-export function withinRankLimit(plan: QueryPlan, groups: GroupRows, rows: readonly GroupRow[]): readonly GroupRow[] {
+export function withinRankLimit(plan: QueryPlan, groups: GroupRows, rows: GroupRowList): GroupRowList {
   const { windows, columns } = plan.finish;
-  const highest = windows === undefined ? undefined : maxRank(windows, columns.length, plan.steps ?? []);
+  const highest = maxRankOf(plan);
   if (windows === undefined || highest === undefined) return rows;
   const keysAt = (places: readonly number[]): readonly SortKey[] =>
     places.flatMap((place) => {
@@ -33,11 +33,11 @@ export function withinRankLimit(plan: QueryPlan, groups: GroupRows, rows: readon
 
 /**
  * Returns the highest rank that the later stages can let through. Returns undefined if there is no bound, or if a
- * function looks at later rows. `before` is the number of columns that precede the window columns.
+ * function looks at later rows.
  */
-function maxRank({ calls }: WindowStep, before: number, steps: readonly RowStage[]): number | undefined {
-  if (!calls.every(({ takesRuns }) => takesRuns)) return undefined;
-  let places = calls.flatMap((call, index) => (PLACES.has(call.function) ? [before + index] : []));
+export function maxRankOf({ finish: { windows, columns: before }, steps = [] }: QueryPlan): number | undefined {
+  if (windows === undefined || !windows.calls.every(({ takesRuns }) => takesRuns)) return undefined;
+  let places = windows.calls.flatMap((call, index) => (PLACES.has(call.function) ? [before.length + index] : []));
   for (const { columns, map, finish } of steps) {
     const names = places.flatMap((place) => columns[place]?.name ?? []);
     const highest = Math.min(...conjunctsOf(map.filter).map((condition) => upperBoundOf(condition, names)));

@@ -8,7 +8,7 @@ import type { Value } from "../../job/result.js";
 import { compareValues } from "../functions/scalar/compare-values.js";
 import { dependsOnOrderOfPeers } from "../functions/windows/windows.js";
 import { readsPositions } from "../operators/plan-steps.js";
-import type { GroupReader, GroupRow, RankOrder } from "../partial/group-rows.js";
+import type { GroupReader, GroupRow, Partitioning, RankOrder } from "../partial/group-rows.js";
 import { partialSchemaOf } from "../partial/partial-schema.js";
 import {
   ascending,
@@ -56,8 +56,15 @@ function keyCountOf({ columns }: FinishPlan, places: readonly number[]): number 
   return new Set(expressions.filter(({ kind }) => kind !== "literal").map((value) => canonicalJson(value))).size;
 }
 
-/** Returns the number of leading sort keys that only need to keep equal rows together, in any order. */
-export const groupedKeysOf = (plan: QueryPlan): number => keyCountOf(plan.finish, onlyWindowsOf(plan)?.partition ?? []);
+/** Returns how a plan's sort may be relaxed, if at all. `maxRank` is the highest rank that later stages let through. */
+export function partitioningOf(plan: QueryPlan, maxRank: number | undefined): Partitioning | undefined {
+  const { finish } = plan;
+  const windows = onlyWindowsOf(plan);
+  if (windows === undefined || finish.limit !== null || finish.offset > 0) return undefined;
+  const keys = keyCountOf(finish, windows.partition);
+  const isOrdered = keyCountOf(finish, [...windows.partition, ...windows.order.map(({ column }) => column)]) > keys;
+  return { keys, limit: isOrdered && maxRank !== undefined && maxRank > 0 ? maxRank : undefined };
+}
 
 /** Returns the number of sort keys that can affect the result of a row query, or undefined for all. */
 function neededKeysOf(plan: QueryPlan): number | undefined {

@@ -57,7 +57,7 @@ export function topKCandidatesOf(
     nullsFirst: false,
   };
   const finish = { columns: [], having: null, orderBy: [key], limit: MAX_CANDIDATES, offset: 0 };
-  const first = firstRows({ map, finish, from: null }, accumulator.rows());
+  const first = [...firstRows({ map, finish, from: null }, accumulator.rows())];
   const count = Math.min(first.length, ROWS_RATIO * wanted);
   const [shown, others] = [first.slice(0, count), first.slice(count)];
   const all = [shown, others].flatMap((rows) => inOrder(bytesOfGroups(accumulator, rows), map, by) ?? []);

@@ -222,8 +222,8 @@ export class HashJoin {
         const { rows } = pairs.advance(indexes, BATCH_TEXT_BYTES);
         for (const [index, { vector }] of this.#conditionColumns) {
           const { values, nulls } = pairs.column(index, pairs.texts.byteOffset);
-          memory.bytes.set(values, memory.view.getUint32(vector + VECTOR.values, true));
-          memory.bytes.set(nulls, memory.view.getUint32(vector + VECTOR.nulls, true));
+          memory.write(values, memory.view.getUint32(vector + VECTOR.values, true));
+          memory.write(nulls, memory.view.getUint32(vector + VECTOR.nulls, true));
         }
         memory.bytes.fill(1, live, live + rows);
         for (const step of this.#conditionSteps) step(rows, noFailures());

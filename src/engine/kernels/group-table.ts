@@ -106,9 +106,14 @@ export class GroupTable {
     this.#indexAll();
   }
 
+  /** Makes the table append-only. The memory of its slots then serves for new rows. */
+  stopIndexing(): void {
+    this.#hasSlots = false;
+  }
+
   /** Empties the table and makes it append-only. */
   disableSlots(): void {
-    this.#hasSlots = false;
+    this.stopIndexing();
     this.reset();
   }
 
@@ -255,7 +260,7 @@ export class GroupTable {
   #blockMemory(sizeBytes: number): Region {
     const { memory } = this.#kernels;
     if (sizeBytes > ARENA_BLOCK_BYTES || memory.hasReleased(sizeBytes)) return memory.allocate(sizeBytes);
-    const current = this.#get(GROUP_TABLE.slots);
+    const current = this.#hasSlots ? this.#get(GROUP_TABLE.slots) : 0;
     const outgrown = this.#slotRegions.findIndex((slots) => slots.address !== current && slots.sizeBytes >= sizeBytes);
     for (const slots of outgrown < 0 ? [] : this.#slotRegions.splice(outgrown, 1)) {
       for (let offset = slots.sizeBytes - sizeBytes; offset >= 0; offset -= sizeBytes) {

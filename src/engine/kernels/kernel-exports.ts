@@ -168,6 +168,7 @@ export interface KernelExports {
   listSideRows(side: number, from: number, end: number, entries: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
   areSideRowsSorted(side: number, from: number, end: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
   readSideValues(entries: number, entryCount: number, kind: number, q: number, isDouble: number, rows: number, count: number, values: number, nulls: number): void;
+  findBestSideRows(side: number, entries: number, entryCount: number, rule: number, fixedCount: number, stringCount: number, rows: number, count: number, found: number): void;
   takeLogfmt(lines: number, rows: number, program: number): number;
   andBools(left: number, right: number, out: number, rows: number): void;
   orBools(left: number, right: number, out: number, rows: number): void;
@@ -210,7 +211,8 @@ export interface KernelExports {
   isInHashBucket(partition: number, table: number, row: number, bucket: number, bucketCount: number): number;
   keepProbed(partition: number, table: number, probe: number, sources: number, count: number, bucket: number, bucketCount: number): number;
   keepRanked(partition: number, table: number, from: number, end: number, bucket: number, bucketCount: number): number;
-  sortByPartition(order: number, table: number, entries: number, count: number, scratch: number, partitionKeys: number): void;
+  rankByPartition(partition: number, table: number, from: number, end: number, entries: number, bucket: number, bucketCount: number): number;
+  sortByPartition(order: number, table: number, entries: number, count: number, scratch: number, partitionKeys: number, limit: number): number;
   hashJoinKeys(keys: number, table: number, start: number, end: number): void;
   indexJoinRows(cursor: number, table: number, start: number, end: number): void;
   prefetchJoinRows(cursor: number, table: number, start: number, end: number): void;

@@ -68,6 +68,11 @@ export class LinearMemory {
     return this.#texts;
   }
 
+  /** Copies bytes to `address`. See `copyInto`. */
+  write(source: Uint8Array, address: Address): void {
+    if (source.length > 0) this.texts.fill(source, address, address + source.length);
+  }
+
   /** Throws a {@link KernelError} if the 4 GiB address space is exhausted. */
   allocate(sizeBytes: number): Region {
     const alignedBytes = Math.ceil(sizeBytes / ALIGNMENT) * ALIGNMENT;

@@ -120,10 +120,10 @@ export class RowFeeder implements FieldSource {
       for (const { index, values, nulls, name } of this.#fed) {
         const column = batches.column(index, this.#texts.address);
         if (column.tooWide !== undefined) throw overflowError(column.tooWide, name);
-        kernels.memory.bytes.set(column.values, values);
-        kernels.memory.bytes.set(column.nulls, nulls);
+        kernels.memory.write(column.values, values);
+        kernels.memory.write(column.nulls, nulls);
       }
-      kernels.memory.bytes.set(batches.texts, this.#texts.address);
+      kernels.memory.write(batches.texts, this.#texts.address);
       kernels.memory.bytes.fill(1, live, live + rows);
       this.#numberRows(rows, before);
       this.#steps.run(rows, failures);

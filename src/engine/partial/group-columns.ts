@@ -11,15 +11,29 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { ValueType } from "../plan.js";
 import type { GroupColumn } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
-import type { PartialSchema } from "./partial-schema.js";
+import type { PartialSchema, ResultPlace } from "./partial-schema.js";
+import type { RowSchema } from "./row-schema.js";
 import type { SideIndex } from "./side-index.js";
+
+/** A key column of the group table, or of the side table from which an aggregate selects one row per group. */
+interface KeySource {
+  /** A `RowOrder` with the layout of the table's keys. */
+  readonly layout: Address;
+  readonly table: Address;
+  readonly key: number;
+  readonly place: RowSchema["keys"][number];
+  /** Returns the list of rows that have the values of the listed groups. It is valid until the next call. */
+  rowsOf(groups: Address, count: number): Address;
+}
 
 export class GroupColumns {
   readonly #kernels: Kernels;
   readonly #schema: PartialSchema;
   readonly #sides: readonly SideIndex[];
-  readonly #table: Address;
-  readonly #keys: Address;
+  readonly #keys: readonly KeySource[];
+  /** By aggregate. */
+  readonly #selected: readonly (KeySource | undefined)[];
+  readonly #sideRows: Region;
   readonly #values: Region;
   readonly #nulls: Region;
   #texts: Region | undefined;
@@ -30,8 +44,11 @@ export class GroupColumns {
     this.#sides = sides;
     this.#kernels = kernels;
     this.#schema = schema;
-    this.#table = table.address;
-    this.#keys = storeOrder(kernels, schema, []) ?? 0;
+    const layout = storeOrder(kernels, schema, []) ?? 0;
+    const rowsOf = (groups: Address): Address => groups;
+    this.#keys = schema.groups.keys.map((place, key) => ({ layout, table: table.address, key, place, rowsOf }));
+    this.#selected = schema.results.map((result) => this.#selectedKeyOf(result));
+    this.#sideRows = kernels.memory.enlarge(undefined, BATCH_ROWS * 4);
     this.#values = kernels.memory.enlarge(undefined, BATCH_ROWS * 8);
     this.#nulls = kernels.memory.enlarge(undefined, BATCH_ROWS);
   }
@@ -41,7 +58,10 @@ export class GroupColumns {
     if (kind === "key") return true;
     const result = results[index];
     if (result?.kind === "listed")
-      return result.aggregate.sideValue !== undefined && sides[result.side]?.hasValues === true;
+      return (
+        (result.aggregate.sideValue ?? result.aggregate.bestSideRow) !== undefined &&
+        sides[result.side]?.hasValues === true
+      );
     if (result === undefined || result.place.argumentType === "bool") return false;
     return result.place.aggregate.rankKind(result.place.argumentType) !== undefined;
   }
@@ -52,10 +72,10 @@ export class GroupColumns {
    */
   fitTexts(columns: readonly GroupColumn[], rows: Address, count: number, maxBytes: number) {
     const { call } = this.#kernels;
-    const texts = columns.filter(({ kind, index }) => kind === "key" && this.#keyAt(index).type === "string");
+    const texts = columns.flatMap((column) => this.#keyOf(column) ?? []).filter(({ place }) => place.type === "string");
     const bytesOf = (rowCount: number): number =>
-      texts.reduce((sum, { index }) => {
-        return sum + call.keyStringBytes(this.#keys, this.#table, rows, rowCount, this.#keyAt(index).index, index);
+      texts.reduce((sum, { layout, table, key, place, rowsOf }) => {
+        return sum + call.keyStringBytes(layout, table, rowsOf(rows, rowCount), rowCount, place.index, key);
       }, 0);
     let fitting = count;
     let textBytes = bytesOf(fitting);
@@ -108,8 +128,9 @@ export class GroupColumns {
    */
   read(column: GroupColumn, rows: Address, count: number, textsAt: Address): ReadColumn {
     const { memory } = this.#kernels;
-    const width = column.kind === "key" ? this.#readKey(column.index, rows, count, textsAt) : 8;
-    const tooWide = column.kind === "key" ? undefined : this.#readAggregate(column.index, rows, count);
+    const key = this.#keyOf(column);
+    const width = key === undefined ? 8 : this.#readKey(key, rows, count, textsAt);
+    const tooWide = key === undefined ? this.#readAggregate(column.index, rows, count) : undefined;
     const [values, nulls] = [this.#values.address, this.#nulls.address];
     return {
       values: memory.bytes.subarray(values, values + count * width),
@@ -127,18 +148,18 @@ export class GroupColumns {
   /** Frees the buffers, because the same plan may be evaluated repeatedly in this memory. */
   release(): void {
     const { memory } = this.#kernels;
-    for (const region of [this.#values, this.#nulls]) memory.release(region);
+    for (const region of [this.#values, this.#nulls, this.#sideRows]) memory.release(region);
     if (this.#texts !== undefined) memory.release(this.#texts);
     this.#texts = undefined;
   }
 
-  #readKey(key: number, rows: Address, count: number, textsAt: Address): number {
-    const { type, index } = this.#keyAt(key);
+  #readKey({ layout, table, key, place, rowsOf }: KeySource, rows: Address, count: number, textsAt: Address): number {
+    const { type, index } = place;
     const texts = (this.#texts?.address ?? 0) + this.#textBytes;
     const end = this.#kernels.call.readKeys(
-      this.#keys,
-      this.#table,
-      rows,
+      layout,
+      table,
+      rowsOf(rows, count),
       count,
       OUTPUT_TYPE[type],
       index,
@@ -170,9 +191,29 @@ export class GroupColumns {
     return kind.value(memory.view, memory.view.getUint32(rows + read * 4, true) + offset, argumentType);
   }
 
-  #keyAt(key: number) {
-    const place = this.#schema.groups.keys[key];
-    if (place === undefined) throw new RangeError(`the table has no key ${key}`);
-    return place;
+  /** Returns undefined for an aggregate that is computed. */
+  #keyOf({ kind, index }: GroupColumn): KeySource | undefined {
+    if (kind === "aggregate") return this.#selected[index];
+    const key = this.#keys[index];
+    if (key === undefined) throw new RangeError(`the table has no key ${index}`);
+    return key;
+  }
+
+  #selectedKeyOf(result: ResultPlace): KeySource | undefined {
+    if (result.kind !== "listed") return undefined;
+    const [index, rule] = [this.#sides[result.side], result.aggregate.bestSideRow];
+    const place = index?.side.schema.keys.at(-1);
+    if (index === undefined || rule === undefined || place === undefined) return undefined;
+    const { schema, groups } = index.side;
+    return {
+      layout: storeOrder(this.#kernels, { groups: schema, results: [] }, []) ?? 0,
+      table: groups.address,
+      key: schema.keys.length - 1,
+      place,
+      rowsOf: (rows, count) => {
+        index.findBest(rule, rows, count, this.#sideRows.address);
+        return this.#sideRows.address;
+      },
+    };
   }
 }

@@ -10,6 +10,8 @@ import type { SortKey, ValueType } from "../plan.js";
 /** A row handle: opaque, valid until the table changes. */
 export type GroupRow = number;
 
+export type GroupRowList = readonly GroupRow[] | Uint32Array;
+
 /** Maps doubles to ranks. Lower ranks sort first, and a NaN rank is inconclusive. */
 export interface RankOrder {
   readonly sign: 1 | -1;
@@ -53,15 +55,20 @@ export interface GroupRows extends GroupReader {
    * if the aggregate does not support this.
    */
   rankByAggregate(aggregate: number): Iterable<RankedRows> | undefined;
-  /**
-   * Returns the first `wanted` groups in sort order, or undefined if the kernels do not support the sort keys. The first
-   * `groupedKeys` of them only need to keep equal groups together.
-   */
-  firstInOrder(sortKeys: readonly SortKey[], wanted: number, groupedKeys?: number): readonly GroupRow[] | undefined;
+  /** Returns the first `wanted` groups in sort order, or undefined if the kernels do not support the sort keys. */
+  firstInOrder(sortKeys: readonly SortKey[], wanted: number, partitioning?: Partitioning): GroupRowList | undefined;
   /** Filters sorted rows to the first of each partition. Returns undefined if the kernels do not support the keys. */
-  leadingRows(rows: readonly GroupRow[], limit: PartitionLimit): readonly GroupRow[] | undefined;
+  leadingRows(rows: GroupRowList, limit: PartitionLimit): GroupRowList | undefined;
   /** Returns columns of `rows` in batches, or of all groups in unspecified order. Undefined if there is no table. */
-  batches(rows: readonly GroupRow[] | undefined, columns: BatchColumns): SortedBatches | undefined;
+  batches(rows: GroupRowList | undefined, columns: BatchColumns): SortedBatches | undefined;
+}
+
+/** The work that a sort can save if only window functions observe its order. */
+export interface Partitioning {
+  /** The number of leading sort keys that only need to keep equal rows together. */
+  readonly keys: number;
+  /** A row may be omitted if this many rows of its partition precede it by the next sort key alone. */
+  readonly limit: number | undefined;
 }
 
 export interface PartitionLimit {

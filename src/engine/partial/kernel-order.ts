@@ -6,7 +6,7 @@ import type { Kernels } from "../kernels/kernels.js";
 import { ORDER_FLAG, ORDER_KIND, RANK_KIND, ROW_ORDER, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { SortKey } from "../plan.js";
-import type { GroupRow } from "./group-rows.js";
+import type { Partitioning } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
 
 /** Maps an accumulator's rank kind to its order kind. */
@@ -18,6 +18,9 @@ const ORDER_KINDS: ReadonlyMap<number | undefined, number> = new Map([
 ]);
 
 const ENTRY_ROW = 8;
+
+/** Writes the sort entries of some of the rows in [from, end) to `entries`, and returns the address after the last. */
+export type RankRows = (from: Address, end: Address, entries: Address) => Address;
 
 export class KernelOrder {
   readonly #kernels: Kernels;
@@ -37,29 +40,46 @@ export class KernelOrder {
     return new KernelOrder(kernels, address);
   }
 
+  /** Returns the first `wanted` rows of a table or hash bucket, in order. */
+  first(table: GroupTable, wanted: number, share?: { keepRanked(from: Address, end: Address): Address }): Uint32Array {
+    const { call } = this.#kernels;
+    const rank: RankRows = (from, end, entries) => {
+      const top = call.rankInOrder(this.#address, table.address, from, end, entries) >>> 0;
+      return share?.keepRanked(entries, top) ?? top;
+    };
+    if (wanted <= 0) return new Uint32Array();
+    return this.#sortedRows(table, rank, (entries, found, scratch) => {
+      const count = Math.min(wanted, found);
+      if (count < found) call.selectInOrder(this.#address, table.address, entries, found, count);
+      call.sortInOrder(this.#address, table.address, entries, count, scratch);
+      return count;
+    });
+  }
+
+  /** Returns the rows that `rank` selects, with their partitions in the order of the hashes that it computes. */
+  byPartition(table: GroupTable, rank: RankRows, { keys, limit = 0 }: Partitioning): Uint32Array {
+    const { call } = this.#kernels;
+    return this.#sortedRows(table, rank, (entries, count, scratch) =>
+      call.sortByPartition(this.#address, table.address, entries, count, scratch, keys, Math.min(limit, count)),
+    );
+  }
+
   /**
-   * Returns the first `wanted` rows of a table or hash bucket, in order. Frees its working memory before returning,
-   * because it is called once per range when groups were spilled. The first `hashedKeys` sort keys are ordered by their hash.
+   * `sort` returns the number of entries that remain. Frees the working memory before returning, because this runs once per
+   * range when groups were spilled.
    */
-  first(
+  #sortedRows(
     table: GroupTable,
-    wanted: number,
-    share?: { keepRanked(from: Address, end: Address): Address },
-    hashedKeys = 0,
-  ): readonly GroupRow[] {
-    if (Math.min(wanted, table.rowCount) <= 0) return [];
-    const { call, memory } = this.#kernels;
-    const ranked = this.#rank(table);
-    const { address: entries, sizeBytes } = ranked;
-    const end = entries + table.rowCount * SORT_ENTRY_BYTES;
-    const found = ((share?.keepRanked(entries, end) ?? end) - entries) / SORT_ENTRY_BYTES;
-    const count = Math.min(wanted, found);
-    if (count < found) call.selectInOrder(this.#address, table.address, entries, found, count);
-    const sorted = [this.#address, table.address, entries, count, entries + sizeBytes / 2] as const;
-    if (hashedKeys > 0) call.sortByPartition(...sorted, hashedKeys);
-    else call.sortInOrder(...sorted);
+    rank: RankRows,
+    sort: (entries: Address, count: number, scratch: Address) => number,
+  ): Uint32Array {
+    const { memory } = this.#kernels;
+    const ranked = memory.enlarge(this.#entries, 2 * table.rowCount * SORT_ENTRY_BYTES);
+    const entries = ranked.address;
+    const scratch = table.blocks().reduce((top, { start, end }) => rank(start, end, top), entries);
+    const count = sort(entries, (scratch - entries) / SORT_ENTRY_BYTES, scratch);
     const words = new Uint32Array(memory.bytes.buffer, entries, (count * SORT_ENTRY_BYTES) / 4);
-    const rows = new Array<GroupRow>(count);
+    const rows = new Uint32Array(count);
     for (let at = 0; at < count; at += 1) rows[at] = words[(at * SORT_ENTRY_BYTES + ENTRY_ROW) / 4] ?? 0;
     memory.release(ranked);
     this.#entries = undefined;
@@ -112,10 +132,10 @@ export class KernelOrder {
     return this.#address;
   }
 
-  /** Builds sort entries for all rows, followed by an equal amount of scratch space. */
+  /** Builds sort entries for all rows. */
   #rank(table: GroupTable): Region {
     const { call, memory } = this.#kernels;
-    this.#entries = memory.enlarge(this.#entries, 2 * table.rowCount * SORT_ENTRY_BYTES);
+    this.#entries = memory.enlarge(this.#entries, table.rowCount * SORT_ENTRY_BYTES);
     let end = this.#entries.address;
     for (const block of table.blocks()) {
       end = call.rankInOrder(this.#address, table.address, block.start, block.end, end) >>> 0;

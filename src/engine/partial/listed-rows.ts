@@ -7,7 +7,7 @@ import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { GroupColumns } from "./group-columns.js";
-import type { BatchColumn, BatchColumns, GroupColumn, GroupRow } from "./group-rows.js";
+import type { BatchColumn, BatchColumns, GroupColumn, GroupRowList } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
 import type { SideIndex } from "./side-index.js";
 
@@ -20,7 +20,7 @@ export const LIST_ROWS = 1024;
 const MAX_CHARACTER_BYTES = 3;
 
 /** Copies sorted rows to the kernels' memory, one list at a time. */
-export function* listsOf({ call, memory }: Kernels, table: GroupTable, rows: readonly GroupRow[]): RowLists {
+export function* listsOf({ call, memory }: Kernels, table: GroupTable, rows: GroupRowList): RowLists {
   const list = memory.allocate(LIST_ROWS * 4);
   const words = new Uint32Array(memory.bytes.buffer, list.address, LIST_ROWS);
   for (let from = 0; from < rows.length; from += LIST_ROWS) {

@@ -5,7 +5,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { GroupBucket } from "./group-bucket.js";
 import type { GroupRow } from "./group-rows.js";
-import { storeOrder } from "./kernel-order.js";
+import { type RankRows, storeOrder } from "./kernel-order.js";
 import type { RowSchema } from "./row-schema.js";
 
 export class PartitionBucket {
@@ -37,6 +37,12 @@ export class PartitionBucket {
     const { index, of } = this.#share;
     return this.#kernels.call.keepProbed(this.#partition, this.#table, probe, sources, count, index, of);
   }
+
+  /** Writes sort entries for the rows of this bucket, ranked by the hash of their partition. */
+  readonly rankByHash: RankRows = (from, end, entries) => {
+    const { index, of } = this.#share;
+    return this.#kernels.call.rankByPartition(this.#partition, this.#table, from, end, entries, index, of) >>> 0;
+  };
 
   /** Filters the entries of a {@link KernelOrder} down to this bucket. Returns the new end address. */
   keepRanked(from: Address, end: Address): Address {

@@ -1,3 +1,4 @@
+import { copyInto } from "../../base/copy-into.js";
 import type { GroupBucket } from "./group-bucket.js";
 
 /** Rows stored outside the kernels' memory. */
@@ -14,7 +15,7 @@ export interface RowSource {
 
 export const sourceOf = (rows: Uint8Array): RowSource => ({
   length: rows.length,
-  copyTo: (target, offset) => target.set(rows.subarray(offset, offset + target.length)),
+  copyTo: (target, offset) => copyInto(target, rows.subarray(offset, offset + target.length)),
 });
 
 export const rangeOf = (

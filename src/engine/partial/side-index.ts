@@ -113,6 +113,13 @@ export class SideIndex {
     else call.readSideValues(this.#entries.address, this.#count, kind, q, Number(isDouble), rows, count, values, nulls);
   }
 
+  /** Like {@link readValues}. Writes the address of the side-table row that a rule of `BEST_SIDE_ROW` selects, or 0. */
+  findBest(rule: number, rows: Address, count: number, found: Address): void {
+    const { groups, schema } = this.side;
+    const index = [groups.address, this.#entries.address, this.#count] as const;
+    this.#kernels.call.findBestSideRows(...index, rule, schema.fixedKeys, schema.stringKeys, rows, count, found);
+  }
+
   /** See `SideRows.listJson`. */
   listJson({ start, end }: SideRowRange, isQuoted: boolean): string | undefined {
     this.#lists ??= new ListWriter(this.side);

@@ -9,7 +9,7 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { SortKey } from "../plan.js";
 import type { SpillHandle, SpillSpace } from "../spill-space.js";
 import { FinishedReader, type FinishedSchema, finishedRow } from "./finished-rows.js";
-import type { BatchColumns, GroupReader, GroupRow } from "./group-rows.js";
+import type { BatchColumns, GroupReader, GroupRow, GroupRowList } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import { ListedRows } from "./listed-rows.js";
 import { mergedLists, type RowRange } from "./merged-lists.js";
@@ -50,7 +50,7 @@ export class SortedGroups {
   }
 
   /** Spills groups as one run, in the order of `rows`. Throws a SpillError. */
-  add(groups: GroupReader, rows: readonly GroupRow[]): void {
+  add(groups: GroupReader, rows: GroupRowList): void {
     if (rows.length === 0) return;
     const run = { position: -1, bytes: 0 };
     const append = (bytes: Uint8Array): void => {
@@ -100,7 +100,7 @@ export class SortedGroups {
   }
 
   /** Copies the rows unchanged, using the kernels. */
-  #copyRows(rows: readonly GroupRow[], append: (bytes: Uint8Array) => void): void {
+  #copyRows(rows: GroupRowList, append: (bytes: Uint8Array) => void): void {
     const { call, memory } = this.#kernels;
     this.#entries ??= memory.allocate(WRITTEN_ROWS * SORT_ENTRY_BYTES + 4);
     this.#written ??= memory.allocate(WRITTEN_BYTES);
@@ -124,8 +124,8 @@ export class SortedGroups {
     }
   }
 
-  #composeRows(groups: GroupReader, rows: readonly GroupRow[], append: (bytes: Uint8Array) => void): void {
-    const composed = rows.map((row) => finishedRow(this.#kernels, this.#schema, groups, row));
+  #composeRows(groups: GroupReader, rows: GroupRowList, append: (bytes: Uint8Array) => void): void {
+    const composed = Array.from(rows, (row) => finishedRow(this.#kernels, this.#schema, groups, row));
     for (const { length } of composed) this.#note(length);
     append(Buffer.concat(composed));
   }

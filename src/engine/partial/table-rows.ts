@@ -8,7 +8,15 @@ import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
 import type { SortKey } from "../plan.js";
 import { ALL_GROUPS, type GroupBucket, isInBucket } from "./group-bucket.js";
-import type { BatchColumns, GroupRow, GroupRows, PartitionLimit, RankedRows } from "./group-rows.js";
+import type {
+  BatchColumns,
+  GroupRow,
+  GroupRowList,
+  GroupRows,
+  Partitioning,
+  PartitionLimit,
+  RankedRows,
+} from "./group-rows.js";
 import { KernelOrder, storeOrder } from "./kernel-order.js";
 import { KeyReader } from "./key-reader.js";
 import { ListedRows, listsOf } from "./listed-rows.js";
@@ -26,6 +34,8 @@ export class TableRows implements GroupRows {
   readonly #sides: readonly SideRowCursor[];
   /** Cached values of listed aggregates, by aggregate and row. */
   readonly #known: readonly Map<GroupRow, Value>[];
+  /** Batches read each group once, after any sort. */
+  #isCaching = true;
   readonly #keys: KeyReader;
   readonly #share: GroupBucket;
   readonly #partitions: PartitionBucket | undefined;
@@ -114,15 +124,22 @@ export class TableRows implements GroupRows {
     return this.#share === ALL_GROUPS ? parts : this.#sharedOf(parts);
   }
 
-  firstInOrder(sortKeys: readonly SortKey[], wanted: number, groupedKeys = 0): readonly GroupRow[] | undefined {
+  firstInOrder(sortKeys: readonly SortKey[], wanted: number, partitioning?: Partitioning): GroupRowList | undefined {
     if (this.#share !== ALL_GROUPS && this.#partitions === undefined) return undefined;
-    // Numbers sort as quickly as their hashes.
-    const hasTexts = sortKeys.slice(0, groupedKeys).some(({ expression }) => expression.type === "string");
+    const { groups, schema } = this.#groups;
     const order = KernelOrder.of(this.#kernels, this.#schema, sortKeys);
-    return order?.first(this.#groups.groups, wanted, this.#partitions, hasTexts ? groupedKeys : 0);
+    const partition = sortKeys.slice(0, partitioning?.keys ?? 0);
+    // Numbers sort as quickly as their hashes.
+    const isHashed = partition.some(
+      ({ expression }) => expression.type === "string" || partitioning?.limit !== undefined,
+    );
+    if (partitioning === undefined || !isHashed || partition.some(({ expression }) => expression.kind !== "key"))
+      return order?.first(groups, wanted, this.#partitions);
+    const bucket = this.#partitions ?? PartitionBucket.of(this.#kernels, schema, groups, { ...ALL_GROUPS, partition });
+    return bucket && order?.byPartition(groups, bucket.rankByHash, partitioning);
   }
 
-  leadingRows(rows: readonly GroupRow[], { partition, peers, limit }: PartitionLimit): readonly GroupRow[] | undefined {
+  leadingRows(rows: GroupRowList, { partition, peers, limit }: PartitionLimit): GroupRowList | undefined {
     const { call, memory } = this.#kernels;
     const partitionOrder = storeOrder(this.#kernels, this.#schema, partition);
     const peerOrder = peers === undefined ? 0 : storeOrder(this.#kernels, this.#schema, peers);
@@ -133,10 +150,11 @@ export class TableRows implements GroupRows {
     const [table, maxRows] = [this.#groups.groups.address, Math.max(0, Math.min(limit, rows.length))];
     const count = call.keepLeadingRows(partitionOrder, peerOrder, table, list.address, rows.length, maxRows);
     memory.release(list);
-    return Array.from(addresses.subarray(0, count));
+    return addresses.slice(0, count);
   }
 
-  batches(rows: readonly GroupRow[] | undefined, columns: BatchColumns): SortedBatches {
+  batches(rows: GroupRowList | undefined, columns: BatchColumns): SortedBatches {
+    this.#isCaching = false;
     const [kernels, { groups }] = [this.#kernels, this.#groups];
     const lists = rows === undefined ? this.#groups.lists(this.#share) : listsOf(kernels, groups, rows);
     return new ListedRows(kernels, this.#schema, groups, rows === undefined ? this.#indexes : [], columns, lists);
@@ -170,7 +188,7 @@ export class TableRows implements GroupRows {
     const known = this.#known[aggregate]?.get(row);
     if (known !== undefined) return known;
     const value = this.#computeListed(row, result);
-    if (result.aggregate.isReadOnce !== true) this.#known[aggregate]?.set(row, value);
+    if (this.#isCaching && result.aggregate.isReadOnce !== true) this.#known[aggregate]?.set(row, value);
     return value;
   }
 

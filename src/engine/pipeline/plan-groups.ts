@@ -13,7 +13,7 @@ import { RowLimit } from "../operators/row-limit.js";
 import type { ScanFailures } from "../operators/step.js";
 import { finishedSchemaOf } from "../partial/finished-rows.js";
 import { ALL_GROUPS, type GroupBucket } from "../partial/group-bucket.js";
-import type { GroupRow, GroupRows } from "../partial/group-rows.js";
+import type { GroupRow, GroupRowList, GroupRows } from "../partial/group-rows.js";
 import type { PartialHead } from "../partial/partial-format.js";
 import { isOnlyCounted, type PartialSchema, partialSchemaOf } from "../partial/partial-schema.js";
 import { PartialSpill, type SpilledRuns } from "../partial/partial-spill.js";
@@ -120,9 +120,7 @@ export class PlanGroups {
   /** See `VertexAccumulator.isDivisible`. */
   get isDivisible(): boolean {
     const { keys, rows } = this.plan;
-    // Pruning moves rows while other threads read them.
-    const isPruned = this.#pruners.some((pruner) => pruner !== undefined);
-    return keys.length > 0 && (rows === undefined || rows.limit === null) && !isPruned;
+    return keys.length > 0 && (rows === undefined || rows.limit === null) && this.code === undefined;
   }
 
   /** See `VertexAccumulator.feed`. */
@@ -153,8 +151,13 @@ export class PlanGroups {
     for (const pruner of this.#pruners) pruner?.prune();
   }
 
+  /** While a hash bucket is merged, other threads read these tables, so no row may move. */
   merge({ table, rows }: RowBlock, share = ALL_GROUPS): number {
-    return this.tables[table]?.merger.mergeTrusted(rows, () => this.keepBounded(), share) ?? 0;
+    const target = this.tables[table];
+    if (share === ALL_GROUPS) return target?.merger.mergeTrusted(rows, () => this.keepBounded()) ?? 0;
+    // Each entry of a list has the position of its input row, which only one thread has scanned.
+    if (this.schema.sides[table - 1]?.tableKind.name === "entries") target?.groups.stopIndexing();
+    return target?.merger.mergeTrusted(rows, undefined, share) ?? 0;
   }
 
   /** Merges a table's rows directly from storage. */
@@ -168,7 +171,7 @@ export class PlanGroups {
   }
 
   /** Copies the chosen groups, given their handles from the latest call to {@link rows}. Returns a block for each table. */
-  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[] {
+  copyRows(chosen: GroupRowList): readonly RowBlock[] {
     const selected = this.#withSideRows(chosen);
     return this.tables.map(({ sealer }, table) => {
       const rows = new Uint8Array(sealer.bytesOf(selected[table] ?? []));
@@ -205,14 +208,14 @@ export class PlanGroups {
   }
 
   /** Seals a partial of only the chosen groups, given their handles from the latest call to {@link rows}. */
-  sealRows(head: PartialHead, chosen: readonly GroupRow[]): Uint8Array {
+  sealRows(head: PartialHead, chosen: GroupRowList): Uint8Array {
     return sealSelected(head, this.tables, this.#withSideRows(chosen));
   }
 
   /** Returns the rows of the chosen groups in each table. */
-  #withSideRows(chosen: readonly GroupRow[]): readonly (readonly GroupRow[])[] {
-    const sideRows = this.#sides.map((side) => chosen.flatMap((group) => side.addressesOf(group)));
-    return [chosen, ...sideRows];
+  #withSideRows(chosen: GroupRowList): readonly (readonly GroupRow[])[] {
+    const groups = [...chosen];
+    return [groups, ...this.#sides.map((side) => groups.flatMap((group) => side.addressesOf(group)))];
   }
 
   /** See `VertexAccumulator.rows`. */
@@ -251,6 +254,7 @@ export class PlanGroups {
   reset(): void {
     this.empty();
     if (this.plan.rows !== undefined) this.#groups.groups.disableSlots();
+    for (const { groups } of this.tables.slice(1)) groups.enableSlots();
     this.rowLimit?.reset();
     for (const pruner of this.#pruners) pruner?.reset();
     this.#spill?.reset();

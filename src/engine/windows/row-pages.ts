@@ -146,15 +146,15 @@ export class RowPages {
       const { values, nulls, tooWide } = this.#source.column(column, page.textBytes);
       if (tooWide !== undefined) throw overflowError(tooWide, columns[column]?.name ?? "");
       const start = page.values.address + this.#offsetOf(column);
-      memory.bytes.set(values, start + filled * widthOf(this.typeOf(column)));
-      memory.bytes.set(nulls, start + NULLS_AT + filled);
+      memory.write(values, start + filled * widthOf(this.typeOf(column)));
+      memory.write(nulls, start + NULLS_AT + filled);
     }
     const { texts } = this.#source;
     const previous = page.texts.address;
     page.texts = memory.enlarge(page.texts, page.textBytes + texts.length);
     if (page.texts.address !== previous)
       memory.bytes.copyWithin(page.texts.address, previous, previous + page.textBytes);
-    memory.bytes.set(texts, page.texts.address + page.textBytes);
+    memory.write(texts, page.texts.address + page.textBytes);
     page.textBytes += texts.length;
     return rows;
   }

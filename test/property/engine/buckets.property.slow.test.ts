@@ -23,6 +23,9 @@ interface Answered {
   readonly groups: number;
 }
 
+/** Each thread scans a file of its own. */
+const rangeOf = (text: Uint8Array, thread: number) => ({ ...wholeRange(text), fileName: `${thread}.log` });
+
 function answered(plan: QueryPlan, accumulator: VertexAccumulator): Answered {
   const { table, groups } = answerOf(plan, accumulator);
   return { rows: [...table.rows], groups };
@@ -36,6 +39,7 @@ test.each([
   "SELECT bytes GROUP BY bytes LIMIT 0",
   "SELECT url, median(bytes) AS size, count(DISTINCT status) GROUP BY url ORDER BY size DESC LIMIT 2",
   "SELECT status, method, count(DISTINCT url), sum(bytes / 3) GROUP BY 1, 2 HAVING max(bytes) > 9 ORDER BY 3 LIMIT 3",
+  "SELECT status, min(url), max_by(path, bytes), first(bytes), list(url) GROUP BY 1 ORDER BY 2, 1 LIMIT 3",
 ])("gives the same result as a single thread: %s", (sql) => {
   const plan = compileQuery(sql, { nowMs: 0, fields: FIELDS });
   const accumulators = Array.from({ length: THREADS }, () => new VertexAccumulator(Kernels.instantiate(), plan.map));
@@ -45,13 +49,13 @@ test.each([
   fc.assert(
     fc.property(texts, (parts) => {
       last.reset();
-      for (const text of parts) last.scan(memoryReader(text), wholeRange(text));
+      for (const [thread, text] of parts.entries()) last.scan(memoryReader(text), rangeOf(text, thread));
       const alone = answered(plan, last);
 
       const tables = accumulators.map((accumulator, thread) => {
         const text = parts[thread] ?? new Uint8Array();
         accumulator.reset();
-        accumulator.scan(memoryReader(text), wholeRange(text));
+        accumulator.scan(memoryReader(text), rangeOf(text, thread));
         return [...accumulator.rowBlocks()];
       });
       const firsts = accumulators.map((accumulator, index) => {
@@ -75,6 +79,8 @@ test.each([
   "SELECT count(*), sum(size), max(kinds) FROM (SELECT url, quantile(bytes, 0.9) AS size, count(DISTINCT method) AS kinds GROUP BY url) AS found",
   "SELECT sum(step), count(*) FROM (SELECT bytes - lag(bytes) OVER (PARTITION BY url ORDER BY bytes) AS step FROM logs) AS steps",
   "SELECT place, max(before), count(*) FROM (SELECT lag(time) OVER w AS before, rank() OVER w AS place FROM logs WINDOW w AS (PARTITION BY status, path ORDER BY bytes)) AS rows GROUP BY 1",
+  "SELECT a, b, c, d, count(*) FROM (SELECT max(url) AS a, min_by(bytes / 2, time) AS b, last(status > 299) AS c, list(path) AS d FROM logs GROUP BY status) AS found GROUP BY ALL",
+  "SELECT count(*), sum(bytes) FROM (SELECT bytes FROM logs QUALIFY rank() OVER (PARTITION BY status ORDER BY url DESC) <= 2) AS top",
 ])("feeds the groups of each bucket into the next stage: %s", (sql) => {
   const plan = compileQuery(sql, { nowMs: 0, fields: FIELDS });
   expect(isStageParallel(plan)).toBe(true);
@@ -85,7 +91,7 @@ test.each([
   fc.assert(
     fc.property(texts, (parts) => {
       last.reset();
-      for (const text of parts) last.scan(memoryReader(text), wholeRange(text));
+      for (const [thread, text] of parts.entries()) last.scan(memoryReader(text), rangeOf(text, thread));
       const rooms = allRooms[0] ?? roomsOf();
       const alone = runStages(plan, answerOf(plan, last), rooms);
       const rows = [...alone.table.rows];
@@ -93,7 +99,7 @@ test.each([
       const tables = accumulators.map((accumulator, thread) => {
         const text = parts[thread] ?? new Uint8Array();
         accumulator.reset();
-        accumulator.scan(memoryReader(text), wholeRange(text));
+        accumulator.scan(memoryReader(text), rangeOf(text, thread));
         return [...accumulator.rowBlocks()];
       });
       const [own, ...theirs] = accumulators.map((accumulator, index) => {

@@ -62,7 +62,7 @@ test.each([
   const all: number[] = [];
   rows.forEachRow((row) => all.push(row));
   const { orderBy } = sorted.finish;
-  expect(rows.firstInOrder(orderBy, ROWS)).toEqual(all.sort(rowComparison(orderBy, rows)));
+  expect([...(rows.firstInOrder(orderBy, ROWS) ?? [])]).toEqual(all.sort(rowComparison(orderBy, rows)));
 });
 
 test("the kernels find and sort the first groups as a comparison of their values does", () => {

@@ -21,6 +21,10 @@ const GROUPS = `SELECT url, remote_user, count(*) AS hits, sum(bytes) AS sent, m
 const COMPUTED = `SELECT url, 'é' AS tag, NULL AS nothing, 7 AS seven, list(status) AS codes, avg(bytes) AS mean, count(*) > 1 AS good,
   sum(bytes) + 1 AS more FROM logs GROUP BY 1`;
 
+/** Aggregates that select one value of their group. */
+const SELECTED = `SELECT min(url) AS a, max(remote_user) AS b, first(remote_user) AS c, any_value(remote_user) AS d,
+  last(bytes > 99) AS e, min_by(bytes / 3, status) AS f, max_by(time, bytes) FILTER (WHERE status = 200) AS g FROM logs GROUP BY method`;
+
 /** Sums may be too large for a column. */
 function rowsOrRefusal(result: () => Answer): readonly (readonly Value[])[] | string {
   try {
@@ -35,6 +39,7 @@ test.each([
   `SELECT remote_user, count(*), sum(hits), max(sent), count(sent), min(third), max(latest), max(url) FROM (${GROUPS}) GROUP BY 1`,
   `SELECT url, rank() OVER w, lag(third) OVER w, lead(sent) OVER w FROM (${GROUPS} ORDER BY hits LIMIT 9) WINDOW w AS (ORDER BY hits DESC)`,
   `SELECT * FROM (${COMPUTED})`,
+  `SELECT a, b, c, d, e, f, g, count(*) FROM (${SELECTED}) GROUP BY ALL`,
   `SELECT tag, good, count(nothing), sum(seven), max(codes), min(mean), max(more) FROM (${COMPUTED}) GROUP BY 1, 2`,
   "SELECT first(size), max(length(name)) FROM (SELECT ln(bytes) AS size, reverse(url) AS name FROM logs ORDER BY status LIMIT 30)",
 ])("batches have the rows of the subquery in %s", (sql) => {

@@ -40,7 +40,8 @@ export function updateBestSideRows(
   }
 }
 
-function updateBest(
+/** Stores `row` in the u64 at `best` if that is 0, or if the rule prefers `row`. */
+export function updateBest(
   side: GroupTable,
   row: usize,
   best: usize,

@@ -26,10 +26,12 @@ export function composeEntries(locations: usize, values: Vector, target: usize, 
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const start = top;
-    if (isNull(orders, row) != 0) memory.fill(top, u8(NO_ORDER), 16);
-    else writeDigits(top, u64(i64At(orders, row)) ^ 0x8000000000000000, 16);
-    writeDigits(top + 16, u64(i64At(files, row)), 16);
-    writeDigits(top + 32, u64(i64At(positions, row)) & 0xfffffffffff, OFFSET_DIGITS);
+    if (isNull(orders, row) != 0) v128.store(top, i8x16.splat(i8(NO_ORDER)));
+    else v128.store(top, hexDigitsOf(u64(i64At(orders, row)) ^ 0x8000000000000000));
+    v128.store(top + 16, hexDigitsOf(u64(i64At(files, row))));
+    const offset = hexDigitsOf(u64(i64At(positions, row)) << (64 - 4 * OFFSET_DIGITS));
+    v128.store64_lane(top + 32, offset, 0);
+    v128.store32_lane(top + 40, offset, 2);
     top += LOCATION_BYTES;
     const isMissing = isNull(values, row);
     store<u8>(top, u8(isMissing != 0 ? IS_NULL : IS_VALUE));
@@ -44,11 +46,11 @@ export function composeEntries(locations: usize, values: Vector, target: usize, 
   }
 }
 
-function writeDigits(at: usize, value: u64, count: u32): void {
-  let rest = value;
-  for (let digit = i32(count) - 1; digit >= 0; digit--) {
-    const nibble = u32(rest & 15);
-    store<u8>(at + digit, u8(nibble < 10 ? 0x30 + nibble : 0x57 + nibble));
-    rest >>= 4;
-  }
+/** Returns 16 lowercase digits, the most significant first. */
+@inline
+function hexDigitsOf(value: u64): v128 {
+  const bytes = i16x8.extend_low_i8x16_u(i64x2.splat(bswap<u64>(value)));
+  const nibbles = v128.and(v128.or(i16x8.shr_u(bytes, 4), i16x8.shl(bytes, 8)), i8x16.splat(15));
+  const letters = v128.and(i8x16.gt_s(nibbles, i8x16.splat(9)), i8x16.splat(0x27));
+  return i8x16.add(i8x16.add(nibbles, i8x16.splat(0x30)), letters);
 }

@@ -3,6 +3,7 @@
 import { GroupTable } from "./group-table";
 import { IS_NULL, LOCATION_BYTES } from "./list-entries";
 import { rankOf, RowOrder, sortInOrder, stringOf } from "./order-rows";
+import { prefetchEntries } from "./partitions";
 import { spanAddress, spanLength } from "./vector";
 
 /** The size of `\u001f`. */
@@ -25,7 +26,9 @@ function entryOf(order: RowOrder, table: GroupTable, sorted: usize, index: u32):
  */
 export function sortListEntries(order: RowOrder, table: GroupTable, entries: usize, count: u32, sorted: usize): f64 {
   let bytes: u64 = 1;
+  let prefetched = entries;
   for (let index: u32 = 0; index < count; index++) {
+    if (entries + (index << 4) == prefetched) prefetched = prefetchEntries(table, prefetched, entries + (count << 4));
     const row = load<u32>(entries + (index << 4), 8);
     store<u64>(sorted + (index << 4), rankOf(order, table, row));
     store<u64>(sorted + (index << 4), row, 8);
@@ -50,7 +53,9 @@ export function writeListJson(order: RowOrder, table: GroupTable, sorted: usize,
     }
     if (isQuoted) store<u8>(top++, QUOTE);
     const end = spanAddress(entry) + spanLength(entry);
-    for (let at = spanAddress(entry) + LOCATION_BYTES + 1; at < end; at++) {
+    let at = spanAddress(entry) + LOCATION_BYTES + 1;
+    for (; end - at >= 16 && !hasEscapes(v128.load(at)); at += 16, top += 16) v128.store(top, v128.load(at));
+    for (; at < end; at++) {
       const byte = u32(load<u8>(at));
       if (byte >= 0x20 && byte != QUOTE && byte != BACKSLASH) store<u8>(top++, byte);
       else top = writeEscape(top, byte);
@@ -59,6 +64,12 @@ export function writeListJson(order: RowOrder, table: GroupTable, sorted: usize,
   }
   store<u8>(top, 0x5d);
   return top + 1;
+}
+
+@inline
+function hasEscapes(bytes: v128): bool {
+  const marks = v128.or(i8x16.eq(bytes, i8x16.splat(i8(QUOTE))), i8x16.eq(bytes, i8x16.splat(i8(BACKSLASH))));
+  return v128.any_true(v128.or(marks, i8x16.lt_u(bytes, i8x16.splat(0x20))));
 }
 
 function writeEscape(at: usize, byte: u32): usize {

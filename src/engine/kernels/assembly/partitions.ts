@@ -3,14 +3,26 @@
  * lists the partition keys, and the buckets are equal ranges of their hash.
  */
 
-import { GroupTable, Probe, rowKey } from "./group-table";
+import { copyRun } from "./bytes";
+import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
 import { hashKey } from "./hash";
 import { sortByRank } from "./sort-ranks";
-import { isMissing, KEY_BYTES, rankOf, RowOrder, sortInOrder, STRING_KEY, stringOf, tieInOrder } from "./order-rows";
+import { isMissing, KEY_BYTES, ONLY_RANKS, rankOf, RowOrder, selectInOrder, sortInOrder, STRING_KEY, stringOf, tieInOrder } from "./order-rows";
+
+/** More rows would leave the cache and the TLB before they are compared. */
+const PREFETCH_ROWS: usize = 256;
+/** The two parts of the order that {@link sortByPartition} sorts by. */
+const PARTITION_ORDER = changetype<RowOrder>(memory.data(i32(offsetof<RowOrder>())));
+const INNER_ORDER = changetype<RowOrder>(memory.data(i32(offsetof<RowOrder>())));
+
+@inline
+function bucketOf(hash: u64, bucketCount: u32): u32 {
+  return u32(((hash >> 32) * u64(bucketCount)) >> 32);
+}
 
 /** Whether a row's partition belongs to `bucket`. */
 export function isInHashBucket(partition: RowOrder, table: GroupTable, row: usize, bucket: u32, bucketCount: u32): bool {
-  return u32(((partitionHash(partition, table, row) >> 32) * u64(bucketCount)) >> 32) == bucket;
+  return bucketOf(partitionHash(partition, table, row), bucketCount) == bucket;
 }
 
 /** Returns the hash of a row's partition keys, which does not depend on where in the row they are. */
@@ -73,34 +85,97 @@ export function keepRanked(
   return kept;
 }
 
-/**
- * Like `sortInOrder`, but orders the partitions by hash. The first `partitionKeys` keys of `order` define them. Long strings
- * are then read twice, instead of once for every seven bytes that they share.
- */
-export function sortByPartition(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, partitionKeys: u32): void {
-  const keys = order.keys;
-  const keyCount = order.count;
-  const end = entries + (usize(count) << 4);
-  order.count = partitionKeys;
-  for (let entry = entries; entry < end; entry += 16) store<u64>(entry, u32(partitionHash(order, table, load<u32>(entry, 8))));
-  sortByRank(entries, count, scratch);
-  for (let from = entries, runEnd = from; from < end; from = runEnd) {
-    // These loads are independent, so their cache misses overlap.
-    let touched: u32 = 0;
-    for (; runEnd < end && load<u64>(runEnd) == load<u64>(from); runEnd += 16) touched += load<u8>(load<u32>(runEnd, 8), 64);
-    table.touched = touched;
-    if (runEnd - from == 16) continue;
-    let other = from + 16;
-    while (other < runEnd && tieInOrder(order, table, load<u32>(from, 8), load<u32>(other, 8))) other += 16;
-    // Partitions whose hashes collide are sorted by their keys.
-    const skipped = other < runEnd ? 0 : partitionKeys;
-    if (skipped == keyCount) continue;
-    order.keys = keys + skipped * KEY_BYTES;
-    order.count = keyCount - skipped;
-    for (let entry = from; entry < runEnd; entry += 16) store<u64>(entry, rankOf(order, table, load<u32>(entry, 8)));
-    sortInOrder(order, table, from, u32((runEnd - from) >> 4), scratch);
-    order.keys = keys;
-    order.count = partitionKeys;
+/** Like `rankInOrder`, for the rows in `bucket`. Their ranks are the hashes of their partitions. */
+export function rankByPartition(
+  partition: RowOrder,
+  table: GroupTable,
+  from: usize,
+  end: usize,
+  entries: usize,
+  bucket: u32,
+  bucketCount: u32,
+): usize {
+  let entry = entries;
+  for (let row = from; row < end; row += rowBytes(table, load<u32>(row, 8))) {
+    const hash = partitionHash(partition, table, row);
+    store<u64>(entry, u32(hash));
+    store<u64>(entry, row, 8);
+    entry += usize(bucketOf(hash, bucketCount) == bucket) << 4;
   }
-  order.count = keyCount;
+  return entry;
+}
+
+/**
+ * Like `sortInOrder`, for the entries of {@link rankByPartition}. The first `partitionKeys` keys of `order` define the
+ * partitions. Long strings are then read twice, instead of once for every seven bytes that they share.
+ *
+ * Unless `limit` is 0, a row may be dropped if that many rows of its partition precede it by the next key alone. Returns the
+ * number of entries that remain.
+ */
+export function sortByPartition(
+  order: RowOrder,
+  table: GroupTable,
+  entries: usize,
+  count: u32,
+  scratch: usize,
+  partitionKeys: u32,
+  limit: u32,
+): u32 {
+  copyKeys(order, PARTITION_ORDER, 0, partitionKeys);
+  copyKeys(order, INNER_ORDER, partitionKeys, order.count);
+  const isOrdered = INNER_ORDER.count > 0;
+  sortByRank(entries, count, scratch);
+  const end = entries + (usize(count) << 4);
+  let prefetched = entries;
+  let kept = entries;
+  for (let from = entries, runEnd = from; from < end; from = runEnd) {
+    while (runEnd < end && load<u64>(runEnd) == load<u64>(from)) runEnd += 16;
+    let rows = u32((runEnd - from) >> 4);
+    let isOnePartition = true;
+    for (let entry = from; rows > 1 && isOnePartition && entry < runEnd; entry += 16) {
+      if (entry >= prefetched) prefetched = prefetchEntries(table, entry, end);
+      isOnePartition = tieInOrder(PARTITION_ORDER, table, load<u32>(from, 8), load<u32>(entry, 8));
+      if (isOrdered) store<u64>(entry, rankOf(INNER_ORDER, table, load<u32>(entry, 8)));
+    }
+    if (!isOnePartition) {
+      // Partitions whose hashes collide are sorted by their keys.
+      for (let entry = from; entry < runEnd; entry += 16) store<u64>(entry, rankOf(order, table, load<u32>(entry, 8)));
+      sortInOrder(order, table, from, rows, scratch);
+    } else if (isOrdered && rows > 1) {
+      if (limit != 0 && rows > limit) rows = keepLowestRanks(table, from, rows, limit);
+      sortInOrder(INNER_ORDER, table, from, rows, scratch);
+    }
+    if (kept < from) copyRun(kept, from, rows << 4);
+    kept += usize(rows) << 4;
+  }
+  return u32((kept - entries) >> 4);
+}
+
+/** Makes `target` an order by the sort keys [from, end) of `order`. */
+function copyKeys(order: RowOrder, target: RowOrder, from: u32, end: u32): void {
+  target.keys = order.keys + from * KEY_BYTES;
+  target.count = end - from;
+  target.fixedKeys = order.fixedKeys;
+  target.stringKeys = order.stringKeys;
+}
+
+/** Prefetches the rows of the first entries in [from, end) with independent loads. Returns the entry after those. */
+export function prefetchEntries(table: GroupTable, from: usize, end: usize): usize {
+  const last = from + min(end - from, PREFETCH_ROWS << 4);
+  let touched: u32 = 0;
+  for (let entry = from; entry < last; entry += 16) touched += load<u8>(load<u32>(entry, 8)) + load<u8>(load<u32>(entry, 8), 64);
+  table.touched = touched;
+  return last;
+}
+
+/** Moves the `limit` lowest ranks and their ties to the front, and returns their count. */
+function keepLowestRanks(table: GroupTable, entries: usize, count: u32, limit: u32): u32 {
+  selectInOrder(changetype<RowOrder>(ONLY_RANKS), table, entries, count, limit);
+  const worst = load<u64>(entries + (usize(limit - 1) << 4));
+  let kept = limit;
+  for (let index = limit; index < count; index++) {
+    const entry = entries + (usize(index) << 4);
+    if (load<u64>(entry) == worst) v128.store(entries + (usize(kept++) << 4), v128.load(entry));
+  }
+  return kept;
 }

@@ -3,11 +3,13 @@
  * functions/aggregates.
  */
 
-import { ROW_HEADER_BYTES } from "./group-table";
+import { updateBest } from "./best-side-rows";
+import { GroupTable, ROW_HEADER_BYTES } from "./group-table";
 
 /** Must match `SIDE_VALUE` in layout.ts. The remaining kind is the median. */
 const ROW_COUNT: u32 = 0;
 const QUANTILE: u32 = 1;
+const BEST_ROW = memory.data(8);
 
 @inline
 function groupOf(entry: usize): u32 {
@@ -83,5 +85,34 @@ export function readSideValues(
     const value = isQuantile && end > from ? quantileOf(from, end, kind, q, isDouble != 0) : i64((end - from) >> 4);
     store<i64>(values + (at << 3), value);
     store<u8>(nulls + at, u8(isQuantile && end == from));
+  }
+}
+
+/**
+ * Like {@link readSideValues}, but writes the u32 address of the side-table row that a rule of best-side-rows.ts selects, or 0.
+ * `fixedCount` and `stringCount` describe the side table's key.
+ */
+export function findBestSideRows(
+  side: GroupTable,
+  entries: usize,
+  entryCount: u32,
+  rule: u32,
+  fixedCount: u32,
+  stringCount: u32,
+  rows: usize,
+  count: u32,
+  found: usize,
+): void {
+  const limit = entries + (usize(entryCount) << 4);
+  const sideKey = fixedCount + stringCount - 1;
+  let entry = entries;
+  for (let at: usize = 0; at < usize(count); at++) {
+    const group = load<u32>(rows + (at << 2));
+    if (entry == limit || groupOf(entry) != group) entry = firstEntry(entries, limit, group);
+    store<u64>(BEST_ROW, 0);
+    for (; entry < limit && groupOf(entry) == group; entry += 16) {
+      updateBest(side, load<u32>(entry, 8), BEST_ROW, rule, fixedCount, stringCount, sideKey);
+    }
+    store<u32>(found + (at << 2), load<u32>(BEST_ROW));
   }
 }

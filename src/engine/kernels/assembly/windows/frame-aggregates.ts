@@ -148,6 +148,24 @@ function computeResult(call: WindowCall, state: FrameState, row: u32): void {
   else state.result = bitsOfOrdered(call.value, load<i64>(ownState<Candidates>(call).first));
 }
 
+/** Updates the result for the frame of the next row. Returns false if a sum exceeds 64 bits. */
+@inline
+function moveToRow(call: WindowCall, state: FrameState, row: u32): bool {
+  const cursor = call.cursor;
+  const isFirst = enterRow(cursor, row);
+  if (isFirst) startPartition(call, state, row);
+  moveFrame(cursor, row);
+  // An empty frame may start after the last row that was added.
+  const end = cursor.end.place;
+  const start = min(cursor.start.place, end);
+  if (!isFirst && state.end >= end && state.start >= start) return true;
+  while (state.end < end) changeFrame(call, state, state.end++, 1);
+  while (state.start < start) changeFrame(call, state, state.start++, -1);
+  if (state.high != state.low >> 63) return false;
+  computeResult(call, state, row);
+  return true;
+}
+
 /**
  * Computes an aggregate for the rows [from, from + count). Successive calls must pass successive rows. Returns false if a sum
  * exceeds 64 bits.
@@ -157,20 +175,10 @@ export function aggregateWindowRows(call: WindowCall, from: u32, count: u32): bo
   const state = changetype<FrameState>(call.state);
   const selectsRows = isExtreme(call.code) && call.value.type == STRING;
   const isBool = isExtreme(call.code) && call.value.type == BOOL;
+  const isWholePartition = cursor.start.kind == UNBOUNDED && cursor.end.kind == UNBOUNDED;
   for (let index: u32 = 0; index < count; index++) {
     const row = from + index;
-    const isFirst = enterRow(cursor, row);
-    if (isFirst) startPartition(call, state, row);
-    moveFrame(cursor, row);
-    // An empty frame may start after the last row that was added.
-    const end = cursor.end.place;
-    const start = min(cursor.start.place, end);
-    if (isFirst || state.end < end || state.start < start) {
-      while (state.end < end) changeFrame(call, state, state.end++, 1);
-      while (state.start < start) changeFrame(call, state, state.start++, -1);
-      if (state.high != state.low >> 63) return false;
-      computeResult(call, state, row);
-    }
+    if ((!isWholePartition || row >= state.end) && !moveToRow(call, state, row)) return false;
     if (selectsRows) store<u32>(call.values + (index << 2), state.isResultNull ? NO_ROW : u32(state.result));
     else if (isBool) store<u8>(call.values + index, u8(state.result));
     else store<i64>(call.values + (index << 3), state.result);

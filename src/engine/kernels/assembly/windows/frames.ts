@@ -3,7 +3,7 @@
  * forward, so each costs constant time per row. No row is read before a bound needs it.
  */
 
-import { bitsAt, DOUBLE, flagsAt, isNullAt, orderedAt, orderedDouble, PagedColumn, STARTS_PARTITION, STARTS_PEERS } from "./pages";
+import { bitsAt, DOUBLE, findFlag, flagsAt, isNullAt, orderedAt, orderedDouble, PagedColumn, STARTS_PARTITION, STARTS_PEERS } from "./pages";
 
 /** Must match windows/window-calls.ts. */
 const ROWS: u32 = 0;
@@ -72,9 +72,7 @@ export function withinPartition(cursor: WindowCursor, position: i64): u32 {
 }
 
 function scanPartition(cursor: WindowCursor, limit: u32): void {
-  let row = cursor.scanned;
-  while (row < limit && (flagsAt(cursor.pages, row) & STARTS_PARTITION) == 0) row++;
-  cursor.scanned = row;
+  cursor.scanned = findFlag(cursor.pages, STARTS_PARTITION, cursor.scanned, limit);
 }
 
 @inline
@@ -89,8 +87,7 @@ export function isInPartition(cursor: WindowCursor, row: i64): bool {
 }
 
 function endOfPeers(cursor: WindowCursor, first: u32): u32 {
-  let row = first + 1;
-  while (row < cursor.total && (flagsAt(cursor.pages, row) & STARTS_PEERS) == 0) row++;
+  const row = findFlag(cursor.pages, STARTS_PEERS, first + 1, cursor.total);
   if (cursor.scanned < row) cursor.scanned = row;
   return row;
 }

@@ -6,7 +6,7 @@
  * FLAGS_AT, and then the values and the null flags of each column. windows/row-pages.ts is the host.
  */
 
-import { compareBytes, copyBytes } from "../bytes";
+import { compareBytes, copyBytes, equalKeys } from "../bytes";
 import { spanAddress, spanLength, spanOf } from "../vector";
 
 /** Returns the address of a page, after reading it from the sorted rows or from disk. */
@@ -57,6 +57,21 @@ function pageOf(pages: usize, row: u32): usize {
 @inline
 export function flagsAt(pages: usize, row: u32): u32 {
   return load<u8>(pageOf(pages, row) + (row & (PAGE_ROWS - 1)), FLAGS_AT);
+}
+
+/** Returns the first row in [from, end) that has the flag, or `end` if there is none. Returns `from` if the range is empty. */
+@inline
+export function findFlag(pages: usize, flag: u32, from: u32, end: u32): u32 {
+  let row = from;
+  while (row < end) {
+    const index = row & (PAGE_ROWS - 1);
+    const flags = v128.and(v128.load(pageOf(pages, row) + index, FLAGS_AT), i8x16.splat(i8(flag)));
+    const count = min(min<u32>(16, PAGE_ROWS - index), end - row);
+    const skipped = ctz(u32(i8x16.bitmask(i8x16.ne(flags, i8x16.splat(0)))));
+    if (skipped < count) return row + skipped;
+    row += count;
+  }
+  return row;
 }
 
 @inline
@@ -114,15 +129,26 @@ function differsFromPrevious(column: PagedColumn, row: u32): bool {
   const isNull = isNullAt(column, row);
   if (isNull != isNullAt(column, row - 1)) return true;
   if (isNull) return false;
-  if (column.type == STRING) return compareTextsAt(column, row - 1, row) != 0;
-  return orderedAt(column, row - 1) != orderedAt(column, row);
+  if (column.type != STRING) return orderedAt(column, row - 1) != orderedAt(column, row);
+  // Both pages were loaded just now, so neither evicts the other.
+  const previous = textAt(column, row - 1);
+  const text = textAt(column, row);
+  return spanLength(previous) != spanLength(text) || !equalKeys(spanAddress(previous), spanAddress(text), spanLength(text));
 }
 
 /** Sets `flags` for the rows of a new page at which a key changes. The keys of the partition must come first. */
 export function markChanges(key: PagedColumn, flags: u32, from: u32, count: u32): void {
-  const marks = pageOf(key.pages, from) + FLAGS_AT;
+  const page = pageOf(key.pages, from);
+  const marks = page + FLAGS_AT;
+  const values = page + key.offset;
+  const nulls = values + (PAGE_ROWS << 3);
+  const isNumber = key.type != STRING && key.type != BOOL;
   for (let index: u32 = 0; index < count; index++) {
-    if (load<u8>(marks + index) == 0 && differsFromPrevious(key, from + index)) store<u8>(marks + index, flags);
+    if (load<u8>(marks + index) != 0) continue;
+    const value = values + (index << 3);
+    const hasSameBits = isNumber && index > 0 && load<u64>(value) == load<u64>(value - 8);
+    if (hasSameBits && load<u8>(nulls + index) == load<u8>(nulls + index - 1)) continue;
+    if (differsFromPrevious(key, from + index)) store<u8>(marks + index, flags);
   }
 }
 
