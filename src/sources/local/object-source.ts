@@ -8,6 +8,7 @@ import { type Confinement, confinement, forbiddenInput } from "../model/confinem
 import { InputError } from "../model/input-error.js";
 import { displayName, isS3Url, isUrl, type ListedObject, problemWithUrl } from "../model/object-url.js";
 import type { InputFile, Listing, Source } from "../model/source.js";
+import { prepareDownloads } from "../objects/download.js";
 import { namingObject } from "../objects/fetch-error.js";
 import { listUrl, type ObjectListing } from "../objects/list-objects.js";
 import { objectLocator } from "../reading/open-reader.js";
@@ -102,6 +103,7 @@ function estimating(describe: (object: NamedObject) => Promise<Logs>): typeof de
 async function listPattern(url: string, extent: Extent): Promise<ObjectListing> {
   const [name, problem] = [displayName(url), problemWithUrl(url)];
   if (problem !== undefined) throw new InputError("none", name, `"${name}" ${problem}.`);
+  prepareDownloads();
   return await listUrl(url, extent).catch((error: unknown) => {
     throw namingObject(error, name);
   });

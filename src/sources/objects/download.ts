@@ -16,6 +16,8 @@ const TIMEOUT_MS = 100_000;
 
 /** Buffers of at least this size are reused, because new memory costs a page fault for every 4 KiB. */
 const MIN_REUSED_BYTES = 1024 * 1024;
+/** Enough for any request of a scan, so that every such buffer fits the next one. Untouched pages use no memory. */
+const REUSED_BUFFER_BYTES = (8 * 1024 + 64) * 1024;
 const MAX_SPARE_BUFFERS = 2;
 
 let windowBytes = MIN_WINDOW_BYTES;
@@ -31,6 +33,8 @@ let channel: FetchChannel | undefined;
 const idle = new IdleTimeout();
 let idleTimer: NodeJS.Timeout | undefined;
 let nextId = 0;
+/** The orders that wait for the end of this turn of the event loop. */
+const unsent: FetchOrder[] = [];
 /** The downloads that are not canceled, by ID, with their replies once those arrive. */
 const replies = new Map<number, FetchReply | undefined>();
 /** The callers of {@link Download.arrival}, by ID. They keep the process alive. */
@@ -46,9 +50,34 @@ function startThread(): FetchChannel {
   // The next download starts another thread.
   thread.on("error", ({ message }) => {
     channel = undefined;
-    for (const [id, reply] of replies) if (reply === undefined) receive({ id, fault: "refused", message });
+    unsent.length = 0;
+    for (const [id, reply] of replies) if (reply === undefined) receive([{ id, fault: "refused", message }]);
   });
   return { port: port1, progress, thread };
+}
+
+/** Starts the fetching thread before its first download, which then need not wait for it. */
+export function prepareDownloads(): void {
+  channel ??= startThread();
+  restartIdleTimer();
+}
+
+function restartIdleTimer(): void {
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(endIdleThread, idle.afterUse()).unref();
+}
+
+function sendOrders(): void {
+  const orders = unsent.splice(0);
+  const buffers = orders.flatMap(({ buffer }) => buffer ?? []);
+  if (orders.length > 0) channel?.port.postMessage(orders, buffers);
+}
+
+function bufferFor(bytes: number): ArrayBuffer | undefined {
+  if (bytes < MIN_REUSED_BYTES) return undefined;
+  const spare = spareBuffers.pop();
+  if (spare !== undefined && spare.byteLength >= bytes) return spare;
+  return Buffer.allocUnsafeSlow(Math.max(bytes, REUSED_BUFFER_BYTES)).buffer;
 }
 
 function endIdleThread(): void {
@@ -58,11 +87,13 @@ function endIdleThread(): void {
   spareBuffers.length = 0;
 }
 
-function receive(reply: FetchReply): void {
-  if (!replies.has(reply.id)) return;
-  replies.set(reply.id, reply);
-  if ("bytes" in reply) windowBytes = nextWindow(windowBytes, reply.bytes.length, reply.elapsedMs);
-  waiters.get(reply.id)?.();
+function receive(received: readonly FetchReply[]): void {
+  for (const reply of received) {
+    if (!replies.has(reply.id)) continue;
+    replies.set(reply.id, reply);
+    if ("bytes" in reply) windowBytes = nextWindow(windowBytes, reply.bytes.length, reply.elapsedMs);
+    waiters.get(reply.id)?.();
+  }
 }
 
 /** Blocks until the fetching thread replies. Throws a {@link FetchError} if `progress` stays at `seen` until the timeout. */
@@ -80,27 +111,28 @@ export class Download {
   readonly #id = nextId++;
   readonly #channel: FetchThreadStart;
 
-  constructor(object: RemoteObject, start: number, end: number) {
+  /** With `isDeferred`, the order waits until the event loop turns, and shares a message with others. */
+  constructor(object: RemoteObject, start: number, end: number, isDeferred = false) {
     this.object = object;
     this.start = start;
     this.end = end;
     channel ??= startThread();
     this.#channel = channel;
     replies.set(this.#id, undefined);
-    const spare = end - start < MIN_REUSED_BYTES ? undefined : spareBuffers.pop();
-    const buffer = spare !== undefined && spare.byteLength >= end - start ? spare : undefined;
-    const order: FetchOrder = { id: this.#id, range: { object, start, end }, buffer };
-    channel.port.postMessage(order, buffer === undefined ? [] : [buffer]);
+    unsent.push({ id: this.#id, range: { object, start, end }, buffer: bufferFor(end - start) });
+    if (!isDeferred) sendOrders();
+    else if (unsent.length === 1) setImmediate(sendOrders);
   }
 
   /** Blocks until the range has arrived. Throws a {@link FetchError}. */
   get bytes(): Uint8Array {
     const { port, progress } = this.#channel;
+    sendOrders();
     for (let reply = replies.get(this.#id); ; reply = replies.get(this.#id)) {
       if (reply !== undefined && "bytes" in reply) return reply.bytes;
       if (reply !== undefined) throw new FetchError(reply.fault, reply.message);
       const seen = Atomics.load(progress, 0);
-      const received: FetchReply | undefined = receiveMessageOnPort(port)?.message;
+      const received: readonly FetchReply[] | undefined = receiveMessageOnPort(port)?.message;
       if (received === undefined) waitForProgress(progress, seen);
       else receive(received);
     }
@@ -118,12 +150,13 @@ export class Download {
 
   release(): void {
     const reply = replies.get(this.#id);
-    if (reply === undefined) this.#channel.port.postMessage({ id: this.#id } satisfies FetchOrder);
-    else if ("bytes" in reply && reply.bytes.length >= MIN_REUSED_BYTES && spareBuffers.length < MAX_SPARE_BUFFERS) {
+    if (reply === undefined) {
+      unsent.push({ id: this.#id });
+      sendOrders();
+    } else if ("bytes" in reply && reply.bytes.length >= MIN_REUSED_BYTES && spareBuffers.length < MAX_SPARE_BUFFERS) {
       spareBuffers.push(reply.bytes.buffer as ArrayBuffer);
     }
     replies.delete(this.#id);
-    clearTimeout(idleTimer);
-    idleTimer = setTimeout(endIdleThread, idle.afterUse()).unref();
+    restartIdleTimer();
   }
 }

@@ -10,6 +10,7 @@ import { FetchError, type FetchFault } from "./fetch-error.js";
 import { fetchRange } from "./fetch-object.js";
 
 export interface FetchThreadStart {
+  /** Each message is an array of orders or of replies. A message costs about as much as a small response. */
   readonly port: MessagePort;
   /** Incremented whenever bytes arrive, and after each reply. Only a reply wakes the reading thread. */
   readonly progress: Int32Array;
@@ -35,7 +36,18 @@ const { port, progress }: FetchThreadStart = workerData;
 const running = new Map<number, AbortController>();
 const onProgress = (): void => void Atomics.add(progress, 0, 1);
 
-port.on("message", async ({ id, range, buffer }: FetchOrder) => {
+/** The replies of this turn of the event loop. */
+const unsent: FetchReply[] = [];
+
+function sendReplies(): void {
+  const replies = unsent.splice(0);
+  const buffers = replies.flatMap((reply) => ("bytes" in reply ? (reply.bytes.buffer as ArrayBuffer) : []));
+  port.postMessage(replies, buffers);
+  onProgress();
+  Atomics.notify(progress, 0);
+}
+
+async function execute({ id, range, buffer }: FetchOrder): Promise<void> {
   if (range === undefined) return running.get(id)?.abort();
   const controller = range.end - range.start < MIN_CANCELABLE_BYTES ? undefined : new AbortController();
   if (controller !== undefined) running.set(id, controller);
@@ -43,13 +55,15 @@ port.on("message", async ({ id, range, buffer }: FetchOrder) => {
     const startedMs = performance.now();
     const options = { signal: controller?.signal, buffer, onProgress };
     const bytes = await fetchRange(range.object, range.start, range.end, options);
-    const elapsedMs = performance.now() - startedMs;
-    port.postMessage({ id, bytes, elapsedMs } satisfies FetchReply, [bytes.buffer as ArrayBuffer]);
+    unsent.push({ id, bytes, elapsedMs: performance.now() - startedMs });
   } catch (error) {
     const { fault, message } = error instanceof FetchError ? error : new FetchError("refused", String(error));
-    port.postMessage({ id, fault, message } satisfies FetchReply);
+    unsent.push({ id, fault, message });
   }
   running.delete(id);
-  onProgress();
-  Atomics.notify(progress, 0);
+  if (unsent.length === 1) setImmediate(sendReplies);
+}
+
+port.on("message", (orders: readonly FetchOrder[]) => {
+  for (const order of orders) void execute(order);
 });

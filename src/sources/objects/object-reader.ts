@@ -1,6 +1,7 @@
 /** Reads an object synchronously. Sequential reads are served by parallel range requests that run ahead of them. */
 
 import { assert } from "../../base/assert.js";
+import { copyInto } from "../../base/copy-into.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { Locator } from "../../ports/executor.js";
 import type { RemoteObject } from "../model/object-url.js";
@@ -56,7 +57,7 @@ export class ObjectReader implements ByteReader {
       expectedAt(this.#object, position) ??
       this.#downloadAt(position, target.length);
     const part = bytes.subarray(position - start, position - start + target.length);
-    target.set(part);
+    copyInto(target, part);
     return part.length;
   };
 

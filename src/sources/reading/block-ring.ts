@@ -3,6 +3,7 @@
  * consumer reads in the middle of a scan.
  */
 
+import { copyInto } from "../../base/copy-into.js";
 import { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock } from "../../engine/front/bytes.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import type { BlockSink } from "./gzip-members.js";
@@ -171,9 +172,8 @@ export class RingReader extends RingSide {
     const length = this.#get(LENGTH);
     const start = this.#get(START) + this.#offset;
     const count = Math.min(target.length, length - this.#offset);
-    const part = Buffer.from(target.buffer, target.byteOffset, count);
-    // Unlike `set`, `fill` copies shared memory at full speed from any address.
-    if (count > 0) part.fill(this.bytes.subarray(start, start + count));
+    const part = target.subarray(0, count);
+    copyInto(part, this.bytes.subarray(start, start + count));
     this.#check?.add(part);
     this.#offset += count;
     if (this.#offset === length) this.#finishBlock();

@@ -1,6 +1,7 @@
 /** Decompresses a small gzip file on the calling thread. Handing it to a decoder thread takes several times as long. */
 
 import { gunzipSync } from "node:zlib";
+import { copyInto } from "../../base/copy-into.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import { releaseBuffer } from "../../runtime/release-buffer.js";
 import { readRange } from "../files/read-at.js";
@@ -26,7 +27,13 @@ export function openSmallGzip(size: number, open: () => ByteReader): ByteReader 
   }
   const text = bytes.length === size ? textOfMember(bytes) : undefined;
   releaseBuffer(bytes);
-  return text && { read: (target, position) => text.copy(target, 0, position), close: () => releaseBuffer(text) };
+  if (text === undefined) return undefined;
+  const read: ByteReader["read"] = (target, position) => {
+    const part = text.subarray(position, position + target.length);
+    copyInto(target, part);
+    return part.length;
+  };
+  return { read, close: () => releaseBuffer(text) };
 }
 
 /** Returns undefined unless `bytes` are one intact member with at most {@link MAX_TEXT_BYTES} of text. */

@@ -79,7 +79,7 @@ async function fetchSample(listed: ListedObject, spool: Spool | undefined): Prom
 }
 
 async function fetchPiece(object: RemoteObject, { start, end }: ByteWindow): Promise<Piece> {
-  const download = new Download(object, start, end);
+  const download = new Download(object, start, end, true);
   await download.arrival();
   try {
     return { start, bytes: Buffer.from(download.bytes) };
