@@ -18,6 +18,8 @@ import {
 const SCANNING = ["query", "report", "search"];
 /** A compressed file is scanned by one thread and decompressed by another. */
 const COMPRESSED = /\.(?:gz|tgz|zst|xz|bz2)$/;
+/** A zstd file of this size is worth compiling the decoder for in advance. */
+const MIN_WARM_UP_BYTES = 4 * 1024 * 1024;
 /** With more arguments, the total size is estimated from a sample. */
 const MAX_STAT_CALLS = 100;
 /** Flags with which no local file is scanned. */
@@ -30,7 +32,10 @@ const SEEKING = /^(?:-n|--lines|--since)/;
 /** Starts the predicted threads from the bundles in `directory`. They do not keep the process alive. */
 export function prestartThreads(arguments_: readonly string[], directory: string): PrestartedThreads {
   const threads = new Map<PrestartedKind, Worker>();
-  if (needsDecoder(arguments_)) threads.set("decode", new Worker(join(directory, "decoder.js")));
+  if (needsDecoder(arguments_)) {
+    const workerData = arguments_.find((path) => path.endsWith(".zst") && fileBytes(path) >= MIN_WARM_UP_BYTES);
+    threads.set("decode", new Worker(join(directory, "decoder.js"), { workerData }));
+  }
   if (needsScanHelper(arguments_) && availableCpus() > 1) {
     threads.set("scan", new Worker(join(directory, "worker.js"), HELPER_OPTIONS));
   }

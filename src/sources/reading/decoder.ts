@@ -1,10 +1,11 @@
 /**
  * The thread of an encoded reader. It decodes one file at a time and passes the blocks on through a ring. It may be
- * started before the first file is known.
+ * started before the first file is known. `workerData` may then name a zstd file that it will probably get.
  */
 
 import { closeSync, fstatSync, openSync } from "node:fs";
-import { parentPort } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
+import { copyInto } from "../../base/copy-into.js";
 import { compileKernels, Inflater, Kernels } from "../../engine/front/bytes.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { ByteWindow, FrameTable } from "../../ports/executor.js";
@@ -12,7 +13,7 @@ import { contentReader } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, serializeError } from "../decoding/decoding-error.js";
 import { ExpansionGuard } from "../decoding/expansion-guard.js";
-import { type Parts, partsFrom, type SeekableBytes } from "../decoding/parts.js";
+import { type Parts, partsFrom, partsOf, type SeekableBytes } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
 import { FrameReader } from "../kept/frame-reader.js";
 import { loadZstd } from "../kept/zstd-codec.js";
@@ -46,6 +47,10 @@ const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 
 /** {@link BLOCKS} blocks of this size fit in the shared memory. */
 const BLOCK_BYTES = 256 * 1024;
+
+const WARM_UP_BYTES = 4 * 1024 * 1024;
+/** Whether the first file has been requested, which ends the warm-up. */
+let hasWork = false;
 
 /** Decodes one file, and reports success or failure through the ring. */
 async function decode(start: DecoderStart): Promise<void> {
@@ -128,11 +133,33 @@ async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer
       writer.waitForSpace();
       const start = (blocks % BLOCKS) * BLOCK_BYTES;
       blocks += 1;
-      // Unlike `set`, `fill` copies into shared memory at full speed from any address.
-      Buffer.from(ring.memory.buffer, start, part.length).fill(part);
+      copyInto(new Uint8Array(ring.memory.buffer, start, part.length), part);
       writer.take({ start, bytes: part.length });
     }
   }
 }
 
-parentPort?.on("message", decode);
+/** Runs the decoder on the start of a file, so that V8 has optimized it when the query has been planned. */
+async function warmUp(path: string): Promise<void> {
+  const descriptor = openSync(path, "r");
+  try {
+    const reread = (): Parts => partsOf(descriptor);
+    let bytes = 0;
+    for await (const text of decodedText("zstd", reread(), { isBeingWritten: true, reread, reusesParts: true })) {
+      bytes += text.length;
+      if (hasWork || bytes >= WARM_UP_BYTES) return;
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+// The scan reports any problem with the file.
+const warmedUp = typeof workerData === "string" ? warmUp(workerData).catch(() => undefined) : undefined;
+
+parentPort?.on("message", async (start: DecoderStart) => {
+  hasWork = true;
+  // Two decoders must not take turns: one may grow the memory that holds the other's output.
+  await warmedUp;
+  await decode(start);
+});
