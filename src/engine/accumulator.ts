@@ -13,7 +13,7 @@ import type { GroupRowList, GroupRows } from "./partial/group-rows.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSource } from "./partial/row-source.js";
 import type { PendingPartial } from "./partial/seal-partial.js";
-import type { RowBlock, SpilledGroups } from "./pipeline/plan-groups.js";
+import type { CompactedRows, RowBlock, SpilledGroups } from "./pipeline/plan-groups.js";
 import type { ChooseGroups } from "./pipeline/streamed-groups.js";
 import type { FinishPlan, RowColumn } from "./plan.js";
 import type { VertexRange } from "./range-scanner.js";
@@ -81,6 +81,11 @@ export interface MergeAccumulator {
   rowBlocks(): Iterable<RowBlock>;
   /** Merges a block from another thread's `rowBlocks`, without its counters. Returns the number of rows merged. */
   absorbRows(block: RowBlock, share?: GroupBucket): number;
+  /**
+   * Drops the rows of one of its own blocks that are outside a hash bucket, and frees the block. Returns undefined if the rows
+   * cannot move. No other thread may read the block from now on.
+   */
+  compactRows(block: RowBlock, share: GroupBucket): CompactedRows | undefined;
   /** If anything has spilled, spills the rest too and returns all runs. */
   spilledRuns(): SpilledRuns | undefined;
   /** Adds another accumulator's `spilledRuns`, without its counters. */

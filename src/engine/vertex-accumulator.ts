@@ -26,6 +26,7 @@ import type { TableInput } from "./partial/row-window.js";
 import { PendingPartial } from "./partial/seal-partial.js";
 import { DerivedGroups } from "./pipeline/derived-groups.js";
 import {
+  type CompactedRows,
   DEFAULT_SLOT_SEED,
   PlanGroups,
   type RowBlock,
@@ -246,6 +247,11 @@ export class VertexAccumulator implements Accumulator {
     const { grouping, table } = this.#placeOf(block.table);
     grouping.tables[table]?.groups.raiseLoadLimit();
     return this.#merge(block, share);
+  }
+
+  compactRows(block: RowBlock, share: GroupBucket): CompactedRows | undefined {
+    const { grouping, table } = this.#placeOf(block.table);
+    return grouping.compact({ table, rows: block.rows }, share);
   }
 
   rowWriter(finish: FinishPlan, format: RowFormat): RowWriter {

@@ -21,6 +21,7 @@ import type { PendingPartial } from "../partial/seal-partial.js";
 import type { RowBlock } from "../pipeline/plan-groups.js";
 import { ascending, hasJoin, type QueryPlan, type SortKey } from "../plan.js";
 import { answerOf } from "./answer.js";
+import { exchangeRows, newRowExchange, type RowExchange } from "./row-exchange.js";
 import { type Answers, type ByPlanIndex, type GroupedAnswer, resultsOfSharedPlans } from "./shared-plans.js";
 import { feedFirstStage, runFedStages, runStages, type StageWorkspaces } from "./stages.js";
 
@@ -40,10 +41,14 @@ const MAX_SENT_ROWS = 10_000;
 /** Converting all rows of a table to values takes about this many times as long as merging the table. */
 const ALL_ROWS_COST = 5;
 
-export type FinishTask = { readonly others: readonly RowBlock[] } & (
-  | { readonly kind: "first" | "stage"; readonly plan: QueryPlan; readonly share: GroupBucket }
-  | { readonly kind: "queries"; readonly plans: ByPlanIndex<QueryPlan> }
-);
+export type FinishTask =
+  | {
+      readonly kind: "first" | "stage";
+      readonly plan: QueryPlan;
+      readonly share: GroupBucket;
+      readonly exchange: RowExchange;
+    }
+  | { readonly kind: "queries"; readonly plans: ByPlanIndex<QueryPlan>; readonly others: readonly RowBlock[] };
 
 /** `groups` is only meaningful as a sum over all tasks, which is the number of groups. */
 export type FinishOutput<Stage = Accumulator> =
@@ -81,12 +86,8 @@ export function planParallelFinish(
   const kind = isStageParallel(plan) ? "stage" : "first";
   const hasFewRows = plan.map.rows === undefined && rowsWanted(plan) * blocks.length <= MIN_PARALLEL_GROUPS;
   if (kind === "first" && !hasFewRows) return undefined;
-  return blocks.map((_, index) => ({
-    kind,
-    plan,
-    share: { index, of: blocks.length },
-    others: othersOf(blocks, index),
-  }));
+  const exchange = newRowExchange(blocks);
+  return blocks.map((_, index) => ({ kind, plan, share: { index, of: blocks.length }, exchange }));
 }
 
 /** Afterward, the accumulator can only be reset or passed to {@link combineFinish}. */
@@ -99,14 +100,10 @@ export function runFinishTask(
     for (const block of task.others) accumulator.absorbRows(block);
     return { kind: "queries", groups: 0, answers: resultsOfSharedPlans(task.plans, accumulator, workspaces) };
   }
-  const { kind, plan, others } = task;
+  const { kind, plan, exchange } = task;
   const partition = kind === "stage" ? partitionOf(plan) : undefined;
   const share = partition === undefined ? task.share : { ...task.share, partition };
-  let merged = 0;
-  for (const block of others) {
-    const rows = accumulator.absorbRows(block, share);
-    if (block.table === 0) merged += rows;
-  }
+  const merged = exchangeRows(accumulator, exchange, share);
   assert(accumulator.spilledRuns() === undefined, "a bucket fits in memory");
   // Each merged row is also counted by the thread that it came from.
   const groups = accumulator.groupCount - merged;

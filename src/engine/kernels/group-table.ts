@@ -131,6 +131,25 @@ export class GroupTable {
     if (this.#hasSlots) this.#indexAll();
   }
 
+  /**
+   * Removes the block at `start` from an append-only table, unless it is still being filled. `rescue` may read its rows and append
+   * them again before its memory is released. Returns the number of rows that it had, or undefined if it stays.
+   */
+  removeBlock(start: Address, rescue: (rows: Uint8Array) => void): number | undefined {
+    const index = this.#blocks.findIndex(({ region }) => region.address === start);
+    const block = this.#blocks[index];
+    if (this.#hasSlots || block === undefined || index >= this.#currentBlock) return undefined;
+    let rows = 0;
+    for (let row = start; row < block.end; row += this.bytesOfRow(row)) rows += 1;
+    this.#blocks.splice(index, 1);
+    this.#currentBlock -= 1;
+    this.#arenaBytes -= block.region.sizeBytes;
+    this.#set(GROUP_TABLE.rowCount, this.rowCount - rows);
+    rescue(this.#kernels.memory.bytes.subarray(start, block.end));
+    this.#kernels.memory.release(block.region);
+    return rows;
+  }
+
   #emptyArena(): void {
     this.#set(GROUP_TABLE.rowCount, 0);
     for (const block of this.#blocks) block.end = block.region.address;

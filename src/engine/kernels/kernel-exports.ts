@@ -213,6 +213,7 @@ export interface KernelExports {
   keepRanked(partition: number, table: number, from: number, end: number, bucket: number, bucketCount: number): number;
   rankByPartition(partition: number, table: number, from: number, end: number, entries: number, bucket: number, bucketCount: number): number;
   sortByPartition(order: number, table: number, entries: number, count: number, scratch: number, partitionKeys: number, limit: number): number;
+  sortNextPartitions(order: number, table: number, first: number, end: number, scratch: number, limit: number): number;
   hashJoinKeys(keys: number, table: number, start: number, end: number): void;
   indexJoinRows(cursor: number, table: number, start: number, end: number): void;
   prefetchJoinRows(cursor: number, table: number, start: number, end: number): void;

@@ -35,6 +35,12 @@ export interface RowBlock {
   readonly rows: Uint8Array;
 }
 
+/** How many rows a block had, and how many of them remain. */
+export interface CompactedRows {
+  readonly rows: number;
+  readonly kept: number;
+}
+
 /** Identifies a table of one plan. Tables are numbered consecutively across the plans that share a scan. */
 export interface TablePlace {
   readonly grouping: PlanGroups;
@@ -158,6 +164,16 @@ export class PlanGroups {
     // Each entry of a list has the position of its input row, which only one thread has scanned.
     if (this.schema.sides[table - 1]?.tableKind.name === "entries") target?.groups.stopIndexing();
     return target?.merger.mergeTrusted(rows, undefined, share) ?? 0;
+  }
+
+  /** See `MergeAccumulator.compactRows`. */
+  compact({ table, rows }: RowBlock, share: GroupBucket): CompactedRows | undefined {
+    let kept = 0;
+    // The block may have grown since it was listed.
+    const count = this.tables[table]?.groups.removeBlock(rows.byteOffset, (all) => {
+      kept = this.merge({ table, rows: all }, share);
+    });
+    return count === undefined ? undefined : { rows: count, kept };
   }
 
   /** Merges a table's rows directly from storage. */

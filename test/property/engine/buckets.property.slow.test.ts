@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import type { MergeAccumulator } from "../../../src/engine/accumulator.js";
 import { answerOf } from "../../../src/engine/answer/answer.js";
 import { combineFinish, isStageParallel, runFinishTask } from "../../../src/engine/answer/parallel-finish.js";
+import { newRowExchange } from "../../../src/engine/answer/row-exchange.js";
 import { runStages, type StageWorkspaces } from "../../../src/engine/answer/stages.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
@@ -58,9 +59,9 @@ test.each([
         accumulator.scan(memoryReader(text), rangeOf(text, thread));
         return [...accumulator.rowBlocks()];
       });
+      const exchange = newRowExchange(tables);
       const firsts = accumulators.map((accumulator, index) => {
-        const others = tables.filter((_, table) => table !== index).flat();
-        return runFinishTask({ kind: "first", plan, others, share: { index, of: THREADS } }, accumulator, rooms);
+        return runFinishTask({ kind: "first", plan, exchange, share: { index, of: THREADS } }, accumulator, rooms);
       });
       last.reset();
       for (const block of firsts.flatMap((output) => (output.kind === "first" ? output.first : [])))
@@ -102,9 +103,9 @@ test.each([
         accumulator.scan(memoryReader(text), rangeOf(text, thread));
         return [...accumulator.rowBlocks()];
       });
+      const exchange = newRowExchange(tables);
       const [own, ...theirs] = accumulators.map((accumulator, index) => {
-        const others = tables.filter((_, table) => table !== index).flat();
-        const task = { kind: "stage", plan, others, share: { index, of: THREADS } } as const;
+        const task = { kind: "stage", plan, exchange, share: { index, of: THREADS } } as const;
         return runFinishTask(task, accumulator, allRooms[index] ?? roomsOf());
       });
       const helpers = theirs.map((output) => {

@@ -78,17 +78,20 @@ function calculateSmall(operator: u32, left: Vector, right: Vector, out: Vector,
 
 /** `operator`: 0 add, 1 subtract, 2 multiply, 3 divide, 4 remainder with the sign of the dividend. */
 export function calculateDoubles(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    const a = f64At(left, row);
-    const b = f64At(right, row);
-    let value: f64 = 0;
-    if (operator == ADD) value = a + b;
-    else if (operator == SUBTRACT) value = a - b;
-    else if (operator == MULTIPLY) value = a * b;
-    else if (operator == DIVIDE) value = a / b;
-    else value = a % b;
-    setF64(out, row, value);
-    setNull(out, row, isNull(left, row) | isNull(right, row));
+  joinNulls(left, right, out, rows);
+  if (operator > DIVIDE) {
+    for (let row: u32 = 0; row < rows; row++) setF64(out, row, f64At(left, row) % f64At(right, row));
+    return;
+  }
+  for (let row: u32 = 0; row < rows; row += 2) {
+    const a = pairAt(left.values, left.stride, row);
+    const b = pairAt(right.values, right.stride, row);
+    let values: v128;
+    if (operator == ADD) values = f64x2.add(a, b);
+    else if (operator == SUBTRACT) values = f64x2.sub(a, b);
+    else if (operator == MULTIPLY) values = f64x2.mul(a, b);
+    else values = f64x2.div(a, b);
+    v128.store(out.values + (row << 3), values);
   }
 }
 

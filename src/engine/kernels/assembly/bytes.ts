@@ -85,17 +85,26 @@ export function copyRun(target: usize, source: usize, length: u32): void {
   }
 }
 
-/** Copies exactly `length` bytes. */
+/** Copies exactly `length` bytes. The ranges may overlap if `target` precedes `source`. */
 export function copyBytes(target: usize, source: usize, length: u32): void {
-  let offset: u32 = 0;
-  while (offset + 8 <= length) {
-    store<u64>(target + offset, load<u64>(source + offset));
-    offset += 8;
-  }
-  while (offset < length) {
-    store<u8>(target + offset, load<u8>(source + offset));
-    offset++;
-  }
+  if (length >= 16) {
+    const last = length - 16;
+    const tail = v128.load(source + last);
+    for (let offset: u32 = 0; offset < last; offset += 16) v128.store(target + offset, v128.load(source + offset));
+    v128.store(target + last, tail);
+  } else if (length >= 8) copyEnds<u64>(target, source, length);
+  else if (length >= 4) copyEnds<u32>(target, source, length);
+  else if (length >= 2) copyEnds<u16>(target, source, length);
+  else if (length == 1) store<u8>(target, load<u8>(source));
+}
+
+/** Copies between one and two words, as two that may overlap. */
+@inline
+function copyEnds<Word>(target: usize, source: usize, length: u32): void {
+  const last = length - sizeof<Word>();
+  const tail = load<Word>(source + last);
+  store<Word>(target, load<Word>(source));
+  store<Word>(target + last, tail);
 }
 
 /** Exports {@link copyRun} to the host, because JavaScript copies shared memory one word at a time. */

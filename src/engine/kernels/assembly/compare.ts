@@ -55,13 +55,15 @@ function compareFour(isEquality: bool, a: usize, aStride: usize, b: usize, bStri
 
 /** NaN equals itself and is greater than every other value, as in DuckDB. */
 export function compareDoubles(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
+  // The results for the orders -1, 0 and 1, as bits.
+  const results = matchesOrder(operator, -1) | (matchesOrder(operator, 0) << 1) | (matchesOrder(operator, 1) << 2);
   for (let row: u32 = 0; row < rows; row++) {
     const a = f64At(left, row);
     const b = f64At(right, row);
-    const order = a == a && b == b ? i32(a > b) - i32(a < b) : i32(a != a) - i32(b != b);
-    setBool(out, row, matchesOrder(operator, order));
-    setNull(out, row, isNull(left, row) | isNull(right, row));
+    const order = i32(a > b) - i32(a < b) + i32(a != a) - i32(b != b);
+    setBool(out, row, (results >> (order + 1)) & 1);
   }
+  joinNulls(left, right, out, rows);
 }
 
 export function compareBools(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {

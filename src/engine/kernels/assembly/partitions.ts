@@ -6,6 +6,7 @@
 import { copyRun } from "./bytes";
 import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
 import { hashKey } from "./hash";
+import { touchRow } from "./read-rows";
 import { sortByRank } from "./sort-ranks";
 import { isMissing, KEY_BYTES, ONLY_RANKS, rankOf, RowOrder, selectInOrder, sortInOrder, STRING_KEY, stringOf, tieInOrder } from "./order-rows";
 
@@ -14,6 +15,8 @@ const PREFETCH_ROWS: usize = 256;
 /** The two parts of the order that {@link sortByPartition} sorts by. */
 const PARTITION_ORDER = changetype<RowOrder>(memory.data(i32(offsetof<RowOrder>())));
 const INNER_ORDER = changetype<RowOrder>(memory.data(i32(offsetof<RowOrder>())));
+/** The address after the entries that it has sorted and kept so far. */
+let sortedEnd: usize = 0;
 
 @inline
 function bucketOf(hash: u64, bucketCount: u32): u32 {
@@ -123,18 +126,29 @@ export function sortByPartition(
 ): u32 {
   copyKeys(order, PARTITION_ORDER, 0, partitionKeys);
   copyKeys(order, INNER_ORDER, partitionKeys, order.count);
-  const isOrdered = INNER_ORDER.count > 0;
   sortByRank(entries, count, scratch);
   const end = entries + (usize(count) << 4);
-  let prefetched = entries;
-  let kept = entries;
-  for (let from = entries, runEnd = from; from < end; from = runEnd) {
+  sortedEnd = entries;
+  for (let from = entries; from < end; ) from = sortNextPartitions(order, table, from, end, scratch, limit);
+  return u32((sortedEnd - entries) >> 4);
+}
+
+/**
+ * Sorts the partitions that start in the next few entries, and returns the entry after them. It is exported to keep it from being
+ * inlined: V8 switches to the optimized code of a function only when that is called again.
+ */
+export function sortNextPartitions(order: RowOrder, table: GroupTable, first: usize, end: usize, scratch: usize, limit: u32): usize {
+  const isOrdered = INNER_ORDER.count > 0;
+  const stop = prefetchEntries(table, first, end);
+  let prefetched = stop;
+  let runEnd = first;
+  for (let from = first; from < stop; from = runEnd) {
     while (runEnd < end && load<u64>(runEnd) == load<u64>(from)) runEnd += 16;
     let rows = u32((runEnd - from) >> 4);
     let isOnePartition = true;
     for (let entry = from; rows > 1 && isOnePartition && entry < runEnd; entry += 16) {
-      if (entry >= prefetched) prefetched = prefetchEntries(table, entry, end);
-      isOnePartition = tieInOrder(PARTITION_ORDER, table, load<u32>(from, 8), load<u32>(entry, 8));
+      if (entry == prefetched) prefetched = prefetchEntries(table, entry, runEnd);
+      isOnePartition = entry == from || tieInOrder(PARTITION_ORDER, table, load<u32>(from, 8), load<u32>(entry, 8));
       if (isOrdered) store<u64>(entry, rankOf(INNER_ORDER, table, load<u32>(entry, 8)));
     }
     if (!isOnePartition) {
@@ -145,10 +159,10 @@ export function sortByPartition(
       if (limit != 0 && rows > limit) rows = keepLowestRanks(table, from, rows, limit);
       sortInOrder(INNER_ORDER, table, from, rows, scratch);
     }
-    if (kept < from) copyRun(kept, from, rows << 4);
-    kept += usize(rows) << 4;
+    if (sortedEnd < from) copyRun(sortedEnd, from, rows << 4);
+    sortedEnd += usize(rows) << 4;
   }
-  return u32((kept - entries) >> 4);
+  return runEnd;
 }
 
 /** Makes `target` an order by the sort keys [from, end) of `order`. */
@@ -163,7 +177,7 @@ function copyKeys(order: RowOrder, target: RowOrder, from: u32, end: u32): void 
 export function prefetchEntries(table: GroupTable, from: usize, end: usize): usize {
   const last = from + min(end - from, PREFETCH_ROWS << 4);
   let touched: u32 = 0;
-  for (let entry = from; entry < last; entry += 16) touched += load<u8>(load<u32>(entry, 8)) + load<u8>(load<u32>(entry, 8), 64);
+  for (let entry = from; entry < last; entry += 16) touched += touchRow(table, load<u32>(entry, 8));
   table.touched = touched;
   return last;
 }

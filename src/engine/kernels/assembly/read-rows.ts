@@ -1,7 +1,7 @@
 /** Reads the keys and accumulators of table rows as batch columns. `rows` holds u32 row addresses. */
 
 import { copyBytes } from "./bytes";
-import { GroupTable, rowKey } from "./group-table";
+import { GroupTable, rowBytes, rowKey } from "./group-table";
 import { RowOrder, stringOf } from "./order-rows";
 import { spanOf, spanLength } from "./vector";
 
@@ -18,8 +18,7 @@ const EXTREME_DOUBLE: u32 = 3;
 export function prefetchListedRows(table: GroupTable, rows: usize, count: u32): void {
   let touched: u32 = 0;
   for (let index: usize = 0; index < usize(count); index++) {
-    const row = usize(load<u32>(rows + (index << 2)));
-    touched += load<u32>(row) + load<u8>(row, 64);
+    touched += touchRow(table, load<u32>(rows + (index << 2)));
   }
   table.touched = touched;
 }
@@ -95,4 +94,10 @@ export function readAccumulators(rows: usize, count: u32, kind: u32, offset: u32
     store<i64>(values + (index << 3), kind == EXTREME_DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);
   }
   return count;
+}
+
+/** Loads from the first two cache lines of a row, without reading beyond it. Add the results to `GroupTable.touched`. */
+@inline
+export function touchRow(table: GroupTable, row: usize): u32 {
+  return load<u8>(row + min(rowBytes(table, load<u32>(row, 8)) - 1, 64));
 }
