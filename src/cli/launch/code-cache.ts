@@ -23,14 +23,16 @@ interface Bundles {
   readonly scan: typeof scan;
   /** Runs only `query` and `search`, so the other commands do not add to their startup time. */
   readonly query: typeof command;
+  /** The same bundle. Its cache is larger, because it also has the functions of searches. */
+  readonly search: typeof command;
 }
 
-export const BUNDLE_NAMES: readonly (keyof Bundles)[] = ["client", "scan", "query"];
+export const BUNDLE_NAMES: readonly (keyof Bundles)[] = ["client", "scan", "query", "search"];
 
 /** Digest of the bundles, defined by the build. */
 declare const BUNDLE_DIGEST: string;
 
-const fileOf = (name: keyof Bundles): string => join(__dirname, `${name}.js`);
+const fileOf = (name: keyof Bundles): string => join(__dirname, `${name === "search" ? "query" : name}.js`);
 
 /** The name includes the digest because V8 only checks the length of the source, and an upgrade may leave an old cache. */
 export const codeCacheOf = (name: keyof Bundles): string =>

@@ -11,7 +11,7 @@ const LINGER_MS = 1_000;
 async function main(): Promise<void> {
   const prestarted = prestartThreads(process.argv.slice(2), __dirname);
   const [, , command] = process.argv;
-  await loadBundle(command === "query" || command === "search" ? "query" : "client").runCommand(prestarted);
+  await loadBundle(command === "query" || command === "search" ? command : "client").runCommand(prestarted);
   // If packets are dropped, a pending connection would keep the process alive for two minutes. All output is written by
   // now.
   setTimeout(() => process.exit(), LINGER_MS).unref();

@@ -62,7 +62,7 @@ const SEARCH_COMMANDS = SEARCHES.map((search) => ["search", ...search]);
 
 /** Each of `commands` has a name, a file in `directory`, and then the other arguments. */
 async function warmCommands(
-  bundle: "client" | "query",
+  bundle: "client" | "query" | "search",
   commands: readonly (readonly string[])[],
   directory: string,
 ): Promise<void> {
@@ -96,7 +96,8 @@ async function main(): Promise<void> {
       const lines = Array.from({ length: LINES }, (_, index) => `${line.replaceAll("7", String(index % 200))}\n`);
       writeFileSync(join(directory, name), lines.join(""));
     }
-    await warmCommands("query", [...QUERY_COMMANDS, ...SEARCH_COMMANDS], directory);
+    await warmCommands("query", QUERY_COMMANDS, directory);
+    await warmCommands("search", SEARCH_COMMANDS, directory);
     await warmCommands("client", [...QUERY_COMMANDS, ...SEARCH_COMMANDS], directory);
     await warmScanThread(directory);
     rmSync(WARM_UP_LOCK, { force: true });

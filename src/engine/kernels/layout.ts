@@ -35,7 +35,12 @@ export const LINE_SPLIT = {
 } as const;
 
 /** `RecordShapes` in assembly/join-records.ts: four words, a u32 per first byte, then {v128 lowest, v128 width, u32 length} per shape. */
-export const RECORD_SHAPES = { counts: 16, first: 16 + 256 * 4, shapeBytes: 48 } as const;
+export const RECORD_SHAPES = {
+  startRanges: 16,
+  traceRanges: 16 + 256 * 4,
+  first: 16 + 2 * 256 * 4,
+  shapeBytes: 48,
+} as const;
 
 /** `TextJoin` in assembly/text-join.ts. */
 export const TEXT_JOIN = {

@@ -1,11 +1,12 @@
 /** Stores a format's record shapes in kernel memory. */
 
+import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
 import { LINK_SHAPES, OPENER_SHAPES, TRAILER_SHAPES } from "../formats/crashes/line-kinds.js";
 import {
   COMMON_SHAPES,
   CRASH_REACH_BYTES,
-  classesOf,
+  classAt,
   crashWindowOf,
   isRule,
   RULES,
@@ -18,37 +19,56 @@ import { RECORD_SHAPES } from "../kernels/layout.js";
 import type { RecordRule } from "./line-splitter.js";
 
 /** Keep in sync with assembly/record-shapes.ts. */
-const LISTS = [TRACE_SHAPES, OPENER_SHAPES, LINK_SHAPES, TRAILER_SHAPES];
+const CRASH_LISTS = [OPENER_SHAPES, LINK_SHAPES, TRAILER_SHAPES];
+
+/** Sorted by their first byte, the shapes that a line can have are close together. */
+const byFirstByte = (shapes: readonly string[]): readonly string[] =>
+  shapes.toSorted((one, other) => classAt(one, 0).lowest - classAt(other, 0).lowest);
+
+function writeShapes({ bytes, view }: Kernels["memory"], address: Address, shapes: readonly string[]): void {
+  let at = address;
+  for (const shape of shapes) {
+    assert(shape.length > 0 && shape.length <= SHAPE_CHARACTERS, "a shape has 1 to 16 characters");
+    for (let index = 0; index < SHAPE_CHARACTERS; index += 1) {
+      const { lowest, width } = classAt(shape, index);
+      bytes[at + index] = lowest;
+      bytes[at + SHAPE_CHARACTERS + index] = width;
+    }
+    view.setUint32(at + 2 * SHAPE_CHARACTERS, shape.length, true);
+    at += RECORD_SHAPES.shapeBytes;
+  }
+}
+
+/** Writes for each byte the range of the shapes that allow it at the start of a line. */
+function writeRanges({ bytes }: Kernels["memory"], address: Address, shapes: readonly string[]): void {
+  const ranges = new Uint16Array(bytes.buffer, address, 2 * 256).fill(0);
+  for (const [index, shape] of shapes.entries()) {
+    const { lowest, width } = classAt(shape, 0);
+    for (let byte = lowest; byte <= lowest + width; byte += 1) {
+      if (ranges[2 * byte + 1] === 0) ranges[2 * byte] = index;
+      ranges[2 * byte + 1] = index + 1;
+    }
+  }
+}
 
 export function recordRule({ memory }: Kernels, own: readonly string[], reachBytes: number): RecordRule {
-  const starts = [...own.filter((shape) => !isRule(shape)), ...(own.includes(RULES.only) ? [] : COMMON_SHAPES)];
-  const shapes = [...starts, ...LISTS.flat()];
+  const isOnly = own.includes(RULES.only);
+  const starts = byFirstByte([...own.filter((shape) => !isRule(shape)), ...(isOnly ? [] : COMMON_SHAPES)]);
+  const traces = isOnly ? [] : byFirstByte(TRACE_SHAPES);
+  const lists = [traces, ...(isOnly ? CRASH_LISTS.map(() => []) : CRASH_LISTS)];
+  const shapes = [...starts, ...lists.flat()];
   const rules = Object.values(RULES).reduce((flags, rule, bit) => flags | (Number(own.includes(rule)) << bit), 0);
   const { address } = memory.allocate(RECORD_SHAPES.first + shapes.length * RECORD_SHAPES.shapeBytes);
   memory.view.setUint32(address, starts.length, true);
   memory.view.setUint32(address + 4, reachBytes, true);
   memory.bytes.set(
-    LISTS.map(({ length }) => length),
+    lists.map(({ length }) => length),
     address + 8,
   );
   memory.view.setUint32(address + 12, rules, true);
-  const counts = new Uint32Array(memory.bytes.buffer, address + RECORD_SHAPES.counts, 256).fill(0);
-  for (const [index, shape] of shapes.entries()) {
-    const at = address + RECORD_SHAPES.first + index * RECORD_SHAPES.shapeBytes;
-    const classes = classesOf(shape);
-    const [first] = classes;
-    if (first !== undefined && index < starts.length)
-      counts.fill(index + 1, first.lowest, first.lowest + first.width + 1);
-    memory.bytes.set(
-      Uint8Array.from(classes, ({ lowest }) => lowest),
-      at,
-    );
-    memory.bytes.set(
-      Uint8Array.from(classes, ({ width }) => width),
-      at + SHAPE_CHARACTERS,
-    );
-    memory.view.setUint32(at + 2 * SHAPE_CHARACTERS, shape.length, true);
-  }
+  writeRanges(memory, address + RECORD_SHAPES.startRanges, starts);
+  writeRanges(memory, address + RECORD_SHAPES.traceRanges, traces);
+  writeShapes(memory, address + RECORD_SHAPES.first, shapes);
   if (!own.includes(RULES.crashes)) return { shapes: address, reachBytes };
   const windowBytes = crashWindowOf(reachBytes);
   const contextBytes = Math.min(reachBytes, CRASH_REACH_BYTES) + 2 * windowBytes;

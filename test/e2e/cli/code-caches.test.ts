@@ -44,6 +44,6 @@ test.skipIf(process.platform === "win32")("Every user can read the caches, whate
   writeFileSync(join(bundles, "warm-up.lock"), "");
   execFileSync("sh", ["-c", 'umask 077; exec "$@"', "sh", process.execPath, join(bundles, "warm-up.js")]);
   const caches = readdirSync(bundles).filter(isCache);
-  expect(caches.map((cache) => statSync(join(bundles, cache)).mode & 0o777)).toEqual([0o644, 0o644, 0o644]);
+  expect(caches.map((cache) => statSync(join(bundles, cache)).mode & 0o777)).toEqual([0o644, 0o644, 0o644, 0o644]);
   expect(existsSync(join(bundles, "warm-up.lock"))).toBe(false);
 });

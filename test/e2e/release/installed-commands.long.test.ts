@@ -360,7 +360,7 @@ describe("The installed package", () => {
     utimesSync(join(bundles, "warm-up.lock"), 0, 0);
     await logmr("formats");
     await eventually(async () =>
-      codeCaches().length === 3 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
+      codeCaches().length === 4 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
     );
   });
 

@@ -14,7 +14,7 @@ const IN_TEXT = "the text of the record";
 export function actorOrigins(base: Format): ActorOrigins {
   const { derivations } = withCanonicalFields(base);
   const operation = recordOperationOf(base);
-  const keys = operation === undefined ? [] : [...new SampledKeys(operation).types.keys()];
+  const keys = operation === undefined ? [] : [...SampledKeys.of(operation).types.keys()];
   const ofSource = (source: Source, before: number): readonly string[] => {
     if ("field" in source) return ofValue(source.field, before);
     return keys.filter((key) =>

@@ -91,7 +91,7 @@ export function isTimeCanonical(format: Format): boolean {
 export function extendLike(format: Format, sampled: Format): Format {
   const sources = sourcesOf(sampled);
   const operation = recordOperationOf(sampled);
-  const keys = operation && new SampledKeys(operation);
+  const keys = operation && SampledKeys.of(operation);
   const header = afterHeaderOf(sampled, sources);
   const texts = [...header.map(({ field }) => ({ field })), ...sources.message];
   const templateKey = templateKeyOf(sampled);

@@ -1,5 +1,6 @@
 /** The keys that the sample of a JSON, logfmt or CSV file contains. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { groupBy } from "../../../base/group-by.js";
 import type { GuessedType } from "../../plan.js";
 import { recordFieldsOf } from "../model/field-dependencies.js";
@@ -15,7 +16,7 @@ export function recordOperationOf({ required }: Format): RecordOperation | undef
 
 /** Whether `key='two words'` is one value, even if the sample has none. In an audit record, such quotes enclose more pairs. */
 export function readsSingleQuotes({ required: [first] }: Format): boolean {
-  return first?.kind === "logfmt" && !new SampledKeys(first).isAudit;
+  return first?.kind === "logfmt" && !SampledKeys.of(first).isAudit;
 }
 
 /** The CSV exports of CloudWatch have the level only in the message. */
@@ -23,6 +24,8 @@ function csvRoles(types: ReadonlyMap<string, GuessedType>): Roles {
   const [, message] = /^@?timestamp,(@?message)(?:,@?log(?:Stream|StreamName)?)*$/.exec([...types.keys()].join()) ?? [];
   return message === undefined ? {} : { levelWithin: message };
 }
+
+const knownKeys = new WeakMap<RecordOperation, SampledKeys>();
 
 export class SampledKeys {
   /** In order of appearance. */
@@ -32,7 +35,12 @@ export class SampledKeys {
   /** A CSV header lists all keys. */
   readonly #isComplete: boolean;
 
-  constructor(operation: RecordOperation) {
+  /** Returns the same object for each call with an operation. */
+  static of(operation: RecordOperation): SampledKeys {
+    return getOrCreate(knownKeys, operation, () => new SampledKeys(operation));
+  }
+
+  private constructor(operation: RecordOperation) {
     this.#isComplete = operation.kind === "csv";
     this.types = new Map(
       recordFieldsOf(operation).map((field) => [

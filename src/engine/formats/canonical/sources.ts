@@ -71,7 +71,9 @@ function sourcesOfProfile(profile: Profile, role: Role): readonly KeySource[] {
   ];
 }
 
-const profileSources = lazy(() => byRole((role) => PROFILES.flatMap((profile) => sourcesOfProfile(profile, role))));
+const profileSources = lazy(() =>
+  byRole((role) => [...WINDOWS_EVENTS, ...PROFILES].flatMap((profile) => sourcesOfProfile(profile, role))),
+);
 
 /** Without a level, a record that has a status and a method is a request. */
 function statusSources(sampled: SampledKeys): readonly KeySource[] {
@@ -143,11 +145,16 @@ const OCSF_LEVEL: Source = { key: "severity_id", when: ["class_uid"], scale: "oc
 
 const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 
+/** A query derives several formats from the same keys, and needs the sources of each. */
+const knownKeySources = new WeakMap<SampledKeys, Map<string, readonly KeySource[]>>();
+
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
+  const known = getOrCreate(knownKeySources, sampled, () => new Map());
+  return getOrCreate(known, `${role} ${mayGuess}`, () => findKeySources(role, sampled, mayGuess));
+}
+
+function findKeySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
-    ...WINDOWS_EVENTS.flatMap((profile) =>
-      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : sourcesOfProfile(profile, role),
-    ),
     ...profileSources()[role],
     ...(role === "level" ? PYTHON_LEVELS : []),
     ...sampled.sourcesFor(COMMON_KEYS[role]),
@@ -205,7 +212,7 @@ export function sourcesOf(format: Format): Sources {
   const keyed = new Set(operation === undefined ? [] : recordFieldsOf(operation).map(({ field }) => field));
   const entered = new Set(format.required.flatMap((step) => (step.kind === "enter" ? step.field : [])));
   const names = new Set([...namesIn(format)].filter((name) => !keyed.has(name) && !entered.has(name)));
-  const sampled = operation && new SampledKeys(operation);
+  const sampled = operation && SampledKeys.of(operation);
   const isRequest = names.has("status") && format.fields.some(({ name }) => ["method", "url", "path"].includes(name));
   const isSyslog = names.has("facility") && names.has("message");
   const isMapped = (role: Role): boolean =>
@@ -249,7 +256,7 @@ export function sourcesOf(format: Format): Sources {
 
 export function hasSeveralTimeKeys(format: Format): boolean {
   const operation = recordOperationOf(format);
-  return operation !== undefined && [...new SampledKeys(operation).types.values()].filter(isTime).length > 1;
+  return operation !== undefined && [...SampledKeys.of(operation).types.values()].filter(isTime).length > 1;
 }
 
 /** Known keys that also name other times, such as the date of an invoice or the start of a process. */
@@ -259,7 +266,7 @@ const VAGUE_TIME_KEY = /^(?:date|start_?time)$/i;
 export function isTimeKeyGuessed(format: Format): boolean {
   const operation = recordOperationOf(format);
   if (operation === undefined || !hasSeveralTimeKeys(format)) return false;
-  const sampled = new SampledKeys(operation);
+  const sampled = SampledKeys.of(operation);
   const [key = ""] = canonicalOrigins(format)._time;
   const isKnown = [...eventSources("time", sampled), ...keySources("time", sampled, false)].some(
     (source) =>
@@ -280,7 +287,7 @@ const knownOrigins = new WeakMap<Format, CanonicalOrigins>();
 
 function originsOf(format: Format): CanonicalOrigins {
   const operation = recordOperationOf(format);
-  const sampled = operation && new SampledKeys(operation);
+  const sampled = operation && SampledKeys.of(operation);
   const sources = sourcesOf(format);
   const nameOf = (source: Source): string => {
     if ("field" in source && source.field === WRITTEN_TIME)

@@ -12,7 +12,7 @@ const USUAL_ZONE_KEYS = listOf("tz timezone timeZone time_zone TimeZone tz_offse
 export function unreadZoneKeysOf(format: Format): readonly string[] {
   const operation = recordOperationOf(format);
   if (operation === undefined) return [];
-  const { types, roles } = new SampledKeys(operation);
+  const { types, roles } = SampledKeys.of(operation);
   const type = types.get(roles.dateKey ?? canonicalOrigins(format)._time[0] ?? "");
   const isText = type === "timestamp" || type === "times" || (type !== undefined && isWrittenTimes(type));
   return isText && (roles.zoneKey ?? roles.epochKey) === undefined ? USUAL_ZONE_KEYS : [];

@@ -45,7 +45,7 @@ export function adaptiveFormat(text: string): Format {
 /** Only some types of Linux audit records have quotes. */
 function withAuditQuotes(format: Format): Format {
   const [record] = format.required;
-  if (record?.kind !== "logfmt" || !new SampledKeys(record).isAudit) return format;
+  if (record?.kind !== "logfmt" || !SampledKeys.of(record).isAudit) return format;
   const cleanup = CLEANUPS.filter((one) => one === "audit-pairs" || format.cleanup?.includes(one));
   return cleanup.includes("single-quotes") ? format : { ...format, cleanup };
 }
@@ -80,9 +80,12 @@ function withCrashes(format: Format, main: Format): Format | undefined {
   const startShapes = crashShapesOf(format, main);
   const { others } = format;
   const joining = (one: Format): Format => ({ ...one, startShapes });
+  const firstPlain = others?.formats.findIndex(({ isPlain }) => isPlain) ?? -1;
   return {
     ...joining(format),
-    ...(others && { others: { ...others, formats: others.formats.map(joining) } }),
+    ...(others && {
+      others: { ...others, formats: others.formats.map(joining), ...(firstPlain >= 0 && { firstPlain }) },
+    }),
     ...(main.isPlain === true
       ? { messageFormats: undatedRecordFormats }
       : { strays: () => strayFormats(main).map((stray) => mapStray(stray, joining)) }),

@@ -93,11 +93,16 @@ function pairsPattern(columns: readonly Column[]): string {
   return `(?:(?:${membersPattern(members, "=")})(?: +|$))+`;
 }
 
+/** For a first subject of this length, V8 compiles a pattern to machine code at once. Otherwise it compiles it to bytecode too. */
+const LONG_SUBJECT = " ".repeat(1024);
+
 /** Lines are Latin-1 strings. There must be at least one key. */
 export function knownLines(kind: "json" | "logfmt", known: Classes): RegExp {
   // Sorted, because V8 compiles an expression only once for all files that have the same columns.
   const columns = [...known.keys()]
     .sort()
     .map((key) => ({ path: JSON.parse(key) as readonly string[], classes: known.get(key) ?? 0 }));
-  return new RegExp(`^${kind === "json" ? objectPattern(columns, 0) : pairsPattern(columns)}$`);
+  const pattern = new RegExp(`^${kind === "json" ? objectPattern(columns, 0) : pairsPattern(columns)}$`);
+  pattern.test(LONG_SUBJECT);
+  return pattern;
 }

@@ -5,7 +5,6 @@
  * matches a date and time.
  */
 
-import { assert } from "../../../base/assert.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { cleanText } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
@@ -163,15 +162,9 @@ const CLASSES: Readonly<Record<string, ByteClass>> = {
   "?": ANY,
 };
 
-/** Returns a class for each of the first 16 bytes. */
-export function classesOf(shape: string): readonly ByteClass[] {
-  assert(shape.length > 0 && shape.length <= SHAPE_CHARACTERS, `the shape "${shape}" has 1 to 16 characters`);
-  return Array.from({ length: SHAPE_CHARACTERS }, (_, index) => {
-    const character = shape[index];
-    if (character === undefined) return ANY;
-    return CLASSES[character] ?? { lowest: character.charCodeAt(0), width: 0 };
-  });
-}
+/** Returns the class of one of the first 16 bytes of a line with this shape. */
+export const classAt = (shape: string, index: number): ByteClass =>
+  CLASSES[shape[index] ?? "?"] ?? { lowest: shape.charCodeAt(index), width: 0 };
 
 /** Cache of the classes of each shape. */
 const knownClasses = new Map<string, readonly ByteClass[]>();
@@ -197,7 +190,7 @@ export function hasShape(line: Uint8Array, shapes: readonly string[]): boolean {
 }
 
 function shapeClasses(shape: string): readonly ByteClass[] {
-  return getOrCreate(knownClasses, shape, () => classesOf(shape).slice(0, shape.length));
+  return getOrCreate(knownClasses, shape, () => Array.from(shape, (_, index) => classAt(shape, index)));
 }
 
 function matchesClasses(line: Uint8Array, classes: readonly ByteClass[]): boolean {

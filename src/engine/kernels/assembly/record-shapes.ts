@@ -6,9 +6,9 @@ import { isWordByte, lowBytes } from "./vector";
 
 /**
  * Patterns for lines that start a record. Followed by:
- * - a u32 for each first byte of a line: the number of shapes up to the last one that allows it;
+ * - {u16 first, u16 end} for each first byte of a line: the range of the shapes that allow it. Then the same for the shapes of stack traces;
  * - `count` shapes of {v128 lowest, v128 width, u32 length}, aligned to 16 bytes;
- * - the shapes of each list, from {@link TRACES} to {@link TRAILERS}.
+ * - the shapes of stack traces, and those of each list from {@link OPENERS} to {@link TRAILERS}.
  */
 @unmanaged
 export class RecordShapes {
@@ -30,13 +30,13 @@ export const MESSAGES: u32 = 64;
 export const PADDED: u32 = 128;
 
 /** The lists of shapes. Keep in sync with operators/record-rule.ts. */
-const TRACES: u32 = 0;
 export const OPENERS: u32 = 1;
 export const LINKS: u32 = 2;
 export const TRAILERS: u32 = 3;
 
-const COUNTS_AT: usize = 16;
-const SHAPES_AT: usize = COUNTS_AT + 256 * 4;
+const START_RANGES_AT: usize = 16;
+const TRACE_RANGES_AT: usize = START_RANGES_AT + 256 * 4;
+const SHAPES_AT: usize = TRACE_RANGES_AT + 256 * 4;
 const SHAPE_BYTES: usize = 48;
 /** Only this many bytes of a line determine whether it starts a record. Keep in sync with formats/lines/record-shapes.ts. */
 export const START_BYTES: usize = 256;
@@ -56,6 +56,13 @@ export function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes):
   if (findByte(start, end, ESCAPE) == end) return beginsByRule(start, end, shapes) || isOtherRecord(start, end);
   const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
   return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
+}
+
+/** Like {@link hasShape}, but ignores the color codes at the start of a line. */
+export function hasUncoloredShape(start: usize, end: usize, shapes: RecordShapes): bool {
+  if (hasShape(start, end, shapes)) return true;
+  if (findByte(start, min(end, start + 16), ESCAPE) == min(end, start + 16)) return false;
+  return hasShape(UNCOLORED, cleanText(start, min(end, start + START_BYTES), COLORS, UNCOLORED), shapes);
 }
 
 /** Returns the address of the first such byte in [from, end), or `end`. */
@@ -112,7 +119,8 @@ function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
 
 /** Whether an unindented line that is not an exception belongs to a stack trace. */
 export function isTraceLine(start: usize, end: usize, shapes: RecordShapes): bool {
-  return hasShapeOf(TRACES, start, end, shapes) || isFrame(start, end);
+  const address = changetype<usize>(shapes);
+  return matchesInRange(start, end, address + TRACE_RANGES_AT, address + SHAPES_AT + usize(shapes.count) * SHAPE_BYTES) || isFrame(start, end);
 }
 
 export function hasShapeOf(list: u32, start: usize, end: usize, shapes: RecordShapes): bool {
@@ -191,8 +199,14 @@ function isAccessTime(at: usize, end: usize): bool {
 
 @inline
 export function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
-  const count = load<u32>(changetype<usize>(shapes) + (usize(load<u8>(start)) << 2), COUNTS_AT);
-  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, count);
+  return matchesInRange(start, end, changetype<usize>(shapes) + START_RANGES_AT, changetype<usize>(shapes) + SHAPES_AT);
+}
+
+@inline
+function matchesInRange(start: usize, end: usize, ranges: usize, shapes: usize): bool {
+  const range = load<u32>(ranges + (usize(load<u8>(start)) << 2));
+  const first = range & 0xffff;
+  return matchesAny(start, end, shapes + usize(first) * SHAPE_BYTES, (range >> 16) - first);
 }
 
 /**

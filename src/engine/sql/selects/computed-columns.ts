@@ -3,6 +3,7 @@
  * subquery, so scans, caches and indexes see an ordinary plan.
  */
 
+import { lazy } from "../../../base/lazy.js";
 import { sqlName } from "../../../base/sql-text.js";
 import { QueryError } from "../../errors/query-error.js";
 import { LEVELS, type Level, spellingsOf } from "../../formats/model/levels.js";
@@ -23,13 +24,16 @@ const levelBranch = (level: Level): string =>
   `WHEN lower(trim(CAST(value AS VARCHAR))) IN ('${spellingsOf(level).join("', '")}') THEN '${level}'`;
 
 /** The canonical columns that can be computed, each as a function of the expression's `value` and of the column's `guess`. */
-const CANONICAL: ReadonlyMap<string, string> = new Map([
-  ["_client", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
-  ["_user", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
-  ["_level", `CASE ${LEVELS.map(levelBranch).join(" ")} END`],
-  ["_message", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
-  ["_pattern", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
-]);
+const canonicalColumns = lazy(
+  (): ReadonlyMap<string, string> =>
+    new Map([
+      ["_client", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
+      ["_user", "nullif(nullif(CAST(value AS VARCHAR), ''), '-')"],
+      ["_level", `CASE ${LEVELS.map(levelBranch).join(" ")} END`],
+      ["_message", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
+      ["_pattern", "coalesce(nullif(CAST(value AS VARCHAR), ''), guess)"],
+    ]),
+);
 
 /** The canonical columns that follow from a computed field, unless they have definitions of their own. */
 const IMPLIED: readonly (readonly [from: string, name: string])[] = [
@@ -41,7 +45,7 @@ const IMPLIED: readonly (readonly [from: string, name: string])[] = [
 
 /** Returns the names that a set defines or implies, with canonical ones in lowercase. */
 export function computedNamesOf({ fields }: AppliedFields["set"]): readonly string[] {
-  const names = fields.map(({ name }) => (CANONICAL.has(name.toLowerCase()) ? name.toLowerCase() : name));
+  const names = fields.map(({ name }) => (canonicalColumns().has(name.toLowerCase()) ? name.toLowerCase() : name));
   for (const [from, name] of IMPLIED) if (names.includes(from) && !names.includes(name)) names.push(name);
   return names;
 }
@@ -111,7 +115,7 @@ class SetBinder {
 
   /** A mistake fails only the queries that read the field. */
   #columnOf(written: string, bind: () => Value): FieldName {
-    const canonical = CANONICAL.get(written.toLowerCase());
+    const canonical = canonicalColumns().get(written.toLowerCase());
     const name = canonical === undefined ? written : written.toLowerCase();
     const traits = { name, isComputed: true, ...(canonical !== undefined && { isHidden: true }) };
     try {

@@ -13,9 +13,10 @@ function isDeath(kind: u32): bool {
 /** Whether a crash that starts with this line starts a record after another. `open` is {u32 start, u32 end} of the first line of that. */
 export function endsRecord(start: usize, end: usize, open: u64, shapes: RecordShapes): bool {
   if (load<u8>(start) <= 0x20) return false;
-  const isUncaught = isDeath(kindOf(start, end, shapes)) && !startsWith(textStart, textEnd, "Traceback ");
   const before = kindOf(usize(u32(open)), usize(open >> 32), shapes);
-  return before == STRUCTURED || before == EXCEPTION || isDeath(before) || (isUncaught && !mentionsProblem());
+  if (before == STRUCTURED || before == EXCEPTION || isDeath(before)) return true;
+  // Most traces follow an error, which is faster to test.
+  return !mentionsProblem() && isDeath(kindOf(start, end, shapes)) && !startsWith(textStart, textEnd, "Traceback ");
 }
 
 /** `open` is the first line of the record that the line would continue, or 0. */
