@@ -1,15 +1,14 @@
 /** Points out field tests that do not mean what they seem to. */
 
-import { withPredicate } from "../../analysis/search/with-predicate.js";
 import { nameList } from "../../base/name-list.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
+import { hasMatch, type SearchedScope } from "./try-search.js";
 
-/** A suggestion is tried on all of an input up to this stored size, and on the end of each file of a larger one. */
-const MAX_TRIED_BYTES = 8 * 1024 * 1024;
-const SAMPLE_BYTES = 1024 * 1024;
+/** Every record of a file has the zone of its node, so the end of each file shows all zones. */
+const ZONE_BYTES = 1024 * 1024;
 const FIELDS_OF_ALL_LOGS = /^(?:level|node|zone|_\w+)$/;
 
 export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly Note[]> => [
@@ -51,17 +50,9 @@ export function withoutNeedlessPlain(
     : notes.filter(({ code }) => code !== "read-as-plain");
 }
 
-/** Whether a search that would be suggested has a match. See {@link MAX_TRIED_BYTES}. */
-export async function matchesSample(snapshot: Snapshot, search: Search): Promise<boolean> {
-  const ends = snapshot.bytes > MAX_TRIED_BYTES && { seek: { newestBytes: SAMPLE_BYTES } };
-  const { table } = await withPredicate(search, snapshot, (predicate) =>
-    snapshot.query({ sql: `SELECT 1 FROM records() WHERE ${predicate} LIMIT 1`, ...ends }),
-  );
-  return [...table.rows].length > 0;
-}
-
 /** For a search without matches: points out a field inside the text that would match, but has the name of a column. */
-export async function shadowedFieldNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+export async function shadowedFieldNotes(scope: SearchedScope, search: Search): Promise<readonly Note[]> {
+  const { snapshot } = scope;
   if (snapshot.traits.hasAccessLog || snapshot.traits.hasStructuredLog) return [];
   const notes: Note[] = [];
   for (const test of fieldTestsOf(search.root)) {
@@ -75,8 +66,7 @@ export async function shadowedFieldNotes(snapshot: Snapshot, search: Search): Pr
       ],
     } as const;
     const text = `"${test.name}" is a column of this log; to search the ${test.name}=… inside its text, use ${name}`;
-    if (await matchesSample(snapshot, { ...search, root }))
-      notes.push(noteOf("shadowed-field", text, [], { name: test.name }));
+    if (await hasMatch(scope, { ...search, root })) notes.push(noteOf("shadowed-field", text, [], { name: test.name }));
   }
   return notes;
 }
@@ -97,7 +87,7 @@ async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly N
   const compiler = new SearchCompiler(searches, snapshot.traits);
   const counts = searches.map((zone) => `count(*) FILTER (WHERE ${compiler.predicate(zone)})`);
   const sql = `SELECT _zone, ${counts.join(", ")} FROM records() WHERE _zone IS NOT NULL GROUP BY 1 ORDER BY 1`;
-  const { table } = await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } });
+  const { table } = await snapshot.query({ sql, seek: { newestBytes: ZONE_BYTES } });
   const rows = [...table.rows];
   const zones = nameList(rows.map(([zone]) => String(zone)));
   return tests

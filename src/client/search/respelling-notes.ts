@@ -12,21 +12,20 @@ import {
 } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import { type Note, noteOf } from "../../job/note.js";
-import type { Snapshot } from "../query-client.js";
-import { matchesSample } from "./field-notes.js";
+import { hasMatch, type SearchedScope } from "./try-search.js";
 
-/** Each costs up to two queries of a sample. */
+/** Each costs up to two queries. */
 const MAX_ALTERNATIVES = 8;
 
 /** Returns at most one note. A search with matches gets one only for an alternative that has none. */
 export async function respellingNotes(
-  snapshot: Snapshot,
+  scope: SearchedScope,
   search: Search,
   hasMatches: boolean,
 ): Promise<readonly Note[]> {
   try {
-    const notes = hasMatches ? undefined : await operatorNotes(snapshot, search);
-    return notes ?? (await regexNotes(snapshot, search, hasMatches));
+    const notes = hasMatches ? undefined : await operatorNotes(scope, search);
+    return notes ?? (await regexNotes(scope, search, hasMatches));
   } catch (error) {
     if (error instanceof QueryError) return [];
     throw error;
@@ -34,11 +33,11 @@ export async function respellingNotes(
 }
 
 /** Returns a note only if the other spelling has matches. */
-async function operatorNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[] | undefined> {
-  const text = respelledSearch(search, (name) => name === "level" || snapshot.fields.has(name));
+async function operatorNotes(scope: SearchedScope, search: Search): Promise<readonly Note[] | undefined> {
+  const text = respelledSearch(search, (name) => name === "level" || scope.snapshot.fields.has(name));
   if (text === undefined) return undefined;
   try {
-    if (!(await matchesSample(snapshot, parseSearch(text)))) return undefined;
+    if (!(await hasMatch(scope, parseSearch(text)))) return undefined;
   } catch (error) {
     // The other spelling is not a valid search, as with a trailing "or".
     if (error instanceof QueryError) return undefined;
@@ -47,22 +46,22 @@ async function operatorNotes(snapshot: Snapshot, search: Search): Promise<readon
   return [noteOf("operator-as-word", `an operator was searched for as text; did you mean: ${text}`)];
 }
 
-async function regexNotes(snapshot: Snapshot, search: Search, hasMatches: boolean): Promise<readonly Note[]> {
+async function regexNotes(scope: SearchedScope, search: Search, hasMatches: boolean): Promise<readonly Note[]> {
   const alternatives = alternativeReadingsOf(search.root).slice(0, MAX_ALTERNATIVES);
   const whole = hasMatches || alternatives.length > 0 ? undefined : regexReadingOf(search);
   for (const reading of whole === undefined ? alternatives : [whole]) {
     const root = { kind: "word", text: reading.word } as const;
-    if (hasMatches && (await matchesSample(snapshot, { ...search, root }))) continue;
-    const notes = await notesOnReading(snapshot, reading);
+    if (hasMatches && (await hasMatch(scope, { ...search, root }))) continue;
+    const notes = await notesOnReading(scope, reading);
     if (notes.length > 0) return notes;
   }
   return [];
 }
 
 /** A word that is also plausible as text gets a note only if the regular expression has matches. */
-async function notesOnReading(snapshot: Snapshot, { word, source, isClear }: RegexReading): Promise<readonly Note[]> {
+async function notesOnReading(scope: SearchedScope, { word, source, isClear }: RegexReading): Promise<readonly Note[]> {
   // The word may not be a valid regular expression either.
   const regex = orElse(() => searchTextOf([source], { extendedRegexp: true }), undefined);
-  if (regex === undefined || (!isClear && !(await matchesSample(snapshot, parseSearch(regex))))) return [];
+  if (regex === undefined || (!isClear && !(await hasMatch(scope, parseSearch(regex))))) return [];
   return [noteOf("operator-as-word", `${word} was searched for as text; for a regular expression, write ${regex}`)];
 }

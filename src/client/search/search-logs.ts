@@ -250,11 +250,12 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const foundNothing = isEmpty || (limit === 0 && request.countsAll === true && !hasMatches);
   const explainsRange = request.explainsRange !== false;
   const hasZoneNote = query.coverage.notes.some(({ code }) => code === "zone-suggested");
+  const scope = { ...request, snapshot };
   const advise = async (): Promise<readonly Note[]> => [
     ...(foundNothing && explainsRange ? await emptyRangeNotes(snapshot, request) : []),
-    ...(foundNothing ? await shadowedFieldNotes(snapshot, request.search) : []),
-    ...(await respellingNotes(snapshot, request.search, !foundNothing)),
-    ...(foundNothing ? await missingUnitNotes(snapshot, request.search) : []),
+    ...(foundNothing ? await shadowedFieldNotes(scope, request.search) : []),
+    ...(await respellingNotes(scope, request.search, !foundNothing)),
+    ...(foundNothing ? await missingUnitNotes(scope, request.search) : []),
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
     ...(await fieldNotes(snapshot, request.search)),
     ...(await query.uncountedNearMisses()),

@@ -2,11 +2,11 @@
 
 import { fieldTestsOf, parseSearch, type Search } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
-import type { Snapshot } from "../query-client.js";
-import { matchesSample } from "./field-notes.js";
+import { firstMatches, hasMatch, type SearchedScope } from "./try-search.js";
 
 type FieldTest = ReturnType<typeof fieldTestsOf>[number];
 
+const EXAMINED_VALUES = 1000;
 const BARE_NUMBER = /^\d+(?:\.\d+)?$/;
 /** The units to suggest, most likely first, each with a regular expression for the units in a log that make it plausible. */
 const UNITS = [
@@ -19,20 +19,25 @@ const UNITS = [
 const ANY_UNIT = UNITS.map(([, names]) => names).join("|");
 
 /** For a search without matches. Returns a note only if the search has matches with a unit. */
-export async function missingUnitNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+export async function missingUnitNotes(scope: SearchedScope, search: Search): Promise<readonly Note[]> {
   const bare = fieldTestsOf(search.root).filter(({ value }) => value.kind === "word" && BARE_NUMBER.test(value.text));
-  if (bare.length === 0 || !(await matchesSample(snapshot, { ...search, root: endsInUnit(bare, ANY_UNIT) }))) return [];
   const durations: FieldTest[] = [];
-  for (const test of bare) {
-    if (await matchesSample(snapshot, { ...search, root: endsInUnit([test], ANY_UNIT) })) durations.push(test);
-  }
+  for (const test of bare) if (await hasUnits(scope, search, test)) durations.push(test);
+  if (durations.length === 0) return [];
   for (const [unit, names] of UNITS) {
     const respelled = parseSearch(withUnit(search.text, durations, unit));
     const root = { kind: "and", operands: [respelled.root, endsInUnit(durations, names)] } as const;
-    if (await matchesSample(snapshot, { ...respelled, root }))
+    if (await hasMatch(scope, { ...respelled, root }))
       return [noteOf("missing-unit", `a duration without a unit means seconds; did you mean: ${respelled.text}`)];
   }
   return [];
+}
+
+/** Whether the first values of the tested field include a duration with a unit. Most fields have none, which must not cost a scan. */
+async function hasUnits(scope: SearchedScope, search: Search, test: FieldTest): Promise<boolean> {
+  const hasValue = { ...test, operator: ":", value: { kind: "word", text: "*" } } as const;
+  const hasUnit = { ...search, root: endsInUnit([test], ANY_UNIT) };
+  return (await firstMatches(scope, { ...search, root: hasValue }, EXAMINED_VALUES, hasUnit)).includes(true);
 }
 
 /** Matches a record in which any of the tested fields ends in one of `units`. */

@@ -102,3 +102,17 @@ test.each([
   const { notes } = await searchLogs({ inputs: [root], threads: 1 }, request, events);
   expect(notes.filter(({ code }) => /unit|operator/.test(code)).map((note) => note.text)).toEqual(advice);
 });
+
+test.each([
+  ["down or lost", "operator-as-word"],
+  ["host:db-1", "shadowed-field"],
+  ["took:>10000", "missing-unit"],
+])("%s gets its advice from records at the start of a large log", async (text, code) => {
+  const root = temporaryDirectory("notes");
+  onTestFinished(() => removeDirectory(root));
+  const rest = `2026-03-02T10:15:31+00:00 box shop[7]: ${"up ".repeat(300)}\n`.repeat(10_000);
+  writeFileSync(join(root, "syslog"), `${SYSLOG.syslog.join("\n")}\n${rest}`);
+  const request = { search: parseSearch(text) };
+  const { notes } = await searchLogs({ inputs: [root], threads: 1 }, request, { onRecords: () => undefined });
+  expect(notes.map((note) => note.code)).toContain(code);
+});
