@@ -2,7 +2,7 @@
 
 import { logNames } from "../base/log-names.js";
 import { distinctNotes, NOTE_IMPORTANCE, type Note, type NoteCode, type NoteLines, noteTexts } from "../job/note.js";
-import { isWorded, sentencesOf, type WordedCode } from "../job/note-wording.js";
+import { isWorded, sentencesOf, UNNAMED_LOGS, type WordedCode } from "../job/note-wording.js";
 
 /** The limits of the lines on how logs were read. Notes on missing timestamps count toward them, but are never dropped. */
 const MAX_LINES = 4;
@@ -52,7 +52,7 @@ function mergedLine(code: WordedCode, notes: readonly Note[]): (style: Style) =>
   return (style) => {
     const named = names.slice(0, MAX_NAMES).map((name) => (style === "whole" ? name : shortened(name)));
     const list = named.join(", ") + (unnamed > 0 ? ` and ${unnamed} more` : "");
-    const sentences = sentencesOf(code, list, commonParameters(notes), files.size + omitted > 1);
+    const sentences = sentencesOf(code, list || UNNAMED_LOGS, commonParameters(notes), files.size + omitted > 1);
     return style === "no-advice" ? sentences[0] : sentences.join(" ");
   };
 }

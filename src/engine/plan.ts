@@ -210,6 +210,8 @@ export interface MapPlan {
   readonly withStrays?: true;
   /** The scan also counts the records that the plan almost matches. See operators/plan-near-misses.ts. */
   readonly countsNearMisses?: true;
+  /** With `countsNearMisses`, it also counts the rows that call the reading of their log into question. See operators/guess-rules.ts. */
+  readonly checksGuesses?: true;
   /** The formats were detected, so they adapt to the records that no sample shows. See formats/definitions/adaptive-formats.ts. */
   readonly isAdaptive?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */

@@ -5,6 +5,7 @@
 
 import { type Finding, isContradiction, CONTRADICTION_CLASS as tokenClass } from "./findings.js";
 import { type Note, type NoteCode, noteOf } from "./note.js";
+import { UNNAMED_LOGS } from "./note-wording.js";
 
 export const CONTRADICTIONS = {
   time: { field: "an unread time", tokenClass },
@@ -94,7 +95,11 @@ export function contradictionNotes(
       found.some(({ field }) => field.endsWith(CONTRADICTIONS[kind].field)) &&
       !known.some(({ code }) => codes.includes(code));
     return isNew
-      ? noteOf(CODES[kind] ?? "unlike-sample", textOf(onlyFile ?? "the logs"), onlyFile === undefined ? [] : [onlyFile])
+      ? noteOf(
+          CODES[kind] ?? "unlike-sample",
+          textOf(onlyFile ?? UNNAMED_LOGS),
+          onlyFile === undefined ? [] : [onlyFile],
+        )
       : [];
   });
 }

@@ -3,6 +3,7 @@
  * with the counters of a scan, and become notes.
  */
 
+import { isGuessCause } from "./guess-causes.js";
 import { isNearMiss, NEAR_MISS_CAUSES, nearMissNote } from "./near-miss-notes.js";
 import { type Note, noteOf } from "./note.js";
 
@@ -103,7 +104,8 @@ function textOf({ cause, count }: DroppedValues, column: string, example: string
 
 /** Returns one note for each entry, with the parameters `column`, `count` and `example`, and another if the list is full. */
 export function droppedNotes(dropped: readonly DroppedValues[]): readonly Note[] {
-  const notes = dropped.map((entry) => {
+  const notes = dropped.flatMap((entry) => {
+    if (isGuessCause(entry.cause)) return [];
     const [column, example] = [printable(entry.column), exampleText(entry.example)];
     if (isNearMiss(entry.cause)) return nearMissNote(entry.cause, { count: entry.count, column, example });
     return noteOf("malformed-values", textOf(entry, column, example), [], { column, count: `${entry.count}`, example });

@@ -1,6 +1,7 @@
 /** The notes on near misses: records that a filter rejected, although the user may have meant them. */
 
 import { sqlName } from "../base/sql-text.js";
+import { GUESS_CAUSES, type GuessCause } from "./guess-causes.js";
 import { type Note, type NoteCode, noteOf } from "./note.js";
 
 /**
@@ -12,7 +13,7 @@ import { type Note, type NoteCode, noteOf } from "./note.js";
  * - `list`: its value is a list that has a compared one.
  * - `repeated`: it stands for several equal lines, but counts once.
  */
-export const NEAR_MISS_CAUSES = ["unparsed", "no-level", "case", "list", "repeated"] as const;
+export const NEAR_MISS_CAUSES = ["unparsed", "no-level", "case", "list", "repeated", ...GUESS_CAUSES] as const;
 export type NearMissCause = (typeof NEAR_MISS_CAUSES)[number];
 
 export const isNearMiss = (cause: string): cause is NearMissCause => NEAR_MISS_CAUSES.some((one) => one === cause);
@@ -35,7 +36,9 @@ const valueIn = ({ column, example, count }: NearMisses): string =>
     ? `in 1 record, ${column} is '${example}'`
     : `in ${count} records, ${column} has a value such as '${example}'`;
 
-const WORDING: Readonly<Record<NearMissCause, readonly [NoteCode, (found: NearMisses) => string]>> = {
+const WORDING: Readonly<
+  Record<Exclude<NearMissCause, GuessCause>, readonly [NoteCode, (found: NearMisses) => string]>
+> = {
   unparsed: [
     "unparsed-lines",
     ({ count }) =>
@@ -67,7 +70,7 @@ const WORDING: Readonly<Record<NearMissCause, readonly [NoteCode, (found: NearMi
   ],
 };
 
-export function nearMissNote(cause: NearMissCause, found: NearMisses): Note {
+export function nearMissNote(cause: keyof typeof WORDING, found: NearMisses): Note {
   const [code, textOf] = WORDING[cause];
   return noteOf(code, textOf(found), [], { nearMisses: `${found.count}` });
 }

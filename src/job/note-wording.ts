@@ -14,6 +14,9 @@ export type Remedy = "pattern" | "mapping" | "none";
 /** Why `_time` is NULL in a whole file. It is the parameter `cause` of the note `no-time`. */
 export type MissingTime = "no-date" | "ambiguous-date" | "no-column";
 
+/** Replaces the list of files in a note that names none. */
+export const UNNAMED_LOGS = "the logs";
+
 /** `names` is a list of files, and `isPlural` is set if it has more than one. */
 type Wording = (
   names: string,

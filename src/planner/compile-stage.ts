@@ -1,6 +1,6 @@
 /** Compiles the next scan of a query, and resumes the query with the result of a scan that was not its last. */
 
-import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
+import { adaptiveFormat, formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import {
   type CompileOptions,
   compileQuery,
@@ -71,10 +71,13 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
 function withNearMisses(state: QueryState, plan: QueryPlan): QueryPlan {
   const { request, lacking } = state;
   if (request.countsNearMisses !== true || hasJoin(plan) || !hasFeature({ lacking }, "nearMisses")) return plan;
-  const formats = distinctFormats(state, plan.from).map((format) => formatByName(format));
-  return nearMissRules(plan.map, formats).length === 0
-    ? plan
-    : { ...plan, map: { ...plan.map, countsNearMisses: true } };
+  // A computed field may supply what a record lacks.
+  const isGuessed = isDetected(request.format) && allComputedNames(state, plan.from).length === 0;
+  const formats = distinctFormats(state, plan.from).map((text) =>
+    isGuessed ? adaptiveFormat(text) : formatByName(text),
+  );
+  const map: MapPlan = { ...plan.map, countsNearMisses: true, ...(isGuessed && { checksGuesses: true }) };
+  return nearMissRules(map, formats).length === 0 ? plan : { ...plan, map };
 }
 
 /** `--format` makes every other line unparsed, and `records()` has all lines anyway. */

@@ -6,7 +6,7 @@
 import { allOf } from "../../analysis/search/matches.js";
 import { withPredicate } from "../../analysis/search/with-predicate.js";
 import { fieldTestsOf, type Search } from "../../engine/front/search.js";
-import { type NearMissCause, nearMissNote } from "../../job/near-miss-notes.js";
+import { nearMissNote } from "../../job/near-miss-notes.js";
 import type { Note } from "../../job/note.js";
 import type { QueryRequest, Snapshot } from "../query-client.js";
 
@@ -61,7 +61,7 @@ export async function previousNearMissNotes(
   // Only this query can use prefilters and indexes, and it usually shows that the others are not needed.
   const either: Node = { kind: "or", operands: testsLevel ? [inLine, inAnyLevel] : [inLine] };
   if ((await count("records()", either, search.root, hasNoLevel)) === 0) return [];
-  const counts: readonly (readonly [NearMissCause, number])[] = [
+  const counts: readonly (readonly ["unparsed" | "no-level", number])[] = [
     ["unparsed", await count("unparsed()", inLine, withTests(search.root, withoutFields))],
     ["no-level", testsLevel ? await count("logs", inAnyLevel, search.root, hasNoLevel) : 0],
   ];

@@ -5,10 +5,10 @@ import { definedOnly } from "../../base/defined-only.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
-import { contradictionNotes } from "../../job/contradictions.js";
 import { mayDropHolders, replacedBy } from "../../job/dropped-holders.js";
 import { hasFeature, jobScope } from "../../job/features.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
+import { guessNotes } from "../../job/guess-notes.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
 import { parseLegacyQueryError } from "../../job/legacy-messages.js";
 import {
@@ -98,7 +98,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...storeNotes([
       ...loadNotes(manifest).filter((note) => !hasAbsentStandIn(note, holders.absentHolders)),
       ...(ended ? malformedNotes(counters, manifest.hasInferredTypes === true) : waitingNote(manifest, unread, view)),
-      ...(ended ? contradictionNotes(counters.findings ?? [], loadNotes(manifest), onlyFileOf(manifest)) : []),
+      ...(ended ? guessNotes(counters, loadNotes(manifest), onlyFileOf(manifest)) : []),
     ]),
     manifestDigest: entry.shown.manifestDigest,
     root: entry.root,

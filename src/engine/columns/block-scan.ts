@@ -164,6 +164,7 @@ export class BlockScan {
       // A block has no values for lines that do not parse.
       if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
       if (leaf.unparsed > 0 && (program.readsUnparsedTraces || program.nearMisses?.counts("unparsed"))) continue;
+      if (leaf.hasStrays === true && program.nearMisses?.counts("foreign")) continue;
       if (leaf.hasRepeats !== false && program.nearMisses?.counts("repeated")) continue;
       const nearMisses = filter === undefined ? [] : this.#nearMissesIfNoMatch(filter, load, rows);
       if (nearMisses === undefined) continue;

@@ -19,6 +19,7 @@ import { crashLevelStep } from "./crash-levels.js";
 import { CrashTimes } from "./crash-times.js";
 import type { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
+import type { TakeRows } from "./mixed-format-step.js";
 import { type OtherFormatReader, otherFormatReader } from "./other-format-reader.js";
 import { storeShapes } from "./record-rule.js";
 import { SavedRows } from "./saved-rows.js";
@@ -35,22 +36,40 @@ export interface Parser {
   readonly parse: Step;
 }
 
-/** Returns a step that replaces `parser.parse`, and the part of it that gives crashes a time, if the plan needs that. */
+/** What {@link adaptiveParser} needs besides the fields. */
+export interface AdaptiveHooks {
+  /** Returns the step that parses the formats of the sample. It calls `takeKnown` before it tries the plain ones. */
+  parseWith(takeKnown: TakeRows | undefined): Step;
+  /** Called for a batch with stray records, while `live` marks those. */
+  onStrays(rows: number): void;
+}
+
+/** Returns the step that parses a batch, and the part of it that gives crashes a time, if the plan needs that. */
 export function adaptiveParser(
   batch: Batch,
-  parser: Parser,
+  parser: Omit<Parser, "parse">,
+  { parseWith, onStrays }: AdaptiveHooks,
 ): { readonly parse: Step; readonly crashTimes?: CrashTimes } {
   const { format, fields, ignored } = parser;
   const unparsed = lazy(() => new SavedRows(batch));
   const crashTimes = CrashTimes.of(batch, format, fields, unparsed);
   const fillLevels = crashLevelStep(batch, format, fields, unparsed);
-  if ((format.strays ?? crashTimes ?? fillLevels) === undefined) return parser;
-  const addRows = lazy(() => addRowsStep(batch, parser, unparsed(), crashTimes));
+  const takeOf = (isTried: (stray: StrayFormat) => boolean): TakeRows => {
+    const take = lazy(() =>
+      takeStraysStep(batch, parser, format.strays?.().filter(isTried) ?? [], unparsed(), crashTimes),
+    );
+    return (...given) => take()(...given);
+  };
+  const triesKnown = format.strays !== undefined && format.others?.firstPlain !== undefined;
+  const parseSampled = parseWith(triesKnown ? takeOf(({ isKnown }) => isKnown === true) : undefined);
+  if ((format.strays ?? crashTimes ?? fillLevels) === undefined) return { parse: parseSampled };
+  const takeRest = takeOf(({ isKnown }) => !triesKnown || isKnown !== true);
+  const addRows = lazy(() => addRowsStep(batch, parser, takeRest, onStrays));
   const parse: Step = (rows, failures) => {
     const unparsedBefore = failures.unparsed;
     unparsed().save(rows);
     batch.kernels.memory.bytes.fill(0, ignored, ignored + rows);
-    parser.parse(rows, failures);
+    parseSampled(rows, failures);
     if (failures.unparsed > unparsedBefore && format.strays !== undefined) addRows()(rows, failures);
     crashTimes?.fill(rows);
     fillLevels?.(rows);
@@ -58,26 +77,50 @@ export function adaptiveParser(
   return { parse, ...(crashTimes && { crashTimes }) };
 }
 
-function addRowsStep(batch: Batch, parser: Parser, unparsed: SavedRows, crashTimes: CrashTimes | undefined): Step {
-  const { format, fields, ignored } = parser;
+function addRowsStep(
+  batch: Batch,
+  { fields, ignored }: Omit<Parser, "parse">,
+  take: TakeRows,
+  onStrays: AdaptiveHooks["onStrays"],
+): Step {
   const { call, memory } = batch.kernels;
-  const { lines, records, live } = batch;
-  const [pending = 0, parsed = 0, chosen = 0] = [0, 1, 2].map(() => memory.allocate(BATCH_ROWS).address);
+  const { live } = batch;
+  const [pending = 0, taken = 0] = [0, 1].map(() => memory.allocate(BATCH_ROWS).address);
   const clearUnparsed = clearUnparsedStep(batch, fields.parsedColumns);
   const afterParsing = new SavedRows(batch);
-  const traces = new TraceMarks(batch, format);
-  const readers = (format.strays?.() ?? []).map((stray) => ({
-    stray,
-    byMonth: new Map<string | undefined, OtherFormatReader>(),
-  }));
-  const list = batch.newList();
-  const firstLines = format.joins === undefined ? unparsed.lines : batch.joinedTexts;
   return (rows, failures) => {
+    const unparsedBefore = failures.unparsed;
     afterParsing.save(rows);
-    call.copyMemory(parsed, live, rows);
     call.copyMemory(pending, live, rows);
     call.invertLive(pending, ignored, rows);
     clearUnparsed(rows);
+    memory.bytes.fill(0, taken, taken + rows);
+    take(pending, taken, rows, failures);
+    afterParsing.restore(rows);
+    if (failures.unparsed === unparsedBefore) return;
+    call.copyMemory(live, taken, rows);
+    onStrays(rows);
+    call.copyMemory(live, pending, rows);
+    call.invertLive(live, ignored, rows);
+  };
+}
+
+function takeStraysStep(
+  batch: Batch,
+  parser: Omit<Parser, "parse">,
+  strays: readonly StrayFormat[],
+  unparsed: SavedRows,
+  crashTimes: CrashTimes | undefined,
+): TakeRows {
+  const { format } = parser;
+  const { call, memory } = batch.kernels;
+  const { lines, records, live } = batch;
+  const chosen = memory.allocate(BATCH_ROWS).address;
+  const traces = lazy(() => new TraceMarks(batch, format));
+  const readers = strays.map((stray) => ({ stray, byMonth: new Map<string | undefined, OtherFormatReader>() }));
+  const list = batch.newList();
+  const firstLines = format.joins === undefined ? unparsed.lines : batch.joinedTexts;
+  return (pending, parsed, rows, failures) => {
     const listed = call.selectLive(pending, rows, list);
     for (const { stray, byMonth } of readers) {
       const { shapes, evidence, upTo } = stray;
@@ -85,7 +128,7 @@ function addRowsStep(batch: Batch, parser: Parser, unparsed: SavedRows, crashTim
       else if (call.chooseShaped(firstLines, storeShapes(batch, shapes), list, listed, pending, chosen, rows) === 0)
         continue;
       unparsed.restore(rows);
-      if (evidence === "trace") call.keepTrue(traces.mark(rows).vector, chosen, rows);
+      if (evidence === "trace") call.keepTrue(traces().mark(rows).vector, chosen, rows);
       const marks = memory.texts.subarray(chosen, chosen + rows);
       if (!marks.includes(1)) continue;
       const monthAt = (row: number): string | undefined =>
@@ -101,12 +144,10 @@ function addRowsStep(batch: Batch, parser: Parser, unparsed: SavedRows, crashTim
       failures.unparsed -= call.takePendingRows(live, pending, parsed, records, rows);
       reader.copy(rows);
     }
-    afterParsing.restore(rows);
-    call.copyMemory(live, parsed, rows);
   };
 }
 
-function readerOf(batch: Batch, parser: Parser, stray: StrayFormat, chosen: Address): OtherFormatReader {
+function readerOf(batch: Batch, parser: Omit<Parser, "parse">, stray: StrayFormat, chosen: Address): OtherFormatReader {
   const { format, fields, names } = parser;
   const { cleanup, zone } = format;
   // Any other column comes from the stray format's own field of that name, or from a field inside the text.

@@ -31,9 +31,13 @@ function suppliedOf({ messageFormats, fields }: Format, names: ReadonlySet<strin
   return messageFormats === undefined ? [] : [...names].filter(isSupplied);
 }
 
+/** Plain text without a time or a level has no column for its message. */
+const textFieldOf = ({ fields }: Format): string =>
+  fields.some(({ name }) => name === "message") ? "message" : "_raw";
+
 /** Returns the fields that {@link messageDetailsStep} needs besides the plan's `names`. */
 export const messageFieldsOf = (format: Format, names: ReadonlySet<string>): readonly string[] =>
-  suppliedOf(format, names).length > 0 ? ["message"] : [];
+  suppliedOf(format, names).length > 0 ? [textFieldOf(format)] : [];
 
 /** `rowSet` has one byte per row, which is 1 if the row has parsed and still needs its details. */
 export type DetailsStep = (rowSet: Address, rows: number) => void;
@@ -46,7 +50,7 @@ export function messageDetailsStep(
   names: ReadonlySet<string>,
 ): DetailsStep | undefined {
   const supplied = suppliedOf(format, names);
-  const [message, formats] = [main.find("message"), format.messageFormats?.()];
+  const [message, formats] = [main.find(textFieldOf(format)), format.messageFormats?.()];
   if (message === undefined || formats === undefined || supplied.length === 0) return undefined;
   const { call, memory } = batch.kernels;
   const { lines, records, live } = batch;

@@ -17,7 +17,10 @@ import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import type { DetailsStep } from "./message-details.js";
 import { convertedValue } from "./plan-for-format.js";
-import { noFailures, type Step } from "./step.js";
+import { noFailures, type ScanFailures, type Step } from "./step.js";
+
+/** Parses rows that `pending` marks, and moves their marks to `parsed`. It overwrites the lines and `live` of the batch. */
+export type TakeRows = (pending: Address, parsed: Address, rows: number, failures: ScanFailures) => void;
 
 interface Scan {
   /** The fields that the plan reads. */
@@ -26,8 +29,10 @@ interface Scan {
   readonly ignored: Address;
   /** Whether the plan reads `records()`. */
   readonly readsAll: boolean;
-  /** Takes the rows whose details none of the other formats has supplied. */
+  /** Takes the rows whose details only a plain format has supplied, or none. */
   readonly readRest: DetailsStep | undefined;
+  /** Takes the records of well-known formats, before the plain formats are tried. */
+  readonly takeKnown: TakeRows | undefined;
 }
 
 /** Returns a function that copies the values of the live rows. */
@@ -66,7 +71,7 @@ export function mixedFormatStep(
   batch: Batch,
   format: Format,
   main: FieldColumns,
-  { names, ignored, readsAll, readRest }: Scan,
+  { names, ignored, readsAll, readRest, takeKnown }: Scan,
 ): Step | undefined {
   const { call, memory } = batch.kernels;
   const { lines, records, live } = batch;
@@ -101,7 +106,7 @@ export function mixedFormatStep(
   const embedded = new Set([...(format.embedded ?? []).map(({ name }) => name), ...(others.typed ?? [])]);
   const allocate = (rowBytes: number): Address => memory.allocate(BATCH_ROWS * rowBytes).address;
   const [savedLines, savedRecords] = [allocate(LINE_BYTES), allocate(LINE_BYTES)];
-  const [pending, parsed] = [allocate(1), allocate(1)];
+  const [pending, parsed, unknown] = [allocate(1), allocate(1), allocate(1)];
   const clearUnparsed = clearUnparsedStep(batch, main.parsedColumns);
   const lineCounts = startShapes === undefined && joins === undefined ? 0 : records;
   const hasPending = (rows: number): boolean => memory.bytes.subarray(pending, pending + rows).includes(1);
@@ -119,7 +124,13 @@ export function mixedFormatStep(
     if (!hasPending(rows)) return;
     call.copyMemory(parsed, live, rows);
     clearUnparsed(rows);
-    for (const { columns, copies, isOwn } of parsers) {
+    let rest = pending;
+    for (const [index, { columns, copies, isOwn }] of parsers.entries()) {
+      if (index === others.firstPlain) {
+        takeKnown?.(pending, parsed, rows, failures);
+        rest = unknown;
+        call.copyMemory(rest, pending, rows);
+      }
       restore(rows);
       if (text !== undefined) call.enterStrings(lines, rows, text.vector);
       call.keepPendingLines(lines, records, pending, rows);
@@ -138,6 +149,6 @@ export function mixedFormatStep(
     restore(rows);
     call.copyMemory(live, parsed, rows);
     if (ownLevel !== undefined && level !== undefined) call.copyLiveValues(ownLevel.vector, live, level.vector, rows);
-    readRest?.(pending, rows);
+    readRest?.(rest, rows);
   };
 }

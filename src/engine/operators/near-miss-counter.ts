@@ -29,7 +29,7 @@ interface CompiledRule {
 }
 
 /** Stored columns do not show these near misses, so a scan reads the text of the blocks that may have some. */
-const NEED_TEXT: readonly NearMissCause[] = ["unparsed", "repeated"];
+const NEED_TEXT: readonly NearMissCause[] = ["unparsed", "repeated", "foreign"];
 
 /** Returns the name under which a user knows a field. */
 const shownName = (field: string): string =>
@@ -39,9 +39,10 @@ export class NearMissCounter {
   readonly #batch: Batch;
   readonly #fields: FieldSource;
   readonly #rules: readonly CompiledRule[];
-  /** One byte per row each. The first two are valid only while `#hasMarks` is set. */
-  readonly #flags: Readonly<Record<"parsed" | "unparsed" | "live", Address>>;
+  /** One byte per row each. The first two are valid only while `#hasMarks` is set, and `foreign` while `#hasForeign` is. */
+  readonly #flags: Readonly<Record<"parsed" | "unparsed" | "foreign" | "live", Address>>;
   #hasMarks = false;
+  #hasForeign = false;
   /** The subject of the current rule in the rows that passed its first test. It is empty in the others, which then cost little. */
   readonly #text: Column;
 
@@ -50,17 +51,18 @@ export class NearMissCounter {
     this.#fields = fields;
     this.#flags = batch.shared("near miss flags", () => {
       const flags = (): Address => batch.storeBytes(new Uint8Array(BATCH_ROWS));
-      return { parsed: flags(), unparsed: flags(), live: flags() };
+      return { parsed: flags(), unparsed: flags(), foreign: flags(), live: flags() };
     });
     this.#text = batch.shared("near miss text", () => batch.newColumn("string"));
     this.#rules = rules.map((rule) => {
       const { cause, subject, near, conditions, isRejected } = rule;
       const column = subject === undefined ? undefined : fields.column(subject, "string");
       const compile = (test: Expression, isFirst = false): Condition => this.#compile(test, subject, isFirst);
+      const isMarked = cause === "unparsed" || cause === "foreign";
       const [first, ...others] = [
         ...(near && column ? [this.#compileNear(rule, column)] : []),
-        ...(cause === "unparsed" ? [{ fields: [], apply: () => undefined }] : []),
-        ...conditions.map((test, index) => compile(test, index === 0 && near === undefined && cause !== "unparsed")),
+        ...(isMarked ? [{ fields: [], apply: () => undefined }] : []),
+        ...conditions.map((test, index) => compile(test, index === 0 && near === undefined && !isMarked)),
       ];
       return {
         rule,
@@ -101,6 +103,12 @@ export class NearMissCounter {
     }
   }
 
+  /** Call this while `live` marks the rows that are not in the format of their log. */
+  markForeign(rows: number): void {
+    this.#batch.kernels.call.copyMemory(this.#flags.foreign, this.#batch.live, rows);
+    this.#hasForeign = true;
+  }
+
   /** Adds the near misses of a batch to `failures`. Call it before the filter. */
   count(rows: number, failures: ScanFailures): void {
     failures.dropped = mergeDropped(failures.dropped, this.find(rows));
@@ -131,6 +139,7 @@ export class NearMissCounter {
     }
     call.copyMemory(live, this.#flags.live, rows);
     this.#hasMarks = false;
+    this.#hasForeign = false;
     return isExact ? found : undefined;
   }
 
@@ -143,6 +152,10 @@ export class NearMissCounter {
   #selectRows({ cause }: NearMissRule, rows: number): boolean {
     const { kernels, live } = this.#batch;
     const { call } = kernels;
+    if (cause === "foreign") {
+      if (this.#hasForeign) call.copyMemory(live, this.#flags.foreign, rows);
+      return this.#hasForeign;
+    }
     if (cause !== "unparsed") {
       call.copyMemory(live, this.#hasMarks ? this.#flags.parsed : this.#flags.live, rows);
       return true;

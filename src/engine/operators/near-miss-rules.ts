@@ -80,6 +80,10 @@ export const rejectedBy = (filter: Expression): Expression =>
 const relaxed = (filter: Expression, replace: (test: Expression) => Expression): readonly Expression[] =>
   conjunctsOf(withTests(filter, replace)).filter((condition) => !isTrue(condition));
 
+/** Returns the conditions of a filter without its tests of a field. */
+export const withoutTestsOf = (field: string, filter: Expression | null): readonly Expression[] =>
+  relaxed(filter ?? TRUE, (test) => (fieldsOf(test).some(({ name }) => name === field) ? TRUE : test));
+
 /** The columns that need no parser, and the time, for which a search has rules of its own. */
 const UNPARSED_COLUMNS = ["_raw", "_file", "_node", RECORD_ZONE, RECORD_OFFSET, RECORD_TIME];
 
@@ -149,6 +153,6 @@ function unleveledRules(filter: Expression): readonly NearMissRule[] {
   ];
 }
 
-/** Only a scan of `records()` has these. Any other counts all unparsed lines, and gets a note on levels from the samples. */
+/** Only a scan of `records()` has these. Any other counts all unparsed lines, and has the rules of guess-rules.ts. */
 export const missingFieldRules = ({ filter, withUnparsed }: MapPlan): readonly NearMissRule[] =>
   withUnparsed === true && filter !== null ? [...unparsedRules(filter), ...unleveledRules(filter)] : [];

@@ -29,7 +29,7 @@ import { keepUnparsedStep } from "../operators/keep-unparsed.js";
 import { prefilterOf } from "../operators/line-prefilter.js";
 import type { RecordRule, RowKind } from "../operators/line-splitter.js";
 import { messageDetailsStep, messageFieldsOf } from "../operators/message-details.js";
-import { mixedFormatStep } from "../operators/mixed-format-step.js";
+import { mixedFormatStep, type TakeRows } from "../operators/mixed-format-step.js";
 import { NearMissCounter } from "../operators/near-miss-counter.js";
 import { runBetweenNuls } from "../operators/nul-parts.js";
 import { nearMissRules } from "../operators/plan-near-misses.js";
@@ -63,7 +63,12 @@ interface ProgramParts {
 }
 
 /** Returns the step that parses a batch in a format and in the others of a mixed file, and checks it against the sample. */
-function parseStep(batch: Batch, { format, fields, names, ignored }: Omit<Parser, "parse">, plan: MapPlan): Step {
+function parseStep(
+  batch: Batch,
+  { format, fields, names, ignored }: Omit<Parser, "parse">,
+  plan: MapPlan,
+  takeKnown: TakeRows | undefined,
+): Step {
   const readDetails = messageDetailsStep(batch, format, fields, names);
   // The formats that the sample has shown for messages go first.
   const readRest = format.others?.supply === "details" ? readDetails : undefined;
@@ -72,6 +77,7 @@ function parseStep(batch: Batch, { format, fields, names, ignored }: Omit<Parser
     ignored,
     readsAll: plan.withUnparsed === true,
     readRest,
+    takeKnown,
   });
   const parse: Step = mixed ?? ((rows, failures) => fields.run(rows, failures));
   const withDetails: Step = (rows, failures) => {
@@ -151,6 +157,9 @@ export class BatchProgram {
   /** Whether the plan reads the exceptions of lines that do not parse. */
   readonly readsUnparsedTraces: boolean;
 
+  /** The number of batches in which the rules for unusual records have made a row. */
+  #strayBatches = 0;
+
   /** Undefined unless the first plan counts near misses, and can have some. */
   readonly nearMisses: NearMissCounter | undefined;
 
@@ -195,7 +204,7 @@ export class BatchProgram {
     this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored);
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
     const parser = { format, fields: this.#fields, names, ignored: this.#ignored };
-    const adaptive = adaptiveParser(batch, { ...parser, parse: parseStep(batch, parser, plan) });
+    const adaptive = this.#adaptiveParser(parser, plan);
     this.sample = condition && this.#sampleOf(condition, sampled, format);
     this.#crashTimes = adaptive.crashTimes;
     this.readsBack = adaptive.crashTimes !== undefined || this.sample?.program.readsBack === true;
@@ -232,6 +241,16 @@ export class BatchProgram {
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
   }
 
+  #adaptiveParser(parser: Omit<Parser, "parse">, plan: MapPlan): ReturnType<typeof adaptiveParser> {
+    return adaptiveParser(this.#batch, parser, {
+      parseWith: (takeKnown) => parseStep(this.#batch, parser, plan, takeKnown),
+      onStrays: (rows) => {
+        this.#strayBatches += 1;
+        this.nearMisses?.markForeign(rows);
+      },
+    });
+  }
+
   #sampleOf(condition: Expression, sampled: readonly PlanGroups[], format: Format): BatchProgram["sample"] {
     const rows = new SampledRows(this.#batch, this.#fields, condition);
     return { rows, program: new BatchProgram(this.#batch, sampled, format, true) };
@@ -250,10 +269,12 @@ export class BatchProgram {
   /** Returns a step that runs `parse`, through the recorder while there is one. */
   #recorded(format: Format, parse: Step): Step {
     const withStrays = lazy(() => strayDetector(this.#batch, format));
-    return (rows, failures) =>
-      this.recorder
-        ? this.recorder.record(() => withStrays()(rows, () => parse(rows, failures)), rows, failures)
-        : parse(rows, failures);
+    return (rows, failures) => {
+      if (this.recorder === undefined) return parse(rows, failures);
+      const before = this.#strayBatches;
+      const findsStrays = (): boolean => withStrays()(rows, () => parse(rows, failures)) || this.#strayBatches > before;
+      this.recorder.record(findsStrays, rows, failures);
+    };
   }
 
   /** Sets the `_file`, `_node`, `_zone` and pod fields for subsequent batches. */

@@ -24,8 +24,8 @@ import {
   showsAllColumns,
 } from "../../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
-import { contradictionNotes } from "../../job/contradictions.js";
 import { type Finding, hasElementMisfit, malformedNotes } from "../../job/findings.js";
+import { guessNotes } from "../../job/guess-notes.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { distinctNotes, limitSimilarNotes, type Note, noteOf } from "../../job/note.js";
@@ -240,10 +240,7 @@ export class LocalPlanner implements Planner {
       ...distinctNotes([...this.#probeNotes, ...misfitNotes(this.#state, this.#stage?.misfits)]),
       ...malformedNotes(counters, hasInferredTypes),
     ];
-    return [
-      ...notes,
-      ...contradictionNotes(counters.findings ?? [], notes, inputs.length === 1 ? inputs[0]?.path : undefined),
-    ];
+    return [...notes, ...guessNotes(counters, notes, inputs.length === 1 ? inputs[0]?.path : undefined)];
   }
 
   /** Whether a directive later in a file, such as `#Fields:`, may change its format. */

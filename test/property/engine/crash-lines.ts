@@ -24,6 +24,7 @@ const OTHER_LINES = [
     "DETAIL:  Key (id)=(7)",
     "LINE 1: SELECT",
   ],
+  ...["/app/a.rb:3:in `total'", "a.rb:3:in 'Cart#total'", "/app/a.rb:3:in 'total': no 'cart'", "/a.rb:3:in '"],
   ...["/app/a.js:12", "node:events:496", "C:\\app\\a.js:1", "  url: db.example.com:5432", '> File "a.py", line 2'],
   ...["    cart_test.go:12: got 1", "\t/app/a.go:3", "goroutine 7 finished", "#1   10.0.0.1 500", "#1 /api/cart 500"],
   ...["#0      main (file:///a.dart:3:1)", "at node-a:8080 up", 'File "a.csv", line 3: empty', "Node.js v24 started"],

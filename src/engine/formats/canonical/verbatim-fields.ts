@@ -6,7 +6,7 @@ import { CUSTOM_FORMAT } from "../model/computed-fields.js";
 import { inputsOf, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Derivation, Format } from "../model/format.js";
 import { resolveField } from "../model/synonyms.js";
-import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "./canonical-fields.js";
+import { canonicalValue, RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "./canonical-fields.js";
 
 /** The values that do not come from the record. */
 const SUPPLIED: ReadonlySet<string> = new Set(["_file", "_node", CUSTOM_FORMAT, RECORD_ZONE, RECORD_OFFSET]);
@@ -19,6 +19,9 @@ const SELECTING: ReadonlySet<Derivation["kind"]> = new Set([
 
 /** A field that the format lacks is NULL, and so it is verbatim too. */
 export function isVerbatim(base: Format, field: string): boolean {
+  // Any record may be JSON with a template, which is filled in.
+  const readsOthers = (base.strays ?? base.messageFormats) !== undefined;
+  if (readsOthers && ["_message", canonicalValue("_message")].includes(field)) return false;
   const format = withCanonicalFields(base);
   const isCopied = (name: string, before: number): boolean => {
     const last = format.derivations.findLastIndex((step, index) => index < before && outputsOf(step).includes(name));

@@ -90,6 +90,8 @@ const PAIR = /^[A-Za-z_@][\w.@-]*=/;
 const SCRIPT_POSITION = /^(?:\/|file:|node:|[A-Z]:\\)[^ ]*:\d+$/;
 const FATAL_REPORT =
   /^(?:thread '.* (?:panicked at |has overflowed )|Exception in thread "|PHP Fatal error: |terminate called |\*\* \([^)]*\) )/s;
+/** A frame of Ruby without a message, as `backtrace.join("\n")` prints it. */
+const RUBY_POSITION = /\d:in [`'][^']*'$/;
 /** A time of day that no label or quote precedes. */
 const CLOCK = /^(?:(?!: )[^"']){0,40}?\d:\d\d:\d\d/s;
 
@@ -110,6 +112,7 @@ function frameKindOf(text: string, isIndented: boolean): FrameKind | undefined {
   if (/^#\d+ (?:\/.*\): |\{main\}|0x|\[internal f| {2}.*\.dart)/s.test(text)) return "numbered";
   if (isIndented && /^\d+: 0x/.test(text)) return "numbered";
   if (isIndented) return /^[^ \t]*\.go:\d+(?:$| \+0x| fp=)|\d:in /.test(text) ? "source" : undefined;
+  if (text.startsWith("/") && RUBY_POSITION.test(text)) return "source";
   if (/^goroutine \d+ (?:\[|gp=)/.test(text)) return "goroutine";
   if (/^(?:Node\.js v\d[^ ]*$|Caused by:$|\/.*\.(?:go|s):\d+ \(0x)/s.test(text)) return "source";
   return FATAL_REPORT.test(text) ? "fatal" : undefined;
@@ -132,6 +135,6 @@ export function kindOf(line: Uint8Array, shapes: readonly string[]): LineKind {
   if (hasShape(bytes, TRAILER_SHAPES)) return "trailer";
   if (isException(bytes)) return "exception";
   if (CLOCK.test(start)) return "header";
-  if (indent === 0 && /\d:in /.test(start)) return "raised";
+  if (indent === 0 && /\d:in /.test(start)) return RUBY_POSITION.test(start) ? "trace" : "raised";
   return indent > 0 || isTrace(bytes) ? "trace" : "text";
 }

@@ -5,6 +5,7 @@ import { TORN } from "../crashes/find-crashes.js";
 import { LABEL_PATTERN, STATUS_LINES } from "../lines/classify-line.js";
 import { literal } from "../lines/record-shapes.js";
 import type { Format, MessageFormat, StrayFormat } from "../model/format.js";
+import { IDENTIFIER } from "../model/traits.js";
 import { FORMATS, formatByName } from "./formats.js";
 import { canMix, supplyOf } from "./mixed-formats.js";
 import { FIND_STATUS, plainFormat, REQUEST_MESSAGES, STATUS_OF_RAILS } from "./plain.js";
@@ -35,14 +36,20 @@ const HEADER: MessageFormat["evidence"] = ["_time", "_level"];
 /** Other logs match some formats by accident, which only a sample can rule out. */
 const isDistinctive = (format: Format): boolean =>
   (format.priority ?? "specific") === "specific" &&
-  (format.isGeneral ?? format.loose ?? format.bareName ?? format.isCandidate ?? format.mixing) === undefined;
+  (format.isGeneral ?? format.loose ?? format.isCandidate ?? format.mixing) === undefined;
 
 const hasTime = ({ fields }: Format): boolean => fields.some(({ name }) => name === "time");
+
+const NO_IDENTIFIER = new RegExp(`^(?!${IDENTIFIER.source})`);
+
+/** A single record cannot show that an ordinary word is a name, and not the start of its message. */
+const withCertainName = ({ bareName, ...format }: Format): Format =>
+  bareName ? { ...format, rejections: { ...format.rejections, [bareName.field]: NO_IDENTIFIER } } : format;
 
 const applicationLogs = lazy(() =>
   FORMATS.flatMap((format): StrayFormat | [] =>
     format.startShapes !== undefined && canMix(format) && supplyOf(format) === "rows" && isDistinctive(format)
-      ? { format, shapes: format.startShapes, evidence: hasTime(format) ? HEADER : ["_level"] }
+      ? { format: withCertainName(format), shapes: format.startShapes, evidence: hasTime(format) ? HEADER : ["_level"] }
       : [],
   ),
 );
@@ -62,7 +69,7 @@ const klog = lazy((): StrayFormat => {
 /** The first one that accepts a record applies. */
 export function strayFormats(main: Format): readonly StrayFormat[] {
   const timed = formatByName("timed");
-  const all: readonly StrayFormat[] = [
+  const known: readonly StrayFormat[] = [
     { format: recordFormat({ kind: "json", columns: [] }), shapes: ["{"], evidence: ["_level"] },
     ...applicationLogs(),
     klog(),
@@ -70,6 +77,9 @@ export function strayFormats(main: Format): readonly StrayFormat[] {
     { format: formatByName("gin"), shapes: ["[GIN] "], evidence: HEADER },
     { format: formatByName("combined"), shapes: ["d", "::"], evidence: HEADER },
     { format: timed, shapes: timed.startShapes ?? [], evidence: HEADER },
+  ];
+  const all: readonly StrayFormat[] = [
+    ...known.map((stray): StrayFormat => ({ ...stray, isKnown: true })),
     { format: timedStrayFormat(), evidence: ["_level"], omitsHeader: true },
     { format: timed, shapes: timed.startShapes ?? [], evidence: "trace" },
     { format: plainFormat({ level: "marked" }), evidence: "trace" },

@@ -4,10 +4,8 @@ import { formatByName } from "../definitions/formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { GIVE_UP_LINES, spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
+import { IDENTIFIER } from "../model/traits.js";
 import { recordStarts } from "./prefilter.js";
-
-/** As in `nova.compute`, `shop::cart`, `CartService`, `[cart]` and `cart:`. */
-const IDENTIFIER = /^[^=]*(?:[A-Za-z\d](?:[._$]|::)[A-Za-z_]|[a-z][A-Z]|:$)|^\[.*\]$/;
 
 /** An ordinary word is a name if padding, a bracket, a dash or the start of a sentence follows it. */
 const isName = (word: string, after: string): boolean =>

@@ -333,6 +333,8 @@ export interface StrayFormat {
   readonly evidence: "trace" | readonly ("_time" | "_level")[];
   /** The format's `message` has the whole record, but the log's column of that name gets only the text after the header. */
   readonly omitsHeader?: boolean;
+  /** A well-known format. It precedes the plain formats that detection has inferred for a file's other lines. */
+  readonly isKnown?: true;
 }
 
 /** Applies `change` to each format of a stray. */
@@ -362,6 +364,8 @@ export interface OtherFormats {
    * - `details`: they supply the canonical columns of rows that the main format has parsed.
    */
   readonly supply: "rows" | "records" | "details";
+  /** Set by adaptive-formats.ts. The index of the first `plain` one. Those yield to the well-known formats. */
+  readonly firstPlain?: number;
   /** The columns that they supply. */
   readonly columns: RegExp;
   /** Those that they read with the query's type. Only these can be booleans, or widen that type. */

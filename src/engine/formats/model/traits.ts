@@ -43,6 +43,9 @@ export type Priority =
   | "plain-details"
   | "syslog-details";
 
+/** The values of a `bareName` that are certainly names, as `nova.compute`, `shop::cart`, `CartService`, `[cart]` and `cart:` are. */
+export const IDENTIFIER = /^[^=]*(?:[A-Za-z\d](?:[._$]|::)[A-Za-z_]|[a-z][A-Z]|:$)|^\[.*\]$/;
+
 /** A format that is copied with `...` keeps its traits. One inside a wrapper does not; see `wrapFormat`. */
 export interface Traits {
   /** A typical line. A test checks that it is detected as this format. */

@@ -1,6 +1,6 @@
 /** Lets other formats parse some rows of a batch again. Row sets have one byte per row, which is 0 or 1. */
 
-import { hasShape, RecordShapes } from "./record-shapes";
+import { hasUncoloredShape, RecordShapes } from "./record-shapes";
 import { i64At, isNull, setI64, setNull, Vector } from "./vector";
 
 /** Empties the lines and records of the rows that are not in `pending`, so that parsing them takes no time. */
@@ -40,7 +40,7 @@ export function chooseShaped(lines: usize, shapes: RecordShapes, list: usize, li
     const row = load<u32>(list + (index << 2));
     const start = load<u32>(lines + (row << 3));
     const end = load<u32>(lines + (row << 3), 4);
-    if (load<u8>(pending + row) == 0 || start >= end || !hasShape(start, end, shapes)) continue;
+    if (load<u8>(pending + row) == 0 || start >= end || !hasUncoloredShape(start, end, shapes)) continue;
     if (count++ == 0) memory.fill(chosen, 0, rows);
     store<u8>(chosen + row, 1);
   }

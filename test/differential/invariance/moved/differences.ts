@@ -48,17 +48,12 @@ const hasOuterTime = (row: Row, expected: Row): boolean =>
   String(row._time).replace(" ", "T").startsWith(WRAPPER_TIME.slice(0, 19)) ||
   ("facility" in row && row._time === row.time && expected._time !== expected.time);
 
-/** A record in a format that only a sample can identify is read by its timestamp and level, and keeps the rest of its header. */
-const hasLongerMessage = (name: string, found: unknown, expected: unknown): boolean =>
-  /^_?message$/.test(name) && typeof found === "string" && typeof expected === "string" && found.endsWith(expected);
-
-function differenceOfRows(expected: readonly Row[], found: readonly Row[], ignoresHeaders = false): string | undefined {
+function differenceOfRows(expected: readonly Row[], found: readonly Row[]): string | undefined {
   if (found.length !== expected.length) return `${found.length} rows instead of ${expected.length}`;
   for (const [index, row] of expected.entries()) {
     const other = found[index] ?? {};
     for (const [name, value] of Object.entries(row)) {
       if (other[name] === value || (/^_?time$/.test(name) && hasOuterTime(other, row))) continue;
-      if (ignoresHeaders && hasLongerMessage(name, other[name], value)) continue;
       return `row ${index}, ${name}: ${JSON.stringify(other[name])} instead of ${JSON.stringify(value)}`.slice(0, 300);
     }
   }
@@ -77,13 +72,11 @@ export function differenceOf(expected: Answer, found: Answer): Difference | unde
   const hasReport = isTimeReported || gained.some((code) => REPORTS.includes(code));
   // No note excuses a lost crash.
   const isReported = hasReport && exceptionsOf(found) === exceptionsOf(expected);
-  if (text !== undefined && differenceOfRows(expected.rows, found.rows, true) === undefined)
-    return { text, limit: "a message includes the rest of its header" };
   if (text !== undefined) return { text, limit: isReported ? "a note reports records that were not read" : undefined };
   if (gained.length + lost.length === 0) return undefined;
   const isOnSample = [...gained, ...lost].every((code) => NOTES_ON_THE_SAMPLE.has(code) || code === "unlike-sample");
   return {
     text: `the notes [${found.notes}] instead of [${expected.notes}]`,
-    limit: isOnSample ? "equal values, but a note describes the sample" : undefined,
+    limit: isOnSample ? `equal values, but only a sample gets the note ${[...gained, ...lost]}` : undefined,
   };
 }

@@ -164,6 +164,16 @@ function hasRubyPosition(start: usize, end: usize): bool {
   return false;
 }
 
+/** See `RUBY_POSITION`. */
+function endsInRubyPosition(start: usize, end: usize): bool {
+  if (byteAt(end - 1) != 0x27) return false;
+  for (let at = find(start + 1, end, ":in "); at != 0; at = find(at + 1, end, ":in ")) {
+    const isQuoted = at + 5 < end && (byteAt(at + 4) == 0x60 || byteAt(at + 4) == 0x27);
+    if (isDigit(byteAt(at - 1)) && isQuoted && find(at + 5, end, "'") == end - 1) return true;
+  }
+  return false;
+}
+
 /** Tests for `/app/cart.go:7 +0x1b`. */
 function isGoPosition(start: usize, end: usize): bool {
   for (let at = start; at < end && byteAt(at) != 0x20 && byteAt(at) != 0x09; at++) {
@@ -180,6 +190,7 @@ function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
   const afterDigits = skipDigits(body, end);
   if (isNumberedFrame(body, end) || (isIndented && afterDigits > body && startsWith(afterDigits, end, ": 0x"))) return NUMBERED;
   if (isIndented) return isGoPosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
+  if (byteAt(body) == 0x2f && endsInRubyPosition(body, end)) return SOURCE;
   if (isGoroutine(body, end)) return GOROUTINE;
   if (startsWith(body, end, "Node.js v") && body + 9 < end && isDigit(byteAt(body + 9)) && find(body + 9, end, " ") == 0) return SOURCE;
   if (equals(body, end, "Caused by:") || (byteAt(body) == 0x2f && (hasAddress(body, end, ".go:") || hasAddress(body, end, ".s:")))) return SOURCE;
@@ -249,7 +260,7 @@ export function kindOf(lineStart: usize, lineEnd: usize, shapes: RecordShapes): 
   if (hasShapeOf(TRAILERS, start, end, shapes)) return TRAILER;
   if (isException(start, end)) return EXCEPTION;
   if (hasClock(start, end)) return HEADER;
-  if (body == start && hasRubyPosition(start, end)) return RAISED;
+  if (body == start && hasRubyPosition(start, end)) return endsInRubyPosition(start, end) ? TRACE : RAISED;
   return body > start || byteAt(start) <= 0x20 || isTraceLine(start, end, shapes) ? TRACE : TEXT;
 }
 
