@@ -5,11 +5,13 @@ import { asciiLowerCase } from "../formats/model/latin1.js";
 import { FIELD_SYNTAXES, type TextDerivation } from "../formats/model/text-derivation.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
+import { compileLinePattern } from "../regex/line-pattern.js";
 import { actorStep } from "./actor-step.js";
 import { conversionStep } from "./conversion-step.js";
 import type { FieldContext } from "./field-context.js";
 import { storeTokenPattern } from "./pattern-step.js";
 import type { Step } from "./step.js";
+import { storeNeedles } from "./stored-needles.js";
 
 /** A list such as `-, -` has no values. */
 const NOT_ONLY_DASHES = /^[-,: ]*[^-,: ]/;
@@ -45,11 +47,8 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
       const hasPlus = derivation.plus ? 1 : 0;
       return (rows) => call.decodeSpaces(from, hasPlus, buffer.take(Number(call.stringBytes(from, rows))), out, rows);
     }
-    case "match": {
-      const out = context.newColumn(derivation.field, "string").vector;
-      const table = storeTokenPattern(batch, derivation.pattern);
-      return (rows) => call.matchTokens(from, table, out, rows);
-    }
+    case "match":
+      return matchStep(context, derivation);
     case "continued":
       context.columns.set(derivation.field, source);
       return (rows) => call.extendToRecords(batch.lines, batch.records, batch.live, rows, from);
@@ -98,6 +97,26 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     default:
       return unreachable(derivation);
   }
+}
+
+/** Shorter needles are in most texts. */
+const MIN_NEEDLE_BYTES = 4;
+
+/** Most texts lack the key that a pattern looks for, and a search for it is many times faster than the automaton. */
+function matchStep(context: FieldContext, { from, pattern, field }: Extract<TextDerivation, { kind: "match" }>): Step {
+  const { batch } = context;
+  const { call } = batch.kernels;
+  const text = context.columnOf(from).vector;
+  const out = context.newColumn(field, "string").vector;
+  const table = storeTokenPattern(batch, pattern);
+  const { needles } = compileLinePattern(pattern);
+  if (needles?.length !== 1 || needles.some(({ bytes }) => bytes.length < MIN_NEEDLE_BYTES))
+    return (rows) => call.matchTokens(text, table, out, rows);
+  const stored = storeNeedles(batch, needles);
+  return (rows) => {
+    call.keepCandidates(text, stored, out, rows);
+    call.matchTokens(out, table, out, rows);
+  };
 }
 
 /** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, NULL. */

@@ -7,6 +7,7 @@ import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { GroupMatcher } from "./group-matcher.js";
+import { type Needles, needlesOfPattern } from "./needles.js";
 import { type NamedGroup, parseLinePattern } from "./parse-pattern.js";
 import { PatternError, type PatternNode } from "./pattern.js";
 import { compileProgram, type PatternProgram } from "./pattern-program.js";
@@ -17,6 +18,8 @@ export interface LinePattern {
   readonly automaton: TaggedAutomaton;
   readonly matcher: GroupMatcher;
   readonly program: PatternProgram;
+  /** A text that matches contains one of these. */
+  readonly needles: Needles;
 }
 
 /** An estimate for a typical automaton. */
@@ -36,6 +39,9 @@ export function compileLinePattern(pattern: string): LinePattern {
     if (automaton === undefined) {
       throw new PatternError(0, "it can match a line in too many ways; use [^ ]* instead of .*, and fewer repetitions");
     }
-    return { names, automaton, matcher: new GroupMatcher(program), program };
+    const found = needlesOfPattern(node);
+    // A line pattern matches bytes, so a needle's UTF-8 is right only for ASCII.
+    const needles = found?.every(({ bytes }) => bytes.every((byte) => byte < 0x80)) ? found : undefined;
+    return { names, automaton, matcher: new GroupMatcher(program), program, needles };
   });
 }
