@@ -118,15 +118,31 @@ export class LocalPool implements Executor {
 
   /**
    * `memoryBytes` is the total budget for the groups of all threads. If the query has later stages, half is reserved
-   * for them.
+   * for them. The calling thread overwrites the memory of `kernels`.
    */
-  constructor(threads: number, memoryBytes: number, hasSteps = false, program: ThreadProgram = THREAD_PROGRAM) {
+  constructor(
+    threads: number,
+    memoryBytes: number,
+    hasSteps = false,
+    program: ThreadProgram = THREAD_PROGRAM,
+    kernels = Kernels.instantiate(),
+  ) {
     this.threads = threadsWithin(memoryBytes, threads);
     this.#program = program;
     this.#memoryBytes = hasSteps ? Math.floor(memoryBytes / 2) : memoryBytes;
     this.#kernels = compileKernels();
     this.#space = new SpillFile(tmpdir(), SPILL_REMEDY);
-    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
+    this.#accumulators = new ThreadAccumulator(kernels);
+  }
+
+  /** The calling thread's kernels. */
+  get kernels(): Kernels {
+    return this.#accumulators.kernels;
+  }
+
+  /** Whether helpers or later stages have allocated memory too. */
+  get hasOtherMemory(): boolean {
+    return this.#helpers.length > 0 || this.#workspaces !== undefined;
   }
 
   /** Starts the threads that a scan of these inputs will need, so that they are ready when planning ends. */

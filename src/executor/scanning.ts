@@ -56,6 +56,10 @@ export class ThreadAccumulator {
     this.#budget = budget;
   }
 
+  get kernels(): Kernels {
+    return this.#kernels;
+  }
+
   /** The size of the kernels' memory, which never shrinks. */
   get memoryBytes(): number {
     return this.#kernels.memory.bytes.length;

@@ -83,9 +83,11 @@ export function collectGarbage(done: () => void = () => undefined): void {
   );
 }
 
-/** Collects the calling thread's garbage if the resident size of the process exceeds `bytes`. */
-export async function collectAbove(bytes: number): Promise<void> {
-  if (process.features.inspector && process.memoryUsage.rss() > bytes) await new Promise<void>(collectGarbage);
+/** Collects the calling thread's garbage if the resident size of the process exceeds `bytes`, and returns whether it did. */
+export async function collectAbove(bytes: number): Promise<boolean> {
+  const isDue = process.features.inspector && process.memoryUsage.rss() > bytes;
+  if (isDue) await new Promise<void>(collectGarbage);
+  return isDue;
 }
 
 /** Applies to the calling thread. */

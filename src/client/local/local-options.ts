@@ -2,6 +2,7 @@ import type { InputFile } from "../../sources/local/inputs.js";
 import type { QueryRequest } from "../query-client.js";
 import type { GroupCache } from "./group-cache.js";
 import type { MissingInputs } from "./missing-inputs.js";
+import type { SpareKernels } from "./spare-kernels.js";
 
 export interface LocalQueryOptions extends QueryRequest {
   /** Files, directories, globs or `-`. Empty if the query's FROM names the files. */
@@ -12,6 +13,8 @@ export interface LocalQueryOptions extends QueryRequest {
   readonly missing?: MissingInputs;
   /** Caches groups for a query that is repeated while its files grow. */
   readonly kept?: GroupCache | undefined;
+  /** Supplies the kernels of an earlier query, and receives those of this one. Not for use with `kept`, whose groups stay in them. */
+  readonly spare?: SpareKernels | undefined;
   /** Overrides format detection. */
   readonly format?: string;
   readonly accessLogsOnly?: boolean;

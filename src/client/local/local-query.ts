@@ -68,6 +68,7 @@ type Pass =
 const MAX_ATTEMPTS = 5;
 /** A seek offset varies a little as its file grows, but cached groups fit only the same offset. */
 const KEPT_SEEK_BYTES = 32 * 2 ** 20;
+const FOLLOW_UP_BYTES_PER_THREAD = 96 * 2 ** 20;
 const PLAN_CHANGED: Pass = { kind: "plan-changed" };
 const CANNOT_REREAD =
   "this query reads its input more than once, but standard input could not be copied because the disk is full; read from a file instead";
@@ -88,13 +89,18 @@ export async function streamLocalQuery<Output>(
   const { threads = availableCpus(), memoryBytes = defaultMemoryBytes() } = options;
   let attempt = await startAttempt(options, threads);
   let attempts = 1;
-  const scanThreads = threadsWithin(memoryBytes, threads, options.also?.length);
+  const scanThreads = threadsWithin(memoryBytes, Math.min(threads, followUpThreads(options)), options.also?.length);
   for (;;) {
-    const pool = new LocalPool(scanThreads, memoryBytes, options.code !== undefined || hasStages(options.sql));
+    const hasSteps = options.code !== undefined || hasStages(options.sql);
+    const pool = new LocalPool(scanThreads, memoryBytes, hasSteps, undefined, options.spare?.take());
     let pass: Pass;
     try {
       pass = await runPass(options, attempt, pool).catch((error: unknown) => classify(error, options, attempt));
-      if (pass.kind === "done") return await consume(pass.result);
+      if (pass.kind === "done") {
+        const output = await consume(pass.result);
+        options.spare?.keep(pool);
+        return output;
+      }
     } finally {
       pool.close();
     }
@@ -222,6 +228,14 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
     formats: planner.formats,
   };
   return { kind: "done", result };
+}
+
+/** The calling thread has optimized its code in the scan that found the `starts`. A helper has not, so it needs more work to pay off. */
+function followUpThreads({ starts, inputs = [] }: LocalQueryOptions): number {
+  if (starts === undefined || inputs.some(({ path, encoding }) => encoding !== undefined && starts.has(path)))
+    return Number.POSITIVE_INFINITY;
+  const bytes = inputs.reduce((sum, { path, size = 0 }) => sum + size - (starts.get(path) ?? size), 0);
+  return Math.max(1, Math.floor(bytes / FOLLOW_UP_BYTES_PER_THREAD));
 }
 
 function seekOffsetsOf(

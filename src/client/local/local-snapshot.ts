@@ -8,7 +8,6 @@ import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/columns/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
-import { collectAbove } from "../../runtime/return-memory.js";
 import { withZoneOfArchive } from "../../sources/local/archive-zone.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
@@ -23,10 +22,8 @@ import type { GroupCache } from "./group-cache.js";
 import { runLocalQuery, streamLocalQuery } from "./local-query.js";
 import { MissingInputs } from "./missing-inputs.js";
 import { type ScreenedInputs, screenInputs } from "./screen-inputs.js";
+import { SpareKernels } from "./spare-kernels.js";
 import { withSpooledInput } from "./spooled-input.js";
-
-/** Garbage is collected before a scan if the process has this share of its memory budget. */
-const GARBAGE_SHARE = 0.75;
 
 /** `kept` is given when the files are followed as they grow. Standard input is copied to a temporary file. */
 export async function withLocalSnapshot<Output>(
@@ -72,6 +69,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const overPart = (part: readonly InputFile[]): BufferedQuery => {
     return (request) => runLocalQuery({ ...request, ...common, inputs: part, threads: 1 });
   };
+  const spare = new SpareKernels(memoryBytes ?? defaultMemoryBytes(), threads);
   const stream: Snapshot["stream"] = (request, consume) => {
     const query = { ...request, ...common, inputs: selectFiles(logs, request.onlyFiles), threads, kept, missing };
     const running = streamLocalQuery({ ...query, ...definedOnly({ onProgress: observer?.onProgress }) }, (result) => {
@@ -88,16 +86,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     return running.finally(() => observer?.onIdle?.());
   };
   const formats = [...new Set(logs.flatMap((log) => (log.isEmpty ? [] : log.format)))];
-  const computed = allComputedNames({
-    request: definedOnly({ format }),
-    formats: logs.map((log) => log.format),
-    filesByFrom: undefined,
-    traitsOf: (file) => ({
-      name: logs[file]?.path ?? "",
-      isEmpty: logs[file]?.isEmpty ?? true,
-      hasUnlistedKeys: false,
-    }),
-  });
+  const computed = computedNamesOf(logs, format);
   const { fields, traits } = parseSuppliedFields(suppliedFields(formats, computed).filter((name) => name !== "_node"));
   const firstLog = logs.find(({ isEmpty }) => !isEmpty);
   return {
@@ -116,9 +105,9 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     nameOfFile,
     peek: overPart(firstLog === undefined ? logs : [firstLog]),
     async query(request) {
-      // V8 does not count shared memory, so it would keep that of every earlier scan.
-      await collectAbove((memoryBytes ?? defaultMemoryBytes()) * GARBAGE_SHARE);
-      return await stream(request, async (result) => ({ ...result, table: inMemory(result.table) }));
+      await spare.makeRoom();
+      const reusing = { ...request, spare: kept === undefined ? spare : undefined };
+      return await stream(reusing, async (result) => ({ ...result, table: inMemory(result.table) }));
     },
     stream,
     sample() {
@@ -128,6 +117,18 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     },
   };
 }
+
+const computedNamesOf = (logs: readonly InputFile[], format: string | undefined): ReturnType<typeof allComputedNames> =>
+  allComputedNames({
+    request: definedOnly({ format }),
+    formats: logs.map((log) => log.format),
+    filesByFrom: undefined,
+    traitsOf: (file) => ({
+      name: logs[file]?.path ?? "",
+      isEmpty: logs[file]?.isEmpty ?? true,
+      hasUnlistedKeys: false,
+    }),
+  });
 
 function selectFiles(logs: readonly InputFile[], paths: ReadonlySet<string> | undefined): readonly InputFile[] {
   const selected = paths === undefined ? logs : logs.filter(({ path }) => paths.has(path));
