@@ -26,3 +26,6 @@ export const IS_ERROR_BY_WORDS = errorCondition(LEVEL_OR_WORDS);
  * may be in another record, or missing. The expression is for both SQL and JavaScript.
  */
 export const THROWN_MESSAGE = /^(?:[\w$.:]*[a-zA-Z](?:Error|Exception)|(?:\w+::)+(?:Error|\w*Timeout)|Errno::\w+): /;
+
+/** The start of a message that has only frames, as in "app/jobs.rb:10:in `fetch'" or `at total (total.js:9:3)`. */
+export const FRAME_MESSAGE = /^\s*(?:\S+:\d+:in |at \S+ ?\()/;

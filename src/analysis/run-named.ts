@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import { definedOnly } from "../base/defined-only.js";
+import { sqlString } from "../base/sql-text.js";
 import { HOUR_MS } from "../base/time-units.js";
 import type { QueryAnswer, RunQuery } from "./run-query.js";
 import type { TimeWindow } from "./series/why-model.js";
@@ -44,8 +45,23 @@ export async function runNamed<Given extends Queries>(run: RunQuery, queries: Gi
   }) as Answers<Given>;
 }
 
-/** Answers aggregate queries. The scan covers at least the `window`, so the SQL must test the time too. */
-export type Ask = <Given extends Queries>(queries: Given, window?: TimeWindow) => Promise<Answers<Given>>;
+/** The records that some queries need. */
+export interface ScanScope extends TimeWindow {
+  /** Values of `_file`. The default is all files. */
+  readonly files?: readonly string[];
+}
+
+/** A longer list of files would slow down the planning more than it saves. */
+const MAX_LISTED_FILES = 200;
+
+/** Returns a condition with which the nodes of a cluster skip the other files, if the list is short. */
+export const filesSql = (scope: ScanScope | undefined): string | undefined =>
+  scope?.files !== undefined && scope.files.length <= MAX_LISTED_FILES
+    ? `_file IN (${scope.files.map(sqlString).join(", ")})`
+    : undefined;
+
+/** Answers aggregate queries. The scan covers at least the `window`, so the SQL must test the time and the file too. */
+export type Ask = <Given extends Queries>(queries: Given, window?: ScanScope) => Promise<Answers<Given>>;
 
 /** Queries get a scan of their own if the others need hours and this many times their period, so that their fields are not parsed for the rest. */
 const NARROW_FACTOR = 8;
@@ -53,7 +69,7 @@ const NARROW_FACTOR = 8;
 interface Call {
   readonly index: number;
   readonly queries: Queries;
-  readonly window: TimeWindow | undefined;
+  readonly window: ScanScope | undefined;
 }
 
 /** Returns a function whose calls in one turn of the event loop share a scan or two. Each call rejects with the error of a scan. */
@@ -89,8 +105,11 @@ function scan(run: RunQuery, calls: readonly Call[]): Promise<Readonly<Record<nu
     sinceMs: Math.min(...windows.map(({ fromMs }) => fromMs)),
     untilMs: Math.max(...windows.map(({ untilMs }) => untilMs)),
   };
+  const selection = windows.every((window) => window?.files !== undefined) && {
+    selectedFiles: new Set(windows.flatMap((window) => window?.files ?? [])),
+  };
   const named = Object.fromEntries(calls.map(({ index, queries }) => [index, queries]));
-  return runNamed((request) => run({ ...request, ...range }), named);
+  return runNamed((request) => run({ ...request, ...range, ...selection }), named);
 }
 
 /** Returns the SQL of all queries, in order. */

@@ -17,6 +17,8 @@ export interface AnalysisRequest {
   readonly untilMs?: number;
   /** Lets the runner read only this many bytes at the end of each file. */
   readonly newestBytes?: number;
+  /** The only values of `_file` that the queries select. Lets the runner skip the other files. */
+  readonly selectedFiles?: ReadonlySet<string>;
   /** Marks an aggregate query `FROM records()` whose time range later queries read in parts. The runner may index that range. */
   readonly isOverview?: boolean;
 }

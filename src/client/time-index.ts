@@ -23,8 +23,8 @@ interface TimeIndex {
 /** Returns the snapshot's `query`, which indexes the range of a request with `isOverview`. */
 export function withTimeIndex({ query, paths }: Pick<Snapshot, "query" | "paths">): BufferedQuery {
   let index: TimeIndex | undefined;
-  return async ({ isOverview, ...request }) => {
-    const starts = index && startsOf(index, request);
+  return async ({ isOverview, selectedFiles, ...request }) => {
+    const starts = index && startsOf(index, request, selectedFiles);
     if (starts !== undefined) return await query({ ...request, starts });
     if (isOverview !== true || paths.length === 0) return await query(request);
     const result = await query({ ...request, also: [INDEX_SQL, ...(request.also ?? [])] });
@@ -46,11 +46,16 @@ function indexOf({ rows }: ResultTable, range: TimeRange, paths: ReadonlySet<str
 }
 
 /** Returns undefined unless the index covers the range. */
-function startsOf(index: TimeIndex, range: TimeRange): ReadonlyMap<string, number> | undefined {
+function startsOf(
+  index: TimeIndex,
+  range: TimeRange,
+  files?: ReadonlySet<string>,
+): ReadonlyMap<string, number> | undefined {
   const { sinceMs, untilMs = Number.POSITIVE_INFINITY } = range;
   if (sinceMs === undefined || sinceMs < index.sinceMs || untilMs > index.untilMs) return undefined;
   const starts = new Map<string, number>();
   for (const { timeMs, path, offset } of index.entries) {
+    if (files?.has(path) === false) continue;
     if (timeMs + STEP_MS > sinceMs && timeMs < untilMs) starts.set(path, Math.min(offset, starts.get(path) ?? offset));
   }
   return starts;

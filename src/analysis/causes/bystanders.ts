@@ -1,11 +1,11 @@
 /** Drops the values that stand out only because they accompany another, such as the region in which a failing node runs. */
 
-import type { Value } from "../../job/result.js";
+import type { ResultTable, Value } from "../../job/result.js";
 import type { Ask } from "../run-named.js";
-import { ADDRESS_FIELD, valueSql } from "../series/dimensions.js";
+import { ADDRESS_FIELD, type FieldValue, valueSql } from "../series/dimensions.js";
 import { type Proportion, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
-import type { Selection } from "./count-values.js";
+import type { CrossTable, Selection } from "./count-values.js";
 import { isEnriched, MIN_GAP, MIN_OTHERS, type RankedValue, shareOf } from "./rank-values.js";
 
 /** Each value can triple the number of groups. */
@@ -16,13 +16,41 @@ const MIN_COVERAGE = 0.8;
 /** The machine and new values are always kept. */
 const isSuspect = ({ isNew, counts }: RankedValue): boolean => !isNew && counts.dimension.field !== "node";
 
-/** Counts how the values occur together, unless there is nothing to decide. */
-export async function withoutBystanders(ask: Ask, { condition, window }: Selection, ranked: readonly RankedValue[]) {
+/** Each row has a count in the window, whether its records match, and whether they have each value. Scans unless a table has all. */
+async function occurrencesOf(
+  ask: Ask,
+  { condition, window }: Selection,
+  values: readonly FieldValue[],
+  tables: readonly CrossTable[],
+): Promise<ResultTable["rows"]> {
+  const table = tables.find(({ dimensions }) => values.every(({ dimension }) => dimensions.includes(dimension.sql)));
+  if (table === undefined) {
+    const tests = values.map(valueSql).join(", ");
+    const sql = `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM records() WHERE ${windowSql(window)} GROUP BY ALL`;
+    return (await ask(sql, window)).table.rows;
+  }
+  return table.combinations
+    .filter(({ isInWindow }) => isInWindow)
+    .map(({ count, isMatch, values: own }) => {
+      const tests = values.map(({ dimension, value }) => {
+        const found = own[table.dimensions.indexOf(dimension.sql)];
+        return found === null ? null : found === value;
+      });
+      return [count, isMatch, ...tests];
+    });
+}
+
+/** `tables` have the counts from which the values were ranked. Scans at most once. */
+export async function withoutBystanders(
+  ask: Ask,
+  selection: Selection,
+  ranked: readonly RankedValue[],
+  tables: readonly CrossTable[],
+): Promise<readonly RankedValue[]> {
   const values = ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
   if (values.length < 2 || !values.some(isSuspect)) return ranked;
-  const tests = values.map(({ counts }) => valueSql(counts)).join(", ");
-  const sql = `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM records() WHERE ${windowSql(window)} GROUP BY ALL`;
-  const { rows } = (await ask(sql, window)).table;
+  const counted = values.map(({ counts }) => counts);
+  const rows = await occurrencesOf(ask, selection, counted, tables);
   /** How many of the matches or other records with the value `given` also have `value`. */
   const within = (given: RankedValue, value: RankedValue, isMatch: boolean): Proportion => {
     const has = (row: readonly Value[], one: RankedValue): Value | undefined => row[2 + values.indexOf(one)];

@@ -20,7 +20,7 @@ import type { Baseline, Finding, FirstRecord, PatternFinding, Story } from "../s
 import type { AlikeDimension } from "./alike-values.js";
 import { withoutBystanders } from "./bystanders.js";
 import { withoutCoincidence } from "./coincident-flood.js";
-import { countingSql, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
+import { type Counting, crossTables, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
 import { firstRecordsOf, firstRecordsSql, type JustBefore, type Onset } from "./just-before.js";
 import { countOf, storyOf, writerCountsOf, writersSql } from "./origin.js";
 import { matchPatternsSql, risenPatterns } from "./patterns.js";
@@ -103,16 +103,14 @@ export async function compareWindows(
     );
   const onsetsMs = [...targets.map(({ window }) => window.fromMs), ...moments.map(({ timeMs }) => timeMs)];
   const firstRecords = firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs);
-  const counted = unionOf(targets.map(sampleOf)).slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length);
-  const values = new Map(counted.map((one) => [one.dimension.sql, countingSql(one, targets)]));
-  const explained = targets.map(async (target, index) => {
-    const queries = {
-      firstRecords,
-      values,
-      writers: writersSql(target, services),
-      patterns: matchPatternsSql(target),
-    };
-    const parts = [countValues(reader, target, index, sampleOf(target), queries), chainOf(reader, target)] as const;
+  const counting = {
+    candidates: unionOf(targets.map(sampleOf)).slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length),
+    selections: targets,
+    areCorrelated: targets.every(({ alike }) => alike !== undefined),
+  };
+  const explained = targets.map(async (target) => {
+    const queries = { firstRecords, writers: writersSql(target, services), patterns: matchPatternsSql(target) };
+    const parts = [countValues(reader, target, counting, sampleOf(target), queries), chainOf(reader, target)] as const;
     return await comparisonOf(reader, target, ...(await Promise.all(parts)));
   });
   const preceding = moments.map(async (moment) => {
@@ -129,23 +127,29 @@ async function chainOf(reader: Reader, { outbreak, window, condition, baselineMs
   return await (hasSpans(reader.spans) ? slowChain(reader, window, condition) : durationChain(reader, outbreak));
 }
 
-type Queries = Record<"firstRecords" | "writers" | "patterns", string> & { values: Map<string, string> };
+type Queries = Record<"firstRecords" | "writers" | "patterns", string>;
 type Counted = Awaited<ReturnType<typeof countValues>>;
 
-/** `index` is the position of the target in the queries for `values`, which all targets share. */
-async function countValues(reader: Reader, target: Target, index: number, sample: readonly Candidates[], sql: Queries) {
+/** All targets share the queries of `counting`. `sample` has the candidates of this one. */
+async function countValues(
+  reader: Reader,
+  target: Target,
+  counting: Counting,
+  sample: readonly Candidates[],
+  sql: Queries,
+) {
   const { window, baseline, narrowedTo = [] } = target;
-  const answers = await reader.ask(sql, { ...window, fromMs: target.baselineMs });
+  const [answers, tables] = await Promise.all([
+    reader.ask(sql, { ...window, fromMs: target.baselineMs }),
+    crossTables(reader.ask, counting, target),
+  ]);
   const writers = writerCountsOf(answers.writers.table.rows, reader.services);
   const earliest = (some: typeof writers) => some.reduce((ms, one) => Math.min(ms, one.firstMs), window.untilMs);
   const [firstMs, matches] = [earliest(writers), countOf(writers, (one) => one.isMatch && one.isInWindow)];
   const firstMatchMs = earliest(writers.filter((one) => one.isMatch && one.isInWindow));
-  const counts = sample.flatMap((candidates) => {
-    const answer = answers.values.get(candidates.dimension.sql);
-    return answer === undefined ? [] : valueCountsOf(candidates, answer.table, target, index);
-  });
+  const counts = sample.flatMap((candidates) => valueCountsOf(candidates, tables));
   const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
-  const ranked = await withoutBystanders(reader.ask, target, enriched);
+  const ranked = await withoutBystanders(reader.ask, target, enriched, tables);
   return {
     answers,
     writers,

@@ -55,7 +55,8 @@ export interface Comparison {
 
 export function rankValues(all: readonly ValueCounts[], comparison: Comparison): readonly RankedValue[] {
   const ranked: RankedValue[] = [];
-  const found = all.flatMap((counts) => compare(counts, comparison) ?? []);
+  const logs = all.filter(({ dimension }) => dimension.field === "file");
+  const found = all.flatMap((counts) => (marksLog(counts, logs) ? [] : (compare(counts, comparison) ?? [])));
   for (const next of found.sort((left, right) => right.score - left.score)) {
     const { dimension, value } = next.counts;
     const ofField = ranked.filter(({ counts }) => counts.dimension.field === dimension.field);
@@ -67,6 +68,20 @@ export function rankValues(all: readonly ValueCounts[], comparison: Comparison):
     if (!isRepeated && !ranked.some((one) => restates(next, one)) && ofField.length < MAX_PER_FIELD) ranked.push(next);
   }
   return ranked.slice(0, MAX_FINDINGS);
+}
+
+/**
+ * Whether a value is in every record of one log and nowhere else, like the application's address in the slow log of a database. Its
+ * contrast with the field's other values is then only that between two logs.
+ */
+function marksLog(counts: ValueCounts, logs: readonly ValueCounts[]): boolean {
+  const { dimension, withField } = counts;
+  const totals = ({ matches, others }: Counts): string => [matches, others].join();
+  if (/^(?:node|file)$/.test(dimension.field) || INFORMATIVE.test(dimension.field)) return false;
+  return (
+    totals(counts) !== totals(withField) &&
+    logs.some((log) => totals(log) === totals(counts) && log.firstMs === counts.firstMs)
+  );
 }
 
 /** Whether a value selects the same records as a better one. The same value in two fields is how two logs name one thing. */

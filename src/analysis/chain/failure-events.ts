@@ -7,6 +7,7 @@ import type { Topology } from "../calls/topology.js";
 import { isRequestPattern } from "../failures/error-kinds.js";
 import { DETAIL, MAX_MESSAGE_LENGTH, TITLE } from "../failures/fold-lines.js";
 import type { FailureEvent, Step } from "./chain-model.js";
+import { hasWordsOf } from "./quotations.js";
 
 /** A root cause is near the start or the end of a long stack trace. */
 const MAX_END_LENGTH = 8000;
@@ -53,10 +54,12 @@ export function eventOf(rows: readonly [Row, ...Row[]], counted: Row = rows[0]):
   const cause = error === undefined || STATUS_ONLY.test(error) ? undefined : error.replaceAll('\\"', '"');
   const details = others.flatMap(({ message }) => (DETAIL.test(message) ? message.replace(/ +/, " ") : []));
   const isLong = thrown !== undefined && `${headline}${cause}`.length > MAX_HEADED_LENGTH;
-  const isReplaced =
-    cause !== undefined &&
-    (isLong || (thrown !== undefined && cause.endsWith(headline)) || TITLE.test(headline) || HEADING.test(headline));
-  const parts = isReplaced ? [cause] : [headline, ...(cause === undefined || headline.includes(cause) ? [] : [cause])];
+  // Sinatra writes `KeyError - key not found:` for `KeyError: key not found`.
+  const isRepeated = thrown !== undefined && cause !== undefined && hasWordsOf(cause, headline);
+  const isReplaced = cause !== undefined && (isLong || isRepeated || TITLE.test(headline) || HEADING.test(headline));
+  const parts = isReplaced
+    ? [cause]
+    : [headline, ...(cause === undefined || hasWordsOf(headline, cause) ? [] : [cause])];
   const isRequest = isRequestPattern(counted.pattern)
     ? !isProxyError(headline, text)
     : cause === undefined && REQUEST.test(headline);

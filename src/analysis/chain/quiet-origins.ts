@@ -129,6 +129,8 @@ function slowedChain(slowed: readonly Step[], activity: Activity): Chain {
   if (stopped) return { steps, evidence: "weak", doubt: "it may only have run out of work" };
   const timed = new Set(durations.map(({ service }) => service));
   const untimed = [...services.writers()].find(({ service }) => isStore(service) && !timed.has(service));
+  // A slow store and a slow application look the same from a proxy. Only a slow caller in between sets a service apart.
+  if (untimed !== undefined && steps.slice(1).every(({ service }) => isProxyName(service))) return NO_CHAIN;
   const example = untimed === undefined ? "" : `, such as ${untimed.service}`;
   return { steps, evidence: "weak", doubt: `it may only have waited for a callee that logs no durations${example}` };
 }

@@ -30,5 +30,8 @@ export function quotes({ message }: Step, { headline }: FailureEvent): boolean {
   return line.length >= length && wordsOf(message).join(" ").includes(line.slice(0, length));
 }
 
-export const mentions = ({ message }: Step, service: string): boolean =>
-  ` ${wordsOf(message).join(" ")} `.includes(` ${wordsOf(service).join(" ")} `);
+/** Whether a text has all words of another in a row, whatever their punctuation. */
+export const hasWordsOf = (text: string, part: string): boolean =>
+  ` ${wordsOf(text).join(" ")} `.includes(` ${wordsOf(part).join(" ")} `);
+
+export const mentions = ({ message }: Step, service: string): boolean => hasWordsOf(message, service);

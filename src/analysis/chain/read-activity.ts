@@ -1,6 +1,6 @@
 /** Measures what each log did around an onset, apart from its errors: how much it logged, for whom, and how long that took. */
 
-import { sqlString, sqlTime } from "../../base/sql-text.js";
+import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";
@@ -9,7 +9,7 @@ import { whereClause } from "../series/buckets.js";
 import { CLIENT, columnDimensions, type Dimension } from "../series/dimensions.js";
 import { windowSql } from "../series/time-windows.js";
 import { bucketSql, CLASSES_PER_DOUBLING, sizeClassSql } from "../series/timeline.js";
-import { IN_MESSAGE } from "../series/timing.js";
+import { AFTER_BYTES, IN_MESSAGE } from "../series/timing.js";
 import type { TimeWindow } from "../series/why-model.js";
 import type { Outbreak, Step } from "./chain-model.js";
 import { talliedWindow } from "./risen-kinds.js";
@@ -18,9 +18,6 @@ import type { Reader } from "./spans.js";
 const STEP_MS = 5000;
 const MAX_ROWS = 50_000;
 const MAX_BUSY_VALUES = 100;
-/** Rack and other application servers end a line of the Common Log Format with seconds, as in `"GET / HTTP/1.1" 200 14 0.0006`. */
-const SECONDS_AFTER_BYTES = String.raw`" \d{3} (?:\d+|-) (\d{1,5}\.\d+)$`;
-const AFTER_BYTES = `1000 * CAST(nullif(regexp_extract(_message, ${sqlString(SECONDS_AFTER_BYTES)}, 1), '') AS DOUBLE)`;
 
 /** The records of one file in a few seconds. The time and the offset are those of the last. */
 export interface Pulse extends Writer {

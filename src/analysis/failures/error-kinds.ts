@@ -8,12 +8,14 @@ import { typeOfSignature } from "../../job/exception-columns.js";
 import type { Value } from "../../job/result.js";
 import { errorLabel } from "../patterns/pattern-text.js";
 import { messageTermsOf, type ThrownError, thrownErrorsOf } from "../patterns/thrown-messages.js";
+import type { ScanScope } from "../run-named.js";
 import type { LogSpan } from "../series/buckets.js";
 import type { FieldValue } from "../series/dimensions.js";
 import { IDENTITY_SQL, SIGNATURE, UNTRACED_PATTERN } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
-import { type Timeline, textOf } from "../series/timeline.js";
+import { hullOf } from "../series/time-windows.js";
+import { MAX_KINDS, type Timeline, textOf } from "../series/timeline.js";
 import type { Services, Writer } from "./services.js";
 
 /** The writer and the message are those of the first error. */
@@ -69,6 +71,14 @@ export function laterMessagesOf({ kinds = [] }: Timeline, services: Services): r
     return { ...kind, pattern: errorLabel(error.signature, error.template), error };
   });
   return combined(parts);
+}
+
+/** Returns the files and the period that have the errors of a kind, in every service. Returns undefined if the kinds are incomplete. */
+export function scopeOfKind({ pattern, error }: ErrorKind, { kinds = [] }: Timeline): ScanScope | undefined {
+  const rows = kinds.filter((row) => row[3] === (error?.signature ?? pattern));
+  if (rows.length === 0 || kinds.length >= MAX_KINDS) return undefined;
+  const spans = rows.map((row) => ({ fromMs: Math.floor(msOf(row[5])), untilMs: Math.floor(msOf(row[6])) + 1 }));
+  return { ...hullOf(spans), files: [...new Set(rows.map(([file]) => String(file)))] };
 }
 
 function kindOfRow(row: readonly Value[], services: Services): ErrorKind {

@@ -7,6 +7,7 @@ import type { Reader } from "../chain/spans.js";
 import type { Counted } from "../failures/count-failures.js";
 import type { ErrorKind } from "../failures/error-kinds.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
+import { filesSql, type ScanScope } from "../run-named.js";
 import type { Logs } from "../series/sample-values.js";
 import { bucketQuery, countsOf, type Grid, rowsByBucket } from "../series/timeline.js";
 import type { ValueSeries } from "../series/value-series.js";
@@ -59,8 +60,13 @@ export type Signals = Readonly<Record<"errors" | "slow", readonly SignalGroup[]>
 /** Returns the lists that it changes. The queries that detectors send before they await `earlier` share one scan. */
 export type Detector = (survey: Survey, earlier: Promise<Signals>) => Promise<Partial<Signals>>;
 
-/** Counts the records that meet all conditions, in each bucket of the timeline. */
-export async function countSeries({ ask, timeline, measures }: Survey, ...conditions: string[]): Promise<number[]> {
-  const { table } = await ask(bucketQuery(timeline.stepMs, ["count(*)"], measures.where, ...conditions));
+/** Counts the records that meet all conditions, in each bucket of the timeline. `scope` must contain them all. */
+export async function countSeries(
+  { ask, timeline, measures }: Survey,
+  conditions: readonly string[],
+  scope?: ScanScope,
+): Promise<number[]> {
+  const sql = bucketQuery(timeline.stepMs, ["count(*)"], measures.where, filesSql(scope), ...conditions);
+  const { table } = await ask(sql, scope);
   return countsOf(rowsByBucket(table.rows, timeline), 1);
 }

@@ -31,7 +31,7 @@ export const errorRates: Detector = async (survey) => {
     const described = withMessage(group, survey);
     if (described !== group || values.length === 0 || recent.length === timeline.length) return [described];
     const [first, ...others] = group;
-    const history = await countSeries(survey, measures.condition, anyValueSql(values));
+    const history = await countSeries(survey, [measures.condition, anyValueSql(values)]);
     const isUnusual = findRises({ ...timeline, matches: history }).some((rise) => overlaps(rise, first.rise));
     return isUnusual || group.some(({ value }) => value === undefined) ? [[{ ...first, history }, ...others]] : [];
   });

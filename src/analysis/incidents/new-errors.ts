@@ -1,13 +1,17 @@
 /** Finds the kinds of errors that a service has only just begun to log, even if they are too few to raise any rate. */
 
+import { groupBy } from "../../base/group-by.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { mayFeignRise } from "../../job/gaps.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import { FRAME_MESSAGE, THROWN_MESSAGE } from "../error-conditions.js";
 import {
   type ErrorKind,
   errorKindsOf,
   isExpressible,
   isRequestPattern,
   laterMessagesOf,
+  scopeOfKind,
   valueOfKind,
 } from "../failures/error-kinds.js";
 import type { Services } from "../failures/services.js";
@@ -33,6 +37,8 @@ const STOPPED_INTERVALS = 4;
 /** The time that a deployment may take to replace one wording with another. */
 const ROLLOUT_MS = 30 * MINUTE_MS;
 const MAX_KINDS = 12;
+/** A record with the frames of an exception follows its message within this time. */
+const FRAMES_LAG_MS = 1000;
 
 export interface NewError extends ErrorKind {
   readonly value: FieldValue;
@@ -55,9 +61,28 @@ export const newErrors: Detector = (survey, earlier) => withNewKinds(survey, ear
 
 /** A new stack trace is a failure at any level. Queues log a failed job as a warning, and Go logs a recovered panic as information. */
 export const newTraces: Detector = (survey, earlier) => {
-  const timeline = { ...survey.timeline, kinds: survey.timeline.tracedKinds };
+  const timeline = { ...survey.timeline, kinds: withFrames(survey.timeline.tracedKinds ?? []) };
   return withNewKinds({ ...survey, timeline, kinds: errorKindsOf(timeline, survey.services) }, earlier, true);
 };
+
+/**
+ * Keeps the kinds that have a stack trace, in their own records or in separate ones. A warning that only names an exception, such as
+ * `ValidationError: email is missing`, usually reports one that was handled.
+ */
+function withFrames(rows: ResultTable["rows"]): ResultTable["rows"] {
+  const isTraced = (row: readonly Value[]): boolean => row[8] !== null;
+  const fileOf = ([file, node]: readonly Value[]): string => `${node} ${file}`;
+  const frames = groupBy(
+    rows.filter((row) => !isTraced(row) && FRAME_MESSAGE.test(String(row[7]))),
+    fileOf,
+  );
+  const precedesFrames = (row: readonly Value[]): boolean =>
+    THROWN_MESSAGE.test(String(row[7])) &&
+    [row[5], row[6]].every((time) =>
+      frames.get(fileOf(row))?.some((one) => msOf(time) >= msOf(one[5]) - FRAMES_LAG_MS && msOf(time) <= msOf(one[6])),
+    );
+  return rows.filter((row) => isTraced(row) || precedesFrames(row));
+}
 
 async function withNewKinds(
   survey: Survey,
@@ -74,7 +99,9 @@ async function withNewKinds(
   };
   const fresh = healthy ? [] : findNewErrors(survey).filter((kind) => !isCovered(kind, errorRises));
   const signals = fresh.map(async (kind) => {
-    const matches = await countSeries(survey, hasAnyLevel ? "true" : measures.condition, valueSql(kind.value));
+    const matches = await (hasAnyLevel
+      ? countSeries(survey, [valueSql(kind.value)])
+      : countSeries(survey, [measures.condition, valueSql(kind.value)], scopeOfKind(kind, timeline)));
     const isIncident = isSustained(kind, matches, timeline) && !isCovered(kind, (await earlier).errors);
     return isIncident ? { ...signalFromZero(kind, matches, timeline), hasAnyLevel } : [];
   });

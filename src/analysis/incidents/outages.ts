@@ -37,7 +37,7 @@ export const silences: Detector = async (survey) => {
 export const pauses: Detector = async (survey, earlier) => {
   const checked = survey.gaps.map(async (gap) => {
     const [{ dimension, value, usualPerMinute: typical }, condition] = [gap, valueSql(gap)];
-    const histogram = { ...survey.timeline, matches: await countSeries(survey, condition) };
+    const histogram = { ...survey.timeline, matches: await countSeries(survey, [condition]) };
     if (recursDaily(gap, histogram.matches, histogram)) return [];
     const machine = { field: dimension.field, isMachine: true, search: dimension.search(value), condition };
     const expected = { low: typical, typical, high: typical };

@@ -52,7 +52,7 @@ export const slowedSpans: Detector = async (survey, earlier) => {
   const value = { dimension: { field, sql, search: () => search }, value: name };
   const durationsMs = shift.slow.map(({ span }) => span.durationMs ?? 0).sort((left, right) => left - right);
   const thresholdMs = 2 ** Math.floor(Math.log2(durationsMs[Math.floor(durationsMs.length / 4)] ?? 1));
-  const matches = await countSeries(survey, valueSql(value), `${measures.durationSql} >= ${thresholdMs}`);
+  const matches = await countSeries(survey, [valueSql(value), `${measures.durationSql} >= ${thresholdMs}`]);
   const period = { ...whole, fromMs: timeline.startMs + indexAt(timeline, first.timeMs) * timeline.stepMs };
   const rise = { ...period, ...ratesIn(matches, timeline, period), isOngoing: true, score: shift.sigmas ** 2 / 2 };
   const { slow } = await earlier;

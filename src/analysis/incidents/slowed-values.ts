@@ -3,10 +3,12 @@
  * test: the durations of these few values are then counted in full.
  */
 
-import { valueSql } from "../series/dimensions.js";
+import { filesSql, type ScanScope } from "../run-named.js";
+import { type FieldValue, valueSql } from "../series/dimensions.js";
 import { MIN_MATCHES } from "../series/episodes.js";
 import { isUsualIn } from "../series/find-onset.js";
 import { fraction, RangeSums, sum } from "../series/statistics.js";
+import { overlaps } from "../series/time-windows.js";
 import {
   bucketQuery,
   CLASSES_PER_DOUBLING,
@@ -16,8 +18,9 @@ import {
   sizeClassesSql,
 } from "../series/timeline.js";
 import type { Tallies, ValueSeries } from "../series/value-series.js";
-import type { Detector } from "./detector.js";
-import { groupSignals } from "./signals.js";
+import type { Detector, Survey } from "./detector.js";
+import { minorLogs } from "./minor-logs.js";
+import { groupSignals, type Signal } from "./signals.js";
 import { findSlowRises, requestsAbove } from "./slow-rises.js";
 
 /** In doublings: the rise of the value's mean, and by how much that must exceed the rise of the other values. */
@@ -33,20 +36,32 @@ const MAX_NEAR_VALUES = 2;
 /** The evidence that the slow requests of one value need, in addition to the logarithm of the number of buckets. */
 const MIN_EVIDENCE = 10;
 
-/** Groups the rises of all slow requests with those of single values. */
-export const slowRequests: Detector = async ({ ask, measures, timeline, recent, values, slowRises, minSlowMs }) => {
-  const { stepMs, durations, length } = timeline;
-  const signals = slowedValues(values, durations.slice(-recent.length)).map(async (value) => {
-    const sql = bucketQuery(stepMs, [sizeClassesSql(measures.durationSql ?? "NULL")], measures.where, valueSql(value));
-    const rows = rowsByBucket((await ask(sql)).table.rows, timeline);
-    return findSlowRises(timeline, sizeClassesOf(rows, 1), minSlowMs).flatMap((one) => {
-      const total = { ...timeline, matches: requestsAbove(durations, one.thresholdMs) };
-      if (one.rise.untilMs <= recent.startMs || isUsualIn(total, one.rise, one.matches)) return [];
-      return { ...one, value, isStrong: one.rise.score >= MIN_EVIDENCE + Math.log(length) };
-    });
-  });
-  return { slow: groupSignals([...slowRises, ...(await Promise.all(signals)).flat()], timeline) };
+/** Groups the rises of all slow requests with those of single values, and adds those that only a minor log shows. */
+export const slowRequests: Detector = async (survey) => {
+  const { timeline, recent, values, slowRises } = survey;
+  const slowed = slowedValues(values, timeline.durations.slice(-recent.length));
+  const [ofValues, ofLogs] = await Promise.all([
+    Promise.all(slowed.map((value) => slowRisesOf(value, survey))),
+    Promise.all(minorLogs(survey).map(({ scope, ...value }) => slowRisesOf(value, survey, scope))),
+  ]);
+  const known = [...slowRises, ...ofValues.flat()];
+  const isNew = ({ rise }: Signal): boolean => !known.some((one) => one.isStrong && overlaps(one.rise, rise));
+  return { slow: groupSignals([...known, ...ofLogs.flat().filter(isNew)], timeline) };
 };
+
+/** Counts the whole past of a value, and finds its rises at its own threshold. */
+async function slowRisesOf(value: FieldValue, survey: Survey, scope?: ScanScope): Promise<readonly Signal[]> {
+  const { ask, measures, timeline, recent, minSlowMs } = survey;
+  const { stepMs, durations, length } = timeline;
+  const aggregate = sizeClassesSql(measures.durationSql ?? "NULL");
+  const sql = bucketQuery(stepMs, [aggregate], measures.where, filesSql(scope), valueSql(value));
+  const rows = rowsByBucket((await ask(sql, scope)).table.rows, timeline);
+  return findSlowRises(timeline, sizeClassesOf(rows, 1), minSlowMs).flatMap((one) => {
+    const total = { ...timeline, matches: requestsAbove(durations, one.thresholdMs) };
+    if (one.rise.untilMs <= recent.startMs || isUsualIn(total, one.rise, one.matches)) return [];
+    return { ...one, value, isStrong: one.rise.score >= MIN_EVIDENCE + Math.log(length) };
+  });
+}
 
 /** Returns the clearest first. `durations` are those of all requests, whose spread bounds that of a value. */
 function slowedValues(all: readonly ValueSeries[], durations: readonly SizeClasses[]): readonly ValueSeries[] {

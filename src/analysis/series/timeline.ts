@@ -4,7 +4,7 @@ import { sqlBucket, sqlName, sqlString } from "../../base/sql-text.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
 import type { ResultTable, Value } from "../../job/result.js";
-import { IS_ERROR_BY_WORDS, THROWN_MESSAGE } from "../error-conditions.js";
+import { FRAME_MESSAGE, IS_ERROR_BY_WORDS, THROWN_MESSAGE } from "../error-conditions.js";
 import { type Answers, runNamed } from "../run-named.js";
 import type { QueryAnswer, RecordTable, RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
@@ -51,6 +51,10 @@ export interface Measures {
   readonly countsWords?: boolean | undefined;
   /** SQL for a duration in milliseconds, or NULL for a record that is not a timed request. */
   readonly durationSql?: string | undefined;
+  /** The number of durations in each file, once per field. The first scan supplies it. */
+  readonly timedFiles?:
+    | readonly { readonly file: string; readonly node: string | null; readonly count: number }[]
+    | undefined;
   readonly hasNodes: boolean;
   /** SQL for the machine that wrote a record, if the log names it. */
   readonly host?: string | undefined;
@@ -90,7 +94,7 @@ export interface Timeline extends Grid, MatchSeries {
    * its exception, and the key of that exception. An identity has a row for each key.
    */
   readonly kinds?: ResultTable["rows"] | undefined;
-  /** Like `kinds`, for the records below the level of errors that have a stack trace, or are a warning with an exception. */
+  /** Like `kinds`, for the records below the level of errors that have a stack trace, or are a warning with an exception or its frames. */
   readonly tracedKinds?: ResultTable["rows"] | undefined;
   /** The result of `undatedLinesSql`, if the scan has read `records()`. */
   readonly undatedLines?: ResultTable | undefined;
@@ -121,7 +125,7 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
     `SELECT ${bucket}, ${columns.join(", ")} FROM ${table} ${whereClause(where, test)}
     GROUP BY 1 ORDER BY 1 DESC NULLS FIRST LIMIT ${MAX_BUCKETS + (2 * DETAILED_MS) / 1000}`;
   // Only an argument that is NULL saves the search.
-  const isThrown = `(CASE WHEN _level = 'warn' THEN _message END) ~ ${sqlString(THROWN_MESSAGE.source)}`;
+  const isThrown = `(CASE WHEN _level = 'warn' THEN _message END) ~ ${sqlString(`${THROWN_MESSAGE.source}|${FRAME_MESSAGE.source}`)}`;
   const isTraced = `(${SIGNATURE.sql} IS NOT NULL OR ${isThrown}) AND _level IN ('info', 'warn')`;
   return {
     buckets: query(aggregates),

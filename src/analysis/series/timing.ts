@@ -17,6 +17,17 @@ const MILLISECONDS = String.raw`\b(\d+(?:\.\d+)?) ?ms\b`;
 /** SQL for the first number of milliseconds in a record's message. */
 export const IN_MESSAGE = `CAST(nullif(regexp_extract(_message, ${sqlString(MILLISECONDS)}, 1), '') AS DOUBLE)`;
 
+/** Rack and other application servers end a line of the Common Log Format with seconds, as in `"GET / HTTP/1.1" 200 14 0.0006`. */
+const SECONDS_AFTER_BYTES = String.raw`" \d{3} (?:\d+|-) (\d{1,5}\.\d+)$`;
+/** SQL for that time in milliseconds. */
+export const AFTER_BYTES = `1000 * CAST(nullif(regexp_extract(_message, ${sqlString(SECONDS_AFTER_BYTES)}, 1), '') AS DOUBLE)`;
+
+/** Which durations are read from the text of the records that have none of the fields. */
+export interface TextDurations {
+  readonly inMessage?: boolean;
+  readonly afterBytes?: boolean;
+}
+
 export interface Timing {
   /** SQL for the duration in milliseconds, or NULL for a record that is not a timed request. */
   readonly sql: string;
@@ -98,13 +109,13 @@ function unitsSql(units: readonly Unit[]): string {
 }
 
 /**
- * A record's duration is the first of the fields that it has. Without fields, or with `readsMessages`, it is otherwise a number in its message.
- * `condition` selects the requests.
+ * A record's duration is the first of the fields that it has, or else a number in its text. Without another source, that is the
+ * milliseconds in its message. `condition` selects the requests.
  */
-export function timingOf(fields: readonly TimedField[], condition?: string, readsMessages = false): Timing {
-  const units = fields.map(unitsOf);
-  const inMessages = readsMessages || units.length === 0;
-  const sources = [...units.map(unitsSql), ...(inMessages ? [IN_MESSAGE] : [])];
+export function timingOf(fields: readonly TimedField[], condition?: string, inText: TextDurations = {}): Timing {
+  const [units, { afterBytes = false }] = [fields.map(unitsOf), inText];
+  const inMessages = inText.inMessage === true || (units.length === 0 && !afterBytes);
+  const sources = [...units.map(unitsSql), ...(afterBytes ? [AFTER_BYTES] : []), ...(inMessages ? [IN_MESSAGE] : [])];
   const duration = sources.length > 1 ? `coalesce(${sources.join(", ")})` : sources.join();
   const hasValues = fields.some(({ files }) => files.length > 0);
   const shown = units.filter((_, index) => !hasValues || fields[index]?.files.length).flat();
@@ -114,10 +125,11 @@ export function timingOf(fields: readonly TimedField[], condition?: string, read
     describe: (ms) =>
       [
         ...shown.map((one) => `${one.name} ≥ ${one.isText ? `${ms} ms` : inUnit(ms, one)}`),
+        ...(afterBytes ? [`seconds ≥ ${Number((ms / 1000).toPrecision(3))}`] : []),
         ...(inMessages ? [`milliseconds ≥ ${ms}`] : []),
       ].join(" or "),
     search(ms) {
-      if (inMessages || shown.some(({ isText, files }) => isText || files)) return null;
+      if (inMessages || afterBytes || shown.some(({ isText, files }) => isText || files)) return null;
       const terms = shown.map((one) => `${fieldTerm(one.name, "x").slice(0, -1)}>=${inUnit(ms, one)}`);
       return terms.length === 1 ? terms.join() : `(${terms.join(" OR ")})`;
     },

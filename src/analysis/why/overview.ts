@@ -5,7 +5,16 @@ import { runNamed } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
 import type { Field } from "../series/fields.js";
 import { type Measures, readTimeline, type Timeline, timelineQueries } from "../series/timeline.js";
-import { IN_MESSAGE, magnitudesSql, type TimedField, type Timing, timedFieldsOf, timingOf } from "../series/timing.js";
+import {
+  AFTER_BYTES,
+  IN_MESSAGE,
+  magnitudesSql,
+  type TextDurations,
+  type TimedField,
+  type Timing,
+  timedFieldsOf,
+  timingOf,
+} from "../series/timing.js";
 
 const END_BYTES = 32 * 1024;
 /** Durations are also read from messages if this many of the records at the ends have one. */
@@ -17,8 +26,8 @@ export interface Glimpse {
   readonly timeMs: number | undefined;
   /** Undefined if durations are not examined. */
   readonly durations: readonly TimedField[] | undefined;
-  /** Whether some log has its durations in its messages, and no access log times the same requests. */
-  readonly readsMessages: boolean;
+  /** The durations that some log has only in its text, unless an access log times the same requests. */
+  readonly inText: TextDurations;
 }
 
 export interface Overview {
@@ -34,16 +43,18 @@ export async function glimpseOf(
   isDetected: boolean,
 ): Promise<Glimpse> {
   const isUntimed = [...(fields ?? []).map(({ name }) => `${sqlName(name)} IS NULL`), "true"].join(" AND ");
+  const counts = [IN_MESSAGE, AFTER_BYTES].map((sql) => `count(${sql}) FILTER (WHERE ${isUntimed})`);
+  const readsText = isDetected && fields !== undefined && !fields.some(({ name }) => name === "request_time");
   const queries = {
-    time: `SELECT median(epoch_ms(_time)), count(${IN_MESSAGE}) FILTER (WHERE ${isUntimed}) FROM records()`,
+    time: `SELECT ${["median(epoch_ms(_time))", ...(readsText ? counts : [])].join(", ")} FROM records()`,
     magnitudes: magnitudesSql(fields ?? []),
   };
   const { time, magnitudes } = await runNamed((request) => run({ ...request, newestBytes: END_BYTES }), queries);
-  const [[middle = null, messages] = []] = time.table.rows;
+  const [[middle = null, ...timed] = []] = time.table.rows;
+  const [inMessage = false, afterBytes = false] = timed.map((count) => Number(count) >= MIN_TIMED_MESSAGES);
   return {
     timeMs: middle === null ? undefined : Number(middle),
-    readsMessages:
-      isDetected && Number(messages) >= MIN_TIMED_MESSAGES && !fields?.some(({ name }) => name === "request_time"),
+    inText: { inMessage, afterBytes },
     durations: fields && timedFieldsOf(fields, magnitudes?.table ?? { rows: [] }),
   };
 }
@@ -52,19 +63,18 @@ export async function glimpseOf(
 export async function readOverview(
   run: RunQuery,
   given: Measures,
-  { timeMs, durations, readsMessages }: Glimpse,
+  { timeMs, durations, inText }: Glimpse,
   requests?: string,
 ): Promise<Overview | undefined> {
   const fields = durations?.map(({ field }) => field) ?? [];
-  const guess = durations && timingOf(durations, requests, readsMessages);
+  const guess = durations && timingOf(durations, requests, inText);
   const guessed = { ...given, table: "records()", detailedMs: timeMs, durationSql: guess?.sql } as const;
   const queries = { timeline: timelineQueries(guessed), magnitudes: magnitudesSql(fields) };
   const answers = await runNamed((request) => run({ ...request, isOverview: true }), queries);
   // During an incident, the durations at the end of a log can suggest another unit.
-  const timing = answers.magnitudes
-    ? timingOf(timedFieldsOf(fields, answers.magnitudes.table), requests, readsMessages)
-    : guess;
-  const measures = { ...guessed, durationSql: timing?.sql };
+  const timed = answers.magnitudes && timedFieldsOf(fields, answers.magnitudes.table);
+  const timing = timed ? timingOf(timed, requests, inText) : guess;
+  const measures = { ...guessed, durationSql: timing?.sql, timedFiles: timed?.flatMap(({ files }) => files) };
   const timeline = await readTimeline(run, measures, timing?.sql === guess?.sql ? answers.timeline : undefined);
   return timeline && { measures, timeline, timing };
 }

@@ -192,36 +192,98 @@ test("A crawler is not the origin of slow requests that only one route has", asy
   expect(summary[0]).toMatch(/^The origin is likely postgresql/);
 });
 
-test("The seconds at the end of a line of the Common Log Format show which service slowed", async () => {
-  const { summary } = await why(
-    logsOf(SECONDS, (second) => [
-      second === 0 && ["redis/redis.log", "7:M 02 Mar 2026 10:00:00.123 * Ready to accept connections"],
-      ...parts(second).flatMap((at): readonly Line[] => [
-        request(at, 200, visitor(at), "/items", at < FAULT_AT ? 0.005 : 1.31),
-        [
-          "pricing/out.log",
-          `127.0.0.1 - - [02/Mar/2026:${timeOf(at).slice(11, 19)} +0000] "GET /quote HTTP/1.1" 200 14 ${at < FAULT_AT ? "0.0006" : "1.3004"}`,
-        ],
-      ]),
+const rackRequest = (service: string, at: number, seconds: number): Line => [
+  `${service}/out.log`,
+  `127.0.0.1 - - [02/Mar/2026:${timeOf(at).slice(11, 19)} +0000] "GET /quote HTTP/1.1" 200 14 ${seconds.toFixed(4)}`,
+];
+
+/** nginx calls `web`. Both slow down, and Redis logs no durations. */
+const slowWeb = (more: (at: number) => readonly Line[]) =>
+  logsOf(SECONDS, (second) => [
+    second === 0 && ["redis/redis.log", "7:M 02 Mar 2026 10:00:00.123 * Ready to accept connections"],
+    ...parts(second).flatMap((at): readonly Line[] => [
+      request(at, 200, visitor(at), "/items", at < FAULT_AT ? 0.005 : 1.31),
+      rackRequest("web", at, at < FAULT_AT ? 0.004 : 1.305),
+      ...more(at),
     ]),
-  );
+  ]);
+
+test("The seconds at the end of a line of the Common Log Format show which service slowed", async () => {
+  const { summary } = await why(slowWeb((at) => [rackRequest("pricing", at, at < FAULT_AT ? 0.0006 : 1.3004)]));
   expect(summary[0]).toMatch(
     /^The origin is possibly pricing, where 240 operations took about 1000 ms instead of 0.6 ms/,
   );
   expect(summary.join(" ")).toContain("a callee that logs no durations, such as redis");
 });
 
-test("A new exception in warnings is an incident, although its record has no frames", async () => {
+test("The only service behind a proxy is not the origin of a delay, if a store logs no durations", async () => {
+  const { incidents } = await why(slowWeb(() => []));
+  expect(incidents).toMatchObject([{ kind: "slow", evidence: null }]);
+});
+
+test("Slow requests are detected in Rack's log alone", async () => {
   const { summary } = await why(
-    callsOf((at) => [
-      json("stock", at, "info", "looked up"),
-      json("api", at, "info", "placed"),
-      json("mailer", at, "warn", "job failed"),
-      json("mailer", at, "warn", "KeyError: key not found: :subject"),
+    logsOf(SECONDS, (second) => parts(second).map((at) => rackRequest("web", at, at < FAULT_AT ? 0.004 : 1.3))),
+  );
+  expect(summary[0]).toMatch(/^Slow requests \(seconds ≥ [\d.]+\) began at 10:02: 240 per minute/);
+});
+
+test.each([
+  [30, [{ kind: "slow", scope: [{ value: "auth" }] }]],
+  [2, []],
+])("A quiet, fast service has a threshold of its own, and now takes %i ms", async (laterMs, expected) => {
+  const { incidents } = await why(
+    logsOf(600, (second) => [
+      ...parts(second, 80).map((at, part) => json("shop", at, "info", "served", { duration_ms: 20 + 9 * part })),
+      second % 5 === 0 && json("auth", second, "info", "checked", { duration_ms: second < 420 ? 2 : laterMs }),
     ]),
   );
+  expect(incidents).toMatchObject(expected);
+});
+
+const warningsOf = (...messages: readonly string[]) =>
+  callsOf((at) => [
+    json("stock", at, "info", "looked up"),
+    json("api", at, "info", "placed"),
+    ...messages.map((message) => json("mailer", at, "warn", message)),
+  ]);
+
+test("A new exception in warnings is an incident if its frames follow in another record", async () => {
+  const frames = "/app/jobs.rb:10:in `fetch'\n/app/jobs.rb:10:in `perform'";
+  const { summary } = await why(warningsOf("job failed", "KeyError: key not found: :subject", frames));
   expect(summary[0]).toBe('The origin is likely mailer, which logged "KeyError: key not found: :subject".');
   expect(summary.join(" ")).not.toContain("warnings have a word");
+});
+
+test("A new warning that only names a handled exception is not an incident", async () => {
+  expect((await why(warningsOf("ValidationError: email is missing"))).incidents).toEqual([]);
+});
+
+test("An exception is quoted once, although its heading has other punctuation", async () => {
+  const trace =
+    "ZeroDivisionError - divided by 0:\n\tpricing.ru:7:in `/'\n\tpricing.ru:7:in `block in <class:Pricing>'";
+  const { summary } = await why(
+    callsOf((at) => [json("stock", at, "error", trace), json("api", at, "info", "placed")]),
+  );
+  expect(summary[0]).toBe('The origin is likely stock, which logged "ZeroDivisionError: divided by 0".');
+});
+
+test("A value that only marks the records of one log is not a finding", async () => {
+  const { findings } = await why(
+    logsOf(SECONDS, (second) =>
+      parts(second).flatMap((at): readonly (Line | false)[] => [
+        json("api", at, "info", "served", { client: visitor(at), duration_ms: at < FAULT_AT ? 5 : 1310 }),
+        json("api", at, "info", "served", { client: visitor(at), duration_ms: 5 }),
+        second === 0 && ["mysql/error.log", json("mysql", at, "info", "ready for connections")[1]],
+        at >= FAULT_AT && [
+          "mysql/slow.log",
+          json("mysql", at, "info", "query", { client: "10.0.0.5", duration_ms: 1300 })[1],
+        ],
+      ]),
+    ),
+  );
+  expect(findings.map(({ value }) => value)).toContain("mysql");
+  expect(findings.map(({ field }) => field)).not.toContain("client");
 });
 
 test("A proxy's error names its callee, although the record also has a method and a status", async () => {

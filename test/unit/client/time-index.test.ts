@@ -46,3 +46,16 @@ test.each([1, 2, 3])("After an overview, a scan reads less and misses no late re
     }
   });
 });
+
+test("After an overview, a scan skips the files that its queries do not select", async () => {
+  const directory = mkdtempSync(join(root, "case-"));
+  const [small, line] = [join(directory, "small.log"), `${new Date(START_MS).toISOString()} ERROR failed\n`];
+  writeFileSync(small, line.repeat(3));
+  writeFileSync(join(directory, "large.log"), line.repeat(100));
+  await analyzeLogs({ inputs: [directory], threads: 1 }, { title: "test" }, async (run) => {
+    const sql = "SELECT count(_time) FROM records()";
+    await run({ sql, isOverview: true });
+    const { rows, counters } = (await run({ sql, sinceMs: START_MS, selectedFiles: new Set([small]) })).table;
+    expect([rows, counters.bytes]).toEqual([[[3n]], 3 * line.length]);
+  });
+});
