@@ -19,6 +19,8 @@ export interface AnalysisRequest {
   readonly newestBytes?: number;
   /** The only values of `_file` that the queries select. Lets the runner skip the other files. */
   readonly selectedFiles?: ReadonlySet<string>;
+  /** Marks a query with LIMIT 0, which is run for its columns or notes. The runner need not open any file. */
+  readonly needsNoRows?: boolean;
   /** Marks an aggregate query `FROM records()` whose time range later queries read in parts. The runner may index that range. */
   readonly isOverview?: boolean;
 }

@@ -23,7 +23,8 @@ interface TimeIndex {
 /** Returns the snapshot's `query`, which indexes the range of a request with `isOverview`. */
 export function withTimeIndex({ query, paths }: Pick<Snapshot, "query" | "paths">): BufferedQuery {
   let index: TimeIndex | undefined;
-  return async ({ isOverview, selectedFiles, ...request }) => {
+  return async ({ isOverview, selectedFiles, needsNoRows, ...request }) => {
+    if (needsNoRows === true && paths.length > 0) return await query({ ...request, starts: new Map() });
     const starts = index && startsOf(index, request, selectedFiles);
     if (starts !== undefined) return await query({ ...request, starts });
     if (isOverview !== true || paths.length === 0) return await query(request);

@@ -64,7 +64,7 @@ export type Field = ResultColumn & { readonly values?: readonly string[] };
 
 /** Returns the columns of a table, and samples the durations that are text. `duration` names an additional one. */
 export async function columnsOf(run: RunQuery, table = "logs", duration?: unknown): Promise<readonly Field[]> {
-  const fields: Field[] = [...(await run({ sql: `SELECT * FROM ${table} LIMIT 0` })).table.columns];
+  const fields: Field[] = [...(await run({ sql: `SELECT * FROM ${table} LIMIT 0`, needsNoRows: true })).table.columns];
   const durations = durationsOf(fields).map(({ name }) => name);
   for (const [index, { name, type }] of fields.entries()) {
     if (type !== "string" || !(name === duration || durations.includes(name))) continue;

@@ -71,7 +71,7 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
   const run = within(unbounded, request);
   const columns = await columnsOf(unbounded, "logs", request.slow);
   // Queries of `records()` have no notes on how these columns were guessed.
-  await run({ sql: "SELECT _time, _level, _message FROM logs LIMIT 0" });
+  await run({ sql: "SELECT _time, _level, _message FROM logs LIMIT 0", needsNoRows: true });
   const isTimed = request.slow || (request.condition === undefined && request.window === undefined);
   const field = typeof request.slow === "string" ? request.slow : undefined;
   const glimpse = await glimpseOf(

@@ -59,3 +59,12 @@ test("After an overview, a scan skips the files that its queries do not select",
     expect([rows, counters.bytes]).toEqual([[[3n]], 3 * line.length]);
   });
 });
+
+test("A query that needs no rows has its columns, and reads nothing", async () => {
+  const directory = mkdtempSync(join(root, "case-"));
+  writeFileSync(join(directory, "app.log.gz"), gzipSync('{"level":"info","tenant":"acme"}\n'));
+  await analyzeLogs({ inputs: [directory], threads: 1 }, { title: "test" }, async (run) => {
+    const { columns, counters } = (await run({ sql: "SELECT * FROM logs LIMIT 0", needsNoRows: true })).table;
+    expect([columns.map(({ name }) => name), counters.bytes]).toEqual([["level", "tenant"], 0]);
+  });
+});
