@@ -1,11 +1,11 @@
 /** Reads pairs of joined rows as column batches. */
 
 import { assert } from "../../base/assert.js";
+import { BatchTexts, fittingRows } from "../batches/batch-texts.js";
 import type { ReadColumn, RowBatches } from "../batches/row-batches.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
-import type { Region } from "../kernels/linear-memory.js";
 import type { JoinInput } from "./join-input.js";
 
 /** An input, and a list of addresses of its rows. Address 0 stands for a row of NULLs. */
@@ -25,8 +25,7 @@ export class RowPairs implements RowBatches {
   readonly #counts: Iterator<number>;
   readonly #values: Address;
   readonly #nulls: Address;
-  #texts: Region | undefined;
-  #textBytes = 0;
+  readonly #texts: BatchTexts;
   /** The current batch is [from, from + count) of the `listed` pairs. */
   #from = 0;
   #count = 0;
@@ -35,6 +34,7 @@ export class RowPairs implements RowBatches {
   /** Each step of `counts` fills the lists, and yields the number of pairs in them. */
   constructor(kernels: Kernels, columns: readonly PairColumn[], counts: Iterator<number>) {
     this.#kernels = kernels;
+    this.#texts = new BatchTexts(kernels.memory);
     this.#columns = columns;
     this.#counts = counts;
     this.#values = kernels.memory.allocate(BATCH_ROWS * 8).address;
@@ -50,27 +50,21 @@ export class RowPairs implements RowBatches {
       this.#from = 0;
       this.#listed = next.value;
     }
-    this.#count = this.#listed - this.#from;
-    let textBytes = this.#textBytesOf(indexes);
-    while (textBytes > maxTextBytes && this.#count > 1) {
-      this.#count = Math.ceil(this.#count / 2);
-      textBytes = this.#textBytesOf(indexes);
-    }
-    this.#texts = this.#kernels.memory.enlarge(this.#texts, textBytes);
-    this.#textBytes = 0;
-    return { rows: this.#count, textBytes };
+    const batch = fittingRows(this.#listed - this.#from, maxTextBytes, (rows) => this.#textBytesOf(indexes, rows));
+    this.#count = batch.rows;
+    this.#texts.begin(batch.textBytes);
+    return batch;
   }
 
   column(index: number, textsAt: Address): ReadColumn {
     const { call, memory } = this.#kernels;
     const { input, rows, key, place } = this.#columnAt(index);
     const [values, nulls, count] = [this.#values, this.#nulls, this.#count];
-    const texts = (this.#texts?.address ?? 0) + this.#textBytes;
-    const base = textsAt + this.#textBytes;
     const type = OUTPUT_TYPE[place.type];
     const table = input.rows.address;
-    const end = call.readKeys(input.keys, table, rows, count, type, place.index, key, values, nulls, texts, base);
-    this.#textBytes += (end >>> 0) - texts;
+    this.#texts.append(textsAt, (target, base) =>
+      call.readKeys(input.keys, table, rows, count, type, place.index, key, values, nulls, target, base),
+    );
     return {
       values: memory.bytes.subarray(values, values + count * (place.type === "bool" ? 1 : 8)),
       nulls: memory.bytes.subarray(nulls, nulls + count),
@@ -78,16 +72,15 @@ export class RowPairs implements RowBatches {
   }
 
   get texts(): Uint8Array {
-    const start = this.#texts?.address ?? 0;
-    return this.#kernels.memory.bytes.subarray(start, start + this.#textBytes);
+    return this.#texts.bytes;
   }
 
-  #textBytesOf(indexes: readonly number[]): number {
+  #textBytesOf(indexes: readonly number[], count: number): number {
     const { keyStringBytes } = this.#kernels.call;
     return indexes.reduce((sum, index) => {
       const { input, rows, key, place } = this.#columnAt(index);
       if (place.type !== "string") return sum;
-      return sum + keyStringBytes(input.keys, input.rows.address, rows, this.#count, place.index, key);
+      return sum + keyStringBytes(input.keys, input.rows.address, rows, count, place.index, key);
     }, 0);
   }
 

@@ -2,6 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
+import { fittingRows } from "../batches/batch-texts.js";
 import type { ReadColumn } from "../batches/row-batches.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -77,13 +78,7 @@ export class GroupColumns {
       texts.reduce((sum, { layout, table, key, place, rowsOf }) => {
         return sum + call.keyStringBytes(layout, table, rowsOf(rows, rowCount), rowCount, place.index, key);
       }, 0);
-    let fitting = count;
-    let textBytes = bytesOf(fitting);
-    while (textBytes > maxBytes && fitting > 1) {
-      fitting = Math.ceil(fitting / 2);
-      textBytes = bytesOf(fitting);
-    }
-    return { rows: fitting, textBytes };
+    return fittingRows(count, maxBytes, bytesOf);
   }
 
   /** Starts a batch whose strings have at most this size. */

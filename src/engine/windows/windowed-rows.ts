@@ -5,6 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import { formatByteSize } from "../../base/byte-size.js";
+import { BatchTexts, fittingRows } from "../batches/batch-texts.js";
 import type { ReadColumn, RowBatches, SortedBatches } from "../batches/row-batches.js";
 import { overflowError } from "../errors/scalar-error.js";
 import { readsPeers } from "../functions/windows/windows.js";
@@ -50,8 +51,7 @@ export class WindowedRows implements RowBatches {
   readonly #ownRows: Address;
   readonly #values: Address;
   readonly #nulls: Address;
-  #texts: Region | undefined;
-  #textBytes = 0;
+  readonly #texts: BatchTexts;
   /** The current batch is [from, from + count), and the calls have been computed up to `#computed`. */
   #from = 0;
   #count = 0;
@@ -65,6 +65,7 @@ export class WindowedRows implements RowBatches {
     const { memory } = kernels;
     memory.releaseAll();
     this.#kernels = kernels;
+    this.#texts = new BatchTexts(kernels.memory);
     const calls = step.calls
       .map((call, index) => [columns.length + index, call] as const)
       .filter(([index]) => isRead[index]);
@@ -104,14 +105,10 @@ export class WindowedRows implements RowBatches {
       this.#kernels.windowHost = undefined;
       return { rows, textBytes: 0 };
     }
-    let textBytes = this.#textBytesOf(indexes);
-    while (textBytes > maxTextBytes && this.#count > 1) {
-      this.#count = Math.ceil(this.#count / 2);
-      textBytes = this.#textBytesOf(indexes);
-    }
-    this.#texts = this.#kernels.memory.enlarge(this.#texts, textBytes);
-    this.#textBytes = 0;
-    return { rows: this.#count, textBytes };
+    const batch = fittingRows(this.#count, maxTextBytes, (rows) => this.#textBytesOf(indexes, rows));
+    this.#count = batch.rows;
+    this.#texts.begin(batch.textBytes);
+    return batch;
   }
 
   column(index: number, textsAt: Address): ReadColumn {
@@ -124,8 +121,7 @@ export class WindowedRows implements RowBatches {
   }
 
   get texts(): Uint8Array {
-    const start = this.#texts?.address ?? 0;
-    return this.#kernels.memory.bytes.subarray(start, start + this.#textBytes);
+    return this.#texts.bytes;
   }
 
   #computePage(): void {
@@ -144,23 +140,24 @@ export class WindowedRows implements RowBatches {
   }
 
   /** Returns the first arguments of the kernels that read a selection for the current batch. */
-  #argumentsOf({ column, defaults, rows }: Selection): readonly [Address, Address, Address, number] {
+  #argumentsOf({ column, defaults, rows }: Selection, count: number): readonly [Address, Address, Address, number] {
     const pages = this.#pages;
-    return [pages.descriptorOf(column), pages.descriptorOf(defaults), rows + (this.#from % PAGE_ROWS) * 4, this.#count];
+    return [pages.descriptorOf(column), pages.descriptorOf(defaults), rows + (this.#from % PAGE_ROWS) * 4, count];
   }
 
-  #textBytesOf(indexes: readonly number[]): number {
+  #textBytesOf(indexes: readonly number[], count: number): number {
     return indexes.reduce((sum, index) => {
       const selection = this.#selections.get(index);
       if (selection === undefined || this.#pages.typeOf(selection.column) !== "string") return sum;
-      return sum + this.#kernels.call.gatheredTextBytes(...this.#argumentsOf(selection));
+      return sum + this.#kernels.call.gatheredTextBytes(...this.#argumentsOf(selection, count));
     }, 0);
   }
 
   #gather(selection: Selection, textsAt: Address): ReadColumn {
-    const texts = (this.#texts?.address ?? 0) + this.#textBytes;
-    const targets = [this.#values, this.#nulls, texts, textsAt + this.#textBytes] as const;
-    this.#textBytes += (this.#kernels.call.gatherValues(...this.#argumentsOf(selection), ...targets) >>> 0) - texts;
+    const source = this.#argumentsOf(selection, this.#count);
+    this.#texts.append(textsAt, (target, base) =>
+      this.#kernels.call.gatherValues(...source, this.#values, this.#nulls, target, base),
+    );
     return this.#views(this.#values, this.#nulls, widthOf(this.#pages.typeOf(selection.column)));
   }
 

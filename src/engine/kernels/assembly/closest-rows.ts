@@ -3,7 +3,7 @@
 import { compareBytes } from "./bytes";
 import { GroupTable, rowBytes, rowKey } from "./group-table";
 import { JoinCursor } from "./hash-join";
-import { DESCENDING, isMissing, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
+import { DESCENDING, hasNullKey, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
 import { spanAddress, spanLength } from "./vector";
 
 /** Compares a left row with a right row by their first `count` keys, none of which is NULL. */
@@ -24,11 +24,6 @@ function compareSides(leftKeys: RowOrder, rightKeys: RowOrder, table: GroupTable
     if (order != 0) return (load<u32>(leftKeys.keys + offset, 12) & DESCENDING) != 0 ? -order : order;
   }
   return 0;
-}
-
-function hasNullKey(keys: RowOrder, row: usize): bool {
-  for (let key: u32 = 0; key < keys.count; key++) if (isMissing(row, keys.keys + key * KEY_BYTES)) return true;
-  return false;
 }
 
 /**

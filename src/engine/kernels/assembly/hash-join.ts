@@ -6,7 +6,7 @@
 
 import { equalBytes } from "./bytes";
 import { GroupTable, rowBytes, rowKey } from "./group-table";
-import { isMissing, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
+import { hasNullKey, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
 import { partitionHash } from "./partitions";
 import { boolAt, isNull, spanAddress, spanLength, Vector } from "./vector";
 
@@ -43,8 +43,7 @@ function slotOf(cursor: JoinCursor, row: usize): usize {
 /** Hashes the rows in [start, end). A row with a NULL key matches nothing, and keeps its hash so that such rows spread out. */
 export function hashJoinKeys(keys: RowOrder, table: GroupTable, start: usize, end: usize): void {
   for (let row = start; row < end; row = nextRow(table, row)) {
-    let hasNull = false;
-    for (let key: u32 = 0; key < keys.count; key++) hasNull = hasNull || isMissing(row, keys.keys + key * KEY_BYTES);
+    const hasNull = hasNullKey(keys, row);
     store<u32>(row, hasNull ? HAS_NULL_KEY : 0);
     if (!hasNull) store<u32>(row, u32(partitionHash(keys, table, row) >> 32), 4);
   }

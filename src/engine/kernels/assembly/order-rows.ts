@@ -47,6 +47,13 @@ export function isMissing(row: usize, entry: usize): bool {
   return kind != COUNT && (load<u32>(row + load<u32>(entry, 4), 8) & 1) == 0;
 }
 
+@inline
+export function hasNullKey(order: RowOrder, row: usize): bool {
+  let hasNull = false;
+  for (let key: u32 = 0; key < order.count; key++) hasNull = hasNull || isMissing(row, order.keys + key * KEY_BYTES);
+  return hasNull;
+}
+
 /** Returns the span of the string key column at `index` in a row. */
 export function stringOf(order: RowOrder, table: GroupTable, row: usize, index: u32): u64 {
   const lengths = rowKey(table, row) + (order.fixedKeys << 3);
