@@ -27,19 +27,20 @@ export class FastDecoderError extends Error {}
 /** Encrypted data without a usable key. The message completes a sentence, and says what to do. */
 export class MissingKeyError extends Error {}
 
-const PART_BYTES = 256 * 1024;
+export const PART_BYTES = 256 * 1024;
 
 /** The bytes of an open file between two offsets, or to its end. */
 export const partsOf = (descriptor: number, window: Partial<ByteWindow> = {}): Parts =>
   partsFrom(contentReader(descriptor, window.key), window);
 
-/** The bytes between two offsets, or to the end, wherever they are stored. */
+/** The bytes between two offsets, or to the end, wherever they are stored. With `reused`, each part overwrites the last. */
 export async function* partsFrom(
   read: ReadAt,
   { start = 0, end = Number.POSITIVE_INFINITY }: Partial<ByteWindow> = {},
+  reused?: Buffer,
 ): Parts {
   for (let position = start; position < end; ) {
-    const part = Buffer.allocUnsafe(Math.min(PART_BYTES, end - position));
+    const part = reused?.subarray(0, end - position) ?? Buffer.allocUnsafe(Math.min(PART_BYTES, end - position));
     const count = read(part, position);
     if (count === 0) return;
     position += count;

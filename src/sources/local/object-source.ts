@@ -82,6 +82,7 @@ export class ObjectSource implements Source<InputFile> {
         openArchive: (file) => openArchive(file, tmpdir()),
       });
     const results = await describeEach(objects, estimates ? estimating(describe) : describe);
+    spool.finish();
     return new Map(objects.map(({ path }, index) => [path, results[index] ?? []]));
   }
 }

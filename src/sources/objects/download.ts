@@ -138,6 +138,13 @@ export class Download {
     }
   }
 
+  /** Like {@link bytes}, but the result stays valid. Only a buffer that will be reused is copied. */
+  copy(): Buffer {
+    const { bytes } = this;
+    const isReused = bytes.length >= MIN_REUSED_BYTES;
+    return isReused ? Buffer.from(bytes) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
   /** Resolves when {@link bytes} no longer blocks. */
   async arrival(): Promise<void> {
     if (replies.get(this.#id) !== undefined) return;

@@ -13,7 +13,8 @@ import { contentReader } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, serializeError } from "../decoding/decoding-error.js";
 import { ExpansionGuard } from "../decoding/expansion-guard.js";
-import { type Parts, partsFrom, partsOf, type SeekableBytes } from "../decoding/parts.js";
+import { nativeZstd } from "../decoding/native-unzstd.js";
+import { PART_BYTES, type Parts, partsFrom, partsOf, type SeekableBytes } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
 import { FrameReader } from "../kept/frame-reader.js";
 import { loadZstd } from "../kept/zstd-codec.js";
@@ -126,7 +127,9 @@ async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer
   const stored = seekable(read, descriptor, task);
   const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes, stored, keys: task.keys };
   let blocks = 0;
-  const reread = (): Parts => partsFrom(read, within);
+  // The bundled zstd decoder copies each part at once, and new memory would cost it a page fault for every 4 KiB.
+  const reused = encoding === "zstd" && nativeZstd() === undefined ? Buffer.allocUnsafe(PART_BYTES) : undefined;
+  const reread = (): Parts => partsFrom(read, within, reused);
   for await (const text of decodedText(encoding, reread(), { ...options, reread, reusesParts: true })) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);

@@ -82,7 +82,7 @@ async function fetchPiece(object: RemoteObject, { start, end }: ByteWindow): Pro
   const download = new Download(object, start, end, true);
   await download.arrival();
   try {
-    return { start, bytes: Buffer.from(download.bytes) };
+    return { start, bytes: download.copy() };
   } finally {
     download.release();
   }

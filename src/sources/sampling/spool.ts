@@ -41,7 +41,7 @@ export class Spool {
     const start = this.#bytes;
     try {
       this.#file ??= openTemporaryFile(tmpdir());
-      write(this.#file, bytes, start);
+      writeAt(this.#file.descriptor, bytes, start);
     } catch {
       this.#unreservedBytes = 0;
       this.#bytesForText = 0;
@@ -58,11 +58,17 @@ export class Spool {
     return this.add(text)?.within;
   }
 
+  /** Call it after the last object, and before the scan. */
+  finish(): void {
+    if (this.#file !== undefined) backdate(this.#file);
+  }
+
   /** Copies an object of any size that cannot be read in ranges. Throws a {@link FetchError}. */
   async download(url: string): Promise<StoredBytes> {
     try {
       const file = openTemporaryFile(tmpdir());
-      const size = await fetchWhole(url, (part, offset) => write(file, part, offset));
+      const size = await fetchWhole(url, (part, offset) => writeAt(file.descriptor, part, offset));
+      backdate(file);
       return { size, read: readerAt(file.descriptor), locator: fileLocator(file.realPath, { start: 0, end: size }) };
     } catch (error) {
       if (error instanceof FetchError || !(error instanceof Error)) throw error;
@@ -72,9 +78,8 @@ export class Spool {
   }
 }
 
-function write({ descriptor }: TemporaryFile, bytes: Uint8Array, offset: number): void {
-  writeAt(descriptor, bytes, offset);
-  // Decoders tolerate the incomplete last record of a file that was just modified.
+/** Decoders tolerate the incomplete last record of a file that was just modified. */
+function backdate({ descriptor }: TemporaryFile): void {
   futimesSync(descriptor, 0, 0);
 }
 
