@@ -3,11 +3,11 @@ import { answerOf } from "../../../src/engine/answer/answer.js";
 import { combineFinish, runFinishTask } from "../../../src/engine/answer/parallel-finish.js";
 import { newRowExchange } from "../../../src/engine/answer/row-exchange.js";
 import { runStages } from "../../../src/engine/answer/stages.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { stageWorkspaces } from "../../support/stage-workspaces.js";
-import { FIELDS } from "../sql/fields.js";
 import { memoryReader, wholeRange } from "./plans.js";
 
 /** Enough for several blocks of rows. */
@@ -21,7 +21,7 @@ test.each([
   "SELECT count(*), sum(step) FROM (SELECT bytes - lag(bytes) OVER (PARTITION BY url ORDER BY bytes) AS step FROM logs)",
   "SELECT count(*), sum(len(sizes)), max(md5(sizes::text)) FROM (SELECT list(bytes) AS sizes FROM logs GROUP BY url)",
 ])("the last thread to merge its bucket reuses the blocks that the other has read: %s", (sql) => {
-  const plan = compileQuery(sql, { nowMs: 0, fields: FIELDS });
+  const plan = compileQuery(sql, { nowMs: 0, fields: COMBINED.fields });
   const scanned = (...fileNames: string[]): VertexAccumulator => {
     const accumulator = new VertexAccumulator(Kernels.instantiate(), plan.map);
     for (const fileName of fileNames) accumulator.scan(memoryReader(text), { ...wholeRange(text), fileName });
