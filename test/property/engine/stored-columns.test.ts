@@ -162,3 +162,17 @@ test("Values in another case are counted from stored columns, and only a repeate
   expect(dropped).toMatchObject([{ cause: "repeated", count: 1 }]);
   expect(reads).toBeLessThan(Math.min(...textReads) / 4);
 });
+
+test("Rows without a level are counted from stored columns, and only a record of another format needs its text", () => {
+  const log = logOf(1000, (n) =>
+    n === 900
+      ? "2026-03-02 10:15:30,123 - shop - ERROR - no cart"
+      : `{"time":${1_772_409_600 + n},${n % 50 === 30 ? "" : '"level":"info",'}"n":${n}}`,
+  );
+  log.build();
+  const levels = log.compare("SELECT _level, count(*) GROUP BY 1");
+  expect(levels).toMatchObject({ reads: 0, dropped: [{ cause: "levelless", count: 20 }] });
+  const numbers = log.compare("SELECT sum(n)");
+  expect(numbers.dropped).toMatchObject([{ cause: "foreign", count: 1 }]);
+  expect(numbers.reads).toBeGreaterThan(0);
+});
