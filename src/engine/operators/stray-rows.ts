@@ -5,11 +5,13 @@
 
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
+import { formatByName } from "../formats/definitions/formats.js";
 import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { parseSpec } from "../formats/model/spec-syntax.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
+import type { MapPlan } from "../plan.js";
 import type { Parser } from "./adaptive-rows.js";
 import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
@@ -17,9 +19,17 @@ import { SavedRows } from "./saved-rows.js";
 import { noFailures, type Step } from "./step.js";
 import { mayHaveStrays, strayFieldsOf, strayRecordsStep } from "./stray-records.js";
 
+/** In a wrapper, the previous release takes such a format for that of an application log. */
+function isJsonAccessLog({ name }: Format): boolean {
+  const { base } = parseSpec(name);
+  return base.kind === "named" && formatByName(base.name).hasFixedKeys === true;
+}
+
 /** Whether detection would have mixed a format with that of such records, had the sample shown them. */
-export const takesStrayRows = (format: Format): boolean =>
+export const takesStrayRows = (format: Format, { withStrays, isAdaptive }: MapPlan): boolean =>
+  withStrays === true &&
   mayHaveStrays(format) &&
+  !(isAdaptive === true && isJsonAccessLog(format)) &&
   format.mixing !== "none" &&
   format.startShapes?.includes(RULES.only) !== true &&
   parseSpec(format.name).prefixes.every(({ kind }) => kind !== "custom");

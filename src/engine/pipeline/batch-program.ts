@@ -191,7 +191,7 @@ export class BatchProgram {
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
-    const takesStrays = plan.withStrays === true && takesStrayRows(format);
+    const takesStrays = takesStrayRows(format, plan);
     this.readsStrays = takesStrays || strayFields.length > 0;
     this.readsUnparsedTraces = plan.withUnparsed === true && readsTraces;
     const rules = plan.countsNearMisses === true ? nearMissRules(groupings[0]?.plan ?? plan, [format]) : [];

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteLines } from "../../../src/client/note-lines.js";
+import { formatByName } from "../../../src/engine/front/formats.js";
 import { indexNeedlesOf } from "../../../src/engine/front/sql.js";
 import { guessNotes } from "../../../src/job/guess-notes.js";
 import { compileStage } from "../../../src/planner/compile-stage.js";
@@ -51,10 +52,26 @@ test.each([
   expect(answers.map(({ rows }) => rows)).toEqual([["05|error|no cart"], ["05|error|no cart"]]);
 });
 
-test("a backtrace of Ruby without indentation belongs to its record among JSON", async () => {
-  const lines = recordedTrace("ruby-joined").trim().split("\n");
+test("another program's line is not a request of Caddy in a container", async () => {
+  const cri = (line: string): string => `2026-03-02T10:00:00Z stdout F ${line}`;
+  const request = cri(String(formatByName("caddy").sample));
+  const answers = await queryBoth(request, [cri("2026-03-02T10:15:30Z ERROR no cart")], "SELECT count(*)");
+  expect(answers.map(({ rows }) => rows)).toEqual([["2001"], ["2001"]]);
+});
+
+test("a crash in the sample does not change how levels are found", async () => {
+  const lines = recordedTrace("php-memory").trim().split("\n");
+  const answers = await queryBoth(`1774174530123 WARN ${SERVED}`, lines, `SELECT _level ${UNUSUAL}`);
+  expect(answers.map(({ rows }) => rows)).toEqual([["error"], ["error"]]);
+});
+
+test.each([
+  ["ruby-joined", "JSON::ParserError"],
+  ["ruby-logger", "NoMethodError"],
+])("the unindented backtrace of %s belongs to its record among JSON", async (name, type) => {
+  const lines = recordedTrace(name).trim().split("\n");
   const answers = await queryBoth(JSON_RECORD, lines, `SELECT _exception, _raw ${UNUSUAL}`);
-  const row = `JSON::ParserError|${lines.join("\n")}`;
+  const row = `${type}|${lines.join("\n")}`;
   expect(answers.map(({ rows }) => rows)).toEqual([[row], [row]]);
 });
 

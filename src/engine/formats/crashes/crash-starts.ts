@@ -29,4 +29,5 @@ function endsRecord(line: Uint8Array, open: Uint8Array, shapes: readonly string[
   return isUncaught && !PROBLEM.test(startOfLine(open));
 }
 
-const isDeath = (kind: LineKind): boolean => kind === "opener" || kind === "raised" || kind === "fatal";
+/** Whether a runtime prints such a line when a program dies. */
+export const isDeath = (kind: LineKind): boolean => kind === "opener" || kind === "raised" || kind === "fatal";

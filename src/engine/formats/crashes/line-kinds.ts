@@ -112,7 +112,7 @@ function frameKindOf(text: string, isIndented: boolean): FrameKind | undefined {
   if (/^#\d+ (?:\/.*\): |\{main\}|0x|\[internal f| {2}.*\.dart)/s.test(text)) return "numbered";
   if (isIndented && /^\d+: 0x/.test(text)) return "numbered";
   if (isIndented) return /^[^ \t]*\.go:\d+(?:$| \+0x| fp=)|\d:in /.test(text) ? "source" : undefined;
-  if (text.startsWith("/") && RUBY_POSITION.test(text)) return "source";
+  if (/^[A-Za-z_./][^ ]*\d:in /.test(text) && RUBY_POSITION.test(text)) return "source";
   if (/^goroutine \d+ (?:\[|gp=)/.test(text)) return "goroutine";
   if (/^(?:Node\.js v\d[^ ]*$|Caused by:$|\/.*\.(?:go|s):\d+ \(0x)/s.test(text)) return "source";
   return FATAL_REPORT.test(text) ? "fatal" : undefined;

@@ -3,6 +3,8 @@
 import { ANY_CLF, hasNoYear, layoutOf, layoutsIn } from "../../time/date-layouts.js";
 import type { TimeLayout } from "../../time/time-layout.js";
 import { findTime } from "../../time/time-layouts.js";
+import { isDeath } from "../crashes/crash-starts.js";
+import { kindOf } from "../crashes/line-kinds.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
 import { HAS_STATUS, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
 import { hasLevel, levelIn } from "../interpreter/find-level.js";
@@ -160,8 +162,13 @@ function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   const share = (isBare: boolean): number =>
     lines.filter((line) => hasLevel(line, isBare)).length / Math.max(1, lines.length);
   const marked = share(false);
-  // Some logs capitalize only some of their levels.
-  const isBare = marked < 0.5 ? share(true) >= 0.8 : marked < 1 && share(true) === 1 && lines.every(hasOneLevel);
+  // Some logs capitalize only some of their levels. A crash such as `PHP Fatal error: …` is no evidence of that.
+  const isUnmarked = (line: string): boolean =>
+    !hasLevel(line, false) && !isDeath(kindOf(Buffer.from(line, "latin1"), []));
+  const isBare =
+    marked < 0.5
+      ? share(true) >= 0.8
+      : marked < 1 && share(true) === 1 && lines.some(isUnmarked) && lines.every(hasOneLevel);
   if (isBare) return { level: "bare" };
   return marked >= 0.1 || hasTime || lines.some((line) => LEADING_LEVEL.test(line)) ? { level: "marked" } : {};
 }

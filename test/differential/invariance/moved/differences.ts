@@ -23,7 +23,7 @@ export interface Difference {
 
 /** These describe the sample of a file, so they appear only if it has the moved lines. */
 const NOTES_ON_THE_SAMPLE = new Set([
-  ...["mixed-formats", "only-requests", "lines-joined", "lines-split", "repeated-header", "detail-rows", "two-levels"],
+  ...["only-requests", "lines-joined", "lines-split", "repeated-header", "detail-rows", "two-levels"],
   ...["no-level", "level-optional", "partial-time", "zone-conflict", "time-misread"],
 ]);
 
@@ -77,6 +77,6 @@ export function differenceOf(expected: Answer, found: Answer): Difference | unde
   const isOnSample = [...gained, ...lost].every((code) => NOTES_ON_THE_SAMPLE.has(code) || code === "unlike-sample");
   return {
     text: `the notes [${found.notes}] instead of [${expected.notes}]`,
-    limit: isOnSample ? `equal values, but only a sample gets the note ${[...gained, ...lost]}` : undefined,
+    limit: isOnSample ? `equal values, but a note describes the sample: ${[...gained, ...lost]}` : undefined,
   };
 }

@@ -44,13 +44,14 @@ export function isBoundary(kind: u32): bool {
   return kind == STRUCTURED || kind == HEADER;
 }
 
-/** Returns false for most lines that are not frames, by their first four bytes. */
+/** Returns false for most lines that are not frames, by their first four bytes and their last two. */
 @inline
-export function mayBeFrame(start: usize): bool {
+export function mayBeFrame(start: usize, end: usize): bool {
   const word = load<u32>(start);
   const first = word & 0xff;
   if (first <= 0x23) return first == 0x20 || first == 0x09 || first == 0x23 || first == u32(ESCAPE);
-  return first != 0x7b && first - 0x30 >= 10 && startsLikeFrame(word);
+  // A frame of Ruby ends with a quote, which a carriage return may follow.
+  return first != 0x7b && first - 0x30 >= 10 && (startsLikeFrame(word) || byteAt(end - 1) == 0x27 || byteAt(end - 2) == 0x27);
 }
 
 /** Like {@link mayBeFrame}, by the first two bytes. Records mostly start with a brace, a bracket, a digit, or a key for the time or the level. */
@@ -164,6 +165,11 @@ function hasRubyPosition(start: usize, end: usize): bool {
   return false;
 }
 
+@inline
+function isPathStart(byte: u32): bool {
+  return isLetter(byte) || byte == 0x5f || byte == 0x2e || byte == 0x2f;
+}
+
 /** See `RUBY_POSITION`. */
 function endsInRubyPosition(start: usize, end: usize): bool {
   if (byteAt(end - 1) != 0x27) return false;
@@ -190,7 +196,7 @@ function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
   const afterDigits = skipDigits(body, end);
   if (isNumberedFrame(body, end) || (isIndented && afterDigits > body && startsWith(afterDigits, end, ": 0x"))) return NUMBERED;
   if (isIndented) return isGoPosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
-  if (byteAt(body) == 0x2f && endsInRubyPosition(body, end)) return SOURCE;
+  if (isPathStart(byteAt(body)) && endsInRubyPosition(body, end) && hasRubyPosition(body + 1, find(body, end, " ") + 1)) return SOURCE;
   if (isGoroutine(body, end)) return GOROUTINE;
   if (startsWith(body, end, "Node.js v") && body + 9 < end && isDigit(byteAt(body + 9)) && find(body + 9, end, " ") == 0) return SOURCE;
   if (equals(body, end, "Caused by:") || (byteAt(body) == 0x2f && (hasAddress(body, end, ".go:") || hasAddress(body, end, ".s:")))) return SOURCE;

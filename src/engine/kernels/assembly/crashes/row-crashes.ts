@@ -48,7 +48,8 @@ export function rowNeededBy(row: u32): u32 {
 
 @inline
 function isFrameRow(row: u32): bool {
-  return previousLine(row + 1) != NO_LINE && mayBeFrame(load<u32>(ROWS.inner + (usize(row) << 3))) && isFrame(kindAt(row + 1));
+  const inner = ROWS.inner + (usize(row) << 3);
+  return previousLine(row + 1) != NO_LINE && mayBeFrame(load<u32>(inner), load<u32>(inner, 4)) && isFrame(kindAt(row + 1));
 }
 
 function markCrash(first: usize, last: usize): void {

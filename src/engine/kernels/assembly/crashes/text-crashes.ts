@@ -45,13 +45,19 @@ function searchStartOf(line: usize): usize {
   return at;
 }
 
+/** `next` is the line after `line`, or 0. */
+@inline
+function isFrameBefore(line: usize, next: usize): bool {
+  return (next == 0 || mayBeFrame(line, next - 1)) && isFrame(kindAt(line));
+}
+
 /** Returns the next frame if its crash can contain `line`, or else 0. */
 function nextFrameFor(line: usize): usize {
   while (cursor <= line + windowBytes()) {
     // No crash continues past a header. That only saves work, and a log without one nearby probably has none.
     if (cursor > line && cursor - line < HEADER_REACH_BYTES && evidentKindAt(cursor) != NO_KIND) break;
-    if (mayBeFrame(cursor) && isFrame(kindAt(cursor))) return cursor;
     const next = nextLine(cursor);
+    if (isFrameBefore(cursor, next)) return cursor;
     cursor = next == 0 ? NO_MORE : next;
   }
   return 0;
@@ -99,7 +105,7 @@ export function mayHaveCrashes(split: LineSplit, lines: usize, rows: u32, areAll
   const end = lines + (usize(rows) << 3);
   if (areAll) {
     const isUniform = split.commonStart != 0 && !mayStartFrame(split.commonStart);
-    for (let entry = lines; entry < end && !isUniform; entry += 8) if (mayBeFrame(load<u32>(entry)) && isFrame(kindAt(load<u32>(entry)))) return true;
+    for (let entry = lines; entry < end && !isUniform; entry += 8) if (mayBeFrame(load<u32>(entry), load<u32>(entry, 4)) && isFrame(kindAt(load<u32>(entry)))) return true;
   } else {
     for (let entry = lines; entry < end; entry += 8) {
       const line = usize(load<u32>(entry));
@@ -111,7 +117,10 @@ export function mayHaveCrashes(split: LineSplit, lines: usize, rows: u32, areAll
 
 /** Whether the text that {@link beginCrashes} has selected has a frame. */
 export function hasFrame(): bool {
-  for (let line = floor; line != 0; line = nextLine(line)) if (mayBeFrame(line) && isFrame(kindAt(line))) return true;
+  for (let line = floor, next: usize = 0; line != 0; line = next) {
+    next = nextLine(line);
+    if (isFrameBefore(line, next)) return true;
+  }
   return false;
 }
 
@@ -134,6 +143,6 @@ export function markTraces(lines: usize, records: usize, joined: usize, rows: u3
     const isLine = load<u32>(records + offset, 4) == 1;
     const end = isLine ? load<u32>(firstLine, 4) : load<u32>(records + offset);
     useText(start, end, shapes);
-    store<u8>(out + row, u8(start < end && (isLine ? mayBeFrame(start) && kindAt(start) == FATAL : hasFrame())));
+    store<u8>(out + row, u8(start < end && (isLine ? mayBeFrame(start, end) && kindAt(start) == FATAL : hasFrame())));
   }
 }
