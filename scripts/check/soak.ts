@@ -3,10 +3,12 @@
  * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
  *
  *     npm run tool -- soak --minutes 90 --seed 1
+ *     npm run tool -- soak --minutes 20 --overload current
  */
 
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { MINUTE_MS } from "../../src/base/time-units.js";
 import { whyNoCgroups } from "../../test/support/cgroups.js";
 import { temporaryDirectory } from "../../test/support/directories.js";
 import { hasSeaweed } from "../../test/support/servers/seaweed.js";
@@ -16,12 +18,14 @@ import { isInstalled } from "../release/package/tools.js";
 import { NODE_NAMES } from "./chaos/arena.js";
 import { enterNamespaces, insideDirectory, namespaceProblem, onOuterEnd } from "./chaos/enter-namespaces.js";
 import { openLoopback } from "./chaos/loopback-host.js";
+import { lastingRunMs } from "./soak/lasting-overload.js";
+import { lastingReportOf, lastingTargetsOf } from "./soak/lasting-report.js";
 import { openNetwork } from "./soak/network.js";
 import { FULL_RUN_MINUTES, type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
 import { Recorder } from "./soak/recorder.js";
 import { reportOf } from "./soak/report.js";
-import { downloadNativeFiles, runSoak } from "./soak/run-soak.js";
-import { targetsOf } from "./soak/targets.js";
+import { downloadNativeFiles, runOverloadedSoak, runSoak, type Soak } from "./soak/run-soak.js";
+import { type Target, targetsOf } from "./soak/targets.js";
 
 const HELP = `Usage: npm run tool -- soak [options]
 
@@ -29,6 +33,8 @@ const HELP = `Usage: npm run tool -- soak [options]
   --seed S         seed for the faults, requests and incidents (default 1)
   --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${SEARCHES_PER_MINUTE})
   --released DIR   a built checkout of the previous release (default: $LOGMR_PREVIOUS_RELEASE)
+  --overload WHICH instead of an upgrade and faults, give the nodes half of the CPU time that they need for --minutes;
+                   they run the current or the previous release
 
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
 `;
@@ -55,19 +61,39 @@ function withoutUnavailableStarvation(plan: Plan): Plan {
   return { ...plan, faults: plan.faults.filter((fault) => fault.kind !== "overload" || fault.starved === undefined) };
 }
 
+async function runAndJudge(
+  soak: Soak,
+  overload: "current" | "previous" | undefined,
+): Promise<{ readonly report: string; readonly targets: readonly Target[] }> {
+  if (overload === undefined) {
+    const outcome = { ...(await runSoak(soak)), ...soak.recorder, plan: soak.plan };
+    return { report: reportOf(outcome), targets: targetsOf(outcome) };
+  }
+  const outcome = { ...(await runOverloadedSoak(soak, overload)), ...soak.recorder };
+  return { report: lastingReportOf(outcome), targets: lastingTargetsOf(outcome) };
+}
+
 await run("soak", async () => {
   const flags = readFlags(HELP, {
     minutes: { type: "string", default: "90" },
     seed: { type: "string", default: "1" },
     rate: { type: "string", default: `${SEARCHES_PER_MINUTE}` },
     released: { type: "string", default: process.env.LOGMR_PREVIOUS_RELEASE ?? "" },
+    overload: { type: "string" },
   });
-  const wanted = planOf(
+  const { overload } = flags;
+  if (overload !== undefined && overload !== "current" && overload !== "previous")
+    refuse("--overload must be current or previous.");
+  const drawn = planOf(
     wholeNumber("--minutes", flags.minutes, 1),
     wholeNumber("--seed", flags.seed, 0),
     wholeNumber("--rate", flags.rate, 11),
   );
-  if (flags.released === "" || !existsSync(nodeFile(flags.released)))
+  const wanted =
+    overload === undefined ? drawn : { ...drawn, faults: [], durationMs: lastingRunMs(drawn.minutes * MINUTE_MS) };
+  const noCgroups = overload === undefined ? undefined : whyNoCgroups();
+  if (noCgroups !== undefined) throw new ScriptError(`--overload ${noCgroups}; run it as root`);
+  if (overload !== "current" && (flags.released === "" || !existsSync(nodeFile(flags.released))))
     refuse(
       "The soak starts on the previous release. Check it out, run npm run build there, and pass its directory as --released.",
     );
@@ -86,19 +112,13 @@ await run("soak", async () => {
   onSignals(interrupt);
   if (isInside) onOuterEnd(interrupt);
   process.on("uncaughtException", (error) => controller.abort(error));
-  const totals = await runSoak({
-    plan,
-    directory,
-    host,
-    recorder,
-    controller,
-    released: resolve(flags.released),
-  }).finally(() => process.removeAllListeners("uncaughtException"));
-  const outcome = { ...recorder, ...totals, plan };
-  const report = reportOf(outcome);
+  const soak = { plan, directory, host, recorder, controller, released: resolve(flags.released) };
+  const { report, targets } = await runAndJudge(soak, overload).finally(() =>
+    process.removeAllListeners("uncaughtException"),
+  );
   writeFileSync(join(directory, "report.txt"), report);
   process.stdout.write(report);
-  if (targetsOf(outcome).some(({ verdict }) => verdict === "MISSED")) process.exitCode = 1;
+  if (targets.some(({ verdict }) => verdict === "MISSED")) process.exitCode = 1;
   else rmSync(join(directory, "logs"), { recursive: true });
 });
 // Requests that have timed out may still be open.

@@ -65,10 +65,14 @@ export class Cgroup {
       writeFileSync(join(own, "cgroup.procs"), pid);
   }
 
+  /** The words before those of a program that is to run in this cgroup. */
+  get command(): readonly string[] {
+    return ["sh", "-c", 'echo $$ > "$0" && exec "$@"', join(this.#child, "cgroup.procs")];
+  }
+
   /** Returns the arguments for `sh` that run Node.js in this cgroup. */
   shellArguments(nodeArguments: readonly string[]): readonly string[] {
-    const script = 'echo $$ > "$0" && exec "$@"';
-    return ["-c", script, join(this.#child, "cgroup.procs"), process.execPath, ...nodeArguments];
+    return [...this.command.slice(1), process.execPath, ...nodeArguments];
   }
 
   get oomKills(): number {

@@ -21,8 +21,8 @@ import { scrape } from "./usage.js";
 
 export interface Release {
   readonly name: typeof RELEASE | typeof PREVIOUS_RELEASE;
-  /** The words that run its `logmr-node`. */
-  readonly program: readonly string[];
+  /** Returns the words that run its `logmr-node` as the node of that name. */
+  programOf(node: string): readonly string[];
 }
 
 /** Runs `logmr` and returns its output. Throws a {@link ScriptError} if it fails. */
@@ -99,7 +99,7 @@ export class Fleet {
   /** Without `release`, the node keeps its own. Throws a {@link ScriptError} if the node exits instead. */
   async start(node: ChaosNode, release?: Release, onceFlags: readonly string[] = []): Promise<void> {
     if (release !== undefined) {
-      node.program = release.program;
+      node.program = release.programOf(node.name);
       this.#releases.set(node.name, release.name);
     }
     if (!(await node.start(onceFlags))) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);

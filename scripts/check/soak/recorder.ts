@@ -27,6 +27,8 @@ export interface Attempt {
   readonly inBucketOutage: boolean;
   readonly inOverload: boolean;
   readonly isAnswered: boolean;
+  /** Whether the cluster said that it is too busy. */
+  readonly isRefused: boolean;
   /** Answered without any finding. */
   readonly isGood: boolean;
   readonly isComplete: boolean;
@@ -86,7 +88,12 @@ export class Recorder {
   async attempt(kind: Attempt["kind"], request: Request, settle: () => Promise<unknown>): Promise<void> {
     const atMs = Date.now();
     const timeout = sleep(MAX_REQUEST_MS, `timed out after ${MAX_REQUEST_MS / 1000} s`, { ref: false });
-    const outcome: Reply | string = await Promise.race([request.send().catch(messageOf), timeout]);
+    let isRefused = false;
+    const failed = (error: unknown): string => {
+      isRefused = Object(error).code === "busy";
+      return messageOf(error);
+    };
+    const outcome: Reply | string = await Promise.race([request.send().catch(failed), timeout]);
     const period = { fromMs: atMs, toMs: Date.now() };
     const generatorMs = period.toMs - atMs;
     await settle();
@@ -122,6 +129,7 @@ export class Recorder {
       inBucketOutage,
       inOverload,
       isAnswered: typeof outcome !== "string",
+      isRefused,
       isGood: findings.length === 0,
       isComplete,
       omitsHealthyNode: findings.some((finding) => finding.kind === "omitted healthy node"),

@@ -17,6 +17,7 @@ import { startChild } from "./children/calls.js";
 import type { Client } from "./children/client.js";
 import type { BucketProxy } from "./children/proxy.js";
 import { Fleet, type Release } from "./fleet.js";
+import { type LastingTotals, NodeLimits, runLastingOverload } from "./lasting-overload.js";
 import { isDropped, SERVICE_HOST } from "./network.js";
 import type { Totals } from "./outcome.js";
 import { Overloads } from "./overloads.js";
@@ -57,7 +58,7 @@ async function installPackage(directory: string): Promise<string> {
   return join(directory, "bin/logmr-node");
 }
 
-/** A cluster on the previous release, with everything that its load needs. */
+/** A running cluster, with everything that its load needs. */
 interface Setup {
   readonly parts: Parts;
   readonly releases: Readonly<Record<"previous" | "current", Release>>;
@@ -65,7 +66,10 @@ interface Setup {
   readonly bucketPid: number | undefined;
 }
 
-async function setUp(soak: Soak, fleet: Fleet, processes: Processes): Promise<Setup> {
+/** Chooses what the nodes run at first. */
+type FirstRelease = (releases: Setup["releases"]) => Release;
+
+async function setUp(soak: Soak, fleet: Fleet, processes: Processes, firstOf: FirstRelease): Promise<Setup> {
   const { plan, directory, released, recorder, controller } = soak;
   const onError = (error: unknown): void => controller.abort(error);
   const [packaged, seaweed] = await Promise.all([
@@ -79,15 +83,19 @@ async function setUp(soak: Soak, fleet: Fleet, processes: Processes): Promise<Se
     recorder.tail.written(line);
     recorder.doctor.written(line);
   });
-  const previous: Release = { name: PREVIOUS_RELEASE, program: [process.execPath, nodeFile(released)] };
-  await Promise.all(fleet.nodes.map((node) => fleet.start(node, previous)));
+  const releases = {
+    previous: { name: PREVIOUS_RELEASE, programOf: () => ["sh", nodeFile(released)] },
+    current: { name: RELEASE, programOf: () => [packaged] },
+  } as const;
+  const first = firstOf(releases);
+  await Promise.all(fleet.nodes.map((node) => fleet.start(node, first)));
   await fleet.converge();
   await fleet.signIn();
-  await fleet.addRestricted(previous);
+  await fleet.addRestricted(first);
   const client: Client = await startChild("soak-client", processes, onError);
   return {
     parts: { plan, fleet, traffic, recorder, processes, client, onError },
-    releases: { previous, current: { name: RELEASE, program: [packaged] } },
+    releases,
     bucket,
     bucketPid: seaweed.pid,
   };
@@ -127,8 +135,34 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   return { startMs, lines: traffic.lines, rotations: traffic.rotations };
 }
 
+export const runSoak = (soak: Soak): Promise<Totals> =>
+  withCluster(
+    soak,
+    ({ previous }) => previous,
+    (setup, workload) => runStages(soak, setup, workload),
+  );
+
+/** Runs a lasting overload on one of the releases. */
+export function runOverloadedSoak(soak: Soak, release: keyof Setup["releases"]): Promise<LastingTotals> {
+  const limits = new NodeLimits();
+  const limited: FirstRelease = ({ [release]: { name, programOf } }) => ({
+    name,
+    programOf: (node) => [...limits.commandOf(node), ...programOf(node)],
+  });
+  return withCluster(soak, limited, async ({ parts }, workload) => {
+    await workload.start();
+    await new SideChecks(soak.directory, parts).begin(workload);
+    workload.every(1_000, async () => recordCrashes(parts.fleet, soak.recorder));
+    return await runLastingOverload(parts, workload, limits, soak.controller.signal);
+  });
+}
+
 /** Stops all processes before it returns or throws. */
-export async function runSoak(soak: Soak): Promise<Totals> {
+async function withCluster<Result>(
+  soak: Soak,
+  firstOf: FirstRelease,
+  work: (setup: Setup, workload: Workload) => Promise<Result>,
+): Promise<Result> {
   const { plan, directory, host, recorder, controller } = soak;
   const credentials = await makeCredentials(directory);
   const [processes, fleet] = [new Processes(), new Fleet(directory, host, credentials, plan)];
@@ -137,10 +171,10 @@ export async function runSoak(soak: Soak): Promise<Totals> {
   );
   setTimeout(() => controller.abort(new Error("the run is 20 minutes overdue")), plan.durationMs + OVERTIME_MS).unref();
   let workload: Workload | undefined;
-  const run = async (): Promise<Totals> => {
-    const setup = await setUp(soak, fleet, processes);
+  const run = async (): Promise<Result> => {
+    const setup = await setUp(soak, fleet, processes, firstOf);
     workload = new Workload(setup.parts);
-    return await runStages(soak, setup, workload);
+    return await work(setup, workload);
   };
   try {
     return await Promise.race([run(), aborted]);

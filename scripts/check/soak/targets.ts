@@ -43,16 +43,18 @@ const isGood = (attempt: Attempt): boolean => attempt.isGood;
 const isAnswered = (attempt: Attempt): boolean => attempt.isAnswered;
 const isComplete = (attempt: Attempt): boolean => attempt.isComplete;
 
-const target = (name: string, bar: string, figure: string, holds: boolean): Target => ({
+export const target = (name: string, bar: string, figure: string, holds: boolean): Target => ({
   ...{ name, bar, figure },
   verdict: holds ? "met" : "MISSED",
 });
 
-function correctnessTargets(outcome: Outcome): readonly Target[] {
-  const violations = VIOLATION_KINDS.map((kind) => {
-    const { length } = outcome.findings.filter((one) => one.kind === kind);
+export const violationTargets = ({ findings }: Pick<Outcome, "findings">): readonly Target[] =>
+  VIOLATION_KINDS.map((kind) => {
+    const { length } = findings.filter((one) => one.kind === kind);
     return target(kind, "0", `${length}`, length === 0);
   });
+
+function correctnessTargets(outcome: Outcome): readonly Target[] {
   // Without this, a run in which they all fail would have no wrong answer.
   const answered = (name: string, attempts: readonly Attempt[]): Target =>
     target(name, "most", shareText(attempts, isAnswered), 2 * attempts.filter(isAnswered).length > attempts.length);
@@ -64,7 +66,7 @@ function correctnessTargets(outcome: Outcome): readonly Target[] {
     return target(`${kind} answers with every healthy node`, "half", shareText(answers, hasAll), holds);
   };
   return [
-    ...violations,
+    ...violationTargets(outcome),
     ...(["search", "job"] as const).map(withAllNodes),
     ...(["search", "job", "dashboard", "doctor"] as const).map((kind) =>
       answered(`${kind} requests answered`, attemptsOf(outcome, kind)),

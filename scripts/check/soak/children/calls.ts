@@ -16,11 +16,14 @@ interface Call {
   readonly parameters: never[];
 }
 
-type Response = { readonly id: number } & ({ readonly result: unknown } | { readonly error: string });
+type Response = { readonly id: number } & (
+  | { readonly result: unknown }
+  | { readonly error: string; readonly code: unknown }
+);
 
 export interface Child<Served extends Operations> {
   readonly pid: number | undefined;
-  /** Rejects with the message of the error that the operation has thrown. */
+  /** Rejects with the message and the `code` of the error that the operation has thrown. */
   call<Name extends keyof Served>(
     name: Name,
     ...parameters: Parameters<Served[Name]>
@@ -34,7 +37,7 @@ export function serve(operations: Operations): void {
     try {
       respond({ id, result: await operations[name]?.(...parameters) });
     } catch (error) {
-      respond({ id, error: messageOf(error) });
+      respond({ id, error: messageOf(error), code: Object(error).code });
     }
   });
   process.on("disconnect", () => process.exit());
@@ -69,7 +72,7 @@ export async function startChild<Served extends Operations>(
       child.send({ id, name, parameters });
       const response = await new Promise<Response>((resolve) => pending.set(id, resolve));
       pending.delete(id);
-      if ("error" in response) throw new Error(response.error);
+      if ("error" in response) throw Object.assign(new Error(response.error), { code: response.code });
       return response.result as Awaited<ReturnType<Served[Name]>>;
     },
   };
