@@ -11,6 +11,7 @@ import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { LackingFeatures } from "./features.js";
 import type { SourceGaps } from "./gap-summaries.js";
+import type { AbsenceCause } from "./holder-failure.js";
 import {
   encodeEntry,
   fileCountOf,
@@ -79,6 +80,8 @@ export interface MissingFileSet {
   readonly node: NodeId | null;
   /** Name of the unavailable holder. Null for files that a holder listed but could not read. */
   readonly holder: string | null;
+  /** Why the holder did not list its files. See `Absence`. */
+  readonly cause?: AbsenceCause;
   /** The last known file names, or else the requested glob. */
   readonly paths: readonly string[];
   /** The last known total size, or null if it is unknown. */

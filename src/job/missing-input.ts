@@ -1,7 +1,8 @@
 /** Describes what a result is missing because holders were unavailable during planning. */
 
-import type { Manifest, ManifestFile, MissingInput } from "./manifest.js";
-import { isDropped } from "./manifest.js";
+import type { Absence } from "./holder-failure.js";
+import type { Holder, Manifest, ManifestFile, MissingInput } from "./manifest.js";
+import { holderOf, isDropped } from "./manifest.js";
 import { fileCountOf, type ManifestEntry, type ManifestListing, pathOf, pathsOf } from "./manifest-entry.js";
 
 /** Returns a file's display name: `NAME:path`, or just the path for a local file. */
@@ -47,3 +48,16 @@ function fractionOfUnits(manifest: Manifest, { holders, parts }: MissingInput): 
 /** Returns the names of the unavailable holders. */
 export const unresponsiveHolders = (lacking: MissingInput | undefined): readonly string[] =>
   (lacking?.parts ?? []).flatMap((part) => part.holder ?? []);
+
+/** Returns the holders that a result lacks. `unread` are those whose files were planned, but not scanned by the deadline. */
+export function absencesOf(
+  { lacking, dropped = [] }: Pick<Manifest, "lacking" | "dropped">,
+  unread: readonly Holder[],
+): readonly Absence[] {
+  const stalled = new Set(dropped.map(holderOf));
+  const unlisted = (lacking?.parts ?? []).filter((part) => part.holder !== null && !stalled.has(holderOf(part)));
+  return [
+    ...unlisted.map(({ source, node, cause }) => ({ source, node, cause })),
+    ...[...dropped, ...unread].map(({ source, node }): Absence => ({ source, node, cause: "stalled" })),
+  ];
+}

@@ -1,6 +1,7 @@
 /** A job's progress and outcome, as reported by any node. */
 
 import type { JobId, NodeId } from "../base/ids.js";
+import type { Absence } from "./holder-failure.js";
 import type { Note } from "./note.js";
 import type { QueryErrorDetails } from "./query-error-details.js";
 import type { JobRequest } from "./request.js";
@@ -53,6 +54,8 @@ export interface JobStatus {
    * Names of the missing holders: `a or b` for a shared source, and `unknown` for one implied by `--expect-holders`.
    */
   readonly absentHolders: readonly string[];
+  /** The same by ID, with the causes. It is not sent to clients. */
+  readonly absences?: readonly Absence[];
   /** Set if `missing` has input that an available holder could not read. Null if the node does not say. */
   readonly hasUnreadableInput?: boolean | null;
   /** Set if a query without a title reads access logs of different names. */

@@ -3,23 +3,30 @@
 import type { NodeId } from "../base/ids.js";
 import { Lifetime } from "../base/lifetime.js";
 import { isFull, type Member, memberIn, type View } from "../cluster/member.js";
+import type { CallFailure } from "../job/holder-failure.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 
-/** A call that fails sooner was refused. After a crash, the member soon becomes suspect, which ends the wait. */
-const MIN_TIMEOUT_MS = 2_000;
-/** The port check fails as the call did, at once or after up to 7 s, and then another member makes its own. */
-const FIND_RELAY_MS = { refused: 4_000, timedOut: 9_000 };
+/**
+ * The port check fails as the call did, at once or after up to 7 s, and then another member makes its own. After a crash, the member
+ * soon becomes suspect, which ends the wait.
+ */
+const FIND_RELAY_MS: Readonly<Record<CallFailure, number>> = {
+  unreachable: 4_000,
+  malformed: 4_000,
+  interrupted: 9_000,
+  "timed-out": 9_000,
+};
 const POLL_MS = 250;
 
-type Done<Outcome> = (outcome: Outcome | "unreachable") => void;
+type Done<Outcome> = (outcome: Outcome | CallFailure) => void;
 
 export class RelayWait {
-  readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly #clock: Pick<Clock, "setTimer">;
   readonly #view: () => View;
   /** The members to which a call has recently failed. */
   readonly #failed = new Set<NodeId>();
 
-  constructor(clock: Pick<Clock, "nowMs" | "setTimer">, view: () => View) {
+  constructor(clock: Pick<Clock, "setTimer">, view: () => View) {
     this.#clock = clock;
     this.#view = view;
   }
@@ -28,31 +35,35 @@ export class RelayWait {
    * Makes a call, and repeats it if it fails while a relay is being found. The first call that fails does not wait, because
    * the planner repeats it, and the two waits would add up.
    */
-  call<Outcome>({ id }: Member, start: (done: Done<Outcome>) => Cancel | undefined, done: Done<Outcome>): Cancel {
+  call<Outcome extends object>(
+    { id }: Member,
+    start: (done: Done<Outcome>) => Cancel | undefined,
+    done: Done<Outcome>,
+  ): Cancel {
     const lifetime = new Lifetime();
     const end = lifetime.endWith(done);
-    const [startMs, hadRelay, mayWait] = [this.#clock.nowMs(), this.#hasRelay(id), this.#failed.has(id)];
+    const [hadRelay, mayWait] = [this.#hasRelay(id), this.#failed.has(id)];
     const attempt = (then: Done<Outcome>): void => {
       const cancel = start(lifetime.guard(then));
       if (cancel !== undefined) lifetime.own(cancel);
     };
-    const poll = (): void => {
+    const poll = (failure: CallFailure): void => {
       if (this.#hasRelay(id)) attempt(end);
-      else if (mayWait && this.#expectsRelay(id)) lifetime.own(this.#clock.setTimer(POLL_MS, poll));
-      else end("unreachable");
+      else if (mayWait && this.#expectsRelay(id)) lifetime.own(this.#clock.setTimer(POLL_MS, () => poll(failure)));
+      else end(failure);
     };
     attempt((outcome) => {
-      if (outcome !== "unreachable" || hadRelay) return end(outcome);
-      if (!mayWait) this.#noteFailure(id, this.#clock.nowMs() - startMs < MIN_TIMEOUT_MS ? "refused" : "timedOut");
-      poll();
+      if (typeof outcome !== "string" || hadRelay) return end(outcome);
+      if (!mayWait) this.#noteFailure(id, outcome);
+      poll(outcome);
     });
     return lifetime.end;
   }
 
-  #noteFailure(id: NodeId, kind: keyof typeof FIND_RELAY_MS): void {
+  #noteFailure(id: NodeId, failure: CallFailure): void {
     if (this.#failed.has(id)) return;
     this.#failed.add(id);
-    this.#clock.setTimer(FIND_RELAY_MS[kind], () => this.#failed.delete(id));
+    this.#clock.setTimer(FIND_RELAY_MS[failure], () => this.#failed.delete(id));
   }
 
   #hasRelay(id: NodeId): boolean {

@@ -1,7 +1,9 @@
 import { Lifetime } from "../base/lifetime.js";
 import { isBlockedIn, type Member, type View } from "../cluster/member.js";
+import { type CallFailure, isCallFailure } from "../job/holder-failure.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
+import type { HolderReply } from "../ports/holder-requests.js";
 import type { Listing } from "../ports/source-catalog.js";
 import { RelayWait } from "./relay-wait.js";
 
@@ -22,9 +24,9 @@ interface Watch {
  */
 export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onCalled }: Watch): Exchange {
   const observe =
-    <Outcome>(member: Member, done: (outcome: Outcome | "unreachable") => void) =>
-    (outcome: Outcome | "unreachable"): void => {
-      if (outcome === "unreachable") onMissed(member);
+    <Outcome>(member: Member, done: (outcome: Outcome) => void) =>
+    (outcome: Outcome): void => {
+      if (isCallFailure(outcome)) onMissed(member);
       done(outcome);
     };
   const failIfBlocked = ({ id }: Member, fail: (outcome: "unreachable") => void): Cancel | undefined =>
@@ -53,7 +55,7 @@ export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onC
       ),
     ask: (holder, request, events) =>
       failIfBlocked(holder, events.reply) ??
-      relays.call(
+      relays.call<HolderReply>(
         holder,
         (reply) => exchange.ask(holder, request, { ...events, reply: observe(holder, reply) }),
         events.reply,
@@ -65,8 +67,8 @@ export function watchedExchange(exchange: Exchange, { clock, view, onMissed, onC
 function untilDead<Outcome>(
   member: Member,
   { clock, view }: Pick<Watch, "clock" | "view">,
-  done: (outcome: Outcome | "unreachable") => void,
-): (outcome: Outcome | "unreachable") => void {
+  done: (outcome: Outcome | CallFailure) => void,
+): (outcome: Outcome | CallFailure) => void {
   const lifetime = new Lifetime();
   const end = lifetime.endWith(done);
   const check = (): void => {

@@ -100,11 +100,11 @@ function withoutUntried(input: FoundInput): FoundInput {
 }
 
 function unreachablePart(source: string, glob: string, holder: UnreachableHolder): MissingFileSet {
-  const { node, remembered: cached = [], mayHaveMore } = holder;
-  const names = holder.members.map((member) => member.name).join(" or ");
-  if (cached.length === 0 || mayHaveMore) return { source, node, holder: names, paths: [glob], bytes: null };
+  const { node, remembered: cached = [], mayHaveMore, cause } = holder;
+  const part = { source, node, holder: holder.members.map(({ name }) => name).join(" or "), ...(cause && { cause }) };
+  if (cached.length === 0 || mayHaveMore) return { ...part, paths: [glob], bytes: null };
   const bytes = cached.reduce((sum, file) => sum + file.bytes, 0);
-  return { source, node, holder: names, paths: cached.map((file) => file.path).sort(), bytes };
+  return { ...part, paths: cached.map((file) => file.path).sort(), bytes };
 }
 
 /** Returns undefined if nothing is missing, or if the result may be incomplete and some files are readable. */
@@ -127,8 +127,8 @@ export function missingFilesRefusal(given: FoundInput, job: PlanJob): PlanRefusa
 }
 
 /** A late holder that answers no probe either may be frozen. */
-const isBusy = ({ isLate, blockage, members }: UnreachableHolder): boolean =>
-  isLate === true && blockage === undefined && members.every(({ state }) => state === "alive");
+const isBusy = ({ cause, blockage, members }: UnreachableHolder): boolean =>
+  cause === "late" && blockage === undefined && members.every(({ state }) => state === "alive");
 
 /** Says what is missing and what to do about it. `unknown` is the number of expected holders that the cluster lacks. */
 function missingMessage({ source, found }: FoundInput, unknown: number, allowIncomplete: boolean): string {

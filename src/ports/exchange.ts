@@ -9,6 +9,7 @@ import type { JobId, NodeId } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
 import type { PulledWant, VertexFailure, VertexProgress } from "../cluster/reduction/reduction-events.js";
 import type { FinishedVertex } from "../job/hash-bucket.js";
+import type { CallFailure } from "../job/holder-failure.js";
 import type { Manifest } from "../job/manifest.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Vertex } from "../job/tree.js";
@@ -112,6 +113,6 @@ export interface Exchange {
   replicate(to: Member, record: Uint8Array, done: (durable: boolean | "declined" | "unreachable") => void): void;
   /** `undefined`: the peer does not have the job. `unreachable`: it did not reply. */
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void;
-  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | "unreachable") => void): void;
-  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel;
+  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | CallFailure) => void): void;
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel;
 }

@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from "../base/ids.js";
+import type { CallFailure } from "../job/holder-failure.js";
 import type { ScanHeader } from "../job/manifest.js";
 import type { ManifestListing } from "../job/manifest-entry.js";
 import type { Submitter } from "../job/submitter.js";
@@ -72,6 +73,8 @@ export interface HolderReply {
   readonly scan: Scanned | NotScanned;
   /** The holders that were omitted because of `HolderRequest.omitsLate`. Absent if there are none. */
   readonly late?: readonly NodeId[];
+  /** Why other holders did not respond. Absent if there are none, and in the replies of 0.8. */
+  readonly failed?: readonly { readonly holder: NodeId; readonly cause: CallFailure }[];
 }
 
 /** `reply` is called at most once, and nothing after it. */

@@ -6,6 +6,7 @@ import type { Member, View } from "../cluster/member.js";
 import type { QueryPlan } from "../engine/plan.js";
 import type { FailedHolder } from "../job/dropped-holders.js";
 import type { Finding } from "../job/findings.js";
+import type { AbsenceCause, CallFailure } from "../job/holder-failure.js";
 import type { Manifest } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -15,7 +16,7 @@ import type { CatalogRequest, Listing } from "./source-catalog.js";
 export type Describe = (
   holder: Member,
   request: CatalogRequest,
-  done: (listing: Listing | "unreachable") => void,
+  done: (listing: Listing | CallFailure) => void,
 ) => void;
 
 export interface PlanJob {
@@ -34,8 +35,8 @@ export interface PlanJob {
   /** Set for a small query, whose holders keep all lists in memory and search their indexes when they scan. */
   readonly small?: {
     readonly describe: Describe;
-    /** The holders that `describe` has reported as unreachable because they were late. */
-    readonly late: ReadonlySet<NodeId>;
+    /** Why the holders for which `describe` has failed did not respond. */
+    readonly causes: ReadonlyMap<NodeId, AbsenceCause | undefined>;
   };
 }
 

@@ -1,6 +1,7 @@
 /** Encodes the requests of small queries and their replies. Like job records, they are compressed JSON; partials follow as they are. */
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
+import { isCallFailure } from "../job/holder-failure.js";
 import {
   type HolderReply,
   type HolderRequest,
@@ -12,7 +13,7 @@ import type { Listing } from "../ports/source-catalog.js";
 import { type Check, isNumber, isText, isWellFormedListing, listOf, objectWith } from "./listing-shapes.js";
 
 /** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
-interface ReplyHead extends Pick<HolderReply, "holders" | "late"> {
+interface ReplyHead extends Pick<HolderReply, "holders" | "late" | "failed"> {
   readonly scan: NotScanned | (OmittedBytes & { readonly partials: readonly number[] });
 }
 
@@ -24,6 +25,7 @@ const isReplyHead = objectWith({
   holders: listOf(objectWith({ holder: isText, listings: listOf(isWellFormedListing) })),
   scan: (scan) => NOT_SCANNED.some((reason) => reason === scan) || isScanned(scan),
   late: (late) => late === undefined || listOf(isText)(late),
+  failed: (failed) => failed === undefined || listOf(objectWith({ holder: isText, cause: isCallFailure }))(failed),
 });
 
 const isSlots = objectWith({ first: isLength, count: isLength });
@@ -52,12 +54,13 @@ const forOthers = ({ duplicates: _, files, ...listing }: Listing): Listing => ({
   files: files.map(({ identity: _identity, ...file }) => file),
 });
 
-export function holderReplyToBytes({ holders, scan, late }: HolderReply): Uint8Array {
+export function holderReplyToBytes({ holders, scan, late, failed }: HolderReply): Uint8Array {
   const partials = typeof scan === "string" ? [] : scan.partials;
   const head = deflateJson({
     holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(forOthers) })),
     scan: typeof scan === "string" ? scan : { ...scan, partials: partials.map(({ length }) => length) },
     ...(late && { late }),
+    ...(failed && { failed }),
   } satisfies ReplyHead);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32LE(head.length);
@@ -70,8 +73,8 @@ export function holderReplyFromBytes(bytes: Uint8Array): HolderReply | undefined
   let end = LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   const head = inflateJson(bytes.subarray(LENGTH_BYTES, end));
   if (!isReplyHead(head)) return undefined;
-  const { holders, scan, late } = head as ReplyHead;
-  const responders = { holders, ...(late && { late }) };
+  const { holders, scan, late, failed } = head as ReplyHead;
+  const responders = { holders, ...(late && { late }), ...(failed && { failed }) };
   if (typeof scan === "string") return { ...responders, scan };
   // Each partial gets its own buffer, because a thread receives a copy of the whole buffer.
   const partials = scan.partials.map((length) => {

@@ -86,7 +86,7 @@ export class FleetTraffic {
         return exchange.ask(holder, request, {
           ...events,
           reply: (reply) => {
-            if (reply !== "unreachable") this.#count([self, holder.id], holderReplyToBytes(reply).length);
+            if (typeof reply !== "string") this.#count([self, holder.id], holderReplyToBytes(reply).length);
             events.reply(reply);
           },
         });
@@ -94,7 +94,7 @@ export class FleetTraffic {
       describe: (from, request, done) => {
         this.#request([self, from.id]);
         exchange.describe(from, request, (files) => {
-          for (const message of files === "unreachable" ? [] : allMessagesOf(files))
+          for (const message of typeof files === "string" ? [] : allMessagesOf(files))
             this.#count([self, from.id], WireDescription.encode(message).finish().length);
           done(files);
         });

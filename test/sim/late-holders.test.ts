@@ -1,8 +1,10 @@
 /** Searches beside one holder that is slow, or whose disk hangs. All times are simulated. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
+import { hasLateHolder } from "../../src/node/alerts/late-or-down.js";
 import { FleetSearch } from "./fleet-search.js";
+import { SimulatedExchange } from "./simulated-exchange.js";
 import { SimulatedFleet } from "./simulated-fleet.js";
 import { countSql, LISTING_SQL, searchRequest } from "./simulated-snapshot.js";
 
@@ -122,4 +124,23 @@ test("Commands that wait for a slow holder do not block the searches that omit i
   pass(15_000);
   expectAnswer(start(), 8000, [ids[1]]);
   expect(commands.map(({ outcome }) => outcome)).toEqual(Array(6).fill(undefined));
+});
+
+test.each([
+  [3, "unreachable", 2500, false],
+  [3, "timed-out", 5, true],
+  [40, "unreachable", 2500, false],
+  [40, "timed-out", 5, true],
+])("Among %i members, a rule knows that a holder was %s after %i ms", (members, cause, delayMs, isLate) => {
+  const { fleet, ids, start, expectAnswer } = warmFleet(members);
+  const { ask } = SimulatedExchange.prototype;
+  const spy = vi.spyOn(SimulatedExchange.prototype, "ask").mockImplementation(function (holder, request, events) {
+    if (holder.id !== ids[2]) return ask.call(this, holder, request, events);
+    return fleet.time.schedule(delayMs, () => events.reply(cause));
+  });
+  onTestFinished(() => spy.mockRestore());
+  const { outcome, tookMs } = expectAnswer(start({ omitsLateNodes: false }), 20_000, [ids[2]]);
+  expect(outcome.status.absences).toMatchObject([{ node: ids[2], cause }]);
+  const node = { view: () => fleet.nodes[0].driver.view(), absentMs: () => 0 };
+  expect(hasLateHolder(outcome.status, node, tookMs)).toBe(isLate);
 });

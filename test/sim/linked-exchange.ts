@@ -55,9 +55,9 @@ export class LinkedExchange implements Exchange {
     const end = lifetime.endWith(done);
     const serve: Serve = (handlers, reply) =>
       void handlers.onDescribe(question, (listing) =>
-        reply(() => end(listing === "forbidden" ? "unreachable" : listing)),
+        reply(() => end(listing === "forbidden" ? "malformed" : listing)),
       );
-    this.#list(from, serve, lifetime, () => end("unreachable"));
+    this.#list(from, serve, lifetime, () => end("interrupted"));
   }
 
   ask(...[holder, asked, events]: Parameters<Exchange["ask"]>): Cancel {
@@ -72,7 +72,7 @@ export class LinkedExchange implements Exchange {
         heartbeat: () => reply(() => events.heartbeat()),
         reply: (answer) => reply(() => end(answer)),
       });
-    this.#list(holder, serve, lifetime, () => end("unreachable"));
+    this.#list(holder, serve, lifetime, () => end("interrupted"));
     return lifetime.end;
   }
 

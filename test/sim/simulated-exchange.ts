@@ -165,12 +165,12 @@ export class SimulatedExchange implements Exchange, MemberCheck {
 
   describe(from: { readonly id: NodeId }, request: DescribeRequest, done: Parameters<Exchange["describe"]>[2]): void {
     const finish = this.#once(done);
-    this.#time.schedule(CHANNEL_KEEPALIVE_MS, () => finish("unreachable"));
+    this.#time.schedule(CHANNEL_KEEPALIVE_MS, () => finish("interrupted"));
     this.#call(
       from.id,
       (server) =>
         server.onDescribe(request, (files) =>
-          this.#transmit(from.id, this.#self, () => finish(files === "forbidden" ? "unreachable" : files)),
+          this.#transmit(from.id, this.#self, () => finish(files === "forbidden" ? "malformed" : files)),
         ),
       () => finish("unreachable"),
     );
@@ -189,7 +189,7 @@ export class SimulatedExchange implements Exchange, MemberCheck {
       events.reply(reply);
     };
     const keepAlive = this.#process.guard(() => {
-      if (this.#time.nowMs >= heardMs + CHANNEL_KEEPALIVE_MS) end("unreachable");
+      if (this.#time.nowMs >= heardMs + CHANNEL_KEEPALIVE_MS) end("interrupted");
       else if (!isOver) this.#time.schedule(heardMs + CHANNEL_KEEPALIVE_MS - this.#time.nowMs, keepAlive);
     });
     this.#time.schedule(CHANNEL_KEEPALIVE_MS, keepAlive);

@@ -23,6 +23,7 @@ import {
 import type { ManifestEntry } from "../../job/manifest-entry.js";
 import { withoutPseudonymKey } from "../../job/masks.js";
 import {
+  absencesOf,
   fileNames,
   isMissingSizeUnknown,
   missingNames,
@@ -166,7 +167,7 @@ function waitingNote(manifest: Manifest, unread: readonly number[], view: View):
   return [noteOf("waiting-for-nodes", text, names)];
 }
 
-type Holders = Pick<JobStatus, "holders" | "holdersTotal" | "absentHolders">;
+type Holders = Pick<JobStatus, "holders" | "holdersTotal" | "absentHolders" | "absences">;
 
 function holdersOf(manifest: Manifest, unread: readonly number[], view: View): Holders {
   const { files, lacking: missing, dropped = [], replaced = [] } = manifest;
@@ -180,6 +181,7 @@ function holdersOf(manifest: Manifest, unread: readonly number[], view: View): H
     holders: total - failed.length,
     holdersTotal: total + unreplaced.length,
     absentHolders: [...failed, ...unreplaced],
+    ...(failed.length > 0 && { absences: absencesOf(manifest, gone) }),
   };
 }
 

@@ -14,7 +14,7 @@ import type { Clock } from "../../ports/clock.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { SmallOutcome, SmallService } from "../small/small-service.js";
 import { abortable } from "./abortable.js";
-import { hasLateHolder } from "./late-holders.js";
+import { hasLateHolder } from "./late-or-down.js";
 import { Slots } from "./notify/slots.js";
 
 /** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. A rule has one query at a time. */

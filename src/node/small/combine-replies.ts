@@ -1,8 +1,17 @@
 /** Combines what several holders have replied. A result needs the partials of all of them. */
 
+import type { NodeId } from "../../base/ids.js";
+import type { CallFailure } from "../../job/holder-failure.js";
 import { type HolderReply, NOT_SCANNED, type NotScanned, type Scanned } from "../../ports/holder-requests.js";
 
 export const NOTHING_SCANNED: Scanned = { partials: [], ruledOutBytes: 0, skippedBytes: 0 };
+
+/** Returns the reply that stands for holders which did not respond. */
+export const failedReply = (holders: readonly NodeId[], cause: CallFailure): HolderReply => ({
+  holders: [],
+  scan: "unscanned",
+  failed: holders.map((holder) => ({ holder, cause })),
+});
 
 export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned | NotScanned {
   const reason = NOT_SCANNED.findLast((one) => scans.includes(one));
@@ -18,9 +27,11 @@ export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned 
 
 export function combineReplies(replies: readonly HolderReply[]): HolderReply {
   const late = replies.flatMap((reply) => reply.late ?? []);
+  const failed = replies.flatMap((reply) => reply.failed ?? []);
   return {
     holders: replies.flatMap(({ holders }) => holders),
     scan: combineScans(replies.map(({ scan }) => scan)),
     ...(late.length > 0 && { late }),
+    ...(failed.length > 0 && { failed }),
   };
 }

@@ -8,11 +8,12 @@ import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { callableMember, isFull, isRestrictedIn, type Member, memberIn, type View } from "../../cluster/member.js";
+import type { CallFailure } from "../../job/holder-failure.js";
 import { isEvaluation } from "../../job/submitter.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "../../runtime/admission/admission.js";
-import { combineReplies, NOTHING_SCANNED } from "./combine-replies.js";
+import { combineReplies, failedReply, NOTHING_SCANNED } from "./combine-replies.js";
 import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES, MAX_RESTRICTED_BYTES } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";
@@ -20,9 +21,10 @@ import { Stragglers, type StragglerTerms } from "./stragglers.js";
 
 type Done = (reply: HolderReply) => void;
 
-const NO_REPLY: HolderReply = { holders: [], scan: "unscanned" };
+type Failure = CallFailure | "late";
 
-const lateReply = (holder: NodeId): HolderReply => ({ holders: [], scan: NOTHING_SCANNED, late: [holder] });
+const replyFor = (holder: NodeId, failure: Failure): HolderReply =>
+  failure === "late" ? { holders: [], scan: NOTHING_SCANNED, late: [holder] } : failedReply([holder], failure);
 
 /** What the parts of one request share. */
 interface Round {
@@ -164,7 +166,7 @@ export class HolderTree {
       round.onOwnTask?.("end");
       done(reply);
     });
-    const onFailed = (failure: "dead" | "late"): void => onReply(failure === "late" ? lateReply(holder) : NO_REPLY);
+    const onFailed = (failure: Failure): void => onReply(replyFor(holder, failure));
     const advance = round.stragglers.watch({ holder, size: 1, onFailed }, lifetime);
     const onProgress = lifetime.guard(() => {
       advance();
@@ -202,7 +204,12 @@ export class HolderTree {
       if (relay?.state === "alive" && relay.demoted !== true) break;
     }
     if (relay === undefined) {
-      done(NO_REPLY);
+      done(
+        failedReply(
+          request.tasks.map(({ holder }) => holder),
+          "unreachable",
+        ),
+      );
       return;
     }
     const { id } = relay;
@@ -212,7 +219,7 @@ export class HolderTree {
     this.#call(
       relay,
       request,
-      (reply) => (typeof reply === "string" ? onFailed(reply === "late" ? lateReply(id) : NO_REPLY) : done(reply)),
+      (reply) => (typeof reply === "string" ? onFailed(replyFor(id, reply)) : done(reply)),
       round,
     );
   }
@@ -221,7 +228,7 @@ export class HolderTree {
   #call(
     member: Member,
     request: HolderRequest,
-    done: (reply: HolderReply | "unreachable" | "dead" | "late") => void,
+    done: (reply: HolderReply | Failure) => void,
     { lifetime: parent, stragglers }: Round,
   ): void {
     const lifetime = new Lifetime(parent);

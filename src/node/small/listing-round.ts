@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../base/group-by.js";
 import type { NodeId } from "../../base/ids.js";
+import type { AbsenceCause } from "../../job/holder-failure.js";
 import { compareFiles, type Manifest, type ScanHeader } from "../../job/manifest.js";
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
@@ -34,7 +35,8 @@ const slotsFor = (files: number): number => files + Math.ceil(files / 4) + 16;
 export class ListingRound {
   /** Whether the planner has asked for any listing. */
   hasListed = false;
-  readonly late = new Set<NodeId>();
+  /** Why holders did not respond to their latest request. A relay of 0.8 reports no cause. */
+  readonly causes = new Map<NodeId, AbsenceCause | undefined>();
   readonly #ask: Ask;
   readonly #guess: Guess | undefined;
   #pending: Pending[] = [];
@@ -67,9 +69,10 @@ export class ListingRound {
       })),
       lists: [],
     }));
-    this.#ask({ action: "list", questions, header: guess?.header, tasks }, ({ holders, scan, late = [] }) => {
-      for (const holder of late) this.late.add(holder);
+    this.#ask({ action: "list", questions, header: guess?.header, tasks }, (reply) => {
+      const { holders, scan } = reply;
       const listed = new Map(holders.map(({ holder, listings }) => [holder, listings]));
+      for (const holder of byHolder.keys()) if (!listed.has(holder)) this.causes.set(holder, causeIn(reply, holder));
       const lists = holders.flatMap(({ listings }) => listings.flatMap((listing) => listing.lists ?? []));
       if (guess)
         this.#scanned = {
@@ -98,6 +101,9 @@ export class ListingRound {
     return hasSamePlan && hasSameLists && manifest.inputs === undefined ? scanned.scan : "unscanned";
   }
 }
+
+const causeIn = ({ late = [], failed = [] }: HolderReply, holder: NodeId): AbsenceCause | undefined =>
+  late.includes(holder) ? "late" : failed.find((one) => one.holder === holder)?.cause;
 
 /** Numbers the files in the order of a manifest. Returns undefined if a holder would have several lists of one source. */
 function slotsOf(pending: readonly Pending[], forecast: Forecast): ReadonlyMap<Pending, FileSlots> | undefined {

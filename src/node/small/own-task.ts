@@ -24,7 +24,7 @@ import type {
   Scanned,
 } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
-import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
+import { combineScans, failedReply, NOTHING_SCANNED } from "./combine-replies.js";
 import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_STUCK_MS, MAX_TASK_MS } from "./limits.js";
 import { type BlockScan, narrowToBlocks, type RemainingBlocks } from "./narrow-to-blocks.js";
 import type { SmallPorts } from "./small-ports.js";
@@ -65,9 +65,8 @@ export class OwnTask {
     const { onReply, onIdle } = this.#events;
     const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void =>
       onReply({ holders: [{ holder, listings }], scan });
-    const giveUp = (): void => onReply({ holders: [], scan: "unscanned" });
     const stopTimer = this.#ports.clock.setTimer(MAX_TASK_MS, () => {
-      giveUp();
+      onReply(failedReply([holder], "timed-out"));
       onIdle();
     });
     // A listing cannot be canceled, so it can outlast the lifetime.
@@ -78,7 +77,8 @@ export class OwnTask {
     };
     this.#lifetime.own(settle);
     const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
-    if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source))) giveUp();
+    if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source)))
+      onReply(failedReply([holder], "malformed"));
     else if (action === "scan") this.#scan(lists, reply);
     else if (action === "store") this.#store(() => reply(NOTHING_SCANNED));
     else

@@ -22,7 +22,7 @@ interface Part {
   /** The number of holders for which it replies. */
   readonly size: number;
   /** Must end the part's lifetime. */
-  onFailed(failure: "dead" | "late"): void;
+  onFailed(failure: "unreachable" | "late"): void;
 }
 
 export class Stragglers {
@@ -74,7 +74,7 @@ export class Stragglers {
       const longerMs = areLast ? idleMs + (part.holder === view.self ? elapsedMs : idleTickMs) : 0;
       this.#idleMs.set(part, longerMs);
       const member = memberIn(view, part.holder);
-      if (member?.state === "dead" && member.away === undefined) part.onFailed("dead");
+      if (member?.state === "dead" && member.away === undefined) part.onFailed("unreachable");
       else if (this.#terms.omitsLate && longerMs > pullStallMs) part.onFailed("late");
     }
     this.#stalledMs = areLast || pending === 1 ? this.#stalledMs + idleTickMs : 0;

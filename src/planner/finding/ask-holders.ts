@@ -5,6 +5,7 @@ import { nameList } from "../../base/name-list.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member, View } from "../../cluster/member.js";
 import { ringOf } from "../../cluster/placement/ring.js";
+import { type CallFailure, mildestOf } from "../../job/holder-failure.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Describe } from "../../ports/planner.js";
@@ -51,31 +52,31 @@ export function askHolders(
   request: DescribeRequest,
   describe: Describe,
   clock: Pick<Clock, "nowMs" | "setTimer">,
-  done: (files: MergedFiles | "unreachable") => void,
+  done: (files: MergedFiles | CallFailure) => void,
 ): void {
   const { source } = request;
   const isRemote = holders.every(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
   if (isRemote) {
     askRemoteHolders(holders, request, describe, clock, (answer) =>
-      done(answer === undefined ? "unreachable" : mergeHolders(source, [answer])),
+      done(typeof answer === "string" ? answer : mergeHolders(source, [answer])),
     );
     return;
   }
   const order = queryOrder(view, holders, source);
-  const ask = (then: (merged: MergedFiles | "unreachable") => void): void =>
-    askFirst(order, request, describe, clock, (answers) => {
+  const ask = (then: (merged: MergedFiles | CallFailure) => void): void =>
+    askFirst(order, request, describe, clock, (answers, failures) => {
       const inOrder = order.flatMap(({ id, name }) => {
         const files = answers.get(id);
         return files === undefined ? [] : [{ id, name, files } satisfies HolderAnswer];
       });
-      if (inOrder.length === 0) return then("unreachable");
+      if (inOrder.length === 0) return then(mildestOf(failures));
       const merged = mergeHolders(source, inOrder);
       const others = order.filter(({ id }) => !answers.has(id));
       then({ ...merged, notes: [...merged.notes, ...mismatchNotes(others, source)] });
     });
   ask((merged) => {
-    if (merged === "unreachable" || !merged.isDifferent) done(merged);
-    else ask((again) => done(again === "unreachable" ? merged : again));
+    if (typeof merged === "string" || !merged.isDifferent) done(merged);
+    else ask((again) => done(typeof again === "string" ? merged : again));
   });
 }
 
@@ -90,16 +91,17 @@ function askFirst(
   request: DescribeRequest,
   describe: Describe,
   clock: Pick<Clock, "nowMs" | "setTimer">,
-  done: (answers: Answers) => void,
+  done: (answers: Answers, failures: readonly CallFailure[]) => void,
 ): void {
   const startedMs = clock.nowMs();
   const answers = new Map<Member["id"], readonly FileDescription[]>();
+  const failures: CallFailure[] = [];
   let next = 0;
   let pending = 0;
   /** The local node responds synchronously. */
   let haveAllStarted = false;
   const lifetime = new Lifetime();
-  const end: () => void = lifetime.endWith<void>(() => done(answers));
+  const end: () => void = lifetime.endWith<void>(() => done(answers, failures));
   const askNext = (): void => {
     const holder = order[next];
     if (holder === undefined) return;
@@ -108,13 +110,15 @@ function askFirst(
     const ask = (attempts: number): void =>
       describe(holder, request, (listing) => {
         if (lifetime.isOver) return;
-        if (listing === "unreachable" && attempts > 1) {
+        if (typeof listing === "string" && attempts > 1) {
           ask(attempts - 1);
           return;
         }
         pending -= 1;
-        if (listing === "unreachable") askNext();
-        else {
+        if (typeof listing === "string") {
+          failures.push(listing);
+          askNext();
+        } else {
           answers.set(holder.id, filesOf(listing));
           if (answers.size === 1) lifetime.own(clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end));
         }

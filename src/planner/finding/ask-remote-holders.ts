@@ -6,13 +6,14 @@
 import { Lifetime } from "../../base/lifetime.js";
 import { ringHash } from "../../base/ring-hash.js";
 import type { Member } from "../../cluster/member.js";
+import { type CallFailure, mildestOf } from "../../job/holder-failure.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Describe } from "../../ports/planner.js";
 import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { filesOf } from "../../sources/model/listing.js";
 import type { HolderAnswer } from "./merge-holders.js";
 
-type Response = Listing | "unreachable";
+type Response = Listing | CallFailure;
 
 /** A holder that has not responded by then is asked for {@link PROBE_GLOB}, which takes one request to the storage. */
 const PROBE_AFTER_MS = 8_000;
@@ -30,26 +31,27 @@ function remoteOrder(holders: readonly Member[], source: string): readonly Membe
 
 /** A listing that failed is reported as an unreadable file whose path is the glob. */
 const isListed = (listing: Response, glob: string): boolean =>
-  listing !== "unreachable" &&
+  typeof listing !== "string" &&
   !listing.files.some(({ path, problem, hasFormatError }) => path === glob && problem !== undefined && !hasFormatError);
 
-/** Calls `done` once: with the first listing, or else with the first failure, or with undefined if no holder responds. */
+/** Calls `done` once: with the first listing, or else with the first failure, or with the cause if no holder responds. */
 export function askRemoteHolders(
   holders: readonly Member[],
   request: DescribeRequest,
   describe: Describe,
   clock: Pick<Clock, "setTimer">,
-  done: (answer: HolderAnswer | undefined) => void,
+  done: (answer: HolderAnswer | CallFailure) => void,
 ): void {
   const untried = [...remoteOrder(holders, request.source)];
   const failures: HolderAnswer[] = [];
+  const causes: CallFailure[] = [];
   let pending = 0;
   const lifetime = new Lifetime();
   const end = lifetime.endWith(done);
   const askNext = (): void => {
     const holder = failures.length < MAX_FAILED_HOLDERS ? untried.shift() : undefined;
     if (holder !== undefined) ask(holder);
-    else if (pending === 0) end(failures[0]);
+    else if (pending === 0) end(failures[0] ?? mildestOf(causes));
   };
   const ask = (holder: Member, isRetry = false): void => {
     pending += 1;
@@ -63,7 +65,11 @@ export function askRemoteHolders(
       pending -= 1;
       stopTimer();
       // The second call reopens a broken channel.
-      if (listing === "unreachable") return isRetry ? askNext() : ask(holder, true);
+      if (typeof listing === "string") {
+        if (!isRetry) return ask(holder, true);
+        causes.push(listing);
+        return askNext();
+      }
       const answer = { id: holder.id, name: holder.name, files: filesOf(listing) };
       if (isListed(listing, request.glob)) return end(answer);
       failures.push(answer);

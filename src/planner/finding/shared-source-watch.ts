@@ -3,6 +3,7 @@
  */
 
 import type { SourceOffer, View } from "../../cluster/member.js";
+import type { CallFailure } from "../../job/holder-failure.js";
 import { isOutdated } from "../../job/releases.js";
 import type { Cancel, Clock } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";
@@ -84,10 +85,10 @@ async function differsFromQueried(
   const [own, ...answers] = await Promise.all([
     new Promise<Listing>((resolve) => catalog.describe(request, resolve)),
     ...queried.map(
-      (holder) => new Promise<Listing | "unreachable">((resolve) => exchange.describe(holder, request, resolve)),
+      (holder) => new Promise<Listing | CallFailure>((resolve) => exchange.describe(holder, request, resolve)),
     ),
   ]);
-  const lists = answers.filter((listing) => listing !== "unreachable");
+  const lists = answers.filter((listing) => typeof listing !== "string");
   const isSame = (other: Listing): boolean =>
     !mergeHolders(
       source,

@@ -12,6 +12,7 @@ import { nameList } from "../../base/name-list.js";
 import { blockageOf, isFull, keeperName, type Member, type View } from "../../cluster/member.js";
 import type { PortProblem } from "../../cluster/reachability/blocked-port.js";
 import type { SourceGaps } from "../../job/gap-summaries.js";
+import type { AbsenceCause, CallFailure } from "../../job/holder-failure.js";
 import type { ReplacedHolder } from "../../job/manifest.js";
 import { type Note, noteOf } from "../../job/note.js";
 import { isOutdated } from "../../job/releases.js";
@@ -82,8 +83,8 @@ export interface UnreachableHolder {
   readonly mayHaveMore?: boolean;
   /** `version` means that the running holders are outdated or have another semantics version, and would decline the job. */
   readonly why: "silent" | "version";
-  /** Set if the holder is running, but was much slower than the others. */
-  readonly isLate?: boolean;
+  /** Undefined if a relay of 0.8 has reported none. */
+  readonly cause: AbsenceCause | undefined;
   /** Set if the holder is running, but this node cannot call it. */
   readonly blockage?: PortProblem;
   /** The holder is new, and has never been reached. The result is incomplete without it, but is not refused. */
@@ -220,7 +221,7 @@ export class SourceFinder {
       const holders = offering.filter((holder) => computes(holder) && !isOutdated(holder));
       const part = { source, node, permitted };
       this.#describe({ view, describe }, node, holders, request, (described) => {
-        if (described === "unreachable") {
+        if (typeof described === "string") {
           // After a restart of the whole cluster, an awaited member's stored record may predate its upgrade.
           const isSeen = (holder: Member): boolean => isRunning(holder) && view.awaited?.has(holder.id) !== true;
           const why = holders.length === 0 && offering.some(isSeen) ? "version" : "silent";
@@ -232,7 +233,7 @@ export class SourceFinder {
             mayHaveMore: !this.#listings.includes(part, glob, request.extent),
             why,
             ...(blockage && { blockage }),
-            ...(node !== null && small?.late.has(node) === true && { isLate: true }),
+            cause: node !== null && small?.causes.has(node) === true ? small.causes.get(node) : described,
             ...(this.#isUntried(source, node, offering) && { isUntried: true }),
           });
         } else {
@@ -337,7 +338,9 @@ export class SourceFinder {
     const lifetime = new Lifetime();
     const finish = lifetime.endWith(done);
     lifetime.own(this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish(EMPTY_LISTING)));
-    this.#describerFor(view)(holder, request, (listing) => finish(listing === "unreachable" ? EMPTY_LISTING : listing));
+    this.#describerFor(view)(holder, request, (listing) =>
+      finish(typeof listing === "string" ? EMPTY_LISTING : listing),
+    );
   }
 
   /** Returns the size of a node's private source as last listed, or undefined if it was never listed. */
@@ -383,24 +386,27 @@ export class SourceFinder {
     holders: readonly Member[],
     request: DescribeRequest,
     done: (
-      files: (Pick<MergedFiles, "files" | "readers" | "notes"> & { readonly own?: HolderListing }) | "unreachable",
+      files:
+        | (Pick<MergedFiles, "files" | "readers" | "notes"> & { readonly own?: HolderListing })
+        | CallFailure
+        | "not-asked",
     ) => void,
   ): void {
     const running = holders.filter(isRunning);
     const [only] = running;
     // Any holder must be able to read any file of a shared source.
     const { summary: _, ...shared } = request;
-    if (node === null) askHolders(view, running, shared, describe, this.#clock, done);
-    else if (only === undefined) done("unreachable");
+    if (only === undefined) done("not-asked");
+    else if (node === null) askHolders(view, running, shared, describe, this.#clock, done);
     else {
-      const answer = (listing: Listing | "unreachable"): void =>
+      const answer = (listing: Listing | CallFailure): void =>
         done(
-          listing === "unreachable"
+          typeof listing === "string"
             ? listing
             : { files: filesOf(listing), readers: new Map(), notes: [], own: { holder: only, listing } },
         );
       // The second call reopens a broken channel.
-      describe(only, request, (files) => (files === "unreachable" ? describe(only, request, answer) : answer(files)));
+      describe(only, request, (files) => (typeof files === "string" ? describe(only, request, answer) : answer(files)));
     }
   }
 }

@@ -66,9 +66,9 @@ export function askStandIns(
     const ask = ([holder, ...others]: readonly Member[]): void => {
       if (holder === undefined) return;
       describe(holder, { ...request, standIn }, (listing) => {
-        if (listing === "unreachable" && others.length > 0) return ask(others);
+        if (typeof listing === "string" && others.length > 0) return ask(others);
         const failure = keptFailure("no node has described the logs of absent nodes");
-        answers.push({ holder, listing: listing === "unreachable" ? failure : listing });
+        answers.push({ holder, listing: typeof listing === "string" ? failure : listing });
         if (answers.length === destinations.size) done(answers);
       });
     };

@@ -116,6 +116,7 @@ export function withAgreeingHolders(found: FoundFiles, job: Semantics): FoundFil
       ...group,
       node,
       why: "version",
+      cause: "not-asked",
       disagreements: [...new Set(group.members.flatMap((member) => disagreements(job, member)))],
     }),
   );

@@ -53,6 +53,9 @@ function setUp(other: Partial<Member> = {}) {
   return { time, clock, node, asked, jobs };
 }
 
+const absenceOfB = (cause) => ({ source: "web", node: memberOf("b").id, cause });
+const because = (cause) => withoutB({ absences: [absenceOfB(cause)] });
+
 /** An empty result without the logs of `b`. */
 const withoutB = (more: Partial<JobStatus> = {}): SmallOutcome => ({
   kind: "result",
@@ -61,6 +64,7 @@ const withoutB = (more: Partial<JobStatus> = {}): SmallOutcome => ({
     state: "INCOMPLETE",
     missing: ["web:**"],
     absentHolders: ["b"],
+    absences: [absenceOfB(undefined)],
     holdersTotal: 2,
     submitted: null,
     ended: null,
@@ -76,13 +80,21 @@ describe("A rule with allow-missing", () => {
 
   test.each<[string, Partial<Member>, number, SmallOutcome, boolean]>([
     ["a dead node", { state: "dead" }, 20_000, withoutB(), true],
-    ["a node that has just crashed", {}, 10, withoutB(), true],
+    ["a node that has just crashed, according to 0.8", {}, 10, withoutB(), true],
+    ["a node that refuses slowly", {}, 5_000, because("unreachable"), true],
+    ["a node that times out at once", {}, 10, because("timed-out"), false],
     ["an outdated node", { revisions: {} }, 20_000, withoutB(), true],
     ["a lagging node that was just declared dead", { state: "dead", demoted: true }, 10, withoutB(), false],
     ["a lagging node that has stayed dead", { state: "dead", demoted: true }, 20_000, withoutB(), true],
     ["a live node that missed the deadline", {}, 60_000, withoutB(), false],
     ["a suspect that the job has dropped", { state: "suspect" }, 5_000, withoutB(), false],
-    ["a slow holder of a shared source", {}, 60_000, withoutB({ absentHolders: ["b or c"] }), false],
+    [
+      "a slow holder of a shared source",
+      { sources: [{ name: "web", shared: true }] },
+      10,
+      withoutB({ absentHolders: ["b or c"], absences: [{ source: "web", node: null, cause: "stalled" }] }),
+      false,
+    ],
     ["a slow node, in the job of another owner", {}, 10, withoutB(LONG_JOB), false],
     ["any result, after a refusal", {}, 10, { kind: "refused", refusal: { code: "full", message: "busy" } }, false],
   ])("without %s", async (_, other, elapsedMs, outcome, changes) => {

@@ -23,20 +23,26 @@ test.each([
   expect(done.mock.calls).toEqual([[expected]]);
 });
 
+const LISTING = { files: [] };
+
 test.each([
-  ["uses the relay that is found", { failMs: 4000, relayMs: 10_000, others: ["c"] }, ["listing", 10_000]],
-  ["gives up without a relay", { failMs: 4000, others: ["c"] }, ["unreachable", 13_000]],
-  ["does not wait without a third member", { failMs: 4000, others: [] }, ["unreachable", 8000]],
-  ["uses the relay that is found after a refusal", { failMs: 10, relayMs: 700, others: ["c"] }, ["listing", 770]],
+  ["waits no longer after a slow refusal", { failMs: 2500, others: ["c"] }, ["unreachable", 6500]],
+  [
+    "uses the relay that is found",
+    { failure: "timed-out", failMs: 4000, relayMs: 10_000, others: ["c"] },
+    [LISTING, 10_000],
+  ],
+  ["gives up without a relay", { failure: "timed-out", failMs: 4000, others: ["c"] }, ["timed-out", 13_000]],
+  ["does not wait without a third member", { failure: "timed-out", failMs: 4000, others: [] }, ["timed-out", 8000]],
+  ["uses the relay that is found after a refusal", { failMs: 10, relayMs: 700, others: ["c"] }, [LISTING, 770]],
   ["gives up sooner after a refusal", { failMs: 10, others: ["c"] }, ["unreachable", 4020]],
   ["does not wait for a member that has crashed", { failMs: 10, state: "suspect", others: ["c"] }, ["unreachable", 20]],
-])("the second attempt at a listing %s", (_, { failMs, relayMs, state, others }, expected) => {
+])("the second attempt at a listing %s", (_, { failure = "unreachable", failMs, relayMs, state, others }, expected) => {
   vi.useFakeTimers({ now: 0 });
   const obstacles = new Map();
   if (relayMs) setTimeout(() => obstacles.set(member("b").id, { relay: member("c") }), relayMs);
   const blocked = {
-    describe: (_from, _request, answer) =>
-      obstacles.size > 0 ? answer("listing") : setTimeout(answer, failMs, "unreachable"),
+    describe: (_from, _request, answer) => (obstacles.size > 0 ? answer(LISTING) : setTimeout(answer, failMs, failure)),
   };
   const members = [member("b", state), ...["a", ...others].map((name) => member(name))];
   const view = () => ({ self: member("a").id, members, obstacles });

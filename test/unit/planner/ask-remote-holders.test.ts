@@ -15,7 +15,7 @@ test.each<[readonly Behavior[], Behavior | undefined, number]>([
   [["hung", "ok"], "ok", 2],
   [["denied", "unreachable", "ok"], "ok", 3],
   [["denied", "denied", "denied", "ok"], "denied", 3],
-  [["unreachable", "unreachable", "unreachable", "unreachable"], undefined, 4],
+  [["unreachable", "unreachable", "unreachable", "unreachable"], "unreachable", 4],
 ])("Holders that are %j give the answer of one that is %s, after %i are queried", (behaviors, winner, count) => {
   const time = new SimulatedTime();
   const queried = new Map<string, Behavior | undefined>();
@@ -28,7 +28,9 @@ test.each<[readonly Behavior[], Behavior | undefined, number]>([
   };
   const winners: (Behavior | undefined)[] = [];
   const clock = { setTimer: (delayMs: number, fire: () => void) => time.schedule(delayMs, fire) };
-  askRemoteHolders(HOLDERS, REQUEST, describe, clock, (answer) => winners.push(answer && queried.get(answer.id)));
+  askRemoteHolders(HOLDERS, REQUEST, describe, clock, (answer) =>
+    winners.push(typeof answer === "string" ? answer : queried.get(answer.id)),
+  );
   time.runUntil(120_000);
   expect([winners, queried.size]).toEqual([[winner], count]);
 });

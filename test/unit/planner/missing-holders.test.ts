@@ -61,7 +61,7 @@ describe("a plan with a missing holder", () => {
     expect(manifest.files.map(({ path }) => path)).toEqual(["a.log"]);
     expect(manifest.lacking).toEqual({
       holders: 2,
-      parts: [{ source: "web", node: "two", holder: "two", paths: ["*.log"], bytes: null }],
+      parts: [{ source: "web", node: "two", holder: "two", cause: "not-asked", paths: ["*.log"], bytes: null }],
     });
     expect(plannedFraction(manifest)).toBe(0.5);
     expect(missingNames(manifest)).toEqual(["web:*.log"]);

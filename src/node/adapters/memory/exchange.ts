@@ -2,6 +2,7 @@
 
 import type { JobId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
+import type { CallFailure } from "../../../job/holder-failure.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../ports/holder-requests.js";
@@ -99,15 +100,15 @@ class MemoryExchange implements Exchange {
     });
   }
 
-  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | "unreachable") => void): void {
+  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | CallFailure) => void): void {
     queueMicrotask(() => {
       const handlers = this.#nodes.get(from.grpc)?.handlers;
       if (handlers === undefined) done("unreachable");
-      else handlers.onDescribe(describeRequest, (files) => done(files === "forbidden" ? "unreachable" : files));
+      else handlers.onDescribe(describeRequest, (files) => done(files === "forbidden" ? "malformed" : files));
     });
   }
 
-  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel {
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel {
     let withdraw: Cancel | undefined;
     let isWithdrawn = false;
     queueMicrotask(() => {

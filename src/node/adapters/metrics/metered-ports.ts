@@ -62,7 +62,7 @@ export function meteredExchange(exchange: Exchange, metrics: NodeMetrics): Excha
       exchange.ask(holder, request, {
         ...events,
         reply: (reply) => {
-          if (reply !== "unreachable") metrics.receivedBytes.inc(partialBytesOf(reply));
+          if (typeof reply !== "string") metrics.receivedBytes.inc(partialBytesOf(reply));
           events.reply(reply);
         },
       }),

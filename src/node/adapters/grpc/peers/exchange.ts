@@ -8,6 +8,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
+import type { CallFailure } from "../../../../job/holder-failure.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
@@ -21,6 +22,7 @@ import { isWellFormedListing } from "../../../../wire/listing-shapes.js";
 import { extentToWire } from "../../../../wire/wire-extent.js";
 import { submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { Trust } from "../../../security/trust.js";
+import { watchCall } from "./call-watch.js";
 import { cancelUnlessConnected, Dialer, isConnected } from "./dialer.js";
 import { exchangeServer } from "./exchange-server.js";
 import { startPull, type TransferEvents } from "./pull-client.js";
@@ -126,7 +128,7 @@ export class GrpcExchange implements Exchange {
     );
   }
 
-  describe(from: Member, request: CatalogRequest, done: (listing: Listing | "unreachable") => void): void {
+  describe(from: Member, request: CatalogRequest, done: (listing: Listing | CallFailure) => void): void {
     const { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter, summary } = request;
     const { needles, keptGenerations = [], listing = "" }: Partial<PruneRequest> = request;
     const { standIn }: Partial<StandInRequest> = request;
@@ -154,25 +156,24 @@ export class GrpcExchange implements Exchange {
     };
     const { client } = this.#channel(from);
     const call = client.describe(describeRequest, withTimeout());
-    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
+    const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     readStream(
       call,
       ({ file }) => {
         if (!joiner.push(file)) call.cancel();
       },
       (error) => {
-        stopTimer();
-        const { listing } = joiner;
-        done(error === null && isWellFormedListing(listing) ? listing : "unreachable");
+        const [failure, { listing }] = [causeOf(error), joiner];
+        done(error === null && isWellFormedListing(listing) ? listing : failure);
       },
     );
   }
 
-  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel {
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel {
     const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(holder);
     const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout());
-    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
+    const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     let isOver = false;
     readStream(
       call,
@@ -181,10 +182,10 @@ export class GrpcExchange implements Exchange {
         if (data.length > 0 && !joiner.push(data)) call.cancel();
       },
       (error) => {
-        stopTimer();
+        const failure = causeOf(error);
         if (isOver) return;
         isOver = true;
-        events.reply((error === null ? holderReplyFromBytes(joiner.join()) : undefined) ?? "unreachable");
+        events.reply((error === null ? holderReplyFromBytes(joiner.join()) : undefined) ?? failure);
       },
     );
     return () => {

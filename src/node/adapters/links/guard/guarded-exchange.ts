@@ -4,6 +4,7 @@ import { deflateJson } from "../../../../base/deflated-json.js";
 import { Lifetime } from "../../../../base/lifetime.js";
 import { orElse } from "../../../../base/or-else.js";
 import { isFull, type Member } from "../../../../cluster/member.js";
+import type { CallFailure } from "../../../../job/holder-failure.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange } from "../../../../ports/exchange.js";
 import type { HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
@@ -58,7 +59,7 @@ const missingListing = ({ name }: Member, { source, glob }: CatalogRequest, prob
 });
 
 interface Attempt<Result> {
-  call(signal: AbortSignal): Promise<Result | "unreachable">;
+  call(signal: AbortSignal): Promise<Result | CallFailure>;
   onFault(problem: string): Result;
 }
 
@@ -66,14 +67,15 @@ interface Attempt<Result> {
 function run<Result>(
   inspector: Inspector,
   member: Member,
-  done: (result: Result | "unreachable") => void,
+  done: (result: Result | CallFailure) => void,
   { call, onFault }: Attempt<Result>,
 ): Cancel {
   const [lifetime, abort] = [new Lifetime(), new AbortController()];
   const end = lifetime.endWith(done);
   const fail = lifetime.guard((error: unknown) => {
     const problem = inspector.faultOf(member, error);
-    end(problem === undefined ? "unreachable" : onFault(problem));
+    // A restricted node that is merely slow can lose its link too.
+    end(problem === undefined ? "interrupted" : onFault(problem));
   });
   const late = `did not list its files within ${LISTING_TIMEOUT_MS / 1000} s`;
   lifetime.own(processClock.setTimer(LISTING_TIMEOUT_MS, () => fail(inspector.penalize(member, late))));
@@ -87,7 +89,7 @@ async function describe(
   member: Member,
   asked: CatalogRequest,
   signal: AbortSignal,
-): Promise<Listing | "unreachable"> {
+): Promise<Listing | CallFailure> {
   // A summary stays small however large the files are.
   const question = questionFor(member, {
     ...asked,
@@ -97,7 +99,7 @@ async function describe(
   const message = await reader.next(MAX_REPLY_JSON_BYTES).finally(() => reader.close());
   const [listing] = listingReplyOf(message, [question], grantedTo(member)).listings ?? [];
   if (listing !== undefined && question.detail !== "names") await inspector.vetFormats(member, formatsIn(listing));
-  return listing ?? "unreachable";
+  return listing ?? "malformed";
 }
 
 async function ask(
