@@ -210,6 +210,8 @@ export interface Manifest extends FileSnapshot, ScanHeader {
   readonly expandedFrom?: Digest;
   /** Set for the later jobs of a series. Their client reads the result at once, so a large one is not retained for long. */
   readonly isFollowUp?: boolean;
+  /** See `JobRequest`. */
+  readonly endsWithCaller?: boolean;
   /** Number of restarts, either to widen types or to add a subquery result. Absent if zero. */
   readonly widenings?: number;
   /** Notes about the files, shown with the result. */

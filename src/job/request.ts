@@ -55,6 +55,8 @@ export interface JobRequest {
    * part of the request's digest, and a manifest has a revision in its place.
    */
   readonly dropsHolders?: true;
+  /** The job is canceled when no client waits for it. It is not part of the digest, and a manifest has it as a field of its own. */
+  readonly endsWithCaller?: true;
   /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;
   /** Maximum size of the encoded result. */
@@ -127,7 +129,7 @@ export const MAX_EXPECTED_HOLDERS = 10_000;
 const digests = new WeakMap<JobRequest, Digest>();
 
 export function requestDigest(request: JobRequest): Digest {
-  const { dropsHolders: _, series: _series, ...identity } = request;
+  const { dropsHolders: _, series: _series, endsWithCaller: _ends, ...identity } = request;
   return getOrCreate(digests, request, () => digestOf(canonicalJson(identity)));
 }
 

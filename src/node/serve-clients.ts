@@ -12,6 +12,7 @@ import { forgetter } from "./adapters/grpc/services/forget.js";
 import type { NodeAlerts } from "./alerts/node-alerts.js";
 import type { ClockSkew } from "./clock-skew.js";
 import type { Connections, Running } from "./connections.js";
+import type { MemoryBudget } from "./memory-budget.js";
 import type { Catalogs } from "./open-catalogs.js";
 import type { DataDir } from "./open-data-dir.js";
 import type { NodeParts } from "./own-health.js";
@@ -29,6 +30,7 @@ interface ServingParts
   readonly protocol: Protocol;
   readonly alerts: NodeAlerts;
   readonly clocks: ClockSkew;
+  readonly memory: Pick<MemoryBudget, "isExceeded">;
 }
 
 /** Adds a cleanup function to `closers` for each thing that it opens. */
@@ -53,7 +55,7 @@ export async function serveClients(parts: ServingParts, closers: (() => unknown)
   const clearCache = cacheClearer(node, parts, dialer, log);
   const served: ServedNode = {
     ...{ node, small, finder, revocations, alerts, clocks, diskUse, clearCache, isUnlinked },
-    tails: { feeds, trust, dialer, stopping: stopping.signal },
+    tails: { feeds, trust, dialer, stopping: stopping.signal, memory: parts.memory },
     forget: forgetter({ ...parts, node, dialer, catalog: kept, clearCaches: clearCache }),
     health: healthCollector({ ...parts, node, diskUse }, dialer),
   };

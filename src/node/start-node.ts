@@ -33,6 +33,7 @@ import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
+import { defaultMemoryBytes } from "../runtime/memory-size.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import { LACKS_CREDENTIALS } from "../transport/libp2p/dial-problem.js";
@@ -47,6 +48,7 @@ import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
 import { readMetricsFile } from "./log-metrics/metrics-file.js";
+import { budgetBytesOf, MemoryBudget } from "./memory-budget.js";
 import { type Catalogs, openCatalogs } from "./open-catalogs.js";
 import { type DataDir, openDataDir } from "./open-data-dir.js";
 import { openListeners } from "./open-listeners.js";
@@ -164,13 +166,16 @@ async function assemble(
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
-  closers.push(() => jobGuard.close());
+  const memoryBytes = config.memoryBytes ?? defaultMemoryBytes();
+  const memory = new MemoryBudget(budgetBytesOf(memoryBytes), { clock: processClock, log });
+  closers.push(() => jobGuard.close(), memory.start());
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, ...planning },
     exchange: meteredExchange(watched, metrics),
     ...{ ...(memberCheck && { memberCheck }), jobGuard, log, pseudonymKeyOf: opened.pseudonymKeyOf },
     executor: meteredExecutor(executor, metrics),
     newFileCount: (): number => files.thread.newFileCount,
+    isShortOfMemory: (): boolean => memory.isExceeded,
   };
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
@@ -202,7 +207,7 @@ async function assemble(
   kubernetes?.retireDeletedNodes(driver);
   closers.push(startJournal(journal, driver, store.diskUse.bind(store)), twins.start());
   const running = { ...opened, ...catalogs, ...shared, ...planning, driver, small, alerts, clocks, revocations };
-  await serveClients({ ...running, ...settings, config, metrics, connections, onUnusable }, closers);
+  await serveClients({ ...running, ...settings, config, metrics, connections, memory, onUnusable }, closers);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
   return { self, founded: isFounder ? trust : undefined, reload: reloader(config, connections, catalogs, driver) };
 }
@@ -230,11 +235,11 @@ function addSmallQueries(
   ports: Omit<SmallPorts, "driver">,
   journal: Journal,
   metrics: NodeMetrics,
-): SmallService & Pick<SmallQueries, "load"> {
+): SmallService & Pick<SmallQueries, "load" | "admitJob"> {
   const onEnded = (status: JobStatus): void => journal.ended(status);
   const small = node.withSmallQueries((driver) => new SmallQueries({ ...ports, driver, onEnded }));
   metrics.watchQueries(small);
-  return { ...meteredSmallQueries(small, metrics), load: () => small.load() };
+  return { ...meteredSmallQueries(small, metrics), load: () => small.load(), admitJob: small.admitJob.bind(small) };
 }
 
 /** Returns the other members of this node's previous run, or undefined on its first start. */

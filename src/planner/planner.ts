@@ -82,7 +82,7 @@ export class SourcePlanner implements Planner {
   plan(job: PlanJob, onPlanned: (outcome: Manifest | PlanRefusal) => void): void {
     const done: typeof onPlanned = (outcome) => onPlanned("code" in outcome ? outcome : withLifetime(outcome, job));
     const { jobId, clientKey, earlier } = job;
-    const { dropsHolders: _, series: _series, ...request } = job.request;
+    const { dropsHolders: _, series: _series, endsWithCaller: _ends, ...request } = job.request;
     const globs = refusing(() => permittedGlobs(job));
     const header = { jobId, clientKey, request, semanticsVersion: SEMANTICS_VERSION, planner: this.#self };
     if ("code" in globs) {
@@ -247,9 +247,16 @@ export class SourcePlanner implements Planner {
   }
 }
 
-/** Marks the later jobs of a series as follow-ups. */
-const withLifetime = (manifest: Manifest, { request, earlier }: PlanJob): Manifest =>
-  earlier && request.series && request.durability === undefined ? { ...manifest, isFollowUp: true } : manifest;
+/** Marks the later jobs of a series as follow-ups, and the jobs that end with their callers. A node of 0.8 announces no callers. */
+function withLifetime({ endsWithCaller: _, ...manifest }: Manifest, { request, earlier, view }: PlanJob): Manifest {
+  const isTransient = request.durability === undefined;
+  const areAllCurrent = view.members.every((member) => member.state === "left" || isCurrent(member));
+  return {
+    ...manifest,
+    ...(isTransient && earlier && request.series && { isFollowUp: true }),
+    ...(isTransient && request.endsWithCaller && areAllCurrent && { endsWithCaller: true }),
+  };
+}
 
 /** A series of jobs that may drop holders waits only once for each, even if it lists the files again. */
 function viewForListing({ view, request, earlier }: PlanJob): View {

@@ -6,6 +6,7 @@
 
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
+import { type DerivedState, registerDerived } from "../base/derived-state.js";
 
 const CHECK_MS = 5_000;
 /** A collection takes about a tenth of a second, so it must be able to free this much. */
@@ -90,8 +91,12 @@ export async function collectAbove(bytes: number): Promise<boolean> {
   return isDue;
 }
 
+/** Emptying the caches frees no memory until a collection. */
+const COLLECTOR: DerivedState = { resetDerived: () => void setImmediate(() => collectGarbage()) };
+
 /** Applies to the calling thread. */
 export function returnGarbage(): void {
+  registerDerived(COLLECTOR);
   const policy = new CollectionPolicy(usedBytes());
   let last = { loop: performance.eventLoopUtilization(), cpuMs: cpuMs() };
   setInterval(() => {

@@ -24,6 +24,10 @@ import { MAX_STEPS, SnapshotMachine, type SnapshotReply, type SnapshotStep } fro
 const maySkipJobs = ({ dropsHolders, clientKey, durability, priority, waitMs = 0, observer }: ClientOptions): boolean =>
   dropsHolders === true && (clientKey ?? durability ?? priority ?? observer?.onJob) === undefined && waitMs === 0;
 
+/** Such a client's job has no use once the client is gone. */
+const ownJob = (options: ClientOptions, request: JobRequest): JobRequest =>
+  maySkipJobs(options) ? { ...request, endsWithCaller: true } : request;
+
 /** Calls `Jobs.Query` on behalf of the client's caller. */
 async function callNode(
   client: RoamingClient,
@@ -65,7 +69,9 @@ export async function runSingleQuery(
   const [clientKey, request] = [randomUUID(), await jobRequestOf(client, options, query)];
   query.signal?.throwIfAborted();
   const answer = await callNode(client, options, { clientKey, request }, query);
-  return typeof answer === "string" ? await runRequest(client, options, query, request, clientKey) : answer;
+  return typeof answer === "string"
+    ? await runRequest(client, options, query, ownJob(options, request), clientKey)
+    : answer;
 }
 
 /** Ends the code that has written its queries for a wrong guess. */
@@ -154,7 +160,7 @@ export class SnapshotCalls {
     mayRetry: boolean,
   ): Promise<ResultOfJob | undefined> {
     try {
-      const continued = { ...request, ...fields };
+      const continued = ownJob(this.#options, { ...request, ...fields });
       const job = await runRequest(this.#client, this.#options, { ...query, ...fields }, continued, clientKey);
       this.machine.jobEnded(job.status.id);
       return job;

@@ -17,6 +17,8 @@ export interface AlertContext {
   readonly spreadMs: number;
   readonly view: View;
   readonly isReady: boolean;
+  /** Whether the cluster is short of CPU time for the queries of users. */
+  readonly isStrained?: boolean | undefined;
 }
 
 export const nodeNameOf = ({ view }: AlertContext): string =>

@@ -40,6 +40,8 @@ export class RuleScheduler {
   /** By group, like the retries. */
   readonly #evaluating = new Map<string, Evaluating>();
   readonly #retries = new Map<string, Retry>();
+  /** Until when each group rests, if the cluster is strained. Rules go first, so they would otherwise leave searches nothing. */
+  readonly #restsUntilMs = new Map<string, number>();
   /** The groups whose last evaluation was canceled. Their next one must not find its job. */
   readonly #canceled = new Set<string>();
 
@@ -52,9 +54,10 @@ export class RuleScheduler {
   start(context: AlertContext, own: readonly LiveRule[], progressOf: ProgressOf): void {
     const { nowMs, wallMs } = context;
     const retries = this.#dueRetries(nowMs, own, progressOf);
+    for (const [group, untilMs] of this.#restsUntilMs) if (untilMs <= nowMs) this.#restsUntilMs.delete(group);
     const due = own.flatMap((rule): DueRule[] => {
       const group = groupOf(rule);
-      if (this.#evaluating.has(group)) return [];
+      if (this.#evaluating.has(group) || (context.isStrained && this.#restsUntilMs.has(group))) return [];
       const progress = progressOf(rule);
       const tickMs = progress.dueTick(wallMs) ?? (retries.has(group) ? progress.retryTick(wallMs) : undefined);
       return tickMs === undefined ? [] : [{ rule, progress, tickMs }];
@@ -99,6 +102,9 @@ export class RuleScheduler {
     const [evaluating, retry] = [this.#evaluating.get(group), this.#retries.get(group)];
     this.#evaluating.delete(group);
     if (retry !== undefined) this.#retries.set(group, { ...retry, atMs: nowMs + retry.delayMs });
+    const { alertRestFactor, alertMaxRestMs } = this.#protocol;
+    if (evaluating !== undefined)
+      this.#restsUntilMs.set(group, nowMs + Math.min(alertMaxRestMs, alertRestFactor * (nowMs - evaluating.startedMs)));
     return evaluating;
   }
 

@@ -14,6 +14,7 @@ import type { JobState, JobStatus } from "../../job/status.js";
 import { isAlerting } from "../../job/submitter.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
+import { CallerWatch } from "./caller-watch.js";
 import { ClientHandler } from "./client-handler.js";
 import { coveredRecord, isComputable, isStranded, retiredFiles, unreadableFiles } from "./deadline.js";
 import { FailedHolders } from "./failed-holders.js";
@@ -53,6 +54,7 @@ export class JobCore {
   readonly #replicas: ReplicaHandler;
   readonly #gossip: JobGossip;
   readonly #failed: FailedHolders;
+  readonly #callers: CallerWatch;
 
   constructor(view: View, joined: boolean, protocol: Protocol, environment: JobEnvironment = ALONE) {
     this.#protocol = protocol;
@@ -63,6 +65,7 @@ export class JobCore {
     this.#replicas = new ReplicaHandler(this.#table);
     this.#gossip = new JobGossip(this.#table, protocol);
     this.#failed = new FailedHolders(view, protocol);
+    this.#callers = new CallerWatch(this.#table, protocol);
   }
 
   /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
@@ -187,7 +190,8 @@ export class JobCore {
         this.#replicas.replicated(nowMs, input);
         break;
       case "message":
-        this.#gossip.receive(nowMs, input.from, input.message);
+        if (input.message.kind === "awaited") this.#callers.onAwaited(input.message.jobIds);
+        else this.#gossip.receive(nowMs, input.from, input.message);
         break;
       case "progress":
         this.#onProgress(nowMs, input);
@@ -315,6 +319,7 @@ export class JobCore {
 
   #onTick(nowMs: number): void {
     this.#submits.tick(nowMs);
+    this.#callers.tick(nowMs);
     for (const entry of this.#table.awake()) {
       this.#table.settle(nowMs, entry);
       this.#table.scheduleWork(nowMs, entry);

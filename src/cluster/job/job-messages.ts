@@ -79,7 +79,13 @@ export interface ReplicaOffer {
   readonly records: readonly OfferedRecord[];
 }
 
-export type JobMessage = JobAnnouncement | Beacon | Retirement | ReplicaOffer;
+/** Clients wait at the sender for these jobs, which end with their callers. */
+export interface AwaitedJobs {
+  readonly kind: "awaited";
+  readonly jobIds: readonly JobId[];
+}
+
+export type JobMessage = JobAnnouncement | Beacon | Retirement | ReplicaOffer | AwaitedJobs;
 
 /** Keeps a beacon under the gossip limit of 64 KiB. */
 export const MAX_BEACON_JOBS = 300;
@@ -111,6 +117,7 @@ export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
   if (message.kind === "announce") return isAnnouncement(message) ? message : undefined;
   if (message.kind === "beacon") return isBeacon(message) ? message : undefined;
   if (message.kind === "retired") return isRetirement(message) ? message : undefined;
+  if (message.kind === "awaited") return isAwaited(message) ? message : undefined;
   if (message.kind === "offer" || message.kind === "offer-reply") return isOffer(message) ? message : undefined;
   return undefined;
 }
@@ -146,6 +153,9 @@ const isAnnouncement = (message: Partial<JobAnnouncement>): message is JobAnnoun
 
 const isRetirement = (message: Partial<Retirement>): message is Retirement =>
   isText(message.jobId) && isText(message.manifestDigest);
+
+const isAwaited = (message: Partial<AwaitedJobs>): message is AwaitedJobs =>
+  Array.isArray(message.jobIds) && message.jobIds.length <= MAX_BEACON_JOBS && message.jobIds.every(isText);
 
 const isOffer = (message: Partial<ReplicaOffer>): message is ReplicaOffer =>
   Number.isSafeInteger(message.incarnation) &&

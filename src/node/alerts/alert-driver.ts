@@ -49,6 +49,8 @@ export interface AlertPorts {
   readonly network: PeerNetwork;
   readonly store: Pick<Store, "getState" | "putState">;
   readonly worker: RuleWorker;
+  /** See `AlertContext`. */
+  readonly isStrained?: () => boolean;
 }
 
 type Node = Pick<NodeService, "view" | "isReady">;
@@ -125,6 +127,7 @@ export class AlertDriver {
           ...clocks.clusterTime(),
           view: fullView(node.view()),
           isReady: node.isReady(),
+          isStrained: this.#ports.isStrained?.(),
         };
         for (const effect of this.#core.step(context, next)) this.#run(effect);
       }

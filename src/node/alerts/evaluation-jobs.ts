@@ -48,11 +48,11 @@ type Node = Pick<NodeService, "submit" | "result" | "cancel" | "view" | "absentM
 
 export class EvaluationJobs {
   readonly #node: () => Node;
-  readonly #small: () => SmallService;
+  readonly #small: () => Pick<SmallService, "run">;
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #slots = new Slots(MAX_CONCURRENT_JOBS);
 
-  constructor(node: () => Node, small: () => SmallService, clock: Pick<Clock, "nowMs">) {
+  constructor(node: () => Node, small: () => Pick<SmallService, "run">, clock: Pick<Clock, "nowMs">) {
     this.#small = small;
     this.#node = node;
     this.#clock = clock;

@@ -86,7 +86,8 @@ export class NodeAlerts {
       return jobs.run({ ...query, ...definedOnly({ format }) }, occasion);
     };
     const worker = ruleWorker({ run }, this.#notifier, (user) => this.#revocationOf(user), options.clock);
-    this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
+    const isStrained = (): boolean => options.small().isStrained();
+    this.#driver = new AlertDriver({ ...options, worker, isStrained }, options.protocol);
     this.dashboards = new NodeDashboards({
       table: this.#driver.table,
       view: () => options.node().view(),

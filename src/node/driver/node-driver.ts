@@ -160,6 +160,7 @@ export class NodeDriver implements NodeService {
       hasJoined: () => membership.state.joined && !membership.state.isAwaitingPeers,
       whenCaughtUp: (done) => this.#jobEffects.whenCaughtUp(done),
       runningJobs: () => this.#jobs.runningJobs(),
+      hasJob: (id) => this.#jobs.shownRecord(id) !== undefined || this.#jobs.runningElsewhere().includes(id),
       scan: (manifest, scan) => {
         this.#inbox.job({ kind: "small-query" });
         return this.#worker.scanTransient(manifest, scan);

@@ -24,6 +24,8 @@ export interface DriverServices {
   clusterNotes(view: View): readonly Note[];
   /** The running jobs in the whole cluster. */
   runningJobs(): readonly KnownJob[];
+  /** Whether this node stores the job, or has heard that it is running. */
+  hasJob(id: JobId): boolean;
   /** Scans all files of a manifest, and keeps nothing. */
   scan(manifest: Manifest, scan: TransientScan): Cancel;
   /** Sends a message to the small queries of all other members. */

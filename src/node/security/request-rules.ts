@@ -68,6 +68,7 @@ const query = message<jobs.JobRequest>({
   timeZone: option,
   allowIncomplete: option,
   dropsHolders: option,
+  endsWithCaller: option,
   expectHolders: option,
   deadlineMs: option,
   maxResultBytes: option,

@@ -63,6 +63,11 @@ export const BURST_MS = { console: 3_000, command: 10_000 };
 export const MAX_BACKLOG = { running: 1, idle: 3 };
 /** While a query has run for `ms`, new searches get only `slots`. More would wait on the slowest holder, and delay all others. */
 export const WHILE_SLOW = { ms: 2_000, slots: 2 };
+/**
+ * While the cluster is short of CPU time, it runs only this many queries of users, and all their jobs count as one. Each further
+ * query would delay the others by seconds. New work waits only briefly, so that an answer still arrives in time.
+ */
+export const UNDER_STRAIN = { queries: 2, maxWaitMs: 4_000 };
 /** The queries that wait for a few slow holders without a slot. */
 export const MAX_STALLED = 64;
 /** The tasks that this node runs as a holder. A second slot lists files while the first one scans. Their searches were admitted. */

@@ -6,6 +6,7 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { JobRequest } from "../../job/request.js";
 import { isAlerting } from "../../job/submitter.js";
+import type { RunningWork } from "../../runtime/admission/admission.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { QueryEnd, RunningQuery } from "./small-status.js";
 
@@ -44,10 +45,15 @@ export class RunningQueries {
   /** The own queries that a client has seen, and may ask about after their end. */
   readonly #shown = new WeakSet<RunningQuery>();
   readonly #ended = new Map<JobId, EndedQuery>();
+  /** When this node first heard of each announced query. */
+  #heardAtMs = new Map<JobId, number>();
+  readonly #onEnded: (elapsedMs: number) => void;
   #isAnnouncementDue = false;
 
-  constructor(ports: Pick<SmallPorts, "driver" | "clock">) {
+  /** `onEnded` receives how long each query of a user has run, if it was this node's or was announced. */
+  constructor(ports: Pick<SmallPorts, "driver" | "clock">, onEnded: (elapsedMs: number) => void) {
     this.#ports = ports;
+    this.#onEnded = onEnded;
   }
 
   /** Returns the functions that record the query's admission, and that remove it. */
@@ -60,6 +66,7 @@ export class RunningQueries {
     };
     const remove = (end: QueryEnd | undefined): void => {
       if (!this.#own.delete(own)) return;
+      if (isAdmittedForUser(own)) this.#onEnded(this.#ports.clock.nowMs() - own.startedMs);
       if (end !== undefined && (own.isAnnounced || this.#shown.has(own))) this.#keepEnded({ query, end });
       // Its user's next query may go to another node at once.
       if (own.isAnnounced) this.#ports.driver.announce({ kind: "ended", id: own.id, end } satisfies Message);
@@ -85,15 +92,29 @@ export class RunningQueries {
     return this.#own.size > 0;
   }
 
+  /** Describes the queries of users that run on any node. */
+  admitted(): RunningWork {
+    const nowMs = this.#ports.clock.nowMs();
+    const startsMs = [
+      ...[...this.#own].filter(isAdmittedForUser).map(({ startedMs }) => startedMs),
+      ...this.#others().map(({ id }) => this.#heardAtMs.get(id) ?? nowMs),
+    ];
+    return { count: startsMs.length, longestMs: nowMs - startsMs.reduce((first, ms) => Math.min(first, ms), nowMs) };
+  }
+
   ofUser(name: string): readonly RunningQuery[] {
     return this.all().filter(({ request }) => request.submitter?.name === name);
   }
 
   all(): readonly RunningQuery[] {
+    return [...this.#own, ...this.#others()];
+  }
+
+  #others(): readonly RunningQuery[] {
     const { clock, driver } = this.#ports;
     for (const [node, { atMs }] of this.#announced)
       if (clock.nowMs() - atMs > MAX_MISSED * driver.protocol.beaconMs) this.#announced.delete(node);
-    return [...this.#own, ...[...this.#announced.values()].flatMap(({ queries }) => queries)];
+    return [...this.#announced.values()].flatMap(({ queries }) => queries);
   }
 
   /** Returns the query, or undefined if none with this ID is running. */
@@ -111,10 +132,13 @@ export class RunningQueries {
     const known = kind === "ended" ? this.#announced.get(from) : undefined;
     const query = known?.queries.find((one) => one.id === id);
     if (query !== undefined && isQueryEnd(end)) this.#keepEnded({ query, end });
+    const nowMs = this.#ports.clock.nowMs();
+    if (query !== undefined) this.#onEnded(ANNOUNCE_AFTER_MS + nowMs - (this.#heardAtMs.get(query.id) ?? nowMs));
     if (known !== undefined)
       this.#announced.set(from, { ...known, queries: known.queries.filter((query) => query.id !== id) });
-    if (kind === "running" && Array.isArray(queries))
-      this.#announced.set(from, { queries: queries.filter(isRunningQuery), atMs: this.#ports.clock.nowMs() });
+    if (kind !== "running" || !Array.isArray(queries)) return;
+    this.#announced.set(from, { queries: queries.filter(isRunningQuery), atMs: nowMs });
+    this.#heardAtMs = new Map(this.#others().map((other) => [other.id, this.#heardAtMs.get(other.id) ?? nowMs]));
   }
 
   #announceAfter(delayMs: number): void {
@@ -132,6 +156,9 @@ export class RunningQueries {
     });
   }
 }
+
+const isAdmittedForUser = ({ startedMs, request }: OwnQuery): boolean =>
+  Number.isFinite(startedMs) && !isAlerting(request.submitter?.name);
 
 /** Keeps what a status shows, of as many queries as fit. */
 function withinMessage(queries: readonly OwnQuery[]): readonly RunningQuery[] {

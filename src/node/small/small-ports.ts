@@ -19,6 +19,8 @@ export interface SmallPorts {
   readonly catalog: Pick<SourceCatalog, "searchBlocks">;
   /** Changes while this node lists files that it has not seen before. */
   readonly newFileCount?: () => number;
+  /** Whether this node exceeds its memory budget. */
+  readonly isShortOfMemory?: () => boolean;
   /** Returns what only nodes know. It is empty in a cluster without credentials, where any caller may act as a node. */
   readonly secret: () => string;
   /** Called when a query has a result or was canceled. */

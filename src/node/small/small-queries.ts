@@ -18,19 +18,21 @@ import { isAlerting, isEvaluation } from "../../job/submitter.js";
 import { fromTextsOf } from "../../planner/source-glob.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js";
-import { Admission, type RunningWork } from "../../runtime/admission/admission.js";
 import { LEAVING, tooManyJobsRefusal } from "../driver/job-effects.js";
 import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
+import type { SubmitRefusal } from "../node-service.js";
 import { Forecasts } from "./forecasts.js";
 import { HolderTree } from "./holder-tree.js";
 import { LateHolders } from "./late-holders.js";
-import { BURST_MS, MAX_BACKLOG, MAX_STALLED, QUERY_LIMITS, WHILE_SLOW } from "./limits.js";
+import { BURST_MS } from "./limits.js";
+import { QueryAdmission } from "./query-admission.js";
 import { RecentTrouble } from "./recent-trouble.js";
 import { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
 import { type QueryContext, SmallQuery } from "./small-query.js";
-import type { QueryLoad, SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
+import type { JobAdmission, QueryLoad, SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
 import { lastStatus, type QueryEnd, type RunningQuery, runningStatus } from "./small-status.js";
+import { Strain } from "./strain.js";
 
 /** If a job comes too late for its snapshot, its client hands the snapshot over again. */
 const HANDOVERS = {
@@ -42,13 +44,11 @@ const HANDOVERS = {
 
 const OVERLOADED = { code: "full", message: "this node has too many queries; try again in a few seconds" } as const;
 
-export class SmallQueries implements SmallService, SmallQueryHooks {
+export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks {
   readonly #context: QueryContext;
   readonly #handovers: IdleCache<Manifest>;
-  readonly #admission: Admission;
+  readonly #admission: QueryAdmission;
   readonly #running: RunningQueries;
-  /** The number of queries that have given up their slots. */
-  #stalled = 0;
 
   constructor(ports: SmallPorts) {
     this.#handovers = new IdleCache(ports.clock, HANDOVERS);
@@ -60,8 +60,9 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
       trouble: new RecentTrouble(ports.clock),
       handovers: this.#handovers,
     };
-    this.#admission = new Admission(ports.clock, QUERY_LIMITS, (running) => this.#hasRoom(running));
-    this.#running = new RunningQueries(ports);
+    const strain = new Strain(ports.clock, () => ports.driver.view());
+    this.#running = new RunningQueries(ports, (elapsedMs) => strain.countEnd(elapsedMs));
+    this.#admission = new QueryAdmission({ ...this.#context, running: this.#running, strain });
   }
 
   run(given: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel {
@@ -86,7 +87,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
       isFollowUp: isFollowUp(given),
       omitsLate: given.omitsLateNodes === true && shown.allowIncomplete && shown.dropsHolders === true,
       onStalled: (holders: readonly NodeId[]): void => {
-        this.#stall(slot, lifetime);
+        this.#admission.stall(slot, lifetime);
         given.onStalled?.(holders.flatMap((holder) => memberIn(driver.view(), holder)?.name ?? []));
       },
     };
@@ -120,26 +121,26 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const burstMs = burstMsOf(given);
     const user = shown.submitter?.name ?? "";
     if (isEvaluation(shown)) onAdmitted();
-    else this.#admission.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot.own);
+    else this.#admission.queue.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot.own);
     return () => stop();
   }
 
-  /** If this node is late itself, its backlog says nothing about the cluster. */
-  #hasRoom({ count, longestMs }: RunningWork): boolean {
-    const { tree, lateHolders, driver } = this.#context;
-    if (lateHolders.has(driver.self.id)) return true;
-    if (longestMs > WHILE_SLOW.ms && count >= WHILE_SLOW.slots) return false;
-    return tree.backlog < (count === 0 ? MAX_BACKLOG.idle : MAX_BACKLOG.running);
+  /** The later jobs of a search or report, and a job that is submitted again, were admitted before. */
+  admitJob(clientKey: string, request: JobRequest, done: (refusal?: SubmitRefusal) => void): Cancel {
+    const { driver, trouble } = this.#context;
+    const [slot, user] = [new Lifetime(), request.submitter?.name];
+    const onRefused = (): void => {
+      slot.end();
+      trouble.countRefusal();
+      done(OVERLOADED);
+    };
+    if (request.continues !== undefined || request.endsWithCaller || driver.hasJob(jobIdOf(clientKey, user))) done();
+    else this.#admission.enterJob({ user: user ?? "", onAdmitted: () => done(), onRefused }, slot);
+    return slot.end;
   }
 
-  /** A query that waits for a few slow holders is no longer a load on the others, so it must not keep their logs from being searched. */
-  #stall(slot: Lifetime, query: Lifetime): void {
-    if (slot.isOver || this.#stalled >= MAX_STALLED) return;
-    this.#stalled += 1;
-    query.own(() => {
-      this.#stalled -= 1;
-    });
-    slot.end();
+  isStrained(): boolean {
+    return this.#admission.isStrained;
   }
 
   /** Returns the outcome of a call that involves no holder. */
@@ -148,6 +149,9 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const { driver, forecasts } = this.#context;
     const { submitter, maxResultBytes } = shown;
     if (!driver.isRunning()) return { kind: "refused", refusal: LEAVING };
+    // A notification is sent without its details.
+    if (isAlerting(submitter?.name) && !isEvaluation(shown) && this.isStrained())
+      return { kind: "refused", refusal: OVERLOADED };
     if (!driver.hasJoined() || maxResultBytes > driver.protocol.maxResultBytes) return { kind: "declined" };
     const facts = mayGuess && request === undefined ? forecasts.get(shown)?.facts : undefined;
     if (snapshot !== undefined && facts !== undefined)
@@ -170,7 +174,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
     const limit = (maxJobs ?? driver.protocol.jobsPerUser) * (isFollowUp(given) ? 2 : 1);
     const excess = tooManyJobs({ request: shown, smallQueries }, driver.runningJobs(), limit);
     if (excess !== undefined && !isFollowUp(given) && !isEvaluation(shown))
-      this.#admission.countRejection({ user: submitter.name, burstMs: burstMsOf(given) });
+      this.#admission.queue.countRejection({ user: submitter.name, burstMs: burstMsOf(given) });
     return excess && { kind: "refused", refusal: tooManyJobsRefusal(excess) };
   }
 
@@ -188,7 +192,7 @@ export class SmallQueries implements SmallService, SmallQueryHooks {
 
   load(): QueryLoad {
     const { trouble, tree } = this.#context;
-    return { ...trouble.trouble, waiting: { queries: this.#admission.waiting, tasks: tree.backlog } };
+    return { ...trouble.trouble, waiting: { queries: this.#admission.queue.waiting, tasks: tree.backlog } };
   }
 
   get isServing(): boolean {

@@ -57,6 +57,16 @@ export type SmallOutcome = (
 export interface SmallService {
   /** Calls `done` once, unless the returned function is called first. */
   run(request: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel;
+  /** Whether the cluster is short of CPU time for the queries of users. */
+  isStrained(): boolean;
+}
+
+export interface JobAdmission {
+  /**
+   * Calls `done` once, possibly at once, with a refusal or with nothing if the job may be submitted. Call the returned function
+   * when the submission has ended, or its client has left.
+   */
+  admitJob(clientKey: string, request: JobRequest, done: (refusal?: SubmitRefusal) => void): Cancel;
 }
 
 export interface QueryLoad extends Trouble {

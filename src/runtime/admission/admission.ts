@@ -45,8 +45,13 @@ export interface RunningWork {
   readonly longestMs: number;
 }
 
-/** Whether new work may take a free slot. It is polled while any waits. */
-type HasRoom = (running: RunningWork) => boolean;
+/** Further limits that change with the load. They are polled while new work waits. */
+interface Conditions {
+  /** Whether new work may take a free slot. */
+  readonly hasRoom?: (running: RunningWork) => boolean;
+  /** Replaces that of the limits. */
+  readonly maxWaitMs?: () => number;
+}
 
 const NOTHING_RUNNING: RunningWork = { count: 0, longestMs: 0 };
 
@@ -59,7 +64,7 @@ const MAX_RULE_TURNS = 8;
 export class Admission {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #limits: AdmissionLimits;
-  readonly #hasRoom: HasRoom;
+  readonly #conditions: Conditions;
   readonly #trend = new QueueTrend();
   readonly #demand = new UserDemand();
   /** In order of arrival. */
@@ -71,10 +76,10 @@ export class Admission {
   #isAdmitting = false;
   #stopReview: Cancel | undefined;
 
-  constructor(clock: Pick<Clock, "nowMs" | "setTimer">, limits: AdmissionLimits, hasRoom: HasRoom = () => true) {
+  constructor(clock: Pick<Clock, "nowMs" | "setTimer">, limits: AdmissionLimits, conditions: Conditions = {}) {
     this.#clock = clock;
     this.#limits = limits;
-    this.#hasRoom = hasRoom;
+    this.#conditions = conditions;
   }
 
   /** The number of waiting applicants, without rules. */
@@ -149,7 +154,7 @@ export class Admission {
     const [admittedMs = nowMs] = this.#running.values();
     const running = { count: this.#running.size, longestMs: nowMs - admittedMs };
     // The work of a user who floods the queue does not count against the others.
-    if (this.#hasRoom(light.length > 0 ? NOTHING_RUNNING : running))
+    if (this.#conditions.hasRoom?.(light.length > 0 ? NOTHING_RUNNING : running) ?? true)
       return candidates.at(this.#trend.isStanding(nowMs) ? -1 : 0);
     return this.#overdueOf(light, nowMs) ?? others.find(({ priority }) => priority === "follow-up");
   }
@@ -174,7 +179,8 @@ export class Admission {
   #review(): void {
     this.#stopReview = undefined;
     const nowMs = this.#clock.nowMs();
-    const { slots, maxWaitMs } = this.#limits;
+    const { slots } = this.#limits;
+    const maxWaitMs = this.#conditions.maxWaitMs?.() ?? this.#limits.maxWaitMs;
     const limitMs = this.#trend.isStanding(nowMs) ? STANDING_WAIT_MS : maxWaitMs;
     const fresh = [...this.#waiting].filter(({ priority }) => priority === "new");
     const spared = fresh.filter(({ user }) => this.#demand.isLight(user)).slice(-slots);

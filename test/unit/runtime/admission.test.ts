@@ -19,7 +19,7 @@ class Server {
   constructor(limits = LIMITS, hasRoom?) {
     const { time } = this;
     const clock = { nowMs: () => time.nowMs, setTimer: (ms, run) => time.schedule(ms, run) };
-    this.#admission = new Admission(clock, limits, hasRoom);
+    this.#admission = new Admission(clock, limits, { hasRoom });
   }
 
   send(atMs, { priority = "new", user = "", workMs = WORK_MS, leavesAfterMs = undefined, onEnd = () => {} } = {}) {

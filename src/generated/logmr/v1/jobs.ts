@@ -188,6 +188,13 @@ export interface JobRequest {
     | boolean
     | undefined;
   /**
+   * The job belongs to a search or a page. It is canceled once no client has waited for it for 30 s, in GetResult or
+   * WatchStatus on any node. Has no effect while a node of version 0.8 is a member.
+   */
+  endsWithCaller?:
+    | boolean
+    | undefined;
+  /**
    * With continues, the ID of the first job of the series, which takes the place of a lost one. A large result of the new job
    * is retained only briefly. A node of version 0.6 may not replicate it, so the client must resubmit it if it is lost.
    */
@@ -667,6 +674,7 @@ function createBaseJobRequest(): JobRequest {
     ignoresIndexes: undefined,
     repeats: undefined,
     dropsHolders: undefined,
+    endsWithCaller: undefined,
     series: undefined,
     rangeLacksZone: undefined,
     countsNearMisses: undefined,
@@ -755,6 +763,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.dropsHolders !== undefined) {
       writer.uint32(568).bool(message.dropsHolders);
+    }
+    if (message.endsWithCaller !== undefined) {
+      writer.uint32(736).bool(message.endsWithCaller);
     }
     if (message.series !== undefined) {
       writer.uint32(578).string(message.series);
@@ -977,6 +988,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.dropsHolders = reader.bool();
+            continue;
+          }
+          case 92: {
+            if (tag !== 736) {
+              break;
+            }
+
+            message.endsWithCaller = reader.bool();
             continue;
           }
           case 72: {

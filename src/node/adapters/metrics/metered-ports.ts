@@ -121,6 +121,7 @@ export const meteredSmallQueries = (small: SmallService, metrics: NodeMetrics): 
         metrics.smallQueries.inc({ outcome: outcome.kind === "declined" ? "job" : outcome.kind });
       done(outcome);
     }),
+  isStrained: () => small.isStrained(),
 });
 
 const meteredResponder = (responder: PullResponder, metrics: NodeMetrics): PullResponder => ({

@@ -2,6 +2,7 @@
 
 import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../../base/ids.js";
+import { Lifetime } from "../../../../base/lifetime.js";
 import type {
   AskRequest,
   AskResponse,
@@ -12,7 +13,8 @@ import type {
 import type { ExchangeHandlers } from "../../../../ports/exchange.js";
 import type { HolderReply } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
-import { monotonicMs } from "../../../../runtime/clock.js";
+import { Admission, type AdmissionLimits } from "../../../../runtime/admission/admission.js";
+import { monotonicMs, processClock } from "../../../../runtime/clock.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { allMessagesOf } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
@@ -28,10 +30,16 @@ const RECORD_TIMEOUT_MS = 60_000;
 
 const NOT_STARTED = { code: status.UNAVAILABLE, details: "the node is starting or shutting down" };
 
+/** The listings for jobs. That of a bucket can take minutes, so there are many slots. */
+const LISTING_LIMITS: AdmissionLimits = { slots: 32, maxWaiting: 512, maxWaitMs: Number.POSITIVE_INFINITY };
+const MAX_LISTING_MS = 60_000;
+const TOO_MANY_LISTINGS = { code: status.RESOURCE_EXHAUSTED, details: "the node has too many listings" };
+
 const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - PROCESS_START.atMs));
 
 /** `handlers` returns undefined while the node is starting or shutting down. */
 export function exchangeServer(handlers: () => ExchangeHandlers | undefined): ExchangeServer {
+  const listings = new Admission(processClock, LISTING_LIMITS);
   return {
     who: (_call, callback) => {
       const serving = handlers();
@@ -109,12 +117,33 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         call.emit("error", NOT_STARTED);
         return;
       }
-      serving.onDescribe(
-        describeRequestOf(call.request),
-        guarded(call, (listing) => sendFiles(call, call.request.source, listing)),
-      );
+      serveListing(serving, listings, call);
     },
   };
+}
+
+/** A listing cannot be canceled, so it waits here, where it is dropped if its caller gives up. */
+function serveListing(
+  serving: ExchangeHandlers,
+  listings: Admission,
+  call: ServerWritableStream<DescribeRequest, DescribeResponse>,
+): void {
+  const [request, slot] = [describeRequestOf(call.request), new Lifetime()];
+  let hasStarted = false;
+  const onAdmitted = (): void => {
+    hasStarted = true;
+    // One that hangs, as on a failed mount, must not keep other sources from being listed.
+    slot.own(processClock.setTimer(MAX_LISTING_MS, slot.end));
+    const send = guarded(call, (listing: Listing | "forbidden") => sendFiles(call, request.source, listing));
+    serving.onDescribe(request, (listing) => {
+      slot.end();
+      send(listing);
+    });
+  };
+  const onRefused = (): void => void call.emit("error", TOO_MANY_LISTINGS);
+  call.on("cancelled", () => hasStarted || slot.end());
+  const applicant = { priority: "follow-up", user: "", burstMs: Number.POSITIVE_INFINITY } as const;
+  if (!call.cancelled) listings.enter({ ...applicant, onAdmitted: guarded(call, onAdmitted), onRefused }, slot.own);
 }
 
 function serveHolderRequest(serving: ExchangeHandlers, call: ServerWritableStream<AskRequest, AskResponse>): void {

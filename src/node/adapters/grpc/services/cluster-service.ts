@@ -21,7 +21,7 @@ import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wi
 import { type ClockSkew, skewOf } from "../../../clock-skew.js";
 import type { NodeService } from "../../../node-service.js";
 import type { Revocations } from "../../../security/revocations.js";
-import type { SmallService } from "../../../small/small-service.js";
+import type { JobAdmission, SmallService } from "../../../small/small-service.js";
 import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
 import type { ClearCaches } from "./clear-cache.js";
@@ -34,7 +34,7 @@ import type { ServedTails } from "./tail-service.js";
 
 export interface ServedNode {
   readonly node: NodeService;
-  readonly small: SmallService;
+  readonly small: SmallService & JobAdmission;
   readonly finder: SourceFinder;
   /** See `Connections.isUnlinked`. */
   readonly isUnlinked?: (() => boolean) | undefined;

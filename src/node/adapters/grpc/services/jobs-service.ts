@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { type Deadline, type ServerUnaryCall, type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../../base/ids.js";
+import { Lifetime } from "../../../../base/lifetime.js";
 import type { WaitLimits } from "../../../../cluster/job/job-events.js";
 import {
   type GetResultResponse,
@@ -22,6 +23,7 @@ import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { waitingMetadata } from "../../../../wire/waiting-metadata.js";
 import { requestFromWire, statusToWire } from "../../../../wire/wire-jobs.js";
 import type { FinishedJob, JobCallback, NodeService, SubmitRefusal, Submitted } from "../../../node-service.js";
+import type { JobAdmission } from "../../../small/small-service.js";
 import { type Gate, jobRefusal } from "./gate.js";
 import { invalid, isJobId, noResult, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
@@ -36,7 +38,7 @@ const REFUSE_AHEAD_MS = 1_000;
 type JobCalls = Pick<JobsServer, "submit" | "getStatus" | "watchStatus" | "getResult" | "cancel" | "list">;
 type JobCall = ServerUnaryCall<{ readonly jobId: string }, unknown>;
 
-export function jobsService(node: NodeService, gate: Gate): JobCalls {
+export function jobsService(node: NodeService, admission: JobAdmission, gate: Gate): JobCalls {
   return {
     submit: (call, callback) => {
       const checked = checkSubmit(call.request.request, call.request.clientKey);
@@ -52,17 +54,26 @@ export function jobsService(node: NodeService, gate: Gate): JobCalls {
         gone: disconnected.signal,
         waitLimits: waitLimitsOf(call.request.waitMs, call.getDeadline()),
         onWaiting: (members: readonly AbsentMember[]) => {
+          slot.end();
           if (!hasSentMetadata) call.sendMetadata(waitingMetadata(members));
           hasSentMetadata = true;
         },
       };
+      const slot = new Lifetime();
+      call.on("cancelled", () => {
+        slot.end();
+        disconnected.abort();
+      });
       const answer = (outcome: Submitted | SubmitRefusal): void => {
+        slot.end();
         if ("code" in outcome) callback(submitRefusal(outcome));
         else callback(null, { jobId: outcome.jobId, copies: outcome.copies, zones: outcome.zones });
       };
-      call.on("cancelled", () => disconnected.abort());
       const request = submitter === undefined ? checked : { ...checked, submitter };
-      node.submit(call.request.clientKey || randomUUID(), request, guarded(call, answer), terms);
+      const clientKey = call.request.clientKey || randomUUID();
+      const submit = (refused?: SubmitRefusal): void =>
+        refused === undefined ? node.submit(clientKey, request, guarded(call, answer), terms) : answer(refused);
+      slot.own(admission.admitJob(clientKey, request, guarded(call, submit)));
     },
     getStatus: (call, callback) =>
       askAbout(call, { gate, refuse: callback, ask: node.status.bind(node) }, (found) =>

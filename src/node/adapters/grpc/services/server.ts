@@ -101,7 +101,10 @@ export async function openGrpcServer(
 /** Adds the services that clients call. */
 export function addNodeServices(server: Server, gate: Gate, served: ServedNode): void {
   gate.guard(served.node, served.tails.trust);
-  server.addService(JobsService, { ...jobsService(served.node, gate), query: queryHandler(served.small, gate) });
+  server.addService(JobsService, {
+    ...jobsService(served.node, served.small, gate),
+    query: queryHandler(served.small, gate),
+  });
   server.addService(ClusterService, clusterService(served, gate));
   server.addService(TailService, tailService(served.node, served.tails, gate));
   server.addService(AlertsService, alertsService(served.alerts, gate));

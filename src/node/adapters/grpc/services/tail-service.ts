@@ -38,6 +38,7 @@ export interface ServedTails {
   readonly dialer: Dialer;
   /** Aborted when the node shuts down. */
   readonly stopping: AbortSignal;
+  readonly memory?: { readonly isExceeded: boolean };
 }
 
 /** Maximum number of clients that one listener serves at a time. */
@@ -68,8 +69,9 @@ export function tailService(node: NodeService, served: ServedTails, gate: Gate):
     follow: (call) => {
       tails += 1;
       void serveStream<FollowResponse>(call, served.stopping, (stream) => {
-        const problem = `this node already serves ${MAX_TAILS} tails; use another node`;
-        const isFull = tails > MAX_TAILS;
+        const limit = served.memory?.isExceeded ? 1 : MAX_TAILS;
+        const cause = limit < MAX_TAILS ? "is short of memory" : `already serves ${MAX_TAILS} tails`;
+        const [isFull, problem] = [tails > limit, `this node ${cause}; use another node`];
         if (isFull) return Promise.resolve(refusal(status.RESOURCE_EXHAUSTED, problem, { reason: "FULL" }));
         return serveTail(call, stream, { node, served, gate });
       }).finally(() => {

@@ -20,7 +20,15 @@ const REQUEST: Disclosure<JobRequest> = {
   rangeLacksZone: false,
   countsNearMisses: true,
   // A title can name a rule or a dashboard.
-  ...{ title: false, code: false, series: false, dropsHolders: false, durability: false, expectHolders: false },
+  ...{
+    title: false,
+    code: false,
+    series: false,
+    dropsHolders: false,
+    endsWithCaller: false,
+    durability: false,
+    expectHolders: false,
+  },
 };
 
 const MANIFEST: Disclosure<Manifest> = {
@@ -41,6 +49,7 @@ const MANIFEST: Disclosure<Manifest> = {
   replaced: false,
   submittedMs: false,
   isFollowUp: false,
+  endsWithCaller: false,
   widenings: false,
   hasSeveralAccessLogs: false,
 };

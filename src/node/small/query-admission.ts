@@ -1,0 +1,76 @@
+/** Decides whether a node takes on a client's small query or job. See docs/internals/protocol.md#overload. */
+
+import type { Lifetime } from "../../base/lifetime.js";
+import { isAlerting } from "../../job/submitter.js";
+import { Admission, type Applicant, type RunningWork } from "../../runtime/admission/admission.js";
+import type { HolderTree } from "./holder-tree.js";
+import type { LateHolders } from "./late-holders.js";
+import { BURST_MS, MAX_BACKLOG, MAX_STALLED, QUERY_LIMITS, UNDER_STRAIN, WHILE_SLOW } from "./limits.js";
+import type { RunningQueries } from "./running-queries.js";
+import type { SmallPorts } from "./small-ports.js";
+import type { Strain } from "./strain.js";
+
+interface Parts extends Pick<SmallPorts, "clock" | "driver" | "isShortOfMemory"> {
+  readonly tree: Pick<HolderTree, "backlog">;
+  readonly lateHolders: Pick<LateHolders, "has">;
+  readonly running: Pick<RunningQueries, "admitted">;
+  readonly strain: Strain;
+}
+
+export class QueryAdmission {
+  readonly #parts: Parts;
+  readonly queue: Admission;
+  /** The number of queries that have given up their slots. */
+  #stalled = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.queue = new Admission(parts.clock, QUERY_LIMITS, {
+      hasRoom: (running) => this.#hasRoom(running),
+      maxWaitMs: () => (this.isStrained ? UNDER_STRAIN.maxWaitMs : QUERY_LIMITS.maxWaitMs),
+    });
+  }
+
+  get isStrained(): boolean {
+    return this.#parts.strain.holds(this.#parts.running.admitted().longestMs);
+  }
+
+  /**
+   * Jobs have limits of their own, and queue with the searches only while the cluster is strained or this node is short of memory.
+   * A user then has one job at a time. The job keeps its slot until `slot` ends.
+   */
+  enterJob(applicant: Omit<Applicant, "priority" | "burstMs">, slot: Lifetime): void {
+    const { driver, isShortOfMemory } = this.#parts;
+    if (!this.isStrained && isShortOfMemory?.() !== true) {
+      applicant.onAdmitted();
+      return;
+    }
+    const hasJob = (): boolean => driver.runningJobs().some(({ user = "" }) => user === applicant.user);
+    const onAdmitted = (): void => (hasJob() ? applicant.onRefused() : applicant.onAdmitted());
+    if (hasJob()) applicant.onRefused();
+    else this.queue.enter({ ...applicant, priority: "new", burstMs: BURST_MS.command, onAdmitted }, slot.own);
+  }
+
+  /** A query that waits for a few slow holders is no longer a load on the others, so it must not keep their logs from being searched. */
+  stall(slot: Lifetime, query: Lifetime): void {
+    if (slot.isOver || this.#stalled >= MAX_STALLED) return;
+    this.#stalled += 1;
+    query.own(() => {
+      this.#stalled -= 1;
+    });
+    slot.end();
+  }
+
+  #hasRoom({ count, longestMs }: RunningWork): boolean {
+    const { tree, lateHolders, driver, running, isShortOfMemory } = this.#parts;
+    if (count > 0 && isShortOfMemory?.() === true) return false;
+    if (this.isStrained) {
+      const hasJobs = driver.runningJobs().some(({ user }) => !isAlerting(user));
+      return count === 0 && running.admitted().count + Number(hasJobs) < UNDER_STRAIN.queries;
+    }
+    // If this node is late itself, its backlog says nothing about the cluster.
+    if (lateHolders.has(driver.self.id)) return true;
+    if (longestMs > WHILE_SLOW.ms && count >= WHILE_SLOW.slots) return false;
+    return tree.backlog < (count === 0 ? MAX_BACKLOG.idle : MAX_BACKLOG.running);
+  }
+}
