@@ -58,6 +58,13 @@ module.exports = {
       "model files decoding objects kept reading archives duplicates sampling index blocks journal local follow gaps catalog",
     ),
     {
+      name: "planner-foundations",
+      comment: "Finding files needs no query, and resolving columns needs no cluster. The planner combines the two.",
+      severity: "error",
+      from: { path: "^src/planner/(columns|finding)/" },
+      to: { path: "^src/planner/", pathNot: "^src/planner/$1/" },
+    },
+    {
       name: "client-imports-no-node",
       comment: "Only a local job embeds a node. What both ends of a call need is in wire, transport and credentials.",
       severity: "error",

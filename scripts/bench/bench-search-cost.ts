@@ -1,10 +1,11 @@
 /**
- * Measures a search's CPU time by thread and stage. The nodes keep logs that grow, and that cost is subtracted.
+ * Measures a search's CPU time by thread and stage, and the bytes that each step skips. The nodes keep logs that grow, and that cost is subtracted.
  * Each build has a cluster of its own, and they take turns. Exits with code 1 if an answer is wrong. Needs Linux.
  */
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { formatByteSize } from "../../src/base/byte-size.js";
 import { packageRoot } from "../../src/base/package-root.js";
 import { MINUTE_MS } from "../../src/base/time-units.js";
 import { cpuSecondsOf, memoryBytesOf } from "../../test/support/process-usage.js";
@@ -173,13 +174,20 @@ await run("bench-search-cost", async () => {
     for (const { cluster } of subjects) await searchByCommand(cluster, 0);
     await searchInTurns(WARM_UP_SEARCHES, 2_000);
     if (!isSparse) await searchInTurns(1, everyMs);
+    const bytesBefore = await subjects[0]?.cluster.bytesBySteps();
     const { quiet, busy } = isSparse
       ? await measureSparse(subjects, () => searchInTurns(1, WINDOW_MS))
       : { quiet: before, busy: await measure(subjects, () => searchInTurns(searches, everyMs)) };
+    const bytesAfter = await subjects[0]?.cluster.bytesBySteps();
     const profiled = flags.stages ? await measure(subjects, () => searchInTurns(searches, everyMs), true) : [];
     const [own, baseline] = subjects.map(
       (subject, at) => quiet[at] && busy[at] && report(subject, quiet[at], busy[at], profiled[at]),
     );
+    console.log("bytes per search and node, by the step that skipped them:");
+    for (const [step, bytes] of bytesAfter ?? [])
+      console.log(
+        `  ${step}: ${formatByteSize(Math.round((bytes - (bytesBefore?.get(step) ?? 0)) / searches / nodes))}`,
+      );
     if (own !== undefined && baseline !== undefined) console.log(`ratio: ${(own / baseline).toFixed(2)}`);
   } finally {
     await close();

@@ -74,6 +74,7 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
   },
   "client-imports-no-node": { file: "src/client/remote/canary.ts", source: 'import "../../node/target.js";' },
   "front-ends-import-no-report": { file: "src/console/canary.ts", source: 'import "../report/target.js";' },
+  "planner-foundations": { file: "src/planner/finding/canary.ts", source: 'import "../columns/target.js";' },
   "sources-building-blocks": { file: "src/sources/files/canary.ts", source: 'import "../discover.js";' },
   "sources-reading": { file: "src/sources/reading/canary.ts", source: 'import "../local/target.js";' },
   "cores-import-no-packages": { file: "src/cluster/npm-canary.ts", source: 'import "lmdb";' },
@@ -89,6 +90,7 @@ const CANARY_TARGETS = [
   ...Object.values(FORBIDDEN_IMPORTS),
   "node/adapters",
   "sources/local",
+  "planner/columns",
   "engine/formats/doubts",
   "engine/formats/definitions/known",
 ].map((path) => `src/${path}/target.ts`);

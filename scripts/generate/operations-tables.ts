@@ -6,6 +6,7 @@
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { CACHES, maxBytesOf, scaleCaches } from "../../src/base/cache-limits.js";
 import { nodeId } from "../../src/base/ids.js";
+import { SKIP_STEPS } from "../../src/base/skip-steps.js";
 import type { KeeperStatus } from "../../src/keep/keeper-status.js";
 import { NodeMetrics } from "../../src/node/adapters/metrics/node-metrics.js";
 import { environmentName } from "../../src/node/settings/config.js";
@@ -68,6 +69,15 @@ function cachesTable(): readonly string[] {
   return ["| cache | holds | limit | per |", "|---|---|---|---|", ...rows];
 }
 
+function skipStepsTable(): readonly string[] {
+  const rows = Object.entries(SKIP_STEPS).map(
+    ([name, { skips, condition, thread, code }]) =>
+      `| \`${name}\` | ${skips} | ${condition} | ${thread} | \`src/${code}\` |`,
+  );
+  return ["| step | skips | if | thread | code |", "|---|---|---|---|---|", ...rows];
+}
+
+writeTables("docs/internals/search-path.md", { steps: skipStepsTable() });
 writeTables("docs/reference/caches.md", { caches: cachesTable() });
 writeTables("docs/reference/settings.md", { settings: settingsTable() });
 writeTables("docs/reference/metrics.md", { metrics: await metricsTable() });

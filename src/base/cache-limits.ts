@@ -81,6 +81,12 @@ export const CACHES = {
   recentZones: row("recent-zones", 8 * MIB, "node", "the zone maps of recent scans"),
 
   listings: row("listings", 8 * MIB, "node", "the file lists of jobs; 200 files take about 15 KiB"),
+  lastListings: row(
+    "last-listings",
+    16 * MIB,
+    "node",
+    "the files that each holder last listed, to name them if it is down",
+  ),
   snapshotLists: row("held-lists", 8 * MIB, "node", "the file lists of searches in progress"),
   queryLists: row("held-lists", 4 * MIB, "node", "the file lists of single small queries"),
   listTexts: row("held-lists", 512 * KIB, "node", "the paths and formats that those lists share"),

@@ -1,6 +1,7 @@
 /** Feeds the lines of file ranges to the batch programs that aggregate them. */
 
 import { assert } from "../base/assert.js";
+import { countSkipped } from "../base/skip-steps.js";
 import type { BundledFile } from "../job/bundled-files.js";
 import { droppedField } from "../job/dropped-values.js";
 import { type Finding, fromClauseFinding, isContradiction } from "../job/findings.js";
@@ -25,7 +26,7 @@ import { maskedReader } from "./masking/masked-reader.js";
 import { filePositionOf } from "./operators/file-position.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import { LineReader } from "./operators/line-reader.js";
-import { type LineEvents, type LineRange, LineSplitter } from "./operators/line-splitter.js";
+import { type LineEvents, type LineRange, LineSplitter, type RowKind } from "./operators/line-splitter.js";
 import { readFully } from "./operators/read-fully.js";
 import { affectsPlan } from "./operators/sample-checks.js";
 import { inputEnded } from "./operators/scan-error.js";
@@ -151,6 +152,7 @@ export class RangeScanner {
         const line = range.start === 0 ? tally.lines + (program.unparsed.line ?? 0) : undefined;
         this.#totals.noteUnparsed({ ...program.unparsed, line });
       }
+      countPrefiltered(program, textBytes, rows, skipped);
       tally.lines += rows + skipped;
       tally.bytes += textBytes;
       keepBounded();
@@ -282,6 +284,7 @@ export class RangeScanner {
         const position = filePositionOf(fileAt(file).fileIndex ?? 0) + BigInt(offset);
         this.#totals.noteUnparsed({ ...program.unparsed, position, line });
       }
+      countPrefiltered(program, textBytes, rows, skipped);
       lines += rows + skipped;
       bytes += textBytes;
       for (const grouping of this.#groupings) grouping.keepBounded();
@@ -382,4 +385,9 @@ export class RangeScanner {
       .map((one) => withOwner(one, range.format, keys));
     return input?.files === undefined ? findings : findings.map((finding) => fromClauseFinding(finding, input.from));
   }
+}
+
+/** Without needles, the skipped lines of a batch are the continuations of its records. */
+function countPrefiltered(program: Pick<RowKind, "needle">, bytes: number, rows: number, skipped: number): void {
+  if (program.needle !== undefined && skipped > 0) countSkipped("prefilter", (bytes * skipped) / (rows + skipped));
 }

@@ -16,6 +16,7 @@ import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { collectGarbage, returnGarbage } from "../runtime/return-memory.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
+import { inheritThreadSettings } from "../runtime/thread-settings.js";
 import { isZstdLoaded, loadZstd } from "../sources/kept/zstd-codec.js";
 import { loadParquet, needsParquet } from "../sources/reading/parquet-reader.js";
 import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js";
@@ -294,6 +295,7 @@ export function serveThread(port: MessagePort): void {
     /** When a task last began with a small memory. */
     let smallAtMs = monotonicMs();
     let smallTasks = 0;
+    inheritThreadSettings();
     if (message.isLongLived === true) returnGarbage();
     port.on("message", async (request: ThreadRequest & TaskPriority) => {
       clearTimeout(shrinkTimer);

@@ -4,9 +4,7 @@ import { rmSync } from "node:fs";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
 import type { Log } from "../ports/log.js";
-import { shareCacheMemory } from "../runtime/cache-memory.js";
 import { processClock } from "../runtime/clock.js";
-import { defaultMemoryBytes } from "../runtime/memory-size.js";
 import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { nodeIndexDirectory } from "../sources/index/index-directories.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
@@ -32,7 +30,6 @@ export async function openCatalogs(
   const metrics = readMetricsFile(config);
   const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
-  shareCacheMemory(config.memoryBytes ?? defaultMemoryBytes());
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
   const kept = new KeptCatalog(files, { node: name, zone, dataDir, log, cache: store.cache });
   kept.configure(config.keep);

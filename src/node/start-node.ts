@@ -34,6 +34,7 @@ import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
 import { defaultMemoryBytes } from "../runtime/memory-size.js";
+import { shareThreadSettings } from "../runtime/thread-settings.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import { LACKS_CREDENTIALS } from "../transport/libp2p/dial-problem.js";
@@ -63,6 +64,7 @@ import { serveClients } from "./serve-clients.js";
 import { checkSources } from "./settings/check-sources.js";
 import { ConfigError, type NodeConfig, refusePrivateSources } from "./settings/config.js";
 import { provisionedClusterFile } from "./settings/credentials.js";
+import { disabledSkipsOf } from "./settings/disabled-skips.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit, retentionLimits } from "./settings/result-cap.js";
@@ -138,6 +140,8 @@ async function assemble(
   { onRetired, onUnusable }: ExitHandlers,
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
   checkSources(config.sources);
+  const memoryBytes = config.memoryBytes ?? defaultMemoryBytes();
+  shareThreadSettings(memoryBytes, disabledSkipsOf(process.env));
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, enrollment } = opened;
   const connections = await connect(config, wanted, opened, (): string => self.grpc, closers);
@@ -166,7 +170,6 @@ async function assemble(
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
-  const memoryBytes = config.memoryBytes ?? defaultMemoryBytes();
   const memory = new MemoryBudget(budgetBytesOf(memoryBytes), { clock: processClock, log });
   closers.push(() => jobGuard.close(), memory.start());
   const ports = {

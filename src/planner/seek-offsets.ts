@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import { rotationOf } from "../base/rotated-names.js";
+import { maySkip } from "../base/skip-steps.js";
 import { DAY_MS } from "../base/time-units.js";
 import type { Seek } from "../job/request.js";
 import type { InputFile } from "../sources/model/source.js";
@@ -28,7 +29,8 @@ const NEWEST_KEPT_FILES = 16;
 
 /** Returns the number of bytes to skip at the start of each file. */
 export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestBytes }: Seek): readonly number[] {
-  const old = new Set(sinceMs === undefined ? [] : oldArchives(files, sinceMs));
+  const maySeek = maySkip("seeking");
+  const old = new Set(sinceMs === undefined || !maySeek ? [] : oldArchives(files, sinceMs));
   const newest = newestBytes === undefined ? undefined : new Set(newestArchives(files, newestBytes));
   const kept = newestBytes === undefined ? [] : files.filter(({ isKept }) => isKept);
   const oldKept = new Set(kept.sort((left, right) => right.mtimeMs - left.mtimeMs).slice(NEWEST_KEPT_FILES));
@@ -36,7 +38,7 @@ export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestByt
     const { size = 0, seekOffset = 0 } = file;
     if (oldKept.has(file)) return size;
     if (file.isEncoded) return old.has(file) || newest?.has(file) === false ? size : 0;
-    return Math.max(seekOffset, size - (newestBytes ?? size));
+    return Math.max(maySeek ? seekOffset : 0, size - (newestBytes ?? size));
   });
 }
 

@@ -6,7 +6,7 @@ import { type DerivedState, registerDerived, resetDerivedState } from "../base/d
 import { messageOf } from "../base/message-of.js";
 import { builtFile } from "../base/package-root.js";
 import type { Log } from "../ports/log.js";
-import { inheritCacheMemory } from "./cache-memory.js";
+import { inheritThreadSettings } from "./thread-settings.js";
 
 /** The functions that a thread passes to {@link serveCalls}. Their arguments and results must be cloneable. */
 export type Operations<Served> = { readonly [Name in keyof Served]: (request: never) => Promise<unknown> };
@@ -138,7 +138,7 @@ export async function callParent<Served extends Operations<Served>, Name extends
 /** Answers the calls of this thread's {@link ServiceThread}. */
 export function serveCalls<Served extends Operations<Served>>(served: Served | Promise<Served>): void {
   assert(parentPort !== null, "this module runs in a worker thread");
-  inheritCacheMemory();
+  inheritThreadSettings();
   const port = parentPort;
   port.on("message", async (message: Call | { readonly parentCall: number; readonly result: unknown }) => {
     if ("parentCall" in message) {

@@ -35,9 +35,11 @@ export interface SpawnedNode {
   readonly ended: Promise<number | null>;
 }
 
-/** The environment without any logmr variables that a developer may have set. */
+/** The environment without the logmr variables that a developer may have set, except the one that is meant for tests. */
 export const environment = (): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("LOGMR_")));
+  Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !name.startsWith("LOGMR_") || name === "LOGMR_DISABLED_SKIPS"),
+  );
 
 /** Returns the path of `logmr-node` in a built checkout. */
 export const nodeFile = (checkout = packageRoot()): string => join(checkout, "dist/bin/logmr-node.js");

@@ -4,8 +4,10 @@ import { execFile } from "node:child_process";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { SKIP_STEP_NAMES } from "../../../src/base/skip-steps.js";
 import { type NodeProcess, Processes } from "../../../test/support/node-process.js";
 import { cpuSecondsOf, memoryBytesOf } from "../../../test/support/process-usage.js";
+import { scrape, totalOf } from "../../../test/support/scrape.js";
 import { freeListeners, nodeFile } from "../../../test/support/spawn-node.js";
 import type { LiveLogs } from "./live-logs.js";
 
@@ -74,6 +76,20 @@ export class LiveCluster {
       mebibytes: mean(memory()),
       peakMebibytes,
     };
+  }
+
+  /** Returns the bytes that all nodes together have skipped so far, by step, and those that they have `scanned`. */
+  async bytesBySteps(): Promise<ReadonlyMap<string, number>> {
+    const totals = new Map<string, number>();
+    for (const { http } of this.#nodes) {
+      const skipped = await scrape(http, "logmr_skipped_bytes_total");
+      const steps = SKIP_STEP_NAMES.map(
+        (step) => [step, skipped[`logmr_skipped_bytes_total{step="${step}"}`] ?? 0] as const,
+      );
+      const scanned = ["scanned", totalOf(await scrape(http, "logmr_scanned_bytes_total"))] as const;
+      for (const [name, bytes] of [...steps, scanned]) totals.set(name, (totals.get(name) ?? 0) + bytes);
+    }
+    return totals;
   }
 
   /** Waits until the existing lines have been copied. */

@@ -3,6 +3,7 @@
  * be parsed. The filter still runs on the rest, so the prefilter may have false positives but no false negatives.
  */
 
+import { maySkip } from "../../base/skip-steps.js";
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import type { Format, RecordJoin } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
@@ -27,7 +28,7 @@ import { branchesForFormat } from "./plan-for-format.js";
  * fields. `FROM records()` does not count them.
  */
 export function prefilterOf(plan: MapPlan, format: Format): Needles {
-  if (plan.filter === null || plan.ofUnparsed === true) return undefined;
+  if (plan.filter === null || plan.ofUnparsed === true || !maySkip("prefilter")) return undefined;
   // A cleaned line differs from the bytes in the file.
   if (format.cleanup !== undefined || countsFailures(plan, format)) return undefined;
   const needles = needlesOf(branchesForFormat(plan.filter, format), format);

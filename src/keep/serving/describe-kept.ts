@@ -6,6 +6,7 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
+import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
 import { KEY_LEAD_BYTES } from "../../engine/front/masking.js";
 import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
@@ -43,7 +44,7 @@ export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = 
 /** Returns false if the stream's time bounds exclude it. They hold only for the format with which they were computed. */
 export function mayBeInRange({ times, stream: { format } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
   const isTimed = format !== undefined && format.requested === withoutMasks(request.format) && format.timedFrom === 0;
-  return !isTimed || overlaps(times, request.extent);
+  return !isTimed || !maySkip("segment-times") || overlaps(times, request.extent);
 }
 
 /**
@@ -58,6 +59,7 @@ export async function describeKept(
   const files: FileDescription[] = [];
   const unreachable = new UnreachableFrames();
   const inRange = streams.filter(({ kept }) => mayBeInRange(kept, request));
+  countSkipped("segment-times", textBytesOf(streams) - textBytesOf(inRange));
   // `forget` identifies each stream by its entry in the manifest.
   const mayBundle =
     request.detail !== "names" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
@@ -74,6 +76,15 @@ export async function describeKept(
   return [empty ?? [], unreachable.describe(node)].flat();
 }
 
+const bytesOfFrames = (frames: readonly KeptFrame[]): number => frames.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/** It looks only at the ends of each stream, which may have many frames. */
+const textBytesOf = (streams: readonly NamedStream[]): number =>
+  streams.reduce((sum, { kept: { frames } }) => {
+    const [first, last] = [frames[0], frames.at(-1)];
+    return first === undefined || last === undefined ? sum : sum + last.offset + last.bytes - first.offset;
+  }, 0);
+
 /** Returns the frames that a query must read. */
 async function neededFrames(
   frames: readonly KeptFrame[],
@@ -81,9 +92,11 @@ async function neededFrames(
   { extent, format: requested }: DescribeRequest,
 ): Promise<readonly KeptFrame[]> {
   // An encoded text can only be read as a whole.
-  if (format.encoding !== undefined) return frames;
+  if (format.encoding !== undefined || !maySkip("segment-times")) return frames;
   const needed = frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
-  return masksOf(requested) === undefined ? needed : withMaskContext(frames, new Set(needed));
+  const read = masksOf(requested) === undefined ? needed : withMaskContext(frames, new Set(needed));
+  countSkipped("segment-times", bytesOfFrames(frames) - bytesOfFrames(read));
+  return read;
 }
 
 /** Adds the frames before the needed ones. Without the header of a private key, a mask would not recognize its body. */

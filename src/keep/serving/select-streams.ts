@@ -4,6 +4,7 @@ import { countBefore } from "../../base/binary-search.js";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { compileGlob } from "../../base/glob.js";
+import { maySkip } from "../../base/skip-steps.js";
 import type { Extent } from "../../job/extent.js";
 import { withoutMasks } from "../../job/masks.js";
 import { storedGlobOf } from "../../job/stored-view.js";
@@ -107,7 +108,7 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
 }
 
 const isInRange = (pack: StreamPack, { format, extent }: DescribeRequest): boolean =>
-  pack.requested !== withoutMasks(format) || overlaps(pack.times, extent);
+  pack.requested !== withoutMasks(format) || !maySkip("segment-times") || overlaps(pack.times, extent);
 
 /** Unpacks what {@link selectStreams} will need. That can take seconds, so it lets other work run after each pack. */
 export async function unpackStreams(set: SegmentSet, filter: StreamFilter, pause: () => Promise<void>): Promise<void> {

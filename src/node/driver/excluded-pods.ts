@@ -1,6 +1,7 @@
 /** Finds the pod logs that a filter on the namespace, pod, container, workload or labels excludes. They are never opened. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
+import { maySkip } from "../../base/skip-steps.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { filtersByPath, mayHaveRows } from "../../engine/plan-ranges.js";
 import { containerOf } from "../../job/containers.js";
@@ -44,6 +45,7 @@ export class ExcludedPods {
   }
 
   #knownFor(manifest: Manifest): Map<number, boolean> | null {
+    if (!maySkip("pod-filter")) return null;
     if (!this.#known.has(manifest)) this.#known.set(manifest, filtersByPath(this.#mapOf(manifest)) ? new Map() : null);
     return this.#known.get(manifest) ?? null;
   }

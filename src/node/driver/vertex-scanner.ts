@@ -1,6 +1,7 @@
 /** Scans spans on the executor. Skips the ranges that a job does not need, and checks that the files match the manifest. */
 
 import type { VertexKey } from "../../base/ids.js";
+import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -79,6 +80,7 @@ export class VertexScanner {
       const count = this.#scanCounter();
       const checks = new FileCheckSchedule(this.#ports.clock);
       const excludedBytes = this.#excluded.bytesIn(manifest, vertex);
+      countSkipped("pod-filter", excludedBytes ?? 0);
       const scanned = { manifest, map, vertex, opened, blocks: run.transient?.ranges ?? [] };
       const usesZones = run.transient?.usesZones ?? true;
       // Pruning by zone maps needs every range of the vertex.
@@ -153,10 +155,16 @@ export class VertexScanner {
   ): { readonly needed: Remaining; readonly oldBytes: number } {
     const sought = neededRanges(manifest, map, opened);
     const left = withinBlocks(sought ?? { ranges: opened, passedOver: undefined }, blocks);
-    const isWhole = mayPrune && bytesIn(left.ranges) === bytesIn(opened);
+    const [openedBytes, leftBytes] = [bytesIn(opened), bytesIn(left.ranges)];
+    const isWhole = mayPrune && maySkip("zone-maps") && leftBytes === openedBytes;
     const pruned = isWhole ? this.#zoneMaps?.prune(manifest, map, vertex, opened) : undefined;
-    const recent = pruned === undefined && sought && this.#zoneMaps?.skipOld(manifest, map, left);
-    return { needed: pruned ?? (recent || left), oldBytes: recent ? bytesIn(left.ranges) - bytesIn(recent.ranges) : 0 };
+    const maySkipOld = pruned === undefined && sought !== undefined && maySkip("old-zones");
+    const recent = maySkipOld ? this.#zoneMaps?.skipOld(manifest, map, left) : undefined;
+    const oldBytes = recent === undefined ? 0 : leftBytes - bytesIn(recent.ranges);
+    if (sought !== undefined) countSkipped("seeking", openedBytes - bytesIn(sought.ranges));
+    if (pruned !== undefined) countSkipped("zone-maps", openedBytes - bytesIn(pruned.ranges));
+    countSkipped("old-zones", oldBytes);
+    return { needed: pruned ?? recent ?? left, oldBytes };
   }
 
   /** Also names the locators of kept logs and moved files. Segments take the place of a file that changes, and merges replace segments. */

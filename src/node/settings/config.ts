@@ -107,13 +107,14 @@ export const isSourceName = (text: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._
 /** Matches the variables that Kubernetes and Docker links set for a service named logmr or logmr-…. */
 const SERVICE_LINK = /_(?:SERVICE_HOST|SERVICE_PORT(?:_.+)?|PORT(?:_\d+_(?:TCP|UDP)(?:_.+)?)?)$/;
 
-/** Variables that are not node settings. LOGMR_CONFIG names the configuration file; the client reads the others. */
+/** Variables that are not node settings. LOGMR_CONFIG names the configuration file, and the client reads those before it. */
 const NON_NODE_VARIABLES: ReadonlySet<string> = new Set([
   "LOGMR_NODE",
   "LOGMR_FORMATS",
   "LOGMR_COUNTRIES",
   "LOGMR_STDIN",
   "LOGMR_CONFIG",
+  "LOGMR_DISABLED_SKIPS",
 ]);
 
 /** Collects the LOGMR_ variables. Empty ones are ignored, because Compose sets variables that have no value to "". */

@@ -1,6 +1,7 @@
 /** Leaves out of a holder's scan the blocks of its plain files that cannot match. */
 
 import { definedOnly } from "../../base/defined-only.js";
+import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import { microsOf } from "../../base/unix-time.js";
 import { withoutFieldSets } from "../../engine/front/format-spec.js";
 import { RECORD_TIME } from "../../engine/front/formats.js";
@@ -77,11 +78,12 @@ export function narrowToBlocks(
   scan: BlockScan,
   done: (remaining: RemainingBlocks) => void,
 ): void {
-  const { header, needles, source } = scan;
+  const { header, source } = scan;
+  const needles = maySkip("block-filters") ? scan.needles : undefined;
   const byPosition = scan.files.map((file) => blockFileOf(header, file));
   const files = byPosition.filter((file) => file !== undefined);
   const bytes = files.reduce((sum, { start, scanSize }) => sum + MIN_BYTES.perFile + scanSize - start, 0);
-  const sinceMicros = sinceMicrosOf(scan, files);
+  const sinceMicros = maySkip("block-times") ? sinceMicrosOf(scan, files) : undefined;
   if (catalog.searchBlocks === undefined || bytes < MIN_BYTES.total || (needles ?? sinceMicros) === undefined) {
     done({ ranges: [], ruledOutBytes: 0, oldBytes: 0 });
     return;
@@ -89,6 +91,11 @@ export function narrowToBlocks(
   const question = { source, files, ...definedOnly({ needles, sinceMicros, submitter: header.request.submitter }) };
   catalog.searchBlocks(question, (all) => {
     const byFile = new Map(files.map((file, index) => [file, all[index]]));
-    done({ ranges: byPosition.map((file) => file && byFile.get(file)?.ranges), ...remainingOf(files, all) });
+    const remaining = remainingOf(files, all);
+    countSkipped("block-filters", remaining.ruledOutBytes);
+    countSkipped("block-times", remaining.oldBytes);
+    // The scanner counts seeking for the files that are left.
+    for (const [file, narrowed] of byFile) if (narrowed?.ranges.length === 0) countSkipped("seeking", file.start);
+    done({ ranges: byPosition.map((file) => file && byFile.get(file)?.ranges), ...remaining });
   });
 }

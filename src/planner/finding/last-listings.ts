@@ -1,5 +1,7 @@
 /** The files that each holder last listed, so that a result can name those of a holder that is down. */
 
+import { Cache } from "../../base/cache.js";
+import { CACHES } from "../../base/cache-limits.js";
 import { compileGlob } from "../../base/glob.js";
 import type { NodeId } from "../../base/ids.js";
 import type { Member } from "../../cluster/member.js";
@@ -21,6 +23,7 @@ export interface ListedPart {
 }
 
 interface Listing {
+  readonly node: NodeId | null;
   /** Sizes by path. */
   readonly files: Map<string, number>;
   /** The globs that found them, each with the extent in which it found no kept logs. */
@@ -30,17 +33,30 @@ interface Listing {
 /** Per listing; enough to name the files that a result is missing. */
 const MAX_CACHED_FILES = 10_000;
 const MAX_CACHED_GLOBS = 100;
-/** Per source and holder. */
-const MAX_CACHED_RIGHTS = 64;
+/** An estimate for an entry of a map, without the characters of its key. */
+const ROW_BYTES = 80;
+
+const keyOf = ({ node, source, permitted }: ListedPart): string =>
+  JSON.stringify([node, source, rightsKeyOf(permitted)]);
+
+function bytesOf({ files, globs }: Listing, key: string): number {
+  let bytes = key.length;
+  for (const name of [...files.keys(), ...globs.keys()]) bytes += ROW_BYTES + name.length;
+  return bytes;
+}
 
 export class LastListings {
-  /** By node, which is null for a shared source, then by source, and then by rights. */
-  readonly #holders = new Map<NodeId | null, Map<string, Map<string, Listing>>>();
+  readonly #listings = new Cache<string, Listing>({ ...CACHES.lastListings, bytesOf, servesRunningQueries: true });
+  /** The sources that each node has listed. Unlike the files, that is never evicted. */
+  readonly #sources = new Map<NodeId, Set<string>>();
 
   /** Drops the listings of the nodes that have left or are forgotten. */
   retain(members: readonly Pick<Member, "id" | "state">[]): void {
     const present = new Set(members.flatMap(({ id, state }) => (state === "left" ? [] : id)));
-    for (const node of this.#holders.keys()) if (node !== null && !present.has(node)) this.#holders.delete(node);
+    for (const gone of [...this.#sources.keys()].filter((node) => !present.has(node))) {
+      this.#sources.delete(gone);
+      for (const [key, { node }] of this.#listings) if (node === gone) this.#listings.delete(key);
+    }
   }
 
   /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
@@ -52,25 +68,21 @@ export class LastListings {
       ...listed.files.flatMap(({ path, size, isKept }) => (isKept ? [] : [[path, size] as const])),
     ];
     const fileCount = lists.reduce((sum, list) => sum + list.fileCount, listed.files.length);
-    const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
+    const { files, globs }: Omit<Listing, "node"> = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
     const { matches } = compileGlob(glob);
     if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);
     for (const [path, size] of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
     const isKnown = globs.has(glob) && covers(globs.get(glob), extent);
     if (descriptions.length < fileCount) globs.clear();
     else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
-    const sources = this.#holders.get(part.node) ?? new Map<string, Map<string, Listing>>();
-    const listings = sources.get(part.source) ?? new Map<string, Listing>();
-    const rights = rightsKeyOf(part.permitted);
-    listings.delete(rights);
-    sources.set(part.source, listings.set(rights, { files, globs }));
-    for (const oldest of [...listings.keys()].slice(0, -MAX_CACHED_RIGHTS)) listings.delete(oldest);
-    this.#holders.set(part.node, sources);
+    const { node, source } = part;
+    this.#listings.set(keyOf(part), { node, files, globs });
+    if (node !== null) this.#sources.set(node, (this.#sources.get(node) ?? new Set<string>()).add(source));
   }
 
   /** Whether the holder has responded to any user. */
   hasListed(source: string, node: NodeId): boolean {
-    return this.#holders.get(node)?.has(source) === true;
+    return this.#sources.get(node)?.has(source) === true;
   }
 
   /** Whether an earlier listing included every file that matches the glob. */
@@ -97,7 +109,7 @@ export class LastListings {
     return files && { files: files.size, bytes: [...files.values()].reduce((sum, bytes) => sum + bytes, 0) };
   }
 
-  #listingOf({ source, node, permitted }: ListedPart): Listing | undefined {
-    return this.#holders.get(node)?.get(source)?.get(rightsKeyOf(permitted));
+  #listingOf(part: ListedPart): Listing | undefined {
+    return this.#listings.get(keyOf(part));
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { groupsOf } from "../../base/group-by.js";
+import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import type { Member, View } from "../../cluster/member.js";
 import { needlesFor } from "../../engine/front/text-index.js";
 import {
@@ -105,10 +106,11 @@ export function ruleOutFiles(
       if (rest === undefined) return [[position, ruledOutBytes]];
       return [isFile(file) ? [position, ruledOutBytes, rest] : [position, ruledOutBytes, rest, sizes]];
     });
+    for (const [, bytes] of ruledOut) countSkipped("substring-index", bytes);
     done(ruledOut);
   };
   for (const group of groupsOf(
-    files.filter((file) => isCandidate(job, file)),
+    files.filter((file) => maySkip("substring-index") && isCandidate(job, file)),
     (file, at) => (isFile(file) ? holderOf(file) : String(at)),
   )) {
     const [first] = group;

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { addCacheSizes, type CacheSizes, cacheSizes } from "../../../base/cache.js";
 import { type DiskSpace, freeShareOf } from "../../../base/disk-space.js";
+import { SKIP_STEP_NAMES, skippedBytesOf } from "../../../base/skip-steps.js";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { EXPIRY_WARNING_MS } from "../../../credentials/expiry.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
@@ -254,6 +255,16 @@ export class NodeMetrics {
       collect: this.#whenServing((node, counter: Counter) => {
         counter.reset();
         counter.inc(Math.round(node.scannedBytes()));
+      }),
+    });
+    new Counter({
+      name: "logmr_skipped_bytes_total",
+      help: "Bytes of input that this node did not have to scan or parse, by the step that skipped them.",
+      labelNames: ["step"],
+      registers: this.#registers,
+      collect: this.#whenServing((_node, counter: Counter) => {
+        counter.reset();
+        for (const step of SKIP_STEP_NAMES) counter.inc({ step }, skippedBytesOf(step));
       }),
     });
   }
