@@ -137,7 +137,7 @@ class Feed {
       const hasNewText = this.#follower.files.some(({ unreadBytes }) => unreadBytes > 0);
       const hasRotated = this.#follower.files.some(({ wasRotated, idleMs }) => wasRotated && idleMs < JUST_ROTATED_MS);
       pace.polled({ startMs, endMs: performance.now(), hasNewText, hasRotated });
-      const intervalMs = tally ? COUNTING.pollMs : pace.intervalMs;
+      const intervalMs = Math.max(tally ? COUNTING.pollMs : 0, pace.intervalMs);
       const { length } = this.#follower.files;
       if (length > MAX_FILES) {
         const problem = `the inputs have ${length} files, and tail follows at most ${MAX_FILES}; name fewer files`;

@@ -1,6 +1,6 @@
 /** Decides how often a tail polls its files. A batch costs far more than a line, so fewer and larger batches save CPU time. */
 
-const INTERVAL_MS = { min: 100, steady: 500, max: 1_000 };
+const INTERVAL_MS = { min: 100, steady: 500, max: 1_000, starved: 2_000 };
 /** Logs are steady once they have grown for this long without a pause. */
 const STEADY_AFTER_MS = 2_000;
 /** With many files, polls are spaced so that they take at most this share of the time. */
@@ -38,7 +38,8 @@ export class PollPace {
     const { startMs = 0, endMs = 0 } = this.#last ?? {};
     const { fromMs = 0, toMs = 0 } = this.#growth ?? {};
     const usualMs = this.#isOnNode && toMs - fromMs >= STEADY_AFTER_MS ? INTERVAL_MS.steady : INTERVAL_MS.min;
-    return Math.min(INTERVAL_MS.max, Math.max(usualMs, (endMs - startMs) / MAX_POLL_SHARE, this.#lagMs * LAG_FACTOR));
+    const ownMs = Math.min(INTERVAL_MS.max, Math.max(usualMs, (endMs - startMs) / MAX_POLL_SHARE));
+    return Math.max(ownMs, Math.min(this.#isOnNode ? INTERVAL_MS.starved : INTERVAL_MS.max, this.#lagMs * LAG_FACTOR));
   }
 
   polled(poll: Poll): void {

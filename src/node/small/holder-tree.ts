@@ -14,7 +14,7 @@ import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
 import { Admission } from "../../runtime/admission/admission.js";
 import { combineReplies, failedReply, NOTHING_SCANNED } from "./combine-replies.js";
-import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES, MAX_RESTRICTED_BYTES } from "./limits.js";
+import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES, MAX_RESTRICTED_BYTES, MAX_TASK_MS } from "./limits.js";
 import { OwnTask } from "./own-task.js";
 import type { SmallPorts } from "./small-ports.js";
 import { Stragglers, type StragglerTerms } from "./stragglers.js";
@@ -176,6 +176,7 @@ export class HolderTree {
     const slot = new Lifetime();
     let hasStarted = false;
     lifetime.own(() => hasStarted || slot.end());
+    lifetime.own(this.#ports.clock.setTimer(MAX_TASK_MS, () => hasStarted || onFailed("timed-out")));
     const onAdmitted = (): void => {
       hasStarted = true;
       new OwnTask(this.#ports, request, task, lifetime, { onProgress, onReply, onIdle: slot.end }).run();

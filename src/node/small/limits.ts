@@ -41,6 +41,8 @@ export const MAX_STUCK_MS = 20_000;
 export const MAX_STORE_MS = 5_000;
 /** A holder that has not listed its files by then counts as missing, as when a call for a job times out. */
 export const MAX_TASK_MS = 60_000;
+/** A listing that works through new files gets more time, up to this much. Any source's new files count, so it needs a limit. */
+export const MAX_LISTING_MS = 540_000;
 /** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */
 export const MAX_PARTIAL_BYTES = 4 * MIB;
 /** The partials of all restricted nodes that one node calls for a request. Each gets an equal share. */
@@ -64,10 +66,10 @@ export const MAX_BACKLOG = { running: 1, idle: 3 };
 /** While a query has run for `ms`, new searches get only `slots`. More would wait on the slowest holder, and delay all others. */
 export const WHILE_SLOW = { ms: 2_000, slots: 2 };
 /**
- * While the cluster is short of CPU time, it runs only this many queries of users, and all their jobs count as one. Each further
- * query would delay the others by seconds. New work waits only briefly, so that an answer still arrives in time.
+ * While the cluster is short of CPU time, it starts one query of a user at a time. Each further one would delay the others by seconds.
+ * One that has run for `longMs` has much to read or waits for a node, and admits a second. New work waits only briefly.
  */
-export const UNDER_STRAIN = { queries: 2, maxWaitMs: 4_000 };
+export const UNDER_STRAIN = { longMs: 20_000, maxWaitMs: 4_000 };
 /** The queries that wait for a few slow holders without a slot. */
 export const MAX_STALLED = 64;
 /** The tasks that this node runs as a holder. A second slot lists files while the first one scans. Their searches were admitted. */

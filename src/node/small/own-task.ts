@@ -15,6 +15,7 @@ import type { HeldList } from "../../planner/holder/held-lists.js";
 import { listedFilesOf } from "../../planner/listed-jobs.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
+import type { Cancel } from "../../ports/clock.js";
 import type {
   HolderReply,
   HolderRequest,
@@ -25,7 +26,7 @@ import type {
 } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, failedReply, NOTHING_SCANNED } from "./combine-replies.js";
-import { isSmallScan, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_STUCK_MS, MAX_TASK_MS } from "./limits.js";
+import { isSmallScan, MAX_LISTING_MS, MAX_PARTIAL_BYTES, MAX_STORE_MS, MAX_STUCK_MS, MAX_TASK_MS } from "./limits.js";
 import { type BlockScan, narrowToBlocks, type RemainingBlocks } from "./narrow-to-blocks.js";
 import type { SmallPorts } from "./small-ports.js";
 
@@ -49,6 +50,7 @@ export class OwnTask {
   readonly #lifetime: Lifetime;
   readonly #events: TaskEvents;
   #isListing = false;
+  #listedAtMs = 0;
   #advancedAtMs = 0;
 
   constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask, lifetime: Lifetime, events: TaskEvents) {
@@ -65,7 +67,7 @@ export class OwnTask {
     const { onReply, onIdle } = this.#events;
     const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void =>
       onReply({ holders: [{ holder, listings }], scan });
-    const stopTimer = this.#ports.clock.setTimer(MAX_TASK_MS, () => {
+    const stopTimer = this.#limitTime(() => {
       onReply(failedReply([holder], "timed-out"));
       onIdle();
     });
@@ -87,6 +89,20 @@ export class OwnTask {
       );
   }
 
+  /** The time counts from the last progress of the listing. */
+  #limitTime(onTimeout: () => void): Cancel {
+    const { clock } = this.#ports;
+    const startMs = clock.nowMs();
+    this.#listedAtMs = startMs;
+    const check = (): void => {
+      const leftMs = Math.min(this.#listedAtMs + MAX_TASK_MS, startMs + MAX_LISTING_MS) - clock.nowMs();
+      if (leftMs <= 0) onTimeout();
+      else stop = clock.setTimer(Math.ceil(leftMs), check);
+    };
+    let stop = clock.setTimer(MAX_TASK_MS, check);
+    return () => stop();
+  }
+
   #list(questions: readonly Question[], done: (listings: readonly Listing[]) => void): void {
     const terms = { isOfSnapshot: this.#request.isOfSnapshot, members: this.#ports.driver.view().members };
     this.#isListing = true;
@@ -104,10 +120,13 @@ export class OwnTask {
   /** The first listing of thousands of files takes long, but the node is not late while it works through them. */
   #watchListing(count: number | undefined): void {
     const { clock, driver, newFileCount } = this.#ports;
-    if (newFileCount === undefined || this.#request.omitsLate !== true) return;
+    if (newFileCount === undefined) return;
     const check = (): void => {
       if (!this.#isListing) return;
-      if (newFileCount() !== count) this.#events.onProgress();
+      if (newFileCount() !== count) {
+        this.#listedAtMs = clock.nowMs();
+        this.#events.onProgress();
+      }
       this.#watchListing(newFileCount());
     };
     this.#lifetime.own(clock.setTimer(driver.protocol.pullProgressMs, check));

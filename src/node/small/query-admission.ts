@@ -1,7 +1,6 @@
 /** Decides whether a node takes on a client's small query or job. See docs/internals/protocol.md#overload. */
 
 import type { Lifetime } from "../../base/lifetime.js";
-import { isAlerting } from "../../job/submitter.js";
 import { Admission, type Applicant, type RunningWork } from "../../runtime/admission/admission.js";
 import type { HolderTree } from "./holder-tree.js";
 import type { LateHolders } from "./late-holders.js";
@@ -65,8 +64,8 @@ export class QueryAdmission {
     const { tree, lateHolders, driver, running, isShortOfMemory } = this.#parts;
     if (count > 0 && isShortOfMemory?.() === true) return false;
     if (this.isStrained) {
-      const hasJobs = driver.runningJobs().some(({ user }) => !isAlerting(user));
-      return count === 0 && running.admitted().count + Number(hasJobs) < UNDER_STRAIN.queries;
+      const all = running.admitted();
+      return count < WHILE_SLOW.slots && all.count <= Number(all.longestMs > UNDER_STRAIN.longMs);
     }
     // If this node is late itself, its backlog says nothing about the cluster.
     if (lateHolders.has(driver.self.id)) return true;

@@ -48,6 +48,10 @@ describe("the pace of a tail", () => {
     expect(intervalAfter(pace, [], 15_000, { lateMs: 1 })).toBe(100);
   });
 
+  it("slows down further on a node that is starved", () => {
+    expect(intervalAfter(new PollPace(true), [], 300_000, { lateMs: 90 })).toBeCloseTo(2_000);
+  });
+
   it("is hardly slowed down by one long pause", () => {
     const pace = new PollPace(false);
     pace.wokeLate(5_000);

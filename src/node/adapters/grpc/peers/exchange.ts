@@ -9,6 +9,7 @@ import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import type { CallFailure } from "../../../../job/holder-failure.js";
+import { isCurrent } from "../../../../job/releases.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
@@ -30,6 +31,8 @@ import { SharedPulls } from "./shared-pulls.js";
 
 /** A backstop. Callers try another node long before this timeout. */
 const CALL_TIMEOUT_MS = 60_000;
+/** A holder limits its own task, and allows a long first listing. One of 0.8 lets a task wait for a slot indefinitely. */
+const ASK_TIMEOUT_MS = 600_000;
 
 /** A frozen machine accepts connections but never responds, and gRPC would wait 20 s for it. */
 const CONNECT_TIMEOUT_MS = 4_000;
@@ -172,7 +175,8 @@ export class GrpcExchange implements Exchange {
   ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel {
     const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(holder);
-    const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout());
+    const timeout = withTimeout(isCurrent(holder) ? ASK_TIMEOUT_MS : CALL_TIMEOUT_MS);
+    const call = client.ask({ request: holderRequestToBytes(request) }, timeout);
     const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     let isOver = false;
     readStream(
@@ -255,4 +259,4 @@ export class GrpcExchange implements Exchange {
   }
 }
 
-const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
+const withTimeout = (timeoutMs = CALL_TIMEOUT_MS) => ({ deadline: Date.now() + timeoutMs });
