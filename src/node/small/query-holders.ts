@@ -13,6 +13,7 @@ interface Terms extends Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
   readonly isFollowUp: boolean;
   readonly omitsLate: boolean;
   /** See `StragglerTerms`. */
+  readonly onUneven: () => void;
   readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
@@ -48,7 +49,7 @@ export class QueryHolders {
 
   /** Calls `done` once, unless the query ends. `late` in the reply has every holder of the request that was omitted. */
   ask(asked: Asked, done: (reply: HolderReply) => void): void {
-    const { onStalled, ...common } = this.#terms;
+    const { onUneven, onStalled, ...common } = this.#terms;
     const lifetime = new Lifetime(this.#lifetime);
     const holders = asked.tasks.map(({ holder }) => holder);
     // A job needs the lists of all its holders.
@@ -69,7 +70,12 @@ export class QueryHolders {
       for (const holder of late) this.#omit(holder);
       done({ ...reply, late: [...skipped, ...late] });
     });
-    this.#context.tree.ask(request, { answered: isRetry ? this.#answered.size : 0, onStalled }, onReply, lifetime);
+    this.#context.tree.ask(
+      request,
+      { answered: isRetry ? this.#answered.size : 0, onUneven, onStalled },
+      onReply,
+      lifetime,
+    );
   }
 
   #omit(holder: NodeId): void {

@@ -79,13 +79,16 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     const continued = request && opening ? { ...request, continues: opening.id } : request;
     const lifetime = new Lifetime();
     const slot = new Lifetime(lifetime);
+    const omitsLate = given.omitsLateNodes === true && shown.allowIncomplete && shown.dropsHolders === true;
     const terms = {
       id: idOf(clientKey),
       clientKey,
       request: continued,
       snapshot: opening,
       isFollowUp: isFollowUp(given),
-      omitsLate: given.omitsLateNodes === true && shown.allowIncomplete && shown.dropsHolders === true,
+      omitsLate,
+      // Further searches then queue up on the slow holders, which shows whether those are late.
+      onUneven: (): void => (omitsLate ? this.#admission.stall(slot, lifetime) : undefined),
       onStalled: (holders: readonly NodeId[]): void => {
         this.#admission.stall(slot, lifetime);
         given.onStalled?.(holders.flatMap((holder) => memberIn(driver.view(), holder)?.name ?? []));

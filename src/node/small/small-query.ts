@@ -51,7 +51,8 @@ export interface QueryTerms {
   readonly snapshot: (SnapshotTerms & { readonly id: JobId }) | undefined;
   readonly isFollowUp: boolean;
   readonly omitsLate: boolean;
-  /** Called whenever the query has long been waiting for only these holders. */
+  /** See `StragglerTerms`. */
+  readonly onUneven: () => void;
   readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
@@ -92,10 +93,10 @@ export class SmallQuery {
 
   /** `onEnd` must end the `lifetime`, which withdraws the requests to the holders. */
   constructor(context: QueryContext, terms: QueryTerms, lifetime: Lifetime, onEnd: (outcome: SmallOutcome) => void) {
-    const { request, snapshot, isFollowUp, omitsLate, onStalled } = terms;
+    const { request, snapshot, isFollowUp, omitsLate, onUneven, onStalled } = terms;
     const state = snapshot?.state;
     const { submitter } = request ?? snapshot?.request ?? {};
-    const common = { isOfSnapshot: snapshot !== undefined, submitter, isFollowUp, omitsLate, onStalled };
+    const common = { isOfSnapshot: snapshot !== undefined, submitter, isFollowUp, omitsLate, onUneven, onStalled };
     this.#holders = new QueryHolders(context, common, lifetime);
     this.#context = context;
     this.#terms = terms;

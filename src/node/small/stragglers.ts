@@ -13,9 +13,14 @@ export interface StragglerTerms {
   readonly omitsLate: boolean;
   /** The number of holders that have answered an earlier attempt, which this request repeats for the rest. */
   readonly answered?: number;
+  /** Called once a few holders have taken several times as long as the others, even if they make progress. */
+  readonly onUneven?: (() => void) | undefined;
   /** Called whenever the request has long been waiting for only a few holders. */
   readonly onStalled?: ((holders: readonly NodeId[]) => void) | undefined;
 }
+
+/** The last holders must take this long, and this many times as long as the others. Under an even overload, they rarely do. */
+const UNEVEN = { minMs: 1_000, factor: 2 };
 
 interface Part {
   readonly holder: NodeId;
@@ -33,13 +38,15 @@ export class Stragglers {
   #answered: number;
   #stalledMs = 0;
   #reported = "";
+  readonly #startMs: number;
   #checkedAtMs: number;
 
   constructor(ports: Pick<SmallPorts, "clock" | "driver">, terms: StragglerTerms, lifetime: Lifetime) {
     this.#ports = ports;
     this.#terms = terms;
     this.#answered = terms.answered ?? 0;
-    this.#checkedAtMs = ports.clock.nowMs();
+    this.#startMs = ports.clock.nowMs();
+    this.#checkedAtMs = this.#startMs;
     const check = (): void => {
       stopChecking = ports.clock.setTimer(ports.driver.protocol.idleTickMs, check);
       this.#check();
@@ -78,6 +85,8 @@ export class Stragglers {
       else if (this.#terms.omitsLate && longerMs > pullStallMs) part.onFailed("late");
     }
     this.#stalledMs = areLast || pending === 1 ? this.#stalledMs + idleTickMs : 0;
+    const othersMs = this.#checkedAtMs - this.#startMs - this.#stalledMs;
+    if (areLast && this.#stalledMs >= Math.max(UNEVEN.minMs, UNEVEN.factor * othersMs)) this.#terms.onUneven?.();
     if (this.#stalledMs > pullStallMs) this.#report();
   }
 
