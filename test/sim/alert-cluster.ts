@@ -73,6 +73,7 @@ export class AlertCluster {
   queryMs: readonly [number, number] = QUICK_QUERY_MS;
   /** Whether queries are late and backfills run out of time at random. */
   isErratic = false;
+  isStrained = false;
   /** The number of ticks for which a backfill has time otherwise. */
   backfillTicks = Number.POSITIVE_INFINITY;
   readonly evaluations: Evaluated[] = [];
@@ -106,7 +107,11 @@ export class AlertCluster {
           if (setup.hasOlderNode && index === setup.skewsMs.length - 1)
             return { ...ports, peerNetwork: clocks.network };
           const worker = this.#workerOf(node, clock);
-          const driver = new AlertDriver({ clock, clocks, network: clocks.network, store, worker }, protocol);
+          const isStrained = (): boolean => this.isStrained;
+          const driver = new AlertDriver(
+            { clock, clocks, network: clocks.network, store, worker, isStrained },
+            protocol,
+          );
           this.#drivers.set(node, driver);
           return { ...ports, peerNetwork: driver.network };
         },

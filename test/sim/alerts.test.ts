@@ -325,3 +325,19 @@ test("The jobs of rules do not evict those of users", () => {
   expect(node.driver?.jobs().map(({ submitter }) => submitter)).toEqual(["ada", "ada"]);
   expect(node.disk.open(node.process).loadRecords().size).toBe(5);
 });
+
+test("In a strained cluster, slow rules leave most of the time to searches, and still notify every incident", () => {
+  const [usual, strained] = [false, true].map((isStrained) => {
+    const { cluster, statesAt } = clusterWith([[100, 101]]);
+    Object.assign(cluster, { isStrained, queryMs: [4000, 4000] });
+    const states = statesAt(400);
+    const busyMs = cluster.evaluations.reduce(
+      (sum, { startedMs, endedMs = startedMs }) => sum + endedMs - startedMs,
+      0,
+    );
+    return { states, busyShare: busyMs / 400_000 };
+  });
+  expect([usual.states, strained.states]).toEqual(Array(2).fill(["firing", "resolved"]));
+  expect(usual.busyShare).toBeGreaterThan(0.35);
+  expect(strained.busyShare).toBeLessThan(0.22);
+});

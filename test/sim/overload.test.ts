@@ -35,6 +35,8 @@ test.each<[string, number, Partial<OverloadPlan>]>([
   ["a flood at 20 nodes", 4, { trouble: "flood", members: 20 }],
   ["a slow node", 8, {}],
   ["a slow holder", 5, {}],
+  ["a slow node behind the only entry node", 1, { trouble: "slow-node", members: 3, entryNodes: 1 }],
+  ["a node that is only a few seconds slow", 12, { trouble: "slow-node", members: 3, entryNodes: 1 }],
   ["a slow node among 20 that take searches", 26, {}],
 ])("A cluster answers what it can during %s, and recovers", (_, seed, fixed) => {
   expect(simulateOverload(drawOverload(seed, fixed)).violations).toEqual([]);

@@ -11,6 +11,11 @@ import { processClock } from "../../../src/runtime/clock.js";
 import { TableThread } from "../../../src/sources/catalog/table-thread.js";
 import { NodeFeeds } from "../../../src/tail/node-feeds.js";
 
+function admitJob(_key, _request, done) {
+  done();
+  return () => undefined;
+}
+
 const unexpectedCall = (): never => {
   throw new Error("unexpected call");
 };
@@ -54,7 +59,7 @@ export function answerWith(
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };
   server.serve({
     node,
-    small,
+    small: { admitJob, ...small },
     finder,
     tails,
     alerts,

@@ -1,0 +1,118 @@
+import { expect, test } from "vitest";
+import { Lifetime } from "../../../src/base/lifetime.js";
+import { protocolWith } from "../../../src/cluster/protocol.js";
+import { QueryAdmission } from "../../../src/node/small/query-admission.js";
+import { RunningQueries } from "../../../src/node/small/running-queries.js";
+import { Strain } from "../../../src/node/small/strain.js";
+import { SimulatedTime } from "../../sim/simulated-time.js";
+import { memberOf } from "../cluster/cluster-cores.js";
+
+/** Node `a` of three. The first `lagging` members are degraded. */
+function nodeWith(lagging) {
+  const time = new SimulatedTime();
+  const clock = { nowMs: () => time.nowMs, setTimer: (ms, fire) => time.schedule(ms, fire) };
+  const state = { lagging, jobs: [], isShortOfMemory: false };
+  const members = ["a", "b", "c"].map((name) => memberOf(name));
+  const view = () => ({ members: members.map((member, at) => ({ ...member, demoted: at < state.lagging })) });
+  const driver = { self: members[0], protocol: protocolWith(), view, runningJobs: () => state.jobs, announce() {} };
+  const strain = new Strain(clock, view);
+  const running = new RunningQueries({ clock, driver }, (ms) => strain.countEnd(ms));
+  const others = { tree: { backlog: 0 }, lateHolders: new Set(), isShortOfMemory: () => state.isShortOfMemory };
+  const admission = new QueryAdmission({ clock, driver, running, strain, ...others });
+  const pass = (ms) => time.runUntil(time.nowMs + ms);
+  /** Sends a search that takes `ms` once it is admitted. */
+  const search = (ms) => {
+    const [outcome, slot] = [{ is: "waiting" }, new Lifetime()];
+    const { admit, remove } = running.add({ id: `${time.nowMs}`, request: { sql: "" } }, () => undefined);
+    const end = (is) => {
+      outcome.is = is;
+      remove(undefined);
+      slot.end();
+    };
+    const onAdmitted = () => {
+      outcome.is = "running";
+      admit();
+      time.schedule(ms, () => end("answered"));
+    };
+    admission.queue.enter(
+      { priority: "new", user: "", burstMs: 10_000, onAdmitted, onRefused: () => end("refused") },
+      slot.own,
+    );
+    return outcome;
+  };
+  const job = (user) => {
+    const [outcome, slot] = [{ is: "waiting" }, new Lifetime()];
+    const end = (is) => () => {
+      outcome.is = is;
+      slot.end();
+    };
+    admission.enterJob({ user, onAdmitted: end("admitted"), onRefused: end("refused") }, slot);
+    return outcome;
+  };
+  return { state, admission, running, pass, search, job };
+}
+
+test.each([
+  [0, "running"],
+  [1, "running"],
+  [2, "refused"],
+])("with %i of three members lagging, a search beside a slow one is %s", (lagging, expected) => {
+  const { pass, search } = nodeWith(lagging);
+  search(15_000);
+  pass(5000);
+  const second = search(15_000);
+  pass(5000);
+  expect(second.is).toBe(expected);
+});
+
+test("lagging members that answer quickly serve a whole burst", () => {
+  const { pass, search } = nodeWith(3);
+  const burst = Array.from({ length: 30 }, () => search(1000));
+  pass(20_000);
+  expect(new Set(burst.map(({ is }) => is))).toEqual(new Set(["answered"]));
+});
+
+test("a strained cluster counts the queries of other nodes", () => {
+  const { running, pass, search } = nodeWith(3);
+  const other = { id: "other", node: "b", sources: [], submittedMs: 0, request: { sql: "" } };
+  for (let second = 0; second < 6; second += 1) {
+    running.receive("b", { kind: "running", queries: [other] });
+    pass(1000);
+  }
+  const own = search(1000);
+  expect(own.is).toBe("waiting");
+  running.receive("b", { kind: "ended", id: "other" });
+  pass(300);
+  expect(own.is).toBe("running");
+});
+
+test("one long query does not keep a strained cluster from answering others", () => {
+  const { pass, search } = nodeWith(3);
+  search(600_000);
+  pass(21_000);
+  expect(search(1000).is).toBe("running");
+});
+
+test("jobs queue only under strain, one for each user, and no longer once the members have recovered", () => {
+  const { state, admission, pass, search, job } = nodeWith(3);
+  state.jobs = [{ id: "1", user: "ada" }];
+  expect(job("ada").is).toBe("admitted");
+  search(8000);
+  pass(5000);
+  const [ofAda, ofBob] = [job("ada"), job("bob")];
+  expect([ofAda.is, ofBob.is]).toEqual(["refused", "waiting"]);
+  pass(3500);
+  expect([ofBob.is, admission.isStrained]).toEqual(["admitted", true]);
+  state.lagging = 0;
+  pass(16_000);
+  expect(job("ada").is).toBe("admitted");
+});
+
+test("a node that is short of memory still runs one search at a time", () => {
+  const { state, pass, search } = nodeWith(0);
+  state.isShortOfMemory = true;
+  const both = [search(1000), search(1000)];
+  expect(both.map(({ is }) => is)).toEqual(["running", "waiting"]);
+  pass(2500);
+  expect(both.map(({ is }) => is)).toEqual(["answered", "answered"]);
+});
