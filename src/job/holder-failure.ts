@@ -3,12 +3,13 @@
 import type { NodeId } from "../base/ids.js";
 
 /**
- * - `unreachable`: the connection was refused, or the node is known to be dead or blocked.
+ * - `unreachable`: the connection was refused, or the node is known to be blocked.
  * - `malformed`: the node replied with an error, or with something that cannot be read.
  * - `interrupted`: an established connection broke. The node may have crashed, or only missed a keepalive.
+ * - `declared-dead`: the node was declared dead during the call. One that is only slow can still refute that.
  * - `timed-out`: the node did not connect or reply in time.
  */
-export const CALL_FAILURES = ["unreachable", "malformed", "interrupted", "timed-out"] as const;
+export const CALL_FAILURES = ["unreachable", "malformed", "interrupted", "declared-dead", "timed-out"] as const;
 export type CallFailure = (typeof CALL_FAILURES)[number];
 
 export const isCallFailure = (value: unknown): value is CallFailure =>

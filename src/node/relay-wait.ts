@@ -14,6 +14,7 @@ const FIND_RELAY_MS: Readonly<Record<CallFailure, number>> = {
   unreachable: 4_000,
   malformed: 4_000,
   interrupted: 9_000,
+  "declared-dead": 9_000,
   "timed-out": 9_000,
 };
 const POLL_MS = 250;

@@ -73,7 +73,8 @@ function untilDead<Outcome>(
   const end = lifetime.endWith(done);
   const check = (): void => {
     const current = view().members.find(({ id }) => id === member.id);
-    if ((current?.state === "dead" && current.away === undefined) || isBlockedIn(view(), member.id)) end("unreachable");
+    if (current?.state === "dead" && current.away === undefined) end("declared-dead");
+    else if (isBlockedIn(view(), member.id)) end("unreachable");
     else stopTimer = clock.setTimer(DEATH_CHECK_MS, check);
   };
   let stopTimer = clock.setTimer(DEATH_CHECK_MS, check);

@@ -144,3 +144,15 @@ test.each([
   const node = { view: () => fleet.nodes[0].driver.view(), absentMs: () => 0 };
   expect(hasLateHolder(outcome.status, node, tookMs)).toBe(isLate);
 });
+
+test("A rule waits for a holder that was declared dead during its query, and has refuted that", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3);
+  const healthy = fleet.nodes[0].driver.view();
+  fleet.hungDisks.add(ids[2]);
+  const search = start({ omitsLateNodes: false });
+  pass(100);
+  fleet.nodes[2].process.freeze();
+  const { outcome, tookMs } = expectAnswer(search, 40_000, [ids[2]]);
+  expect(outcome.status.absences).toMatchObject([{ node: ids[2], cause: "declared-dead" }]);
+  expect(hasLateHolder(outcome.status, { view: () => healthy, absentMs: () => 0 }, tookMs)).toBe(true);
+});

@@ -27,7 +27,7 @@ interface Part {
   /** The number of holders for which it replies. */
   readonly size: number;
   /** Must end the part's lifetime. */
-  onFailed(failure: "unreachable" | "late"): void;
+  onFailed(failure: "declared-dead" | "late"): void;
 }
 
 export class Stragglers {
@@ -81,7 +81,7 @@ export class Stragglers {
       const longerMs = areLast ? idleMs + (part.holder === view.self ? elapsedMs : idleTickMs) : 0;
       this.#idleMs.set(part, longerMs);
       const member = memberIn(view, part.holder);
-      if (member?.state === "dead" && member.away === undefined) part.onFailed("unreachable");
+      if (member?.state === "dead" && member.away === undefined) part.onFailed("declared-dead");
       else if (this.#terms.omitsLate && longerMs > pullStallMs) part.onFailed("late");
     }
     this.#stalledMs = areLast || pending === 1 ? this.#stalledMs + idleTickMs : 0;

@@ -83,6 +83,8 @@ describe("A rule with allow-missing", () => {
     ["a node that has just crashed, according to 0.8", {}, 10, withoutB(), true],
     ["a node that refuses slowly", {}, 5_000, because("unreachable"), true],
     ["a node that times out at once", {}, 10, because("timed-out"), false],
+    ["a node that was declared dead", { state: "dead" }, 20_000, because("declared-dead"), true],
+    ["a node that has refuted its death", {}, 20_000, because("declared-dead"), false],
     ["an outdated node", { revisions: {} }, 20_000, withoutB(), true],
     ["a lagging node that was just declared dead", { state: "dead", demoted: true }, 10, withoutB(), false],
     ["a lagging node that has stayed dead", { state: "dead", demoted: true }, 20_000, withoutB(), true],

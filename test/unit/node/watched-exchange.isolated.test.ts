@@ -6,7 +6,7 @@ import { member } from "../cluster/membership-node.js";
 afterEach(() => vi.useRealTimers());
 
 test.each([
-  ["dead", member("b", "dead"), "unreachable"],
+  ["dead", member("b", "dead"), "declared-dead"],
   ["suspect", member("b", "suspect"), { files: [] }],
   ["away", { ...member("b", "dead"), away: { returnMs: 60_000 } }, { files: [] }],
 ])("a slow listing ends early only if its holder is dead: %s", (_state, record, expected) => {
