@@ -3,9 +3,12 @@
  * every `ServiceThread` registers itself, so only state with another container needs a call of {@link registerDerived}.
  */
 
+/** `memory` spares the state that keeps work on disk usable. */
+export type ResetScope = "all" | "memory";
+
 export interface DerivedState {
   /** Afterward, the owner answers as it would after a restart. Running queries must still finish. */
-  resetDerived(): void | Promise<void>;
+  resetDerived(scope: ResetScope): void | Promise<void>;
 }
 
 const owners = new Set<WeakRef<DerivedState>>();
@@ -21,6 +24,6 @@ export function registerDerived(owner: DerivedState): void {
 export const derivedStates = (): readonly DerivedState[] => [...owners].flatMap((reference) => reference.deref() ?? []);
 
 /** Resets the state of this thread and of its service threads. */
-export async function resetDerivedState(): Promise<void> {
-  await Promise.all(derivedStates().map((owner) => owner.resetDerived()));
+export async function resetDerivedState(scope: ResetScope = "all"): Promise<void> {
+  await Promise.all(derivedStates().map((owner) => owner.resetDerived(scope)));
 }

@@ -51,7 +51,7 @@ export class MemoryBudget {
 
   constructor(budgetBytes: number, ports: Ports) {
     this.#budgetBytes = budgetBytes;
-    this.#ports = { usedBytes: residentBytes, shed: resetDerivedState, ...ports };
+    this.#ports = { usedBytes: residentBytes, shed: () => resetDerivedState("memory"), ...ports };
   }
 
   start(): Cancel {

@@ -2,7 +2,7 @@
 
 import { parentPort, type TransferListItem, Worker, type WorkerOptions } from "node:worker_threads";
 import { assert } from "../base/assert.js";
-import { type DerivedState, registerDerived, resetDerivedState } from "../base/derived-state.js";
+import { type DerivedState, type ResetScope, registerDerived, resetDerivedState } from "../base/derived-state.js";
 import { messageOf } from "../base/message-of.js";
 import { builtFile } from "../base/package-root.js";
 import type { Log } from "../ports/log.js";
@@ -107,8 +107,8 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
   }
 
   /** A thread that exits meanwhile has lost its state too. */
-  async resetDerived(): Promise<void> {
-    if (this.isRunning && !this.#options.isOneShot) await this.call(RESET_DERIVED as never, undefined as never);
+  async resetDerived(scope: ResetScope): Promise<void> {
+    if (this.isRunning && !this.#options.isOneShot) await this.call(RESET_DERIVED as never, scope as never);
   }
 
   async stop(): Promise<void> {
@@ -149,7 +149,9 @@ export function serveCalls<Served extends Operations<Served>>(served: Served | P
     const { callNumber, operation, request } = message;
     try {
       const result =
-        operation === RESET_DERIVED ? resetDerivedState() : (await served)[operation as keyof Served](request as never);
+        operation === RESET_DERIVED
+          ? resetDerivedState(request as ResetScope)
+          : (await served)[operation as keyof Served](request as never);
       port.postMessage({ callNumber, result: await result });
     } catch (error) {
       port.postMessage({ callNumber, result: new Error(messageOf(error)) });

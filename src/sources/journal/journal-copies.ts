@@ -5,7 +5,7 @@
 
 import { statfsSync } from "node:fs";
 import { formatByteSize } from "../../base/byte-size.js";
-import { type DerivedState, registerDerived } from "../../base/derived-state.js";
+import { type DerivedState, type ResetScope, registerDerived } from "../../base/derived-state.js";
 import { diskSpaceOf } from "../../base/disk-space.js";
 import { messageOf } from "../../base/message-of.js";
 import { DAY_MS } from "../../base/time-units.js";
@@ -59,8 +59,8 @@ export class JournalCopies implements DerivedState {
   }
 
   /** The files stay for running jobs, until the sweep discards them. */
-  resetDerived(): void {
-    this.#copies.clear();
+  resetDerived(scope: ResetScope): void {
+    if (scope === "all") this.#copies.clear();
   }
 
   /** Returns files that have at least the current entries in the extent that are `after` a cursor. Throws an {@link InputError}. */

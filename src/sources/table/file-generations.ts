@@ -4,7 +4,7 @@
  */
 
 import { readSync, rmSync } from "node:fs";
-import { type DerivedState, registerDerived } from "../../base/derived-state.js";
+import { type DerivedState, type ResetScope, registerDerived } from "../../base/derived-state.js";
 import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
@@ -39,7 +39,8 @@ export class FileGenerations implements DerivedState {
   }
 
   /** A file that has grown gets a new generation, so nothing that a running job still caches for the old one is used. */
-  resetDerived(): void {
+  resetDerived(scope: ResetScope): void {
+    if (scope === "memory") return;
     this.#files.clear();
     this.#discardSaved();
   }
