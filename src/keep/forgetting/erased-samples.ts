@@ -29,7 +29,9 @@ export class ErasedSamples {
     const streams = footer.streams.map((stream) => {
       const span = this.#set.streams.get(stream.id)?.commit === footer.last ? this.#spans.get(stream.id) : undefined;
       const forgotten = span && joinSpans(span, stream.forgotten);
-      const isKnown = forgotten?.first === stream.forgotten?.first && forgotten?.last === stream.forgotten?.last;
+      const isKnown = (["first", "last", "leadingBytes"] as const).every(
+        (key) => forgotten?.[key] === stream.forgotten?.[key],
+      );
       return forgotten === undefined || isKnown ? stream : { ...stream, forgotten };
     });
     const isMarked = streams.some((stream, index) => stream !== footer.streams[index]);

@@ -3,6 +3,7 @@
 import { messageOf } from "../../base/message-of.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Keeper } from "../keeper.js";
+import { leadingBytesAfter } from "../sameness/forgotten-text.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import type { ForgottenSpan } from "../segments/segment-format.js";
 import type { Segment } from "../segments/segment-set.js";
@@ -105,7 +106,11 @@ async function findAll(
       ranges.sort((left, right) => left.start - right.start);
       const [first, last] = [ranges[0], ranges.at(-1)];
       if (first && last)
-        spans.set(id, { first: await outlineAt(kept, format, first), last: await outlineAt(kept, format, last) });
+        spans.set(id, {
+          first: await outlineAt(kept, format, first),
+          last: await outlineAt(kept, format, last),
+          leadingBytes: leadingBytesAfter(ranges, kept.stream, kept.frames),
+        });
     } catch (error) {
       problems.push(`"${kept.stream.path}" was skipped: ${messageOf(error)}`);
     }

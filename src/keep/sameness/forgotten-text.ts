@@ -22,7 +22,26 @@ export function outlineOf(text: Buffer, start: number, format: string): Outline 
 export const joinSpans = (one: ForgottenSpan, other = one): ForgottenSpan => ({
   first: one.first.start < other.first.start ? one.first : other.first,
   last: one.last.end > other.last.end ? one.last : other.last,
+  leadingBytes: Math.max(one.leadingBytes ?? 0, other.leadingBytes ?? 0) || undefined,
 });
+
+/** Returns the size of the text at the start of a stream that is known to be forgotten. */
+export const leadingBytesOf = (span: ForgottenSpan | undefined): number =>
+  span?.leadingBytes ?? (span?.first.start === 0 ? span.first.end : 0);
+
+/**
+ * Returns that size after the sorted `ranges` are removed from the frames, or undefined if they do not extend it. Older text
+ * expires first, so whatever the frames lack after a range was forgotten earlier.
+ */
+export function leadingBytesAfter(
+  ranges: readonly ByteRange[],
+  { forgotten }: Pick<Stream, "forgotten">,
+  frames: Frames,
+): number | undefined {
+  if ((ranges[0]?.start ?? Number.POSITIVE_INFINITY) > leadingBytesOf(forgotten)) return undefined;
+  const [rest] = subtract(coverageOf(frames), ranges);
+  return rest?.start ?? Math.max(ranges.at(-1)?.end ?? 0, forgotten?.last.end ?? 0);
+}
 
 /** Returns what the frames lack between the stream's first and last forgotten record. */
 export const forgottenRanges = ({ forgotten }: Pick<Stream, "forgotten">, frames: Frames): readonly ByteRange[] =>

@@ -122,7 +122,12 @@ export interface Outline extends ByteRange {
 }
 
 /** The first and the last forgotten lines of a stream. */
-export type ForgottenSpan = Readonly<Record<"first" | "last", Outline>>;
+export interface ForgottenSpan {
+  readonly first: Outline;
+  readonly last: Outline;
+  /** The stream starts with this many bytes that were all forgotten, and so have not expired. Release 0.8 omits it. */
+  readonly leadingBytes?: number | undefined;
+}
 
 /** Two streams have the same first `bytes`. A query that reads both skips them in one, unless they may be different events. */
 export interface Repeat {

@@ -1,6 +1,7 @@
 /** Finds the text that an absent node still has in its files, although it has expired, or was too old to be copied. A stand-in cannot serve it. */
 
 import { compileGlob } from "../../base/glob.js";
+import { leadingBytesOf } from "../sameness/forgotten-text.js";
 import type { KeptFile } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import type { StreamFilter } from "./select-streams.js";
@@ -24,7 +25,7 @@ function endOfExpiredMs(set: SegmentSet, { position, keptBytes, seen, readAtMs }
   const [first] = kept?.frames ?? [];
   const { isGone, repeats, forgotten } = kept?.stream ?? {};
   // Forgotten lines were erased on purpose.
-  const start = forgotten?.first.start === 0 ? forgotten.first.end : 0;
+  const start = leadingBytesOf(forgotten);
   // The start of a stream that repeats another one is kept there.
   if (isGone || repeats !== undefined || (first?.offset ?? keptBytes) <= start) return Number.NEGATIVE_INFINITY;
   // The last expired line can have the timestamp of the first one that is kept.

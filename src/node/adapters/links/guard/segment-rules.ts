@@ -62,7 +62,7 @@ const stream = object<stored.Stream>({
   ...{ mayBeRerun: flag, withdrawn: rule.oneOf([undefined, "replaced", "forgotten"]), copiedAs: optional(path) },
   fingerprint: optional(object({ offset: size, headBytes: uint32, headCrc32: uint32, lastCrc32: uint32 })),
   directives: optional(list(object({ start: size, text: format }), MAX_ITEMS)),
-  forgotten: optional(object({ first: outline, last: outline })),
+  forgotten: optional(object<stored.ForgottenSpan>({ first: outline, last: outline, leadingBytes: optional(size) })),
   omitted: optional(list(object(range), FOOTER_LIMITS.values)),
   repeats: optional(
     list(object<stored.Repeat>({ stream: id, bytes: size, isDoubtful: flag, mayBeReplica: flag }), MAX_ITEMS),
