@@ -1,5 +1,6 @@
 /** Decides whether a node takes on a client's small query or job. See docs/internals/protocol.md#overload. */
 
+import type { JobId } from "../../base/ids.js";
 import type { Lifetime } from "../../base/lifetime.js";
 import { Admission, type Applicant, type RunningWork } from "../../runtime/admission/admission.js";
 import type { HolderTree } from "./holder-tree.js";
@@ -36,18 +37,21 @@ export class QueryAdmission {
 
   /**
    * Jobs have limits of their own, and queue with the searches only while the cluster is strained or this node is short of memory.
-   * A user then has one job at a time. The job keeps its slot until `slot` ends.
+   * A user then has one job at a time. The job keeps its slot until `slot` ends. A job that exists is never refused, even if an
+   * earlier call has started it during the wait.
    */
-  enterJob(applicant: Omit<Applicant, "priority" | "burstMs">, slot: Lifetime): void {
+  enterJob(id: JobId, applicant: Omit<Applicant, "priority" | "burstMs">, slot: Lifetime): void {
     const { driver, isShortOfMemory } = this.#parts;
-    if (!this.isStrained && isShortOfMemory?.() !== true) {
+    if ((!this.isStrained && isShortOfMemory?.() !== true) || driver.hasJob(id)) {
       applicant.onAdmitted();
       return;
     }
     const hasJob = (): boolean => driver.runningJobs().some(({ user = "" }) => user === applicant.user);
-    const onAdmitted = (): void => (hasJob() ? applicant.onRefused() : applicant.onAdmitted());
+    const onRefused = (): void => (driver.hasJob(id) ? applicant.onAdmitted() : applicant.onRefused());
+    const onAdmitted = (): void => (hasJob() ? onRefused() : applicant.onAdmitted());
     if (hasJob()) applicant.onRefused();
-    else this.queue.enter({ ...applicant, priority: "new", burstMs: BURST_MS.command, onAdmitted }, slot.own);
+    else
+      this.queue.enter({ ...applicant, priority: "new", burstMs: BURST_MS.command, onAdmitted, onRefused }, slot.own);
   }
 
   /** A query that waits for a few slow holders is no longer a load on the others, so it must not keep their logs from being searched. */

@@ -128,17 +128,22 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     return () => stop();
   }
 
-  /** The later jobs of a search or report, and a job that is submitted again, were admitted before. */
+  /** The later jobs of a search or report were admitted before. */
   admitJob(clientKey: string, request: JobRequest, done: (refusal?: SubmitRefusal) => void): Cancel {
-    const { driver, trouble } = this.#context;
+    const { trouble } = this.#context;
     const [slot, user] = [new Lifetime(), request.submitter?.name];
     const onRefused = (): void => {
       slot.end();
       trouble.countRefusal();
       done(OVERLOADED);
     };
-    if (request.continues !== undefined || request.endsWithCaller || driver.hasJob(jobIdOf(clientKey, user))) done();
-    else this.#admission.enterJob({ user: user ?? "", onAdmitted: () => done(), onRefused }, slot);
+    if (request.continues !== undefined || request.endsWithCaller) done();
+    else
+      this.#admission.enterJob(
+        jobIdOf(clientKey, user),
+        { user: user ?? "", onAdmitted: () => done(), onRefused },
+        slot,
+      );
     return slot.end;
   }
 

@@ -14,7 +14,14 @@ function nodeWith(lagging) {
   const state = { lagging, jobs: [], isShortOfMemory: false };
   const members = ["a", "b", "c"].map((name) => memberOf(name));
   const view = () => ({ members: members.map((member, at) => ({ ...member, demoted: at < state.lagging })) });
-  const driver = { self: members[0], protocol: protocolWith(), view, runningJobs: () => state.jobs, announce() {} };
+  const driver = {
+    self: members[0],
+    protocol: protocolWith(),
+    view,
+    runningJobs: () => state.jobs,
+    hasJob: (id) => state.jobs.some((job) => job.id === id),
+    announce() {},
+  };
   const strain = new Strain(clock, view);
   const running = new RunningQueries({ clock, driver }, (ms) => strain.countEnd(ms));
   const others = { tree: { backlog: 0 }, lateHolders: new Set(), isShortOfMemory: () => state.isShortOfMemory };
@@ -40,13 +47,13 @@ function nodeWith(lagging) {
     );
     return outcome;
   };
-  const job = (user) => {
+  const job = (user, id = "new") => {
     const [outcome, slot] = [{ is: "waiting" }, new Lifetime()];
     const end = (is) => () => {
       outcome.is = is;
       slot.end();
     };
-    admission.enterJob({ user, onAdmitted: end("admitted"), onRefused: end("refused") }, slot);
+    admission.enterJob(id, { user, onAdmitted: end("admitted"), onRefused: end("refused") }, slot);
     return outcome;
   };
   return { state, admission, running, pass, search, job };
@@ -106,6 +113,20 @@ test("jobs queue only under strain, one for each user, and no longer once the me
   state.lagging = 0;
   pass(16_000);
   expect(job("ada").is).toBe("admitted");
+});
+
+test.each([
+  ["gets a slot", 8000],
+  ["times out", 15_000],
+])("a repeated submission that %s after its job has started is not refused", (_, searchMs) => {
+  const { state, pass, search, job } = nodeWith(3);
+  search(searchMs);
+  pass(5000);
+  const repeated = job("ada", "1");
+  expect(repeated.is).toBe("waiting");
+  state.jobs = [{ id: "1", user: "ada" }];
+  pass(5000);
+  expect(repeated.is).toBe("admitted");
 });
 
 test("a node that is short of memory still runs one search at a time", () => {
