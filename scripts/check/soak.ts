@@ -21,6 +21,7 @@ import { openLoopback } from "./chaos/loopback-host.js";
 import { lastingRunMs } from "./soak/lasting-overload.js";
 import { lastingReportOf, lastingTargetsOf } from "./soak/lasting-report.js";
 import { openNetwork } from "./soak/network.js";
+import type { Outcome, Totals } from "./soak/outcome.js";
 import { FULL_RUN_MINUTES, type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
 import { Recorder } from "./soak/recorder.js";
 import { reportOf } from "./soak/report.js";
@@ -37,6 +38,7 @@ const HELP = `Usage: npm run tool -- soak [options]
                    they run the current or the previous release
 
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
+The report is updated every minute, except with --overload.
 `;
 
 /** Runs this program again in namespaces, and exits. If they are unavailable, returns a plan for loopback. */
@@ -66,7 +68,10 @@ async function runAndJudge(
   overload: "current" | "previous" | undefined,
 ): Promise<{ readonly report: string; readonly targets: readonly Target[] }> {
   if (overload === undefined) {
-    const outcome = { ...(await runSoak(soak)), ...soak.recorder, plan: soak.plan };
+    const outcomeOf = (totals: Totals): Outcome => ({ ...totals, ...soak.recorder, plan: soak.plan });
+    const onProgress = (totals: Totals): void =>
+      writeFileSync(join(soak.directory, "report.txt"), `The run has not ended.\n\n${reportOf(outcomeOf(totals))}`);
+    const outcome = outcomeOf(await runSoak({ ...soak, onProgress }));
     return { report: reportOf(outcome), targets: targetsOf(outcome) };
   }
   const outcome = { ...(await runOverloadedSoak(soak, overload)), ...soak.recorder };

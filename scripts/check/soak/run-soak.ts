@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { packageVersion } from "../../../src/base/package-root.js";
+import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { PREVIOUS_RELEASE, RELEASE } from "../../../src/job/releases.js";
 import { Processes } from "../../../test/support/node-process.js";
 import { startSeaweed, useEndpoint } from "../../../test/support/servers/seaweed.js";
@@ -45,6 +46,8 @@ export interface Soak {
   readonly recorder: Recorder;
   /** Aborting it ends the run with the given reason. */
   readonly controller: AbortController;
+  /** Called every minute of the full load. */
+  readonly onProgress?: (totals: Totals) => void;
 }
 
 const arch = process.arch === "arm64" ? "arm64" : "x64";
@@ -118,6 +121,8 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   const startMs = Date.now();
   const sampler = new Sampler(directory, parts, { ...workload.pids, bucket: bucketPid, "bucket proxy": bucket.pid });
   workload.every(SAMPLE_EVERY_MS, async () => Date.now() < startMs + plan.durationMs && sampler.record());
+  const totals = (): Totals => ({ startMs, lines: traffic.lines, rotations: traffic.rotations });
+  workload.every(MINUTE_MS, async () => soak.onProgress?.(totals()));
   for (const fault of plan.faults) {
     await pause(soak, startMs + fault.afterMs - Date.now());
     if (fault.kind === "overload") await overloads.run(fault);
@@ -132,7 +137,7 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   await checks.retireRestricted();
   await runPrevious(soak);
   await workload.finish();
-  return { startMs, lines: traffic.lines, rotations: traffic.rotations };
+  return totals();
 }
 
 export const runSoak = (soak: Soak): Promise<Totals> =>
