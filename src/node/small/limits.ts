@@ -66,10 +66,11 @@ export const MAX_BACKLOG = { running: 1, idle: 3 };
 /** While a query has run for `ms`, new searches get only `slots`. More would wait on the slowest holder, and delay all others. */
 export const WHILE_SLOW = { ms: 2_000, slots: 2 };
 /**
- * While the cluster is short of CPU time, it starts one query of a user at a time. Each further one would delay the others by seconds.
- * One that has run for `longMs` has much to read or waits for a node, and admits a second. New work waits only briefly.
+ * While the cluster is short of CPU time, it starts one query or job of a user at a time. Each further one would delay the others by
+ * seconds. After a query, the next one of the same search has `pauseMs` to arrive. Work that has run for `longMs` has much to read
+ * or waits for a node, and no longer holds up the rest. New work waits only briefly, so that its answer is still in time.
  */
-export const UNDER_STRAIN = { longMs: 20_000, maxWaitMs: 4_000 };
+export const UNDER_STRAIN = { pauseMs: 1_000, longMs: 30_000, maxWaitMs: 4_000 };
 /** The queries that wait for a few slow holders without a slot. */
 export const MAX_STALLED = 64;
 /** The tasks that this node runs as a holder. A second slot lists files while the first one scans. Their searches were admitted. */

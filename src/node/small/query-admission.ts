@@ -2,6 +2,7 @@
 
 import type { JobId } from "../../base/ids.js";
 import type { Lifetime } from "../../base/lifetime.js";
+import { isAlerting } from "../../job/submitter.js";
 import { Admission, type Applicant, type RunningWork } from "../../runtime/admission/admission.js";
 import type { HolderTree } from "./holder-tree.js";
 import type { LateHolders } from "./late-holders.js";
@@ -22,6 +23,8 @@ export class QueryAdmission {
   readonly queue: Admission;
   /** The number of queries that have given up their slots. */
   #stalled = 0;
+  /** When each running job first kept new work waiting. */
+  #jobsSeenAtMs = new Map<JobId, number>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -64,13 +67,23 @@ export class QueryAdmission {
     slot.end();
   }
 
+  /** It overlooks one long query, and all long jobs. */
+  #isClusterIdle(): boolean {
+    const { clock, driver, running, strain } = this.#parts;
+    const [nowMs, queries] = [clock.nowMs(), running.admitted()];
+    const jobs = driver.runningJobs().filter(({ user }) => !isAlerting(user));
+    this.#jobsSeenAtMs = new Map(jobs.map(({ id }) => [id, this.#jobsSeenAtMs.get(id) ?? nowMs]));
+    return (
+      queries.count <= Number(queries.longestMs > UNDER_STRAIN.longMs) &&
+      strain.sinceLastEndMs >= UNDER_STRAIN.pauseMs &&
+      [...this.#jobsSeenAtMs.values()].every((atMs) => nowMs - atMs > UNDER_STRAIN.longMs)
+    );
+  }
+
   #hasRoom({ count, longestMs }: RunningWork): boolean {
-    const { tree, lateHolders, driver, running, isShortOfMemory } = this.#parts;
+    const { tree, lateHolders, driver, isShortOfMemory } = this.#parts;
     if (count > 0 && isShortOfMemory?.() === true) return false;
-    if (this.isStrained) {
-      const all = running.admitted();
-      return count < WHILE_SLOW.slots && all.count <= Number(all.longestMs > UNDER_STRAIN.longMs);
-    }
+    if (this.isStrained) return count < WHILE_SLOW.slots && this.#isClusterIdle();
     // If this node is late itself, its backlog says nothing about the cluster.
     if (lateHolders.has(driver.self.id)) return true;
     if (longestMs > WHILE_SLOW.ms && count >= WHILE_SLOW.slots) return false;

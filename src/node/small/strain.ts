@@ -30,6 +30,10 @@ export class Strain {
     this.#view = view;
   }
 
+  get sinceLastEndMs(): number {
+    return this.#clock.nowMs() - this.#endedAtMs;
+  }
+
   /** Records the end of a query on any node. */
   countEnd(elapsedMs: number): void {
     const nowMs = this.#clock.nowMs();
@@ -41,7 +45,7 @@ export class Strain {
 
   /** `longestMs` is the age of the oldest query that runs on any node, or 0 if there is none. Call it every few seconds. */
   holds(longestMs: number): boolean {
-    const sinceMs = this.#clock.nowMs() - this.#endedAtMs;
+    const sinceMs = this.sinceLastEndMs;
     const isSlow =
       Math.min(sinceMs, longestMs) > NO_END_MS || (this.#paceMs > SLOW_PACE_MS && sinceMs - longestMs < FORGET_MS);
     return this.#areMostLagging() && isSlow;

@@ -89,28 +89,41 @@ test("a strained cluster counts the queries of other nodes", () => {
   const own = search(1000);
   expect(own.is).toBe("waiting");
   running.receive("b", { kind: "ended", id: "other" });
-  pass(300);
+  pass(500);
+  expect(own.is, "the other search may have a further query").toBe("waiting");
+  pass(800);
   expect(own.is).toBe("running");
 });
 
 test("one long query does not keep a strained cluster from answering others", () => {
   const { pass, search } = nodeWith(3);
   search(600_000);
-  pass(21_000);
+  pass(31_000);
   expect(search(1000).is).toBe("running");
+});
+
+test("a job holds up the searches of a strained cluster only at first", () => {
+  const { state, pass, search } = nodeWith(3);
+  search(600_000);
+  pass(31_000);
+  state.jobs = [{ id: "1", user: "ada" }];
+  const early = search(1000);
+  pass(31_000);
+  expect([early.is, search(1000).is]).toEqual(["refused", "running"]);
 });
 
 test("jobs queue only under strain, one for each user, and no longer once the members have recovered", () => {
   const { state, admission, pass, search, job } = nodeWith(3);
   state.jobs = [{ id: "1", user: "ada" }];
   expect(job("ada").is).toBe("admitted");
-  search(8000);
+  search(7000);
   pass(5000);
   const [ofAda, ofBob] = [job("ada"), job("bob")];
   expect([ofAda.is, ofBob.is]).toEqual(["refused", "waiting"]);
-  pass(3500);
+  state.jobs = [];
+  pass(4000);
   expect([ofBob.is, admission.isStrained]).toEqual(["admitted", true]);
-  state.lagging = 0;
+  Object.assign(state, { lagging: 0, jobs: [{ id: "1", user: "ada" }] });
   pass(16_000);
   expect(job("ada").is).toBe("admitted");
 });
