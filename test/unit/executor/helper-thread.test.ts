@@ -1,5 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
+import { newRowExchange } from "../../../src/engine/answer/row-exchange.js";
 import { FORMATS } from "../../../src/engine/formats/definitions/formats.js";
 import { compileKernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
@@ -41,7 +42,10 @@ test("A helper's last reply is received even if the caller was busy until it exi
     if (round % 2 === 0 && ledger.awaitAnswer(0, 60_000)) helper.receivePending();
     expect(await scanned).toMatchObject({ kind: "rows", groups: 0 });
     const share = { index: 0, of: 1 };
-    const merged = helper.run({ kind: "finish-task", task: { kind: "first", plan, share, others: [] } }, () => 0);
+    const merged = helper.run(
+      { kind: "finish-task", task: { kind: "first", plan, share, exchange: newRowExchange([[]]) } },
+      () => 0,
+    );
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BUSY_MS);
     expect(await merged).toMatchObject({ kind: "finish-output", output: { kind: "first", groups: 0 } });
     helper.close();
