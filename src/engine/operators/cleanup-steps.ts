@@ -11,21 +11,27 @@ import type { Step } from "./step.js";
 /** A byte of Windows-1252 takes up to three in UTF-8. */
 export const MAX_CLEANUP_GROWTH = 3;
 
-const modeOf = (cleanup: readonly Cleanup[]): number =>
-  cleanup.reduce((mode, name) => mode | (1 << CLEANUPS.indexOf(name)), 0);
+/** A bit of `mode` in assembly/clean-text.ts. */
+const TRIMS = 16;
+
+const modeOf = (format: Format, cleanup: readonly Cleanup[]): number =>
+  cleanup.reduce(
+    (mode, name) => mode | (1 << CLEANUPS.indexOf(name)) | (name === "ansi" && hasCrashRule(format) ? TRIMS : 0),
+    0,
+  );
 
 /** Replaces the lines of a batch with cleaned copies. `records` is 0 unless their continuation lines follow them. */
-export function cleanLinesStep(batch: Batch, cleanup: readonly Cleanup[], records: Address): Step {
+export function cleanLinesStep(batch: Batch, format: Format, cleanup: readonly Cleanup[], records: Address): Step {
   const others = cleanup.filter((name) => name !== "single-quotes");
   if (others.length > 0 && others.length < cleanup.length) {
-    const steps = [cleanLinesStep(batch, others, records), cleanLinesStep(batch, ["single-quotes"], records)];
+    const steps = [others, ["single-quotes"] as const].map((some) => cleanLinesStep(batch, format, some, records));
     return (rows, failures) => {
       for (const step of steps) step(rows, failures);
     };
   }
   const { call } = batch.kernels;
   const buffer = new ScratchBuffer(batch);
-  const mode = modeOf(cleanup);
+  const mode = modeOf(format, cleanup);
   return (rows) => {
     const target = buffer.take(MAX_CLEANUP_GROWTH * call.lineBytes(batch.lines, records, rows));
     call.cleanLines(batch.lines, records, rows, mode, target);
@@ -46,10 +52,18 @@ export function uncolorStep(batch: Batch, format: Format): ((rows: number) => vo
 }
 
 /** Returns a column with the cleaned text of `spans`, and the step that fills it. */
-export function cleanColumn(batch: Batch, cleanup: readonly Cleanup[], spans: Address): readonly [Column, Step] {
+export function cleanColumn(
+  batch: Batch,
+  format: Format,
+  cleanup: readonly Cleanup[],
+  spans: Address,
+): readonly [Column, Step] {
   const { call } = batch.kernels;
   const buffer = new ScratchBuffer(batch);
-  const mode = modeOf(cleanup.filter((name) => !isPairCleanup(name)));
+  const mode = modeOf(
+    format,
+    cleanup.filter((name) => !isPairCleanup(name)),
+  );
   const { vector } = batch.newColumnOver("string", spans);
   const out = batch.allocateSpans();
   const step: Step = (rows) => {

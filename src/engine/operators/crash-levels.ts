@@ -1,20 +1,25 @@
-/** Gives the level `error` to a record that has a stack trace with an exception, but no level. A runtime prints none when a program dies. */
+/** Gives a level to a record that has a stack trace with an exception, but no level. Most runtimes print none when a program dies. */
 
 import { lazy } from "../../base/lazy.js";
 import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import type { Batch } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
-import { hasCrashRule } from "../formats/lines/record-shapes.js";
+import { hasCrashRule, literal } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
+import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
 import { FieldColumns } from "./field-columns.js";
 import { levelSpan } from "./level-cache.js";
+import { storeShapes } from "./record-rule.js";
 import { SavedRows } from "./saved-rows.js";
 import { noFailures } from "./step.js";
 import { TraceMarks } from "./trace-marks.js";
 
 /** Outcomes of `keepOutcomes` in assembly/dropped-values.ts. */
 const [HAS_VALUE, IS_NULL] = [3, 4];
+
+/** These crashes name the level `fatal`, but not as their first word. Any other is an `error`. */
+const FATAL_SHAPES = [literal("PHP Fatal error")];
 
 /**
  * Returns a step for a batch that has been parsed, or undefined if the plan reads no level that a crash can lack. `unparsed` must
@@ -38,7 +43,11 @@ export function crashLevelStep(
   const exceptions = lazy(() => ({
     columns: new FieldColumns(batch, format, new Set([EXCEPTION_COLUMNS.type])),
     error: batch.constant("i64", levelSpan(batch, "error")),
+    fatal: batch.constant("i64", levelSpan(batch, "fatal")),
+    list: batch.newList(),
+    fatals: memory.allocate(BATCH_ROWS).address,
   }));
+  const firstLines = (): Address => (format.joins === undefined ? unparsed().lines : batch.joinedTexts);
   return (rows) => {
     if (call.countNulls(nulls, rows) === 0) return;
     const { parsed, traces, chosen } = buffers();
@@ -48,11 +57,14 @@ export function crashLevelStep(
     unparsed().restore(rows);
     call.keepTrue(traces.mark(rows).vector, chosen, rows);
     if (memory.texts.subarray(chosen, chosen + rows).includes(1)) {
-      const { columns, error } = exceptions();
+      const { columns, error, fatal, list, fatals } = exceptions();
       call.keepPendingLines(batch.lines, batch.records, chosen, rows);
       columns.run(rows, noFailures());
       call.keepOutcomes(columns.column(EXCEPTION_COLUMNS.type, "string").vector, HAS_VALUE, chosen, rows);
       call.copyLiveValues(error.vector, chosen, level.vector, rows);
+      const [shapes, listed] = [storeShapes(batch, FATAL_SHAPES), call.selectLive(chosen, rows, list)];
+      if (call.chooseShaped(firstLines(), shapes, list, listed, chosen, fatals, rows) > 0)
+        call.copyLiveValues(fatal.vector, fatals, level.vector, rows);
     }
     parsed.restore(rows);
   };

@@ -209,11 +209,13 @@ export class FieldColumns {
     const { cleanup, startShapes } = this.#format;
     if (cleanup === undefined) return;
     if (readsRaw) {
-      const [column, step] = cleanColumn(this.#batch, cleanup, this.raw);
+      const [column, step] = cleanColumn(this.#batch, this.#format, cleanup, this.raw);
       this.#context.columns.set("_raw", column);
       this.#steps.push(step);
     }
-    this.#steps.push(cleanLinesStep(this.#batch, cleanup, startShapes === undefined ? 0 : this.#batch.records));
+    this.#steps.push(
+      cleanLinesStep(this.#batch, this.#format, cleanup, startShapes === undefined ? 0 : this.#batch.records),
+    );
   }
 
   /** Returns the steps that count malformed fields, which must wait until it is known which lines parsed. */

@@ -59,11 +59,31 @@ test("another program's line is not a request of Caddy in a container", async ()
   expect(answers.map(({ rows }) => rows)).toEqual([["2001"], ["2001"]]);
 });
 
-test("a crash in the sample does not change how levels are found", async () => {
+test.each([
+  ["text", `1774174530123 WARN ${SERVED}`, ""],
+  ["JSON", JSON_RECORD, ""],
+  ["a container", JSON_RECORD, "2026-03-02T10:00:00Z stdout F "],
+])("a fatal error of PHP in %s is fatal everywhere", async (_, usual, wrapper) => {
   const lines = recordedTrace("php-memory").trim().split("\n");
-  const answers = await queryBoth(`1774174530123 WARN ${SERVED}`, lines, `SELECT _level ${UNUSUAL}`);
-  expect(answers.map(({ rows }) => rows)).toEqual([["error"], ["error"]]);
+  const answers = await queryBoth(
+    wrapper + usual,
+    lines.map((line) => wrapper + line),
+    `SELECT _level ${UNUSUAL}`,
+  );
+  expect(answers.map(({ rows }) => rows)).toEqual([["fatal"], ["fatal"]]);
 });
+
+test.each(["", "2026-03-02T10:00:00Z stdout F "])(
+  "a last line of color codes is not part of a message after %j",
+  async (wrapper) => {
+    const lines = ["2026-03-02 10:00:01,000 - shop - ERROR - no cart", "  for ada", "\x1b[0m"].map(
+      (line) => wrapper + line,
+    );
+    const sql = `SELECT message, _raw LIKE '%' || chr(10) ${UNUSUAL}`;
+    const answers = await queryBoth(wrapper + TEXT_RECORD, lines, sql);
+    expect(answers.map(({ rows }) => rows)).toEqual([["no cart\n  for ada|false"], ["no cart\n  for ada|false"]]);
+  },
+);
 
 test.each([
   ["ruby-joined", "JSON::ParserError"],

@@ -6,7 +6,7 @@ import { startsWithRole } from "../crashes/crash-starts.js";
 import { crashRolesOf } from "../crashes/find-crashes.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
 import { skipsNuls, splitAtNuls, splitsAtNuls, withoutNuls } from "../lines/nul-runs.js";
-import { RULES, recordReachOf, startsRecord } from "../lines/record-shapes.js";
+import { hasCrashRule, RULES, recordReachOf, startsRecord } from "../lines/record-shapes.js";
 import { linesInPiece, xmlPiecesOf } from "../lines/xml-elements.js";
 import { cleanText } from "../model/cleanup.js";
 import { inputsOf, outputsOf } from "../model/field-dependencies.js";
@@ -94,6 +94,15 @@ function splitElements(rule: ElementRule, lines: readonly Uint8Array[]): readonl
   });
 }
 
+/** A record ends with its last line that has more than color codes. */
+function cleanRecord(format: Format, text: Uint8Array): Uint8Array {
+  const clean = cleanText(text, format.cleanup);
+  if (!hasCrashRule(format) || format.cleanup?.includes("ansi") !== true) return clean;
+  let end = clean.length;
+  while (clean[end - 1] === 0x0a) end -= clean[end - 2] === 0x0d ? 2 : 1;
+  return clean.subarray(0, end);
+}
+
 /** Like `readLine`, for a record. The `rest` field and its derivations include the continuation lines. */
 export function readRecord(
   format: Format,
@@ -105,7 +114,7 @@ export function readRecord(
   const rest = format.optional.find((operation) => operation.kind === "rest")?.field;
   const [all, firstLength] =
     inner === undefined
-      ? [cleanText(text, format.cleanup), cleanText(first, format.cleanup).length]
+      ? [cleanRecord(format, text), cleanText(first, format.cleanup).length]
       : [inner.text, inner.firstLength];
   if (typeof parsed === "string" || all.length <= firstLength || rest === undefined || rest === null) return parsed;
   const own = parsed.values.get(rest);

@@ -17,6 +17,8 @@ const WINDOWS_1252: u32 = 2;
 const AUDIT_PAIRS: u32 = 4;
 /** Cannot be combined with the others. */
 const SINGLE_QUOTES: u32 = 8;
+/** Also removes the last lines of a record if they become empty. */
+const TRIMS: u32 = 16;
 
 /** The code points of bytes 0x80 to 0x9f. Every higher byte equals its code point. */
 const HIGH_POINTS = memory.data<u16>([
@@ -107,6 +109,13 @@ function unwrapAuditPairs(start: usize, end: usize): usize {
   return top;
 }
 
+/** Returns the end of the last nonempty line in [start, end), which is where a record ends. */
+export function withoutEmptyLines(start: usize, end: usize): usize {
+  let at = end;
+  while (at > start && load<u8>(at - 1) == 0x0a) at -= 1 + usize(at - 1 > start && load<u8>(at - 2) == 0x0d);
+  return at;
+}
+
 @inline
 function endOfRecord(lines: usize, records: usize, offset: usize): usize {
   const end = load<u32>(lines + offset, 4);
@@ -134,6 +143,7 @@ export function cleanLines(lines: usize, records: usize, rows: u32, mode: u32, t
     const lineEnd = cleanText(start, end, mode, top);
     store<u64>(lines + offset, u64(top) | (u64(lineEnd) << 32));
     top = cleanText(end, recordEnd, mode, lineEnd);
+    if ((mode & TRIMS) != 0) top = withoutEmptyLines(lineEnd, top);
     if (records != 0) store<u32>(records + offset, u32(top));
   }
 }
@@ -143,7 +153,8 @@ export function cleanSpans(spans: usize, rows: u32, mode: u32, target: usize, ou
   let top = target;
   for (let offset: usize = 0; offset < usize(rows) << 3; offset += 8) {
     const span = load<u64>(spans + offset);
-    const end = cleanText(spanAddress(span), spanAddress(span) + spanLength(span), mode, top);
+    let end = cleanText(spanAddress(span), spanAddress(span) + spanLength(span), mode, top);
+    if ((mode & TRIMS) != 0) end = withoutEmptyLines(top, end);
     store<u64>(out + offset, spanOf(top, u32(end - top)));
     top = end;
   }

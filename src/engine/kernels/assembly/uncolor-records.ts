@@ -3,7 +3,7 @@
  * bytes that become free with spaces. As in `cleanupOf`, the codes that a JSON record escapes are part of its values.
  */
 
-import { endOfCode, ESCAPE } from "./clean-text";
+import { endOfCode, ESCAPE, withoutEmptyLines } from "./clean-text";
 import { innerStartOf } from "./crashes/row-crashes";
 import { find } from "./traces/text";
 import { spanAddress, spanLength, spanOf } from "./vector";
@@ -47,7 +47,7 @@ function uncolor(line: usize, recordEnd: usize): void {
   const lineEnd = usize(load<u32>(line, 4));
   const end = recordEnd == 0 ? lineEnd : max<usize>(lineEnd, load<u32>(recordEnd));
   const newLineEnd = moveUncolored(start, lineEnd, start);
-  const newEnd = moveUncolored(lineEnd, end, newLineEnd);
+  const newEnd = withoutEmptyLines(newLineEnd, moveUncolored(lineEnd, end, newLineEnd));
   memory.fill(newEnd, 0x20, end - newEnd);
   store<u32>(line, u32(newLineEnd), 4);
   if (recordEnd != 0) store<u32>(recordEnd, u32(newEnd));
