@@ -76,6 +76,7 @@ const syslogOf = (days: number): string[] =>
   });
 
 const RESET = "Jan  1 00:00:07 web-1 kernel: finished booting";
+const DATED = `${new Date(+MODIFIED - 60_000).toISOString()} web-1 backup[7]: finished without errors`;
 
 test.each([
   ["18 months", "syslog", syslogOf(546), true],
@@ -83,6 +84,9 @@ test.each([
   ["18 compressed months", "syslog.gz", syslogOf(546), true],
   ["9 months", "syslog", syslogOf(270), false],
   ["a clock that was reset", "syslog", syslogOf(30).toSpliced(100, 0, RESET, RESET), false],
+  ["a clock that was reset at the end", "syslog", [...syslogOf(130).slice(0, 100), RESET, RESET], false],
+  ["a first record with a year", "syslog", [DATED, ...syslogOf(290).slice(0, 100)], false],
+  ["18 months with few lines", "syslog", syslogOf(546).filter((_, line) => line % 600 === 0), true],
   ["files in the wrong order", "syslog", [...syslogOf(7), ...syslogOf(60).slice(0, 70)], false],
 ])("A syslog of %s", async (_, name, lines, hasNote) => {
   const [files, expected] = [[write(name, lines)], hasNote ? ["several-years"] : []];

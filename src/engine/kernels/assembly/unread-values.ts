@@ -179,24 +179,33 @@ export function findTimeWithin(time: Vector, start: i64, end: i64, live: usize, 
 const DAY_MICROS: i64 = 86_400_000_000;
 /** Timestamps without a year are placed within twelve months, so a longer log seems to go back by almost a year. */
 const MIN_WRAP_MICROS: i64 = 180 * DAY_MICROS;
+const YEAR_MICROS: i64 = 365 * DAY_MICROS;
+/** Any log may pause for this long. */
+const PAUSE_MICROS: i64 = 31 * DAY_MICROS;
 
 /**
- * Finds a live row whose time is months before that of the previous one. A clock that was reset, as on a router that has just
- * booted, does not count: the times then leap forward again.
+ * Finds a live row whose time is months before that of the previous one, and would follow it at the log's usual pace if it were
+ * a year later. Other leaps come from a clock that was reset, or from a record with a year of its own. Those are not always
+ * undone within the batch.
  */
 export function findYearWrap(time: Vector, live: usize, rows: u32): u32 {
   let found = rows;
   let leaps = 0;
   let previous: i64 = 0;
+  let longestBack: i64 = 0;
+  /** The time that the rows span, without the leaps. */
+  let span: i64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0 || isNull(time, row) != 0) continue;
     const micros = i64At(time, row);
-    if (previous != 0 && micros - previous > MIN_WRAP_MICROS) leaps++;
-    if (previous - micros > MIN_WRAP_MICROS) {
-      leaps--;
+    const step = previous == 0 ? 0 : micros - previous;
+    if (abs(step) <= MIN_WRAP_MICROS) span += step;
+    else leaps += step > 0 ? 1 : -1;
+    if (-step > longestBack) {
+      longestBack = -step;
       found = row;
     }
     previous = micros;
   }
-  return leaps < 0 ? found : rows;
+  return leaps < 0 && YEAR_MICROS - longestBack <= max(PAUSE_MICROS, span) ? found : rows;
 }
