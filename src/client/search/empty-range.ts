@@ -8,9 +8,8 @@ import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot, TimeRange } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
-/** Of a larger input, only the end of each file is read. */
+/** Of a larger input, only the records that the query has read are read again. */
 const MAX_SCANNED_BYTES = 64 * 1024 * 1024;
-const END_BYTES = 256 * 1024;
 
 /** Returns no note if the range has records, or if the logs have no timestamps. */
 export async function emptyRangeNotes(
@@ -22,11 +21,13 @@ export async function emptyRangeNotes(
   const seek = request.seeks === false || sinceMs === undefined ? undefined : { sinceMs };
   const sql = `SELECT _time FROM records() WHERE ${rangeCondition(request)} LIMIT 1`;
   if ((await snapshot.query({ sql, ...definedOnly({ seek }) })).table.rows.length > 0) return [];
-  const ends = snapshot.bytes > MAX_SCANNED_BYTES && { seek: { newestBytes: END_BYTES } };
+  const ends = snapshot.bytes > MAX_SCANNED_BYTES && seek !== undefined && { seek };
   // Seeking may have skipped records that are out of order.
-  const span = `SELECT min(_time), max(_time), count_if(${rangeCondition(request)}) FROM records()`;
-  const [[first, last, inRange] = []] = (await snapshot.query({ sql: span, ...ends })).table.rows;
-  if (typeof first !== "bigint" || typeof last !== "bigint" || Number(inRange) > 0) return [];
+  const span = `SELECT min(_time), max(_time), count_if(${rangeCondition(request)}), count(*) FROM records()`;
+  const [[first, last, inRange, records] = []] = (await snapshot.query({ sql: span, ...ends })).table.rows;
+  // Seeking skips only the files that end before the range.
+  const isAllSkipped = ends && Number(records) === 0;
+  if (Number(inRange) > 0 || (typeof last !== "bigint" && !isAllSkipped)) return [];
   const zone = timeZoneNamed(timeZone);
   const textOf = (micros: bigint): string => {
     const { date, time } = timestampParts(
@@ -36,9 +37,11 @@ export async function emptyRangeNotes(
   };
   const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : textOf(microsOf(ms))));
   const range = since && until ? `from ${since} to ${until}` : since ? `since ${since}` : `before ${until}`;
-  const logs = ends ? `end at ${textOf(last)}` : `go from ${textOf(first)} to ${textOf(last)}`;
+  const [start, end] = [first, last].map((time) => (typeof time === "bigint" ? textOf(time) : undefined));
+  const read = ends ? `end at ${end}` : `go from ${start} to ${end}`;
+  const logs = isAllSkipped ? "all logs end earlier" : `the logs that were read ${read} ${timeZone}`;
   const text =
-    `there are no records ${range} ${timeZone}; the logs that were read ${logs} ${timeZone}. ` +
+    `there are no records ${range} ${timeZone}; ${logs}. ` +
     "--tz sets the zone of the range, and --log-tz that of timestamps without an offset";
-  return [noteOf("no-records-in-range", text, [], definedOnly({ since, until, last: textOf(last), timeZone }))];
+  return [noteOf("no-records-in-range", text, [], definedOnly({ since, until, last: end, timeZone }))];
 }

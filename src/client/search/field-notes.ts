@@ -1,19 +1,22 @@
 /** Points out field tests that do not mean what they seem to. */
 
+import { allOf, hasRange, rangeCondition } from "../../analysis/search/matches.js";
 import { nameList } from "../../base/name-list.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
-import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
+import { fieldTestsOf, type Search, ZONE } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
-import { hasMatch, type SearchedScope } from "./try-search.js";
+import { hasMatch, type SearchedScope, seekOf } from "./try-search.js";
 
-/** Every record of a file has the zone of its node, so the end of each file shows all zones. */
-const ZONE_BYTES = 1024 * 1024;
 const FIELDS_OF_ALL_LOGS = /^(?:level|node|zone|_\w+)$/;
 
-export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly Note[]> => [
-  ...(await zoneNotes(snapshot, search)),
-  ...subscriptNotes(snapshot, search.root),
+export const fieldNotes = async (
+  scope: SearchedScope,
+  search: Search,
+  hasMatches: boolean,
+): Promise<readonly Note[]> => [
+  ...(await zoneNotes(scope, search, hasMatches)),
+  ...subscriptNotes(scope.snapshot, search.root),
 ];
 
 /** A test of one element, such as `tags[1]:x` or `items[-1].n>2`, and the name of its array. */
@@ -78,21 +81,28 @@ export async function conversionNotes(snapshot: Snapshot, timeZone = "UTC"): Pro
   return notes.filter(({ code }) => code === "zone-suggested");
 }
 
-/** Names the zone tests that match no zone of the inputs. */
-async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+/** Returns the terms that every match satisfies. */
+const requiredTermsOf = (node: Search["root"]): readonly Search["root"][] =>
+  node.kind === "and" ? node.operands.flatMap(requiredTermsOf) : [node];
+
+/** Names the zone tests that match no zone of the searched records. */
+async function zoneNotes(scope: SearchedScope, search: Search, hasMatches: boolean): Promise<readonly Note[]> {
+  const { snapshot } = scope;
+  if (!snapshot.traits.hasNodes) return [];
   const isZone = (name: string): boolean => name === "_zone" || (name === ZONE && !snapshot.fields.has(ZONE));
-  const tests = fieldTestsOf(search.root).filter(({ name }) => isZone(name));
-  if (tests.length === 0 || !snapshot.traits.hasNodes) return [];
-  const searches = tests.map((test) => ({ ...search, root: { ...test, name: "_zone" } }));
-  const compiler = new SearchCompiler(searches, snapshot.traits);
-  const counts = searches.map((zone) => `count(*) FILTER (WHERE ${compiler.predicate(zone)})`);
-  const sql = `SELECT _zone, ${counts.join(", ")} FROM records() WHERE _zone IS NOT NULL GROUP BY 1 ORDER BY 1`;
-  const { table } = await snapshot.query({ sql, seek: { newestBytes: ZONE_BYTES } });
-  const rows = [...table.rows];
-  const zones = nameList(rows.map(([zone]) => String(zone)));
-  return tests
-    .filter((_, index) => rows.length > 0 && rows.every((row) => Number(row[1 + index]) === 0))
-    .map(({ asText }) =>
-      noteOf("no-such-zone", `${asText.text} matches none of the zones with recent records: ${zones}`),
-    );
+  const matched = hasMatches ? requiredTermsOf(search.root) : [];
+  const unmatched: string[] = [];
+  for (const test of fieldTestsOf(search.root)) {
+    if (!isZone(test.name) || matched.includes(test)) continue;
+    if (!(await hasMatch(scope, { ...search, root: { ...test, name: "_zone" } }))) unmatched.push(test.asText.text);
+  }
+  if (unmatched.length === 0) return [];
+  const condition = allOf("_zone IS NOT NULL", rangeCondition(scope));
+  const sql = `SELECT _zone FROM records() WHERE ${condition} GROUP BY 1 ORDER BY 1`;
+  const zones = Array.from((await snapshot.query({ sql, ...seekOf(scope) })).table.rows, ([zone]) => String(zone));
+  if (zones.length === 0) return [];
+  const records = hasRange(scope) ? "records in the time range" : "records";
+  return unmatched.map((text) =>
+    noteOf("no-such-zone", `${text} matches none of the zones with ${records}: ${nameList(zones)}`),
+  );
 }

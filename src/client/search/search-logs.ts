@@ -257,7 +257,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     ...(await respellingNotes(scope, request.search, !foundNothing)),
     ...(foundNothing ? await missingUnitNotes(scope, request.search) : []),
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
-    ...(await fieldNotes(snapshot, request.search)),
+    ...(await fieldNotes(scope, request.search, hasMatches)),
     ...(await query.uncountedNearMisses()),
   ];
   const advice = await advise().catch((error: unknown) => {

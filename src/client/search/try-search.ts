@@ -3,12 +3,16 @@
 import { allOf, rangeCondition } from "../../analysis/search/matches.js";
 import { withPredicate } from "../../analysis/search/with-predicate.js";
 import type { Search } from "../../engine/front/search.js";
-import type { Snapshot } from "../query-client.js";
+import type { QueryRequest, Snapshot } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
 export interface SearchedScope extends Pick<SearchRequest, "sinceMs" | "untilMs" | "seeks"> {
   readonly snapshot: Snapshot;
 }
+
+/** Returns the option with which a query skips the same text as the search. */
+export const seekOf = ({ sinceMs, seeks }: SearchedScope): Pick<QueryRequest, "seek"> =>
+  seeks !== false && sinceMs !== undefined ? { seek: { sinceMs } } : {};
 
 /** Returns the value of `shown` in the first matches. `shown` must consist of terms that `search` has, or of tests of the same fields. */
 export async function firstMatches(
@@ -17,8 +21,7 @@ export async function firstMatches(
   limit: number,
   shown?: Search,
 ): Promise<readonly boolean[]> {
-  const { snapshot, sinceMs, seeks } = scope;
-  const seek = seeks !== false && sinceMs !== undefined && { seek: { sinceMs } };
+  const [{ snapshot }, seek] = [scope, seekOf(scope)];
   const { table } = await withPredicate(search, snapshot, (predicate, predicateOf) => {
     const [value, condition] = [shown ? predicateOf(shown) : "true", allOf(predicate, rangeCondition(scope))];
     return snapshot.query({ sql: `SELECT ${value} FROM records() WHERE ${condition} LIMIT ${limit}`, ...seek });

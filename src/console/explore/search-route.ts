@@ -150,7 +150,8 @@ async function emitCounts(
       },
     });
   });
-  const advice = [...(await fieldNotes(snapshot, request.search)), ...(await query.uncountedNearMisses())];
+  const onFields = await fieldNotes({ ...request, snapshot }, request.search, counts.lines > 0);
+  const advice = [...onFields, ...(await query.uncountedNearMisses())];
   const notes = [...query.coverage.notes, ...advice];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });

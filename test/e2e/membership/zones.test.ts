@@ -72,7 +72,9 @@ test("zone: selects records in a search and in a tail", async () => {
   ).toEqual(["c", "d"]);
   expect(found.stderr).not.toMatch(/not a field|none of the zones/);
   const misspelled = await runClient(["search", "zone:wset", "web:", "--node", address()]);
-  expect(misspelled.stderr).toMatch(/zone:wset matches none of the zones with recent records: east.* west/);
+  expect(misspelled.stderr).toMatch(/zone:wset matches none of the zones with records: east.* west/);
+  const excluded = await runClient(["search", "user:1500 NOT zone:wset", "web:", "--node", address()]);
+  expect(excluded.stderr).toMatch(/zone:wset matches none of the zones/);
   for (const name of ["a", "c"]) writeFileSync(pathOf(name, "live.log"), "");
   const tail = new TailProcess(["zone:west OR last", "web:live.log", "--node", address()]);
   processes.adopt(tail.process);

@@ -7,6 +7,7 @@ import { afterAll, expect, test } from "vitest";
 import { explainedQuery } from "../../../src/client/explain-result.js";
 import { openClient } from "../../../src/client/open-client.js";
 import type { TimeRange } from "../../../src/client/query-client.js";
+import { emptyRangeNotes } from "../../../src/client/search/empty-range.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
 import { nearMissesOf } from "../../../src/job/near-miss-notes.js";
@@ -115,4 +116,19 @@ test.each([
   const events = { onRecords: () => undefined, onCounts: () => undefined };
   const { notes } = await searchLogs({ inputs: [path], threads: 1 }, request, events);
   expect(notes.map(({ code }) => code)).toEqual(codes);
+});
+
+test("An empty range of a large input is explained by what the search has read, also in compressed files", async () => {
+  const asked: (object | undefined)[] = [];
+  const sinceMs = Date.parse("2026-03-03");
+  const inputs = [write("old.log", UNUSUAL.slice(0, 1)), write("new.log.gz", ["2026-03-02T23:00:00Z INFO served"])];
+  const notes = await (await openClient({ inputs, threads: 1 })).snapshot("test", (snapshot) => {
+    const query: typeof snapshot.query = (request) => {
+      asked.push(request.seek);
+      return snapshot.query(request);
+    };
+    return emptyRangeNotes({ ...snapshot, bytes: 2 ** 30, query }, { sinceMs });
+  });
+  expect(asked).toEqual([{ sinceMs }, { sinceMs }]);
+  expect(notes.map(({ parameters }) => parameters.last)).toEqual(["2026-03-02 23:00:00"]);
 });
