@@ -14,12 +14,14 @@ import { runInHost } from "../../../support/command-hosts.js";
 import { Processes, runPiped } from "../../../support/node-process.js";
 import { eventually } from "../../../support/polling.js";
 import { environment, freeListeners, nodeFile } from "../../../support/spawn-node.js";
-import { type Answer, answerOf, type Difference, differenceOf } from "./differences.js";
+import { type Answer, answerOf, type Difference, differenceOf, differenceOfExceptions } from "./differences.js";
 import { canBeWrapped, drawScenario, PLACES, type Place, placedLog, type Scenario } from "./logs.js";
 import { readRealLogs } from "./real-lines.js";
 
-const FORMS = ["plain", "gzip", "pipe", "wrapped", "kept"] as const;
+/** `stderr` is like `wrapped`, but the moved lines are on a stream of their own even if they would continue a record. */
+const FORMS = ["plain", "gzip", "pipe", "wrapped", "stderr", "kept"] as const;
 type Form = (typeof FORMS)[number];
+const isWrapped = (form: Form): boolean => form === "wrapped" || form === "stderr";
 
 const SCENARIOS_PER_ROUND = 12;
 const CANONICAL = ["_time", "_level", "_message", "_exception", "_exception_signature", "_client", "_user"];
@@ -107,7 +109,7 @@ class Round {
       ? runPiped(client, path, words)
       : runInHost(client, words, environment()));
     const [{ format }] = JSON.parse(stdout);
-    return form === "wrapped" ? format.replace(/^cri:/, "") : format;
+    return isWrapped(form) ? format.replace(/^cri:/, "") : format;
   }
 
   /** Names the limits that an answer alone does not show. The moved lines can tip the choice of the main format. */
@@ -121,7 +123,7 @@ class Round {
   }
 
   #query(scenario: Scenario, place: Place, form: Form, columns: string): Promise<Answer> {
-    const { text, start, end } = placedLog(scenario, place, form === "wrapped");
+    const { text, start, end } = placedLog(scenario, place, isWrapped(form));
     const path = this.#logPath(scenario, place, form);
     mkdirSync(join(path, ".."), { recursive: true });
     writeFileSync(path, form === "gzip" ? gzipSync(text, { level: 1 }) : text);
@@ -146,11 +148,13 @@ class Round {
     const isOnStderr = given.isOnStderr && typeof expected !== "string" && expected.rows.length > 2;
     const scenario = { ...given, isOnStderr };
     const comparisons: Comparison[] = [];
-    for (const form of FORMS.filter((one) => one !== "wrapped" || canBeWrapped(scenario))) {
+    for (const form of FORMS.filter((one) => !isWrapped(one) || canBeWrapped(scenario))) {
+      if (form === "stderr" && given.isOnStderr === isOnStderr) continue;
+      const [placed, compare] = form === "stderr" ? [given, differenceOfExceptions] : [scenario, differenceOf];
       const places = PLACES.filter((place) => place !== "start" || form !== "plain");
-      const answers = await Promise.all(places.map((place) => this.#query(scenario, place, form, columns)));
+      const answers = await Promise.all(places.map((place) => this.#query(placed, place, form, columns)));
       for (const [index, place] of places.entries()) {
-        const difference = differenceOf(expected, answers[index] ?? "no answer");
+        const difference = compare(expected, answers[index] ?? "no answer");
         comparisons.push(await this.#explained({ scenario, place, form, difference }));
       }
     }

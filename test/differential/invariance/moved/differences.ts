@@ -80,3 +80,10 @@ export function differenceOf(expected: Answer, found: Answer): Difference | unde
     limit: isOnSample ? `equal values, but a note describes the sample: ${[...gained, ...lost]}` : undefined,
   };
 }
+
+/** A stack trace on another stream is a record of its own, so only its exception can be compared. */
+export function differenceOfExceptions(expected: Answer, found: Answer): Difference | undefined {
+  if (typeof found === "string" || typeof expected === "string") return differenceOf(expected, found);
+  const [wanted, seen] = [expected, found].map(exceptionsOf);
+  return wanted === seen ? undefined : { text: `the exceptions [${seen}] instead of [${wanted}]`, limit: undefined };
+}
