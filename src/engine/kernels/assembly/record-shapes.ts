@@ -41,6 +41,8 @@ const SHAPE_BYTES: usize = 48;
 /** Only this many bytes of a line determine whether it starts a record. Keep in sync with formats/lines/record-shapes.ts. */
 export const START_BYTES: usize = 256;
 const UNCOLORED = memory.data(256 + 16);
+/** `Tracebac` as a little-endian word. */
+const TRACEBACK: u64 = 0x6361626563617254;
 
 @inline
 export function startsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
@@ -53,15 +55,44 @@ export function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes):
   if (first == 0x20) return (shapes.rules & PADDED) != 0 && isPaddedHeader(start, end);
   if (first == 0) return true;
   if ((shapes.rules & ONLY_SHAPES) != 0) return false;
+  if ((shapes.rules & TEXT_BEGINS) != 0 && isOrdinaryText(start, end, shapes)) return true;
   if (findByte(start, end, ESCAPE) == end) return beginsByRule(start, end, shapes) || isOtherRecord(start, end);
   const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
   return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
 }
 
+/** A space, `.`, `:`, `i` and ESC. Loaded from memory, because V8 rebuilds a v128 constant on every use. */
+const MARKS = memory.data<u8>([0x20, 0x2e, 0x3a, 0x69, 0x1b]);
+
+/**
+ * Returns true for most lines that {@link beginsByRule} accepts, in one pass, and for no others. Their first word is short and has
+ * no dot or colon, no bracket follows it, and the line has neither color codes nor the `:i` of a Ruby frame.
+ */
+@inline
+function isOrdinaryText(start: usize, end: usize, shapes: RecordShapes): bool {
+  const colon = v128.load_splat<u8>(MARKS, 2);
+  const head = v128.load(start);
+  const isStop = v128.or(i8x16.le_u(head, v128.load_splat<u8>(MARKS)), i8x16.eq(head, v128.load_splat<u8>(MARKS, 1)));
+  const wordEnd = start + usize(ctz(i8x16.bitmask(v128.or(isStop, i8x16.eq(head, colon))) | 0x10000));
+  if (wordEnd == start || wordEnd + 1 >= end || load<u8>(wordEnd) != 0x20 || load<u64>(start) == TRACEBACK) return false;
+  if (load<u8>(wordEnd, 1) == 0x5b || load<u8>(wordEnd, 1) == 0x28 || hasTraceShape(start, end, shapes)) return false;
+  const letter = v128.load_splat<u8>(MARKS, 3);
+  const escape = v128.load_splat<u8>(MARKS, 4);
+  // This also reads up to 16 bytes of the next line, which can only make it return false.
+  let hits = i8x16.eq(head, escape);
+  for (let at = wordEnd; at < end; at += 16) {
+    const bytes = v128.load(at);
+    hits = v128.or(hits, v128.or(i8x16.eq(bytes, escape), v128.and(i8x16.eq(bytes, colon), i8x16.eq(v128.load(at, 1), letter))));
+  }
+  return !v128.any_true(hits);
+}
+
 /** Like {@link hasShape}, but ignores the color codes at the start of a line. */
+@inline
 export function hasUncoloredShape(start: usize, end: usize, shapes: RecordShapes): bool {
   if (hasShape(start, end, shapes)) return true;
-  if (findByte(start, min(end, start + 16), ESCAPE) == min(end, start + 16)) return false;
+  const escapes = i8x16.bitmask(i8x16.eq(v128.load(start), v128.load_splat<u8>(MARKS, 4)));
+  if (escapes == 0 || start + usize(ctz(escapes)) >= end) return false;
   return hasShape(UNCOLORED, cleanText(start, min(end, start + START_BYTES), COLORS, UNCOLORED), shapes);
 }
 
@@ -119,8 +150,13 @@ function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
 
 /** Whether an unindented line that is not an exception belongs to a stack trace. */
 export function isTraceLine(start: usize, end: usize, shapes: RecordShapes): bool {
+  return hasTraceShape(start, end, shapes) || isFrame(start, end);
+}
+
+@inline
+function hasTraceShape(start: usize, end: usize, shapes: RecordShapes): bool {
   const address = changetype<usize>(shapes);
-  return matchesInRange(start, end, address + TRACE_RANGES_AT, address + SHAPES_AT + usize(shapes.count) * SHAPE_BYTES) || isFrame(start, end);
+  return matchesInRange(start, end, address + TRACE_RANGES_AT, address + SHAPES_AT + usize(shapes.count) * SHAPE_BYTES);
 }
 
 export function hasShapeOf(list: u32, start: usize, end: usize, shapes: RecordShapes): bool {
@@ -140,7 +176,7 @@ export function isException(start: usize, end: usize): bool {
   }
   const length = at - start;
   const next = at < end ? load<u8>(at) : 0;
-  if (length == 9 && next == 0x20 && load<u64>(start) == 0x6361626563617254 && load<u8>(at - 1) == 0x6b) return true; // Traceback
+  if (length == 9 && next == 0x20 && load<u64>(start) == TRACEBACK && load<u8>(at - 1) == 0x6b) return true; // Traceback
   if (next == 0x3a && u32(load<u8>(start)) - 0x61 < 26 && u32(load<u8>(lastName)) - 0x41 < 26) return true; // `shop.Gone:`
   const isNamed =
     (length >= 5 && load<u8>(at - 5) == 0x45 && load<u32>(at - 4) == 0x726f7272) || // Error
