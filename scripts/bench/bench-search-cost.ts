@@ -1,5 +1,6 @@
 /**
- * Measures a search's CPU time by thread and stage, and the bytes that each step skips. The nodes keep logs that grow, and that cost is subtracted.
+ * Measures a search's CPU time by thread and stage. The nodes keep logs that grow, and that cost is subtracted.
+ * It also prints the bytes that each step has skipped.
  * Each build has a cluster of its own, and they take turns. Exits with code 1 if an answer is wrong. Needs Linux.
  */
 

@@ -67,7 +67,7 @@ test("An unresponsive machine that accepts connections times out long before gRP
   const member = memberAt(`127.0.0.1:${port}`);
   const question = { source: "web", glob: "*", detail: "names" } as const;
   const result = new Promise((resolve) => caller.describe(member, question, resolve));
-  expect(await result).toBe("unreachable");
+  expect(await result).toBe("timed-out");
   caller.close();
   frozen.close();
 }, 15_000);

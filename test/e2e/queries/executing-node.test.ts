@@ -119,7 +119,7 @@ describe.each<[string, Submitter | undefined, readonly string[]]>([
     "files, cached work and results of %s are served only if the submitter may read them",
     async (source) => {
       const isAllowed = allowed.includes(source);
-      expect(await describedTo(submitter, source)).toBe(isAllowed ? 1 : "unreachable");
+      expect(await describedTo(submitter, source)).toBe(isAllowed ? 1 : "malformed");
       const may = Array.isArray(submitter?.sources) ? submitter.sources.join(", ") : "";
       const refused = `ada may not read ${source} (allowed: ${may})`;
       const job = await handOver(submitter, source);
