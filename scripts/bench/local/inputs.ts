@@ -10,10 +10,12 @@ import {
   readSync,
   renameSync,
   statSync,
+  utimesSync,
 } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { formatByteSize } from "../../../src/base/byte-size.js";
+import { QUIET_MS } from "../../../src/sources/model/quiet-time.js";
 import type { LogFormat } from "../../../test/support/logs/generator/line-formats.js";
 import { DEFAULT_LOG_OPTIONS } from "../../../test/support/logs/generator/log-generator.js";
 import { ensureLog } from "../../../test/support/logs/generator/write-log.js";
@@ -110,6 +112,9 @@ function compressedBy(program: string, extension: string, path: string): string 
   const descriptor = openSync(unfinished, "w");
   execFileSync(program, ["--stdout", "-T1", path], { stdio: ["ignore", descriptor, "inherit"] });
   closeSync(descriptor);
+  // A query compares a file that was just compressed with its original, in case the compressor is still writing it.
+  const rotated = new Date(Date.now() - QUIET_MS);
+  utimesSync(unfinished, rotated, rotated);
   renameSync(unfinished, target);
   return target;
 }
