@@ -31,7 +31,7 @@ const CRASHES = [
   ["node-uncaught", "TypeError", "error"],
   ["dotnet-uncaught", "System.Net.Sockets.SocketException", "error"],
   ["ruby-uncaught", "Errno::ECONNREFUSED", "error"],
-  ["php-uncaught", "DivisionByZeroError", "error"],
+  ["php-uncaught", "DivisionByZeroError", "fatal"],
   ["python-uncaught", "KeyError", "error"],
 ] as const;
 
