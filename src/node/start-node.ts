@@ -33,6 +33,7 @@ import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
+import { cpuShortageTest } from "../runtime/cpu-wait.js";
 import { defaultMemoryBytes } from "../runtime/memory-size.js";
 import { shareThreadSettings } from "../runtime/thread-settings.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
@@ -179,6 +180,7 @@ async function assemble(
     executor: meteredExecutor(executor, metrics),
     newFileCount: (): number => files.thread.newFileCount,
     isShortOfMemory: (): boolean => memory.isExceeded,
+    isShortOfCpu: cpuShortageTest(),
   };
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,

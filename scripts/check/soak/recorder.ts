@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../src/base/message-of.js";
 import { AlertLedger } from "./alert-ledger.js";
+import { refusalOf } from "./children/calls.js";
 import { DoctorLedger } from "./doctor-ledger.js";
 import { Ledger, MAX_REQUEST_MS, overlaps, type Period } from "./ledger.js";
 import { type Check, clockText, type Finding, RESTRICTED, type Stage } from "./model.js";
@@ -90,7 +91,7 @@ export class Recorder {
     const timeout = sleep(MAX_REQUEST_MS, `timed out after ${MAX_REQUEST_MS / 1000} s`, { ref: false });
     let isRefused = false;
     const failed = (error: unknown): string => {
-      isRefused = Object(error).code === "busy";
+      isRefused = refusalOf(error) === "busy";
       return messageOf(error);
     };
     const outcome: Reply | string = await Promise.race([request.send().catch(failed), timeout]);

@@ -10,12 +10,14 @@ import { BURST_MS, MAX_BACKLOG, MAX_STALLED, QUERY_LIMITS, UNDER_STRAIN, WHILE_S
 import type { RunningQueries } from "./running-queries.js";
 import type { SmallPorts } from "./small-ports.js";
 import type { Strain } from "./strain.js";
+import type { Turns } from "./turns.js";
 
 interface Parts extends Pick<SmallPorts, "clock" | "driver" | "isShortOfMemory"> {
   readonly tree: Pick<HolderTree, "backlog">;
   readonly lateHolders: Pick<LateHolders, "has">;
   readonly running: Pick<RunningQueries, "admitted">;
   readonly strain: Strain;
+  readonly turns: Turns;
 }
 
 export class QueryAdmission {
@@ -25,6 +27,8 @@ export class QueryAdmission {
   #stalled = 0;
   /** When each running job first kept new work waiting. */
   #jobsSeenAtMs = new Map<JobId, number>();
+  /** When new work last found a query or job running. */
+  #busyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -38,10 +42,18 @@ export class QueryAdmission {
     return this.#parts.strain.holds(this.#parts.running.admitted().longestMs);
   }
 
+  /** The work keeps its slot until `slot` ends. */
+  enter(applicant: Applicant, slot: Lifetime): void {
+    const onAdmitted = (): void => {
+      if (this.isStrained) this.#parts.turns.take(slot);
+      applicant.onAdmitted();
+    };
+    this.queue.enter({ ...applicant, onAdmitted }, slot.own);
+  }
+
   /**
    * Jobs have limits of their own, and queue with the searches only while the cluster is strained or this node is short of memory.
-   * A user then has one job at a time. The job keeps its slot until `slot` ends. A job that exists is never refused, even if an
-   * earlier call has started it during the wait.
+   * A user then has one job at a time. A job that exists is never refused, even if an earlier call has started it during the wait.
    */
   enterJob(id: JobId, applicant: Omit<Applicant, "priority" | "burstMs">, slot: Lifetime): void {
     const { driver, isShortOfMemory } = this.#parts;
@@ -53,8 +65,7 @@ export class QueryAdmission {
     const onRefused = (): void => (driver.hasJob(id) ? applicant.onAdmitted() : applicant.onRefused());
     const onAdmitted = (): void => (hasJob() ? onRefused() : applicant.onAdmitted());
     if (hasJob()) applicant.onRefused();
-    else
-      this.queue.enter({ ...applicant, priority: "new", burstMs: BURST_MS.command, onAdmitted, onRefused }, slot.own);
+    else this.enter({ ...applicant, priority: "new", burstMs: BURST_MS.command, onAdmitted, onRefused }, slot);
   }
 
   /** A query that waits for a few slow holders is no longer a load on the others, so it must not keep their logs from being searched. */
@@ -67,15 +78,21 @@ export class QueryAdmission {
     slot.end();
   }
 
+  #hasTurn(): boolean {
+    const { clock, strain, turns } = this.#parts;
+    if (!this.#isClusterIdle()) this.#busyAtMs = clock.nowMs();
+    const idleMs = Math.min(clock.nowMs() - this.#busyAtMs, strain.sinceLastEndMs, turns.sinceLastEndMs);
+    return idleMs >= UNDER_STRAIN.pauseMs + turns.delayMs;
+  }
+
   /** It overlooks one long query, and all long jobs. */
   #isClusterIdle(): boolean {
-    const { clock, driver, running, strain } = this.#parts;
+    const { clock, driver, running } = this.#parts;
     const [nowMs, queries] = [clock.nowMs(), running.admitted()];
     const jobs = driver.runningJobs().filter(({ user }) => !isAlerting(user));
     this.#jobsSeenAtMs = new Map(jobs.map(({ id }) => [id, this.#jobsSeenAtMs.get(id) ?? nowMs]));
     return (
       queries.count <= Number(queries.longestMs > UNDER_STRAIN.longMs) &&
-      strain.sinceLastEndMs >= UNDER_STRAIN.pauseMs &&
       [...this.#jobsSeenAtMs.values()].every((atMs) => nowMs - atMs > UNDER_STRAIN.longMs)
     );
   }
@@ -83,7 +100,7 @@ export class QueryAdmission {
   #hasRoom({ count, longestMs }: RunningWork): boolean {
     const { tree, lateHolders, driver, isShortOfMemory } = this.#parts;
     if (count > 0 && isShortOfMemory?.() === true) return false;
-    if (this.isStrained) return count < WHILE_SLOW.slots && this.#isClusterIdle();
+    if (this.isStrained) return count < WHILE_SLOW.slots && this.#hasTurn();
     // If this node is late itself, its backlog says nothing about the cluster.
     if (lateHolders.has(driver.self.id)) return true;
     if (longestMs > WHILE_SLOW.ms && count >= WHILE_SLOW.slots) return false;

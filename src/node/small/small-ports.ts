@@ -21,6 +21,8 @@ export interface SmallPorts {
   readonly newFileCount?: () => number;
   /** Whether this node exceeds its memory budget. */
   readonly isShortOfMemory?: () => boolean;
+  /** Whether this node has recently spent much time waiting for a CPU. */
+  readonly isShortOfCpu?: () => boolean;
   /** Returns what only nodes know. It is empty in a cluster without credentials, where any caller may act as a node. */
   readonly secret: () => string;
   /** Called when a query has a result or was canceled. */

@@ -33,6 +33,7 @@ import { type QueryContext, SmallQuery } from "./small-query.js";
 import type { JobAdmission, QueryLoad, SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
 import { lastStatus, type QueryEnd, type RunningQuery, runningStatus } from "./small-status.js";
 import { Strain } from "./strain.js";
+import { Turns } from "./turns.js";
 
 /** If a job comes too late for its snapshot, its client hands the snapshot over again. */
 const HANDOVERS = {
@@ -49,6 +50,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
   readonly #handovers: IdleCache<Manifest>;
   readonly #admission: QueryAdmission;
   readonly #running: RunningQueries;
+  readonly #turns: Turns;
 
   constructor(ports: SmallPorts) {
     this.#handovers = new IdleCache(ports.clock, HANDOVERS);
@@ -60,9 +62,10 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
       trouble: new RecentTrouble(ports.clock),
       handovers: this.#handovers,
     };
-    const strain = new Strain(ports.clock, () => ports.driver.view());
+    const strain = new Strain(ports.clock, () => ports.driver.view(), ports.isShortOfCpu);
     this.#running = new RunningQueries(ports, (elapsedMs) => strain.countEnd(elapsedMs));
-    this.#admission = new QueryAdmission({ ...this.#context, running: this.#running, strain });
+    this.#turns = new Turns(ports);
+    this.#admission = new QueryAdmission({ ...this.#context, running: this.#running, strain, turns: this.#turns });
   }
 
   run(given: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel {
@@ -124,7 +127,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     const burstMs = burstMsOf(given);
     const user = shown.submitter?.name ?? "";
     if (isEvaluation(shown)) onAdmitted();
-    else this.#admission.queue.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot.own);
+    else this.#admission.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot);
     return () => stop();
   }
 
@@ -213,6 +216,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
 
   receive(from: NodeId, message: unknown): void {
     this.#running.receive(from, message);
+    this.#turns.receive(from, message);
   }
 
   manifestOf(snapshot: JobId): Manifest | undefined {

@@ -4,33 +4,44 @@ import { protocolWith } from "../../../src/cluster/protocol.js";
 import { QueryAdmission } from "../../../src/node/small/query-admission.js";
 import { RunningQueries } from "../../../src/node/small/running-queries.js";
 import { Strain } from "../../../src/node/small/strain.js";
+import { Turns } from "../../../src/node/small/turns.js";
 import { SimulatedTime } from "../../sim/simulated-time.js";
 import { memberOf } from "../cluster/cluster-cores.js";
 
-/** Node `a` of three. The first `lagging` members are degraded. */
-function nodeWith(lagging) {
-  const time = new SimulatedTime();
+/** One node of three. The first `lagging` members are degraded. */
+function nodeWith(lagging, { time = new SimulatedTime(), index = 0, announce = () => undefined } = {}) {
   const clock = { nowMs: () => time.nowMs, setTimer: (ms, fire) => time.schedule(ms, fire) };
-  const state = { lagging, jobs: [], isShortOfMemory: false };
+  const state = { lagging, jobs: [], isShortOfMemory: false, isShortOfCpu: false };
   const members = ["a", "b", "c"].map((name) => memberOf(name));
   const view = () => ({ members: members.map((member, at) => ({ ...member, demoted: at < state.lagging })) });
   const driver = {
-    self: members[0],
+    self: members[index],
     protocol: protocolWith(),
     view,
     runningJobs: () => state.jobs,
     hasJob: (id) => state.jobs.some((job) => job.id === id),
-    announce() {},
+    announce: (message) => announce(members[index].id, message),
   };
-  const strain = new Strain(clock, view);
+  const strain = new Strain(clock, view, () => state.isShortOfCpu);
   const running = new RunningQueries({ clock, driver }, (ms) => strain.countEnd(ms));
   const others = { tree: { backlog: 0 }, lateHolders: new Set(), isShortOfMemory: () => state.isShortOfMemory };
-  const admission = new QueryAdmission({ clock, driver, running, strain, ...others });
+  const turns = new Turns({ clock, driver });
+  const admission = new QueryAdmission({ clock, driver, running, strain, turns, ...others });
+  const receive = (from, message) => {
+    for (const part of [running, turns]) if (from !== driver.self.id) part.receive(from, message);
+  };
   const pass = (ms) => time.runUntil(time.nowMs + ms);
   /** Sends a search that takes `ms` once it is admitted. */
   const search = (ms) => {
     const [outcome, slot] = [{ is: "waiting" }, new Lifetime()];
-    const { admit, remove } = running.add({ id: `${time.nowMs}`, request: { sql: "" } }, () => undefined);
+    const query = {
+      id: `${index} ${time.nowMs}`,
+      node: driver.self.id,
+      sources: [],
+      submittedMs: 0,
+      request: { sql: "" },
+    };
+    const { admit, remove } = running.add(query, () => undefined);
     const end = (is) => {
       outcome.is = is;
       remove(undefined);
@@ -41,10 +52,7 @@ function nodeWith(lagging) {
       admit();
       time.schedule(ms, () => end("answered"));
     };
-    admission.queue.enter(
-      { priority: "new", user: "", burstMs: 10_000, onAdmitted, onRefused: () => end("refused") },
-      slot.own,
-    );
+    admission.enter({ priority: "new", user: "", burstMs: 10_000, onAdmitted, onRefused: () => end("refused") }, slot);
     return outcome;
   };
   const job = (user, id = "new") => {
@@ -56,7 +64,7 @@ function nodeWith(lagging) {
     admission.enterJob(id, { user, onAdmitted: end("admitted"), onRefused: end("refused") }, slot);
     return outcome;
   };
-  return { state, admission, running, pass, search, job };
+  return { state, admission, running, receive, pass, search, job };
 }
 
 test.each([
@@ -95,6 +103,50 @@ test("a strained cluster counts the queries of other nodes", () => {
   expect(own.is).toBe("running");
 });
 
+test("slow queries that end together do not end a strain, but quick ones do", () => {
+  const { admission, pass, search } = nodeWith(3);
+  for (let count = 0; count < 4; count += 1) search(10_000);
+  pass(5000);
+  expect(admission.isStrained).toBe(true);
+  pass(6000);
+  const strains = Array.from({ length: 4 }, () => {
+    const { isStrained } = admission;
+    search(100);
+    pass(2000);
+    return isStrained;
+  });
+  expect(strains).toEqual([true, true, true, false]);
+});
+
+test("a strain outlasts the lag of the members while this node waits for a CPU", () => {
+  const { state, admission, pass, search } = nodeWith(3);
+  search(10_000);
+  pass(5000);
+  expect(admission.isStrained).toBe(true);
+  Object.assign(state, { lagging: 0, isShortOfCpu: true });
+  pass(600_000);
+  expect(admission.isStrained).toBe(true);
+  state.isShortOfCpu = false;
+  expect(admission.isStrained).toBe(false);
+});
+
+test("the nodes of a strained cluster take turns, although their messages are late", () => {
+  const time = new SimulatedTime();
+  const announce = (from, message) => time.schedule(400, () => nodes.map((node) => node.receive(from, message)));
+  const nodes = [0, 1, 2].map((index) => nodeWith(3, { time, index, announce }));
+  const searches = nodes.map(() => []);
+  const running = [];
+  for (let second = 0; second < 300; second += 1) {
+    if (second === 60)
+      for (const own of searches) own.splice(0, own.length, ...own.filter(({ is }) => is === "running"));
+    for (const [index, node] of nodes.entries()) searches[index].push(node.search(5000));
+    nodes[0].pass(1000);
+    if (second >= 60) running.push(searches.flat().filter(({ is }) => is === "running").length);
+  }
+  expect(Math.max(...running)).toBe(1);
+  for (const own of searches) expect(own.filter(({ is }) => is === "answered").length).toBeGreaterThanOrEqual(10);
+});
+
 test("one long query does not keep a strained cluster from answering others", () => {
   const { pass, search } = nodeWith(3);
   search(600_000);
@@ -124,7 +176,7 @@ test("jobs queue only under strain, one for each user, and no longer once the me
   pass(4000);
   expect([ofBob.is, admission.isStrained]).toEqual(["admitted", true]);
   Object.assign(state, { lagging: 0, jobs: [{ id: "1", user: "ada" }] });
-  pass(16_000);
+  pass(46_000);
   expect(job("ada").is).toBe("admitted");
 });
 

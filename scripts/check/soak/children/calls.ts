@@ -23,12 +23,15 @@ type Response = { readonly id: number } & (
 
 export interface Child<Served extends Operations> {
   readonly pid: number | undefined;
-  /** Rejects with the message and the `code` of the error that the operation has thrown. */
+  /** Rejects with the message of the error that the operation has thrown, and its {@link refusalOf refusal}. */
   call<Name extends keyof Served>(
     name: Name,
     ...parameters: Parameters<Served[Name]>
   ): Promise<Awaited<ReturnType<Served[Name]>>>;
 }
+
+/** Returns a node's reason for an error, such as `busy`. Commands wrap such errors in their own. */
+export const refusalOf = (error: unknown): unknown => Object(Object(error).cause ?? error).code;
 
 /** Runs in the child, which exits with its parent. */
 export function serve(operations: Operations): void {
@@ -37,7 +40,7 @@ export function serve(operations: Operations): void {
     try {
       respond({ id, result: await operations[name]?.(...parameters) });
     } catch (error) {
-      respond({ id, error: messageOf(error), code: Object(error).code });
+      respond({ id, error: messageOf(error), code: refusalOf(error) });
     }
   });
   process.on("disconnect", () => process.exit());
