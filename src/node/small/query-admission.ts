@@ -34,6 +34,7 @@ export class QueryAdmission {
     this.#parts = parts;
     this.queue = new Admission(parts.clock, QUERY_LIMITS, {
       hasRoom: (running) => this.#hasRoom(running),
+      expectsRoom: () => this.isStrained && this.#idleMs() > 0,
       maxWaitMs: () => (this.isStrained ? UNDER_STRAIN.maxWaitMs : QUERY_LIMITS.maxWaitMs),
     });
   }
@@ -79,10 +80,14 @@ export class QueryAdmission {
   }
 
   #hasTurn(): boolean {
+    return this.#idleMs() >= UNDER_STRAIN.pauseMs + this.#parts.turns.delayMs;
+  }
+
+  /** The time since any node last ran a query or job, or 0 while one does. */
+  #idleMs(): number {
     const { clock, strain, turns } = this.#parts;
     if (!this.#isClusterIdle()) this.#busyAtMs = clock.nowMs();
-    const idleMs = Math.min(clock.nowMs() - this.#busyAtMs, strain.sinceLastEndMs, turns.sinceLastEndMs);
-    return idleMs >= UNDER_STRAIN.pauseMs + turns.delayMs;
+    return Math.min(clock.nowMs() - this.#busyAtMs, strain.sinceLastEndMs, turns.sinceLastEndMs);
   }
 
   /** It overlooks one long query, and all long jobs. */

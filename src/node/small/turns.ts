@@ -1,6 +1,6 @@
 /**
  * Lets the nodes of a strained cluster take turns in starting work. They hear of each other's work only after a delay, so all of them
- * would otherwise start some as soon as the cluster is idle. The order is that of a token ring, but a lost message only shortens a wait.
+ * would otherwise start some as soon as the cluster is idle. The order is that of a token ring, but a turn whose end is lost times out.
  */
 
 import { compare } from "../../base/compare.js";

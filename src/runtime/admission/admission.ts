@@ -49,6 +49,8 @@ export interface RunningWork {
 interface Conditions {
   /** Whether new work may take a free slot. */
   readonly hasRoom?: (running: RunningWork) => boolean;
+  /** Whether there will be room in a moment. The newest work then keeps the longer wait under a standing queue. */
+  readonly expectsRoom?: () => boolean;
   /** Replaces that of the limits. */
   readonly maxWaitMs?: () => number;
 }
@@ -184,6 +186,7 @@ export class Admission {
     const limitMs = this.#trend.isStanding(nowMs) ? STANDING_WAIT_MS : maxWaitMs;
     const fresh = [...this.#waiting].filter(({ priority }) => priority === "new");
     const spared = fresh.filter(({ user }) => this.#demand.isLight(user)).slice(-slots);
+    if (this.#conditions.expectsRoom?.() === true) spared.push(...fresh.slice(-1));
     const refused = fresh.filter((one) => nowMs - one.arrivedMs >= (spared.includes(one) ? maxWaitMs : limitMs));
     if (refused.length > 0) this.#trend.overflowed(nowMs);
     for (const waiter of refused) this.#waiting.delete(waiter);

@@ -147,6 +147,21 @@ test("the nodes of a strained cluster take turns, although their messages are la
   for (const own of searches) expect(own.filter(({ is }) => is === "answered").length).toBeGreaterThanOrEqual(10);
 });
 
+test("a standing queue does not refuse a search that only waits for its turn", () => {
+  const { receive, pass, search } = nodeWith(3);
+  search(10_000);
+  pass(5000);
+  const refused = search(3000);
+  for (const node of ["x", "y", "z"]) for (const kind of ["turn-began", "turn-ended"]) receive(node, { kind });
+  pass(10_000);
+  expect(refused.is).toBe("refused");
+  search(3000);
+  pass(3000);
+  const next = search(3000);
+  pass(3500);
+  expect(next.is).toBe("running");
+});
+
 test("one long query does not keep a strained cluster from answering others", () => {
   const { pass, search } = nodeWith(3);
   search(600_000);
