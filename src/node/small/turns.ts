@@ -16,7 +16,7 @@ const STAGGER_MS = 750;
 const LAST_POSITION = 3;
 /** By then, the query or job has been announced, and counts as running in any case. */
 const MAX_TURN_MS = 10_000;
-/** A node has a position for this long after its last turn. Others do not wait for nodes that no client calls. */
+/** A node has a position for at least this long after its last turn. Others do not wait for nodes that no client calls. */
 const MEMORY_MS = 120_000;
 
 export class Turns {
@@ -41,8 +41,9 @@ export class Turns {
   /** How long this node leaves an idle cluster to the nodes before it. The node that had the last turn waits longest. */
   get delayMs(): number {
     const { clock, driver } = this.#ports;
-    for (const [node, { beganAtMs }] of this.#turns)
-      if (clock.nowMs() - beganAtMs > MEMORY_MS) this.#turns.delete(node);
+    // A large ring takes longer to go around. Nodes that dropped out of it while waiting would all rejoin at the same moment.
+    const memoryMs = Math.max(MEMORY_MS, MAX_TURN_MS * this.#turns.size);
+    for (const [node, { beganAtMs }] of this.#turns) if (clock.nowMs() - beganAtMs > memoryMs) this.#turns.delete(node);
     const ring = [...new Set([driver.self.id, ...this.#turns.keys()])].sort(compare);
     const next = this.#last === undefined ? 0 : ring.indexOf(this.#last) + 1;
     const position = (ring.indexOf(driver.self.id) - next + ring.length) % ring.length;

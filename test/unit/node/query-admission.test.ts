@@ -162,6 +162,17 @@ test("a standing queue does not refuse a search that only waits for its turn", (
   expect(next.is).toBe("running");
 });
 
+test("a node keeps its position in a ring whose round takes minutes", () => {
+  const time = new SimulatedTime();
+  const turns = new Turns({ clock: { nowMs: () => time.nowMs }, driver: { self: { id: "130" } } });
+  const delaysMs = Array.from({ length: 30 }, (_, index) => {
+    for (const kind of ["turn-began", "turn-ended"]) turns.receive(String(100 + ((index + 20) % 30)), { kind });
+    time.runUntil(time.nowMs + 8000);
+    return turns.delayMs;
+  });
+  expect(delaysMs.at(-1), "nodes 120 to 129 go first").toBe(2250);
+});
+
 test("one long query does not keep a strained cluster from answering others", () => {
   const { pass, search } = nodeWith(3);
   search(600_000);
