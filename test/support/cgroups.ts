@@ -1,13 +1,12 @@
 /** Control groups with a memory limit or a CPU quota, for cgroup v1 and v2. */
 
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const ROOT = "/sys/fs/cgroup";
 const IS_V2 = existsSync(join(ROOT, "cgroup.controllers"));
 const PERIOD_MICROS = 100_000;
-
-let count = 0;
 
 function cpuLimitsOf(cores: number): Readonly<Record<string, string>> {
   const [quota, period] = [String(Math.round(cores * PERIOD_MICROS)), String(PERIOD_MICROS)];
@@ -20,8 +19,8 @@ export class Cgroup {
   readonly #child: string;
 
   private constructor(controller: "memory" | "cpu", limits: Readonly<Record<string, string>>) {
-    count += 1;
-    this.#parent = join(ROOT, IS_V2 ? "" : controller, `logmr-test-${process.pid}-${count}`);
+    // Process IDs repeat in other PID namespaces.
+    this.#parent = join(ROOT, IS_V2 ? "" : controller, `logmr-test-${randomUUID()}`);
     this.#child = join(this.#parent, "processes");
     if (!existsSync(join(this.#parent, "..", "cgroup.procs"))) throw new Error(`no ${controller} cgroups in ${ROOT}`);
     mkdirSync(this.#child, { recursive: true });
