@@ -7,6 +7,8 @@ export interface Caller {
   readonly signal?: AbortSignal | undefined;
   /** Whether a result that may be incomplete omits a node that does not answer in time. */
   readonly omitsLateNodes?: boolean | undefined;
+  /** Whether the server of this search is refusing others, which hides their number from the node. */
+  readonly isInSurge?: (() => boolean) | undefined;
   /** Receives the approximate size of each part of a result as it arrives, in bytes. */
   readonly onReceived?: ((bytes: number) => void) | undefined;
   /** Without it, each operation opens a connection of its own. */

@@ -51,6 +51,7 @@ export class LightRequests {
     const caller = {
       signal: own.signal,
       omitsLateNodes: route.omitsLateNodes,
+      isInSurge: () => this.#slots.isInSurge,
       onReceived,
       connections: this.#connections,
       isAdmitted: false,

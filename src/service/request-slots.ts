@@ -30,6 +30,10 @@ export class RequestSlots {
     this.#burstMs = burstMs;
   }
 
+  get isInSurge(): boolean {
+    return this.#admission.isStanding;
+  }
+
   /**
    * Runs `work` in a slot. Throws an `HttpError` with the code `busy` if it is refused, and the reason of `signal` if that is aborted
    * while it waits.

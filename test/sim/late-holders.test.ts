@@ -74,6 +74,43 @@ test("A long scan that makes progress is not late", () => {
   expect(expectAnswer(start(), 40_000, []).tookMs).toBeGreaterThan(20_000);
 });
 
+test("A late holder that answers its trials slowly is skipped until it is quick, and for at most two minutes", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 4 });
+  const makeLateAndSlow = () => {
+    fleet.hungDisks.add(ids[1]);
+    expectAnswer(start(), 8000, [ids[1]]);
+    fleet.hungDisks.clear();
+    fleet.scanMs.set(ids[1], 600);
+  };
+  /** Runs a trial, and then a search that lacks `absent`. */
+  const searchTwice = (absent) => {
+    pass(20_000);
+    expectAnswer(start(), 5000, []);
+    expectAnswer(start(), 5000, absent);
+  };
+  makeLateAndSlow();
+  for (let round = 0; round < 5; round += 1) searchTwice([ids[1]]);
+  searchTwice([]);
+  makeLateAndSlow();
+  searchTwice([ids[1]]);
+  fleet.scanMs.delete(ids[1]);
+  searchTwice([]);
+});
+
+test.each([
+  [false, []],
+  [true, [0]],
+])("If a surge is %s, a search through a node with a slow scan lacks the holders %j", (isInSurge, absent) => {
+  const { fleet, ids, start, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 10 });
+  fleet.scanMs.set(ids[0], 500);
+  const [first] = Array.from({ length: 6 }, () => start({ isInSurge }));
+  expectAnswer(
+    first,
+    30_000,
+    absent.map((at) => ids[at]),
+  );
+});
+
 test("A command continues as a job if a holder's scan is stuck", () => {
   const { fleet, ids, start, pass } = warmFleet(3);
   fleet.hungDisks.add(ids[1]);

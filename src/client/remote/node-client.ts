@@ -119,6 +119,7 @@ export interface SmallCall {
   readonly request?: JobRequest | undefined;
   readonly isFollowUp?: boolean | undefined;
   readonly omitsLateNodes?: boolean | undefined;
+  readonly isInSurge?: boolean | undefined;
   readonly snapshot?:
     | {
         readonly key: string;

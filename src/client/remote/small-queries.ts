@@ -44,7 +44,12 @@ async function callNode(
   };
   let isGuess = false;
   const answer = await client.query(
-    { ...call, isFollowUp: caller?.isAdmitted, omitsLateNodes: caller?.omitsLateNodes },
+    {
+      ...call,
+      isFollowUp: caller?.isAdmitted,
+      omitsLateNodes: caller?.omitsLateNodes,
+      isInSurge: caller?.isInSurge?.(),
+    },
     {
       signal: signalOf(caller, signal),
       onReceived: caller?.onReceived,

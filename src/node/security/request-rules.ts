@@ -135,6 +135,7 @@ export const REQUEST_RULES: Readonly<Record<string, (request: never, message: un
     isFollowUp: option,
     omitsLateNodes: option,
     reportsStalls: option,
+    isInSurge: option,
   }),
   "/logmr.v1.Jobs/GetStatus": jobOnly,
   "/logmr.v1.Jobs/WatchStatus": jobOnly,

@@ -12,9 +12,13 @@ import type { Clock } from "../../ports/clock.js";
 const PAUSE_MS = { healthy: 3_000, lagging: 20_000 };
 /** Without another trial, lateness that is this old says nothing about the present. */
 const FORGET_MS = 30_000;
+/** Slow answers keep a holder late for at most this long. One with far more logs than the others is always slow. */
+const MAX_SLOW_MS = 120_000;
 
 interface Lateness {
   readonly atMs: number;
+  /** When its latest pause began. */
+  pausedAtMs: number;
   isOnTrial: boolean;
 }
 
@@ -44,21 +48,29 @@ export class LateHolders {
     return late.filter((holder) => trial === undefined || !this.#startTrial(holder, trial));
   }
 
-  record(late: readonly NodeId[], answered: readonly NodeId[]): void {
-    for (const holder of answered) this.#late.delete(holder);
-    for (const holder of late) this.#late.set(holder, { atMs: this.#clock.nowMs(), isOnTrial: false });
+  /** `slow` has the holders that took far longer than the others. One that was late has not recovered then, even if it has answered. */
+  record(late: readonly NodeId[], answered: readonly NodeId[], slow: readonly NodeId[] = []): void {
+    const nowMs = this.#clock.nowMs();
+    for (const holder of answered) {
+      const lateness = this.#late.get(holder);
+      if (lateness !== undefined && slow.includes(holder)) lateness.pausedAtMs = nowMs;
+      else this.#late.delete(holder);
+    }
+    for (const holder of late) this.#late.set(holder, { atMs: nowMs, pausedAtMs: nowMs, isOnTrial: false });
   }
 
   #forgetOld(): void {
-    for (const [holder, { atMs, isOnTrial }] of this.#late)
-      if (!isOnTrial && this.#clock.nowMs() - atMs > FORGET_MS) this.#late.delete(holder);
+    const nowMs = this.#clock.nowMs();
+    for (const [holder, { atMs, pausedAtMs, isOnTrial }] of this.#late)
+      if (!isOnTrial && (nowMs - pausedAtMs > FORGET_MS || nowMs - atMs > MAX_SLOW_MS)) this.#late.delete(holder);
   }
 
   #startTrial(holder: NodeId, trial: Lifetime): boolean {
     const lateness = this.#late.get(holder);
     const member = memberIn(this.#view(), holder);
     const pauseMs = member?.state === "alive" && member.demoted !== true ? PAUSE_MS.healthy : PAUSE_MS.lagging;
-    if (lateness === undefined || lateness.isOnTrial || this.#clock.nowMs() - lateness.atMs < pauseMs) return false;
+    if (lateness === undefined || lateness.isOnTrial || this.#clock.nowMs() - lateness.pausedAtMs < pauseMs)
+      return false;
     lateness.isOnTrial = true;
     trial.own(() => {
       lateness.isOnTrial = false;

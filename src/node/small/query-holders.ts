@@ -14,6 +14,7 @@ interface Terms extends Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
   readonly omitsLate: boolean;
   /** See `StragglerTerms`. */
   readonly onUneven: () => void;
+  readonly isRefusing: () => boolean;
   readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
@@ -49,7 +50,7 @@ export class QueryHolders {
 
   /** Calls `done` once, unless the query ends. `late` in the reply has every holder of the request that was omitted. */
   ask(asked: Asked, done: (reply: HolderReply) => void): void {
-    const { onUneven, onStalled, ...common } = this.#terms;
+    const { onUneven: notifyUneven, isRefusing, onStalled, ...common } = this.#terms;
     const lifetime = new Lifetime(this.#lifetime);
     const holders = asked.tasks.map(({ holder }) => holder);
     // A job needs the lists of all its holders.
@@ -59,20 +60,25 @@ export class QueryHolders {
     const isRetry = holders.every((holder) => !this.#answered.has(holder));
     const request = { ...asked, ...common, tasks, omitsLate, isFollowUp: common.isFollowUp || this.#hasAsked };
     this.#hasAsked = true;
+    let slow: readonly NodeId[] = [];
+    const onUneven = (last: readonly NodeId[]): void => {
+      slow = last;
+      notifyUneven();
+    };
     const onReply = lifetime.endWith((reply: HolderReply) => {
       const answered = new Set(reply.holders.map(({ holder }) => holder));
       // A reply that has a scan omits only the holders that were late.
       const isLate = (holder: NodeId): boolean =>
         typeof reply.scan !== "string" || reply.late?.includes(holder) === true;
       const late = tasks.map(({ holder }) => holder).filter((holder) => !answered.has(holder) && isLate(holder));
-      if (omitsLate) this.#context.lateHolders.record(late, [...answered]);
+      if (omitsLate) this.#context.lateHolders.record(late, [...answered], slow);
       for (const holder of answered) this.#answered.add(holder);
       for (const holder of late) this.#omit(holder);
       done({ ...reply, late: [...skipped, ...late] });
     });
     this.#context.tree.ask(
       request,
-      { answered: isRetry ? this.#answered.size : 0, onUneven, onStalled },
+      { answered: isRetry ? this.#answered.size : 0, onUneven, isRefusing, onStalled },
       onReply,
       lifetime,
     );

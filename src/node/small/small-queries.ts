@@ -92,6 +92,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
       omitsLate,
       // Further searches then queue up on the slow holders, which shows whether those are late.
       onUneven: (): void => (omitsLate ? this.#admission.stall(slot, lifetime) : undefined),
+      isRefusing: (): boolean => this.#admission.queue.isStanding && !this.isStrained(),
       onStalled: (holders: readonly NodeId[]): void => {
         this.#admission.stall(slot, lifetime);
         given.onStalled?.(holders.flatMap((holder) => memberIn(driver.view(), holder)?.name ?? []));
@@ -127,7 +128,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     const burstMs = burstMsOf(given);
     const user = shown.submitter?.name ?? "";
     if (isEvaluation(shown)) onAdmitted();
-    else this.#admission.enter({ priority, user, burstMs, onAdmitted, onRefused }, slot);
+    else this.#admission.enter({ priority, user, burstMs, isInSurge: given.isInSurge, onAdmitted, onRefused }, slot);
     return () => stop();
   }
 

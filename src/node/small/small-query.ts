@@ -53,6 +53,7 @@ export interface QueryTerms {
   readonly omitsLate: boolean;
   /** See `StragglerTerms`. */
   readonly onUneven: () => void;
+  readonly isRefusing: () => boolean;
   readonly onStalled: (holders: readonly NodeId[]) => void;
 }
 
@@ -93,10 +94,18 @@ export class SmallQuery {
 
   /** `onEnd` must end the `lifetime`, which withdraws the requests to the holders. */
   constructor(context: QueryContext, terms: QueryTerms, lifetime: Lifetime, onEnd: (outcome: SmallOutcome) => void) {
-    const { request, snapshot, isFollowUp, omitsLate, onUneven, onStalled } = terms;
+    const { request, snapshot, isFollowUp, omitsLate, onUneven, isRefusing, onStalled } = terms;
     const state = snapshot?.state;
     const { submitter } = request ?? snapshot?.request ?? {};
-    const common = { isOfSnapshot: snapshot !== undefined, submitter, isFollowUp, omitsLate, onUneven, onStalled };
+    const common = {
+      isOfSnapshot: snapshot !== undefined,
+      submitter,
+      isFollowUp,
+      omitsLate,
+      onUneven,
+      isRefusing,
+      onStalled,
+    };
     this.#holders = new QueryHolders(context, common, lifetime);
     this.#context = context;
     this.#terms = terms;

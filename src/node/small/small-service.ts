@@ -34,6 +34,8 @@ export interface SmallRequest {
   readonly isFollowUp?: boolean | undefined;
   /** Whether a result that may be incomplete omits the holders that are late. */
   readonly omitsLateNodes?: boolean | undefined;
+  /** See `Applicant`. */
+  readonly isInSurge?: boolean | undefined;
   /** Receives the names of the nodes for which the query has long been waiting. */
   readonly onStalled?: ((nodes: readonly string[]) => void) | undefined;
 }

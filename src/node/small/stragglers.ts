@@ -13,14 +13,22 @@ export interface StragglerTerms {
   readonly omitsLate: boolean;
   /** The number of holders that have answered an earlier attempt, which this request repeats for the rest. */
   readonly answered?: number;
-  /** Called once a few holders have taken several times as long as the others, even if they make progress. */
-  readonly onUneven?: (() => void) | undefined;
+  /** Called while a few holders have taken several times as long as the others, even if they make progress. */
+  readonly onUneven?: ((holders: readonly NodeId[]) => void) | undefined;
+  /** Whether this node refuses searches, although the cluster as a whole has enough CPU time. */
+  readonly isRefusing?: (() => boolean) | undefined;
   /** Called whenever the request has long been waiting for only a few holders. */
   readonly onStalled?: ((holders: readonly NodeId[]) => void) | undefined;
 }
 
 /** The last holders must take this long, and this many times as long as the others. Under an even overload, they rarely do. */
 const UNEVEN = { minMs: 1_000, factor: 2 };
+
+/**
+ * Other nodes find a slow holder late once their tasks queue up on it. Its own searches are refused before that happens, so it gives up
+ * its own task once that alone has held up a request for this long.
+ */
+const OWN_TASK_MS = 2_500;
 
 interface Part {
   readonly holder: NodeId;
@@ -37,6 +45,8 @@ export class Stragglers {
   readonly #idleMs = new Map<Part, number>();
   #answered: number;
   #stalledMs = 0;
+  /** How long only this node's own task has been left. */
+  #ownMs = 0;
   #reported = "";
   readonly #startMs: number;
   #checkedAtMs: number;
@@ -86,8 +96,17 @@ export class Stragglers {
     }
     this.#stalledMs = areLast || pending === 1 ? this.#stalledMs + idleTickMs : 0;
     const othersMs = this.#checkedAtMs - this.#startMs - this.#stalledMs;
-    if (areLast && this.#stalledMs >= Math.max(UNEVEN.minMs, UNEVEN.factor * othersMs)) this.#terms.onUneven?.();
+    if (areLast && this.#stalledMs >= Math.max(UNEVEN.minMs, UNEVEN.factor * othersMs))
+      this.#terms.onUneven?.(parts.map(({ holder }) => holder));
     if (this.#stalledMs > pullStallMs) this.#report();
+    if (this.#terms.omitsLate && areLast) this.#checkOwnTask(view.self, elapsedMs);
+  }
+
+  #checkOwnTask(self: NodeId, elapsedMs: number): void {
+    const [last, ...others] = this.#idleMs.keys();
+    if (last?.holder !== self || others.length > 0) return;
+    this.#ownMs += elapsedMs;
+    if (this.#ownMs > OWN_TASK_MS && this.#terms.isRefusing?.()) last.onFailed("late");
   }
 
   #report(): void {

@@ -30,6 +30,8 @@ export interface Applicant {
   readonly user: string;
   /** The time over which a burst of such work arrives. */
   readonly burstMs: number;
+  /** Whether the work comes from a standing queue. The slots of that queue keep this one from growing. */
+  readonly isInSurge?: boolean | undefined;
   onAdmitted(): void;
   onRefused(): void;
 }
@@ -89,6 +91,10 @@ export class Admission {
     return [...this.#waiting].filter(({ priority }) => priority !== "rule").length;
   }
 
+  get isStanding(): boolean {
+    return this.#trend.isStanding(this.#clock.nowMs());
+  }
+
   /** Calls one of the callbacks, possibly at once. `onEntered` first receives the function that frees the slot or leaves the queue. */
   enter(applicant: Applicant, onEntered: (leave: Cancel) => void): void {
     const waiter = { ...applicant, arrivedMs: this.#clock.nowMs() };
@@ -105,8 +111,9 @@ export class Admission {
       if (this.#waiting.delete(waiter) || this.#running.delete(waiter)) this.#admit();
     });
     this.#admit();
-    if (priority === "new" && this.#waiting.has(waiter))
-      this.#trend.queued(arrivedMs, this.#running.size + this.#waiting.size, burstMs);
+    if (priority !== "new" || !this.#waiting.has(waiter)) return;
+    if (waiter.isInSurge) this.#trend.overflowed(arrivedMs);
+    else this.#trend.queued(arrivedMs, this.#running.size + this.#waiting.size, burstMs);
   }
 
   /** Records new work that another limit has refused. That limit keeps the queue from growing, which would hide a flood. */

@@ -22,7 +22,17 @@ class Server {
     this.#admission = new Admission(clock, limits, { hasRoom });
   }
 
-  send(atMs, { priority = "new", user = "", workMs = WORK_MS, leavesAfterMs = undefined, onEnd = () => {} } = {}) {
+  send(
+    atMs,
+    {
+      priority = "new",
+      user = "",
+      workMs = WORK_MS,
+      leavesAfterMs = undefined,
+      isInSurge = false,
+      onEnd = () => {},
+    } = {},
+  ) {
     const { time } = this;
     const request = { atMs, priority, user, outcome: "waiting", tookMs: undefined };
     this.requests.push(request);
@@ -48,7 +58,7 @@ class Server {
         end("refused");
       };
       if (leavesAfterMs !== undefined) time.schedule(leavesAfterMs, () => end("left"));
-      this.#admission.enter({ priority, user, burstMs: 3000, onAdmitted, onRefused }, (cancel) => {
+      this.#admission.enter({ priority, user, burstMs: 3000, isInSurge, onAdmitted, onRefused }, (cancel) => {
         leave = cancel;
       });
     });
@@ -82,6 +92,16 @@ test("Clients that each wait for their answer are not refused", () => {
   for (let n = 0; n < 16; n += 1) client(n * 100);
   server.time.runUntil(90_000);
   expect(withOutcome(server.requests, "answered")).toEqual(server.requests);
+});
+
+test("A surge is refused early although the slots of a server before the queue limit it", () => {
+  const server = new Server();
+  const client = (atMs) =>
+    atMs < 60_000 && server.send(atMs, { isInSurge: true, onEnd: () => client(server.time.nowMs + 20) });
+  for (let n = 0; n < 16; n += 1) client(n * 100);
+  server.time.runUntil(90_000);
+  expect(withOutcome(server.requests, "answered").length).toBeGreaterThanOrEqual(60_000 / WORK_MS);
+  expect(longestMs(server.requests)).toBeLessThan(3500);
 });
 
 test.each([1.2, 1.5, 2, 4, 10, 50])(

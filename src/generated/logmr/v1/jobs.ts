@@ -312,7 +312,14 @@ export interface QueryRequest {
     | boolean
     | undefined;
   /** Send QueryResponse.stalled. Version 0.8 or later. */
-  reportsStalls?: boolean | undefined;
+  reportsStalls?:
+    | boolean
+    | undefined;
+  /**
+   * The caller limits its concurrent queries, and is refusing others. The node then shortens its waits as in any surge,
+   * although its own queue does not grow. Version 0.9 or later.
+   */
+  isInSurge?: boolean | undefined;
 }
 
 /** The files that several queries read, at the same sizes. Send it with each of them. */
@@ -1369,6 +1376,7 @@ function createBaseQueryRequest(): QueryRequest {
     isFollowUp: undefined,
     omitsLateNodes: undefined,
     reportsStalls: undefined,
+    isInSurge: undefined,
   };
 }
 
@@ -1391,6 +1399,9 @@ export const QueryRequest: MessageFns<QueryRequest> = {
     }
     if (message.reportsStalls !== undefined) {
       writer.uint32(48).bool(message.reportsStalls);
+    }
+    if (message.isInSurge !== undefined) {
+      writer.uint32(56).bool(message.isInSurge);
     }
     return writer;
   },
@@ -1454,6 +1465,14 @@ export const QueryRequest: MessageFns<QueryRequest> = {
             }
 
             message.reportsStalls = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isInSurge = reader.bool();
             continue;
           }
         }

@@ -33,11 +33,11 @@ export const queryHandler =
         () => (refusal === undefined ? call.end() : call.emit("error", refusal)),
       );
     };
-    const { isFollowUp, omitsLateNodes, reportsStalls } = call.request;
+    const { isFollowUp, omitsLateNodes, isInSurge, reportsStalls } = call.request;
     const onStalled = (nodes: readonly string[]): void => {
       if (reportsStalls === true) call.write({ part: { $case: "stalled", value: { nodes: [...nodes] } } });
     };
-    const terms = { isFollowUp, omitsLateNodes, onStalled: guarded(call, onStalled) };
+    const terms = { isFollowUp, omitsLateNodes, isInSurge, onStalled: guarded(call, onStalled) };
     if ("details" in request) call.emit("error", request);
     else if (!call.cancelled) call.on("cancelled", small.run({ ...request, ...terms }, guarded(call, answer)));
   };
