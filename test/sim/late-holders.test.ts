@@ -111,6 +111,36 @@ test.each([
   );
 });
 
+test("A search whose trial was answered slowly keeps that holder in its later queries", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 4 });
+  fleet.hungDisks.add(ids[1]);
+  const skipping = expectAnswer(start(), 8000, [ids[1]]);
+  fleet.hungDisks.clear();
+  fleet.scanMs.set(ids[1], 600);
+  pass(20_000);
+  const trial = expectAnswer(start(), 5000, []);
+  expectAnswer(start(), 1000, [ids[1]]);
+  expectAnswer(start({}, skipping.outcome.state), 1000, [ids[1]]);
+  expectAnswer(start({}, trial.outcome.state), 5000, []);
+});
+
+test("A node that refuses searches keeps its own task if the other holders take almost as long", () => {
+  const { fleet, ids, start, pass, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 20 });
+  for (const id of ids) fleet.scanMs.set(id, 150);
+  const surge = Array.from({ length: 6 }, () => start({ isInSurge: true }));
+  pass(15_000);
+  expect(surge.map(({ outcome }) => outcome.kind)).toContain("refused");
+  for (const id of ids) fleet.scanMs.set(id, id === ids[0] ? 700 : 500);
+  expectAnswer(start(), 60_000, []);
+});
+
+test("In a surge, a node waits for its own slow scan if the query may not omit it", () => {
+  const { fleet, ids, start, expectAnswer } = warmFleet(3, { filesEach: 1, leavesEach: 10 });
+  fleet.scanMs.set(ids[0], 500);
+  const [first] = Array.from({ length: 6 }, () => start({ isInSurge: true, omitsLateNodes: false }));
+  expectAnswer(first, 30_000, []);
+});
+
 test("A command continues as a job if a holder's scan is stuck", () => {
   const { fleet, ids, start, pass } = warmFleet(3);
   fleet.hungDisks.add(ids[1]);

@@ -20,6 +20,8 @@ interface Lateness {
   /** When its latest pause began. */
   pausedAtMs: number;
   isOnTrial: boolean;
+  /** Whether it has answered since it was late, although slowly. */
+  hasAnswered: boolean;
 }
 
 export class LateHolders {
@@ -35,6 +37,11 @@ export class LateHolders {
   has(holder: NodeId): boolean {
     this.#forgetOld();
     return this.#late.has(holder);
+  }
+
+  /** Whether a holder is still late only because its answers are slow. */
+  isMerelySlow(holder: NodeId): boolean {
+    return this.#late.get(holder)?.hasAnswered === true;
   }
 
   /**
@@ -53,10 +60,13 @@ export class LateHolders {
     const nowMs = this.#clock.nowMs();
     for (const holder of answered) {
       const lateness = this.#late.get(holder);
-      if (lateness !== undefined && slow.includes(holder)) lateness.pausedAtMs = nowMs;
-      else this.#late.delete(holder);
+      if (lateness !== undefined && slow.includes(holder)) {
+        lateness.pausedAtMs = nowMs;
+        lateness.hasAnswered = true;
+      } else this.#late.delete(holder);
     }
-    for (const holder of late) this.#late.set(holder, { atMs: nowMs, pausedAtMs: nowMs, isOnTrial: false });
+    for (const holder of late)
+      this.#late.set(holder, { atMs: nowMs, pausedAtMs: nowMs, isOnTrial: false, hasAnswered: false });
   }
 
   #forgetOld(): void {

@@ -12,6 +12,8 @@ export type Asked = Pick<HolderRequest, "action" | "questions" | "header" | "tas
 interface Terms extends Pick<HolderRequest, "isOfSnapshot" | "submitter"> {
   readonly isFollowUp: boolean;
   readonly omitsLate: boolean;
+  /** Whether an earlier query has opened the snapshot. */
+  readonly continuesSnapshot: boolean;
   /** See `StragglerTerms`. */
   readonly onUneven: () => void;
   readonly isRefusing: () => boolean;
@@ -42,15 +44,19 @@ export class QueryHolders {
   omittedOf(holders: readonly NodeId[], trial?: Lifetime): readonly NodeId[] {
     const isFirst = !this.#hasAsked && !this.#terms.isFollowUp;
     if (this.#terms.omitsLate) {
-      const skipped = this.#context.lateHolders.skippedOf(holders, isFirst ? trial : undefined);
-      for (const holder of skipped) if (!this.#answered.has(holder)) this.#omit(holder);
+      const { lateHolders } = this.#context;
+      // A search that has waited for a slow holder keeps it, so that all its queries read the same logs.
+      const isKept = (holder: NodeId): boolean =>
+        this.#answered.has(holder) || (this.#terms.continuesSnapshot && lateHolders.isMerelySlow(holder));
+      const skipped = lateHolders.skippedOf(holders, isFirst ? trial : undefined);
+      for (const holder of skipped) if (!isKept(holder)) this.#omit(holder);
     }
     return holders.filter((holder) => this.#omitted.has(holder));
   }
 
   /** Calls `done` once, unless the query ends. `late` in the reply has every holder of the request that was omitted. */
   ask(asked: Asked, done: (reply: HolderReply) => void): void {
-    const { onUneven: notifyUneven, isRefusing, onStalled, ...common } = this.#terms;
+    const { onUneven: notifyUneven, isRefusing, onStalled, continuesSnapshot: _, ...common } = this.#terms;
     const lifetime = new Lifetime(this.#lifetime);
     const holders = asked.tasks.map(({ holder }) => holder);
     // A job needs the lists of all its holders.

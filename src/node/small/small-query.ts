@@ -99,6 +99,7 @@ export class SmallQuery {
     const { submitter } = request ?? snapshot?.request ?? {};
     const common = {
       isOfSnapshot: snapshot !== undefined,
+      continuesSnapshot: state !== undefined,
       submitter,
       isFollowUp,
       omitsLate,

@@ -26,7 +26,7 @@ const UNEVEN = { minMs: 1_000, factor: 2 };
 
 /**
  * Other nodes find a slow holder late once their tasks queue up on it. Its own searches are refused before that happens, so it gives up
- * its own task once that alone has held up a request for this long.
+ * its own task once that alone has held up a request for this long, and for longer than the other holders took.
  */
 const OWN_TASK_MS = 2_500;
 
@@ -106,7 +106,8 @@ export class Stragglers {
     const [last, ...others] = this.#idleMs.keys();
     if (last?.holder !== self || others.length > 0) return;
     this.#ownMs += elapsedMs;
-    if (this.#ownMs > OWN_TASK_MS && this.#terms.isRefusing?.()) last.onFailed("late");
+    const othersMs = this.#checkedAtMs - this.#startMs - this.#ownMs;
+    if (this.#ownMs > Math.max(OWN_TASK_MS, othersMs) && this.#terms.isRefusing?.()) last.onFailed("late");
   }
 
   #report(): void {

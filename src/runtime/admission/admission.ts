@@ -112,8 +112,9 @@ export class Admission {
     });
     this.#admit();
     if (priority !== "new" || !this.#waiting.has(waiter)) return;
-    if (waiter.isInSurge) this.#trend.overflowed(arrivedMs);
-    else this.#trend.queued(arrivedMs, this.#running.size + this.#waiting.size, burstMs);
+    // The other queue stands long after its surge. Only a refusal makes this one do so too, or the two periods would add up.
+    if (waiter.isInSurge) this.#trend.standUntil(arrivedMs + STANDING_WAIT_MS + 2 * REVIEW_MS);
+    this.#trend.queued(arrivedMs, this.#running.size + this.#waiting.size, burstMs);
   }
 
   /** Records new work that another limit has refused. That limit keeps the queue from growing, which would hide a flood. */

@@ -35,6 +35,11 @@ export class QueueTrend {
     this.#standsUntilMs = nowMs + QUIET_MS;
   }
 
+  /** Makes the queue stand until at least `untilMs`. */
+  standUntil(untilMs: number): void {
+    this.#standsUntilMs = Math.max(this.#standsUntilMs, untilMs);
+  }
+
   emptied(): void {
     this.#burst = undefined;
   }

@@ -104,6 +104,14 @@ test("A surge is refused early although the slots of a server before the queue l
   expect(longestMs(server.requests)).toBeLessThan(3500);
 });
 
+test("A burst is answered after a reported surge during which nothing was refused", () => {
+  const server = new Server();
+  for (let n = 0; n < 5; n += 1) server.send(0, { isInSurge: true });
+  for (let n = 0; n < 30; n += 1) server.send(10_000);
+  server.time.runUntil(60_000);
+  expect(withOutcome(server.requests, "refused")).toEqual([]);
+});
+
 test.each([1.2, 1.5, 2, 4, 10, 50])(
   "At %d times the capacity, all of it is used, and the rest is refused early",
   (load) => {
