@@ -1,17 +1,18 @@
 /** A holder's own part of a request: it lists its files, scans them, or stores their lists for a job. */
 
 import { gather } from "../../base/gather.js";
-import type { Lifetime } from "../../base/lifetime.js";
+import { Lifetime } from "../../base/lifetime.js";
 import { orElse } from "../../base/or-else.js";
 import { indexNeedlesOf } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import type { ScanHeader } from "../../job/manifest.js";
 import type { ManifestListing } from "../../job/manifest-entry.js";
+import type { IndexNeedles } from "../../job/needles.js";
 import { usesIndexes } from "../../job/request.js";
 import { computes } from "../../job/revisions.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import { isRepeated } from "../../planner/choose-spans.js";
-import type { HeldList } from "../../planner/holder/held-lists.js";
+import type { HeldList, HeldLists } from "../../planner/holder/held-lists.js";
 import { listedFilesOf } from "../../planner/listed-jobs.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
@@ -106,7 +107,7 @@ export class OwnTask {
   #list(questions: readonly Question[], done: (listings: readonly Listing[]) => void): void {
     const terms = { isOfSnapshot: this.#request.isOfSnapshot, members: this.#ports.driver.view().members };
     this.#isListing = true;
-    this.#watchListing(this.#ports.newFileCount?.());
+    this.#watchListing(() => this.#isListing);
     gather<Question, Listing>(
       questions,
       (question, listed) => this.#ports.lists.list(question, terms, listed),
@@ -118,16 +119,18 @@ export class OwnTask {
   }
 
   /** The first listing of thousands of files takes long, but the node is not late while it works through them. */
-  #watchListing(count: number | undefined): void {
+  #watchListing(isRunning: () => boolean): void {
     const { clock, driver, newFileCount } = this.#ports;
     if (newFileCount === undefined) return;
+    const count = newFileCount();
     const check = (): void => {
-      if (!this.#isListing) return;
+      if (!isRunning()) return;
       if (newFileCount() !== count) {
         this.#listedAtMs = clock.nowMs();
+        this.#advancedAtMs = this.#listedAtMs;
         this.#events.onProgress();
       }
-      this.#watchListing(newFileCount());
+      this.#watchListing(isRunning);
     };
     this.#lifetime.own(clock.setTimer(driver.protocol.pullProgressMs, check));
   }
@@ -202,12 +205,14 @@ export class OwnTask {
       this.#narrowToBlocks(header, list, { map: plan.map, needles }, rest, done);
     if (held === undefined) done("unscanned");
     else if (needles === undefined) narrow({ ...held, ruledOutBytes: 0 });
-    else
-      lists.narrow(
-        held,
-        needles,
-        this.#lifetime.guard((rest) => narrow({ ...held, ...rest })),
-      );
+    else this.#searchIndexes(held, needles, (rest) => narrow({ ...held, ...rest }));
+  }
+
+  /** This lists the compressed files again. */
+  #searchIndexes(held: HeldList, needles: IndexNeedles, done: Parameters<HeldLists["narrow"]>[2]): void {
+    const search = new Lifetime(this.#lifetime);
+    this.#watchListing(() => !search.isOver);
+    this.#ports.lists.narrow(held, needles, search.endWith(done));
   }
 
   /** A repeated query has the zone maps of its own scans, and must not add blocks to a node that nobody searches. */

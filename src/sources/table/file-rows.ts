@@ -102,7 +102,7 @@ function noteOnLastLine(path: string, { size, scanSize }: TextState): Pick<FileD
   };
 }
 
-/** A file has been read for the first time, or has no row because the table is full. */
+/** A file has been read for the first time or decoded again, or it has no row because the table is full. */
 export type TableEvent = "new-file" | "full";
 
 /** Leaves room for rows to grow. */
@@ -174,6 +174,7 @@ export class FileRows {
     if (isStored) this.#rows.set(key, row);
     const found = await (text ? this.#describeText(text, version, request) : this.#describeSlowly(version, request));
     if (before === undefined) this.#onEvent?.(isStored ? "new-file" : "full");
+    else if (text === undefined) this.#onEvent?.("new-file");
     const [first, ...others] = found.files;
     // The members of an archive are not stored, because the inspector must keep it open for their scans.
     const isWhole = others.length === 0 && !(first instanceof InputError) && first?.path === path && !first.problem;

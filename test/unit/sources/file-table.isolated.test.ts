@@ -304,6 +304,22 @@ test("The type of a rare key does not depend on the keys that contain its name",
   }
 });
 
+test("Each decoding of a compressed file counts as the progress of a listing, and a known description does not", async () => {
+  const path = join(logs, "app.log.1.gz");
+  fs.writeFileSync(path, gzipSync(records(0, 10)));
+  const [stats, wallMs, events] = [fs.statSync(path), Date.now() + 60_000, []];
+  const rows = new FileRows(slow, (event) => events.push(event));
+  const descriptor = fs.openSync(path, "r");
+  const counts = [];
+  for (const detail of ["sizes", "names", "names"]) {
+    const request = { path: "app.log.1.gz", location: path, detail, format: undefined, keySampleBytes: 0, wallMs };
+    await rows.refresh(descriptor, stats, wallMs, request, false);
+    counts.push(events.length);
+  }
+  fs.closeSync(descriptor);
+  expect(counts).toEqual([1, 2, 2]);
+});
+
 test.each([
   { padding: "a little", size: 64 * 1024, lengths: [10, 10, 10] },
   { padding: "megabytes of", size: 3 * 1024 * 1024, lengths: [0, 10, 10] },
