@@ -72,6 +72,7 @@ export const STEPS: readonly Step[] = [
   step("search-cost-files", "bench-search-cost --nodes 1 --files 500 --searches 9 --every 10"),
   step("search-cost-pause", "bench-search-cost --searches 4 --every 60"),
   step("overload", "bench-overload --seconds 20", "root"),
+  step("simulated-overload", "sim-overload --seeds 50 --first 728380"),
   step("lasting-overload", "soak --minutes 20 --overload current --seed 8802", "root"),
   step("short-soak", "soak --minutes 30 --seed 1", "root"),
   step("soak", "soak --minutes 90 --seed 1", "root"),
