@@ -1,14 +1,11 @@
 /** Writes logs second by second, and analyzes them. */
 
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll } from "vitest";
+import { onTestFinished } from "vitest";
 import type { WhyResult } from "../../../src/analysis/series/why-model.js";
 import { type WhyLogsRequest, whyLogs } from "../../../src/client/why-logs.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
-
-const root = temporaryDirectory("chain");
-afterAll(() => removeDirectory(root));
 
 export type Line = readonly [file: string, text: string];
 export type Logs = { readonly inputs: readonly string[]; readonly threads: number };
@@ -20,8 +17,14 @@ export const json = (service: string, second: number, level: string, msg: string
   JSON.stringify({ time: timeOf(second), level, msg, ...fields }),
 ];
 
-export function logsOf(seconds: number, linesAt: (second: number) => readonly (Line | false)[]): Logs {
-  const directory = mkdtempSync(join(root, "case-"));
+/** The files are removed when `hook` runs. Outside a test, pass `afterAll`. */
+export function logsOf(
+  seconds: number,
+  linesAt: (second: number) => readonly (Line | false)[],
+  hook = onTestFinished,
+): Logs {
+  const directory = temporaryDirectory("chain");
+  hook(() => removeDirectory(directory));
   const files = new Map<string, string>();
   for (let second = 0; second < seconds; second++) {
     for (const line of linesAt(second)) if (line) files.set(line[0], `${files.get(line[0]) ?? ""}${line[1]}\n`);

@@ -1,6 +1,6 @@
 /** Errors that share a signature, because one function throws them all. */
 
-import { describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { collectEvidence } from "../../../src/analysis/rules/alert-evidence.js";
 import { evaluateRules } from "../../../src/analysis/rules/evaluate-rules.js";
 import type { RunRuleQuery } from "../../../src/analysis/rules/rule-query.js";
@@ -32,17 +32,21 @@ async function countOf(search: string | null, { inputs: files }: Logs): Promise<
 }
 
 /** From second 3300 on, the new message occurs every `interval` seconds. */
-const logsWith = (interval: number, seconds = 3600): Logs =>
-  logsOf(seconds, (second) => [
-    ["app/out.log", `${timeOf(second)} INFO app - order ${second} placed`],
-    second % 5 === 1 && failure(second, `the card of ${nameOf(second % 7)} was declined`),
-    second >= 3300 &&
-      second % interval === 0 &&
-      failure(second, `certificate of 10.0.0.${second % 9} has expired (TLS)`),
-  ]);
+const logsWith = (interval: number, seconds = 3600, hook?): Logs =>
+  logsOf(
+    seconds,
+    (second) => [
+      ["app/out.log", `${timeOf(second)} INFO app - order ${second} placed`],
+      second % 5 === 1 && failure(second, `the card of ${nameOf(second % 7)} was declined`),
+      second >= 3300 &&
+        second % interval === 0 &&
+        failure(second, `certificate of 10.0.0.${second % 9} has expired (TLS)`),
+    ],
+    hook,
+  );
 
 describe("a new message with the signature of an old one", () => {
-  const logs = logsWith(2);
+  const logs = logsWith(2, 3600, afterAll);
 
   test.each([true, false])("patterns lists it as new, with exact searches (merged: %s)", async (mergesExceptions) => {
     const { patterns } = (await logPatterns(logs, { mergesExceptions })).value;
@@ -87,13 +91,17 @@ describe("a new-pattern rule", () => {
   const TRACED = "java.lang.NullPointerException: no cart\n\tat com.shop.Cart.size(Cart.java:7)";
   const FRAMELESS = "java.lang.NullPointerException: null";
   const elsewhere = ([path, text]: [string, string]): [string, string] => [path, text.replace("request", "retry")];
-  const logs = logsOf(3600, (second) => [
-    second % 5 === 1 && failure(second, `the card of ${nameOf(Math.floor(second / 100))} was declined`),
-    second % 50 === 0 && ["app/out.log", `${timeOf(second)} ERROR app - Crash\n${second < 900 ? TRACED : FRAMELESS}`],
-    second >= 1800 && second % 7 === 0 && elsewhere(failure(second, "timeout")),
-    second >= 2400 && second % 7 === 0 && failure(second, `order ${second} is unknown`),
-    second >= 3000 && ["app/out.log", failure(second, "no route")[1].replace("Payment failed", "Cannot ship")],
-  ]);
+  const logs = logsOf(
+    3600,
+    (second) => [
+      second % 5 === 1 && failure(second, `the card of ${nameOf(Math.floor(second / 100))} was declined`),
+      second % 50 === 0 && ["app/out.log", `${timeOf(second)} ERROR app - Crash\n${second < 900 ? TRACED : FRAMELESS}`],
+      second >= 1800 && second % 7 === 0 && elsewhere(failure(second, "timeout")),
+      second >= 2400 && second % 7 === 0 && failure(second, `order ${second} is unknown`),
+      second >= 3000 && ["app/out.log", failure(second, "no route")[1].replace("Payment failed", "Cannot ship")],
+    ],
+    afterAll,
+  );
   const run: RunRuleQuery = async ({ inputs: _, ...request }) => ({
     also: [],
     ...(await runLocalQuery({ ...request, files: logs.inputs, threads: 1 })),

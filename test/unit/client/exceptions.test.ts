@@ -1,6 +1,6 @@
 /** `_exception` in the formats and commands that users have. */
 
-import { describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { logPatterns } from "../../../src/client/log-patterns.js";
 import { openClient } from "../../../src/client/open-client.js";
@@ -102,14 +102,18 @@ describe("a new exception with the message of an old one", () => {
       `  File "/srv/shop.py", line ${second}, in ${name}\n    run()\n${thrown}`,
   ];
   const OLD = ["add", "list", "pay", "ship", "show"];
-  const logsUntil = (seconds: number): Logs =>
-    logsOf(seconds, (second) => [
-      ["app/out.log", `${timeOf(second)} INFO app - order ${second} placed`],
-      second % 600 === 7 && ["app/out.log", `${timeOf(second)} ERROR app - Exception on /cart/7`],
-      second % 60 === 30 && failure(second, OLD[Math.floor(second / 60) % 5] ?? "", `KeyError: ${second}`),
-      second >= 3300 && second % 3 === 0 && failure(second, "present", "KeyError: 'currency'"),
-    ]);
-  const logs = logsUntil(3600);
+  const logsUntil = (seconds: number, hook?): Logs =>
+    logsOf(
+      seconds,
+      (second) => [
+        ["app/out.log", `${timeOf(second)} INFO app - order ${second} placed`],
+        second % 600 === 7 && ["app/out.log", `${timeOf(second)} ERROR app - Exception on /cart/7`],
+        second % 60 === 30 && failure(second, OLD[Math.floor(second / 60) % 5] ?? "", `KeyError: ${second}`),
+        second >= 3300 && second % 3 === 0 && failure(second, "present", "KeyError: 'currency'"),
+      ],
+      hook,
+    );
+  const logs = logsUntil(3600, afterAll);
   const SIGNATURE = "KeyError in present (shop.py)";
 
   test("patterns lists it as new, keeps similar exceptions apart, and has exact searches", async () => {
