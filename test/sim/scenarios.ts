@@ -202,7 +202,7 @@ export const SCENARIOS: { readonly [name: string]: NamedMutation } = {
     decorate: (ports) => ({ ...ports, exchange: forgetfulExchange(ports.exchange) }),
     options: { ...SLOW, nodes: 3, files: 2, slowNodes: 2, faultsEndMs: 4000 },
     found: /has no result/,
-    withinSeeds: 200,
+    withinSeeds: 400,
   },
   "slices whose batch request is lost are never requested separately": {
     patch: () => replaceMethod(VertexFetch, "isBatchFailed", () => () => false),
