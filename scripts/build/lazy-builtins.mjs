@@ -7,10 +7,10 @@ const LAZY = /^(?:node:)?(?:child_process|crypto|(?:fs|stream|timers)\/promises|
 const NAMESPACE = "lazy-builtin";
 
 /**
- * Returns a CommonJS module whose prototype is a proxy for the built-in `name`. esbuild's import wrapper keeps that
+ * Returns a CommonJS module whose prototype is a proxy for the module `name`. esbuild's import wrapper keeps that
  * prototype, so each export is looked up when it is used.
  */
-const moduleText = (name) => `
+export const lazyModuleText = (name) => `
   let loaded;
   const get = (_, key) => (loaded ??= require(${JSON.stringify(name)}))[key];
   module.exports = Object.create(new Proxy({}, { get }));
@@ -24,6 +24,9 @@ export const lazyBuiltins = {
         ? { path, external: true }
         : { path: path.startsWith("node:") ? path : `node:${path}`, namespace: NAMESPACE },
     );
-    build.onLoad({ filter: /.*/, namespace: NAMESPACE }, ({ path }) => ({ contents: moduleText(path), loader: "js" }));
+    build.onLoad({ filter: /.*/, namespace: NAMESPACE }, ({ path }) => ({
+      contents: lazyModuleText(path),
+      loader: "js",
+    }));
   },
 };

@@ -10,6 +10,7 @@ import { writeLicenses } from "./licenses.mjs";
 import { root } from "./setup.mjs";
 import {
   copyProtos,
+  deferYaml,
   LMDB,
   libp2pEntry,
   loadLibp2p,
@@ -78,6 +79,7 @@ const product = {
   unxz: "src/sources/decoding/unxz-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   relay: "src/engine/code/relay-thread.ts",
+  signer: "src/node/security/signer-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };
 /**
@@ -91,7 +93,7 @@ const serviceThreads = {
 };
 const threadLoaders = Object.entries(serviceThreads).map(([name, path]) => `"${name}": () => import("./${path}")`);
 /** The node is bundled because resolving libp2p's thousand modules takes almost a second. */
-const node = { ...commonJs, plugins: [loadSplitBundles, loadLibp2p, copyProtos] };
+const node = { ...commonJs, plugins: [deferYaml, loadSplitBundles, loadLibp2p, copyProtos] };
 
 /**
  * Keeps the names of top-level functions, classes and methods, and keeps lines short, for the stack traces in a node's log.

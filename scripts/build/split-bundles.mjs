@@ -5,6 +5,7 @@
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { lazyModuleText } from "./lazy-builtins.mjs";
 import { root } from "./setup.mjs";
 
 /**
@@ -102,6 +103,17 @@ export const loadSplitBundles = {
     build.onResolve({ filter: /^\.\/sdk\.js$/ }, ({ resolveDir }) =>
       resolveDir === join(root, "src/mcp") ? { path: "./mcp-sdk.js", external: true } : undefined,
     );
+  },
+};
+
+/** Makes the node load the YAML parser only when it reads a YAML file. It must precede {@link loadSplitBundles}. */
+export const deferYaml = {
+  name: "defer-yaml",
+  setup(build) {
+    build.onResolve({ filter: /^yaml$/ }, ({ path, namespace }) =>
+      namespace === "deferred" ? undefined : { path, namespace: "deferred" },
+    );
+    build.onLoad({ filter: /.*/, namespace: "deferred" }, ({ path }) => ({ contents: lazyModuleText(path) }));
   },
 };
 

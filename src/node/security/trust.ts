@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
-import { type Credential, issueNodeCredential } from "../../credentials/certificates.js";
+import type { Credential } from "../../credentials/certificates.js";
 import {
   type ClusterFile,
   decodeClusterFile,
@@ -17,6 +17,7 @@ import { CLUSTER_FILE, hasClusterFile, readSecret, trustDirectory } from "../../
 import { TokenRegistry } from "../../credentials/tokens.js";
 import { removeUnfinished, replaceFile } from "../../runtime/replace-file.js";
 import { FirstSeen } from "./first-seen.js";
+import { issueOwnCredential } from "./own-credential.js";
 import { RevocationList } from "./revocation-list.js";
 
 const REVOCATIONS_FILE = "ended.json";
@@ -68,7 +69,7 @@ export function removeUnfinishedSecrets(dataDir: string): void {
 export async function openTrust(dataDir: string, id: NodeId): Promise<Trust | undefined> {
   if (!hasClusterFile(dataDir)) return undefined;
   const file = readClusterFile(join(trustDirectory(dataDir), CLUSTER_FILE));
-  return new NodeTrust(dataDir, id, file, await issueNodeCredential(file, id));
+  return new NodeTrust(dataDir, id, file, await issueOwnCredential(file, id));
 }
 
 /** Throws an error that names the file if it is unusable. */
@@ -126,7 +127,7 @@ class NodeTrust implements Trust {
   async renew(file: ClusterFile): Promise<void> {
     if (file.recoveryKey !== this.#file.recoveryKey)
       throw new Error("this file was signed by another cluster's recovery key");
-    const credential = await issueNodeCredential(file, this.id);
+    const credential = await issueOwnCredential(file, this.id);
     if (!isNewer(file, this.#file)) throw new Error("this node already has a newer cluster file");
     const before = this.#file;
     saveClusterFile(this.#dataDir, file);
