@@ -37,6 +37,7 @@ export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { memberOf, parentName, splitsOf } from "../sql/json-values.js";
 export { definitionQuery } from "../sql/parsing/parse-definition.js";
+export { EQUALS_ANY } from "../sql/parsing/parse-quantified.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";

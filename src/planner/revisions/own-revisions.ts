@@ -1,7 +1,14 @@
 /** The revision of each function and format in this build. See `job/revisions.ts`. */
 
 import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
-import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
+import {
+  AGGREGATE_NAMES,
+  EQUALS_ANY,
+  FUNCTION_NAMES,
+  SCALAR_NAMES,
+  SYNONYMS,
+  WINDOW_ONLY,
+} from "../../engine/front/sql.js";
 import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../job/releases.js";
@@ -60,14 +67,19 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   RELEASE_REVISION,
 ]);
 
-/** The formats and internal functions that a job uses only with their release's revision, which therefore stands for them. */
+/**
+ * The formats and functions that a job uses only with their release's revision, which therefore stands for them. Every new name belongs
+ * here, because a full node refuses a restricted node of the previous release that lacks any other revision.
+ */
 const IN_RELEASE = [
   ...["normal_list", "distinct_elements", "map_elements", "without_port"].map((name) => FUNCTION_PREFIX + name),
   ...["sum_quantities", "count_quantities", "min_element", "max_element"].map((name) => FUNCTION_PREFIX + name),
   ...["date_bin", "quantile_list", "sorted_list", "unicode_lower", "unicode_upper", "target_host"].map(
     (name) => FUNCTION_PREFIX + name,
   ),
-  ...["stddev_pop", "var_pop", "var_samp", "variance"].map((name) => FUNCTION_PREFIX + name),
+  ...["stddev_pop", "var_pop", "var_samp", "variance", "unicode_ilike", EQUALS_ANY].map(
+    (name) => FUNCTION_PREFIX + name,
+  ),
   ...["xml", "pid-level", "level-thread", "comma-level", "django-verbose"].map((name) => FORMAT_PREFIX + name),
 ];
 

@@ -92,13 +92,12 @@ test("a file without rows keeps its columns", async () => {
   expect((await query("SELECT *", pathOf("empty.parquet"), "--output", "csv")).trim()).toBe("ts,n,ratio,ok,code");
 });
 
-test("Parquet can be piped out, but not in", () => {
+test("Parquet can be piped out and in", () => {
   const env = environment();
   const input = execFileSync(process.execPath, [CLIENT_FILE, "query", ALL, LOG, "--output", "parquet"], { env });
   expect(input).toEqual(readFileSync(OURS));
-  const { status, stderr } = spawnSync(process.execPath, [CLIENT_FILE, "query", ALL, "-"], { env, input });
-  expect(String(stderr)).toContain("Save it to a file");
-  expect(status).not.toBe(0);
+  const rowsOf = (file: string) => execFileSync(process.execPath, [CLIENT_FILE, "query", ALL, file], { env, input });
+  expect(String(rowsOf("-"))).toBe(String(rowsOf(OURS)));
 });
 
 test("a Parquet file inside gzip is rejected", async () => {

@@ -6,9 +6,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
+import { RELEASE_REVISION } from "../../../src/job/releases.js";
+import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import { casesOf, digestsOf, type Recording } from "./recordings.js";
 
 const RECORDINGS = join(import.meta.dirname, "fixtures/0.8/plans.ndjson");
+const REVISIONS = join(import.meta.dirname, "fixtures/0.8/revisions.json");
 const THIS_CHECKOUT = join(import.meta.dirname, "../../..");
 
 beforeAll(async () => {
@@ -20,6 +23,12 @@ beforeAll(async () => {
     if (typeof digests === "string") lines.push(`${JSON.stringify({ ...planned, digests })}\n`);
   }
   writeFileSync(RECORDINGS, lines.join(""));
+  const { OWN_REVISIONS: revisions } = await import(join(released, "src/planner/revisions/own-revisions.ts"));
+  writeFileSync(REVISIONS, `${JSON.stringify(revisions, undefined, 2)}\n`);
+});
+
+test("a restricted node of the previous release lacks only this release's revision, so it is accepted", () => {
+  expect(OWN_REVISIONS).toEqual({ ...JSON.parse(readFileSync(REVISIONS, "utf8")), [RELEASE_REVISION]: 1 });
 });
 
 test.each([
