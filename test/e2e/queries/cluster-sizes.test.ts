@@ -30,7 +30,9 @@ const QUERIES = caseFiles()
   .filter(
     ({ sql, expected }) => !expected.startsWith("error ") && !/_node|_file|\bnow\(|\bmin_by\(|\bstring_agg\(/.test(sql),
   )
-  .map(({ sql }) => sql);
+  .map(({ sql }) => sql)
+  // A node refuses a query that reads no log.
+  .filter((sql) => !/\bFROM\s*\(VALUES/i.test(sql) || /\blogs\b/.test(sql));
 
 const processes = new Processes();
 const logs = join(processes.directory, "logs");
@@ -53,7 +55,7 @@ const textOf = (table: ResultTable): string =>
 
 /** Sets the query's FROM clause to the files, inserting it before the first top-level clause if necessary. */
 function fromFiles(sql: string, files: string): string {
-  if (/\bFROM\s+(logs|unparsed\()/i.test(sql)) {
+  if (/\b(FROM|JOIN)\s+(logs|unparsed\()/i.test(sql)) {
     return sql
       .replace(/\b(FROM|JOIN)\s+logs/gi, `$1 '${files}'`)
       .replace(/\bunparsed\((logs)?\)/i, `unparsed('${files}')`);
@@ -62,7 +64,8 @@ function fromFiles(sql: string, files: string): string {
   for (const { kind, text, start } of tokenize(sql)) {
     if (text === "(" && kind === "symbol") depth += 1;
     if (text === ")" && kind === "symbol") depth -= 1;
-    const isClause = kind === "end" || (kind === "word" && /^(WHERE|GROUP|HAVING|ORDER|LIMIT|OFFSET)$/i.test(text));
+    const isClause =
+      kind === "end" || (kind === "word" && /^(WHERE|GROUP|HAVING|QUALIFY|ORDER|LIMIT|OFFSET)$/i.test(text));
     if (depth === 0 && isClause) return `${sql.slice(0, start)} FROM '${files}' ${sql.slice(start)}`;
   }
   return sql;
