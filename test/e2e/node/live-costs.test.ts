@@ -4,6 +4,7 @@ import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openClient } from "../../../src/client/open-client.js";
+import { reachOf } from "../../../src/engine/front/formats.js";
 import { KeepCluster } from "../../support/clusters/keep-cluster.js";
 import { eventually } from "../../support/polling.js";
 import { RandomStream } from "../../support/random-stream.js";
@@ -17,7 +18,7 @@ const oldLines = (count: number) =>
   Array.from({ length: count }, (_, n) => lineAt(Date.now() - 2 * HOUR_MS + n)).join("");
 
 beforeAll(async () => {
-  for (let file = 0; file < FILES; file += 1) writeFileSync(pathOf(file), oldLines(9000 + file));
+  for (let file = 0; file < FILES; file += 1) writeFileSync(pathOf(file), oldLines(9500 + file));
   await cluster.start("a");
 });
 afterAll(() => cluster.close());
@@ -40,7 +41,7 @@ test("an append does not rewrite the generations", async () => {
 
 test("a small search is one scan, and skips the text that an earlier query has found to be old", async () => {
   const search = async (id: string) => {
-    appendFileSync(pathOf(3), lineAt(Date.now(), id));
+    for (let file = 0; file < FILES; file += 1) appendFileSync(pathOf(file), lineAt(Date.now(), id));
     const before = [await scans(), await metric("scanned_bytes_total")];
     expect((await cluster.run("a", ["search", id, "--since", "15m", "--lines", "50"])).stdout).toContain(id);
     return [(await scans()) - before[0], (await metric("scanned_bytes_total")) - before[1]];
@@ -51,7 +52,10 @@ test("a small search is one scan, and skips the text that an earlier query has f
   await (await openClient(options)).query(recent, async () => undefined);
   const [laterScans, laterBytes] = await search("order-2");
   expect([firstScans, laterScans]).toEqual([1, 1]);
-  expect(laterBytes).toBeLessThan(firstBytes / 3);
+  // An append can complete a crash that began this far from the end, so every search reads these bytes.
+  const openBytes = FILES * reachOf('json:[["time","timestamp"]]');
+  expect(laterBytes - openBytes).toBeLessThan((firstBytes - openBytes) / 3);
+  expect(laterBytes).toBeLessThan(firstBytes);
 });
 
 test("rules skip the old parts of growing logs, and still count every line between old ones", async () => {
@@ -83,6 +87,6 @@ test("rules skip the old parts of growing logs, and still count every line betwe
   const bytesPerScan = ((await metric("scanned_bytes_total")) - bytesBefore) / ((await scans()) - scansBefore);
   expect(bytesPerScan).toBeLessThan((FILES * statSync(pathOf(2)).size) / 3);
   // The new text has a match where the zone map of the former text has only old lines.
-  writeFileSync(pathOf(2), oldLines(100) + lineAt(Date.now(), "refund") + oldLines(9500));
+  writeFileSync(pathOf(2), oldLines(100) + lineAt(Date.now(), "refund") + oldLines(10_000));
   await untilAll(5);
 });
