@@ -22,11 +22,10 @@ test("While a node is down, a result names its selected files that are not kept"
   cluster.node("b").process.kill("SIGTERM");
   await cluster.node("b").ended;
 
-  const count = (input) => cluster.run("a", ["query", "SELECT count(*) AS n", input, "--until", "2026-04-01"]);
-  expect(await count("web:*.log")).toMatchObject({
-    stdout: '{"n":10}\n',
-    stderr: expect.stringContaining("down: old.log, wide.log\n"),
-  });
+  const count = (...words) => cluster.run("a", ["query", "SELECT count(*) AS n", ...words, "--until", "2026-04-01"]);
+  const all = await count("web:*.log", "--allow-incomplete");
+  expect(all).toMatchObject({ code: 4, stdout: '{"n":10}\n' });
+  expect(all.stderr).toContain("down: old.log, wide.log\n");
   expect((await count("web:cut*")).stderr).toContain("only their start is kept: cut.log.gz\n");
   expect(await count("web:app*")).toEqual({ code: 0, stdout: '{"n":10}\n', stderr: "" });
 });
