@@ -73,15 +73,17 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
       calls.get(message.callNumber)?.(message.result);
       if (calls.delete(message.callNumber) && calls.size === 0) worker.unref();
     });
-    worker.on("error", (error) =>
-      log?.error({ thread: name, reason: error.stack }, "A thread has crashed; restarting it"),
-    );
+    let unloggedCause = "";
+    worker.on("error", (error) => {
+      if (log === undefined) unloggedCause = `: ${error.message}`;
+      else log.error({ thread: name, reason: error.stack }, "A thread has crashed; restarting it");
+    });
     worker.on("exit", () => {
       if (this.#running?.worker === worker) {
         this.#running = undefined;
         if (restartMs !== undefined) this.#restart = setTimeout(() => this.start(), restartMs).unref();
       }
-      for (const resolve of calls.values()) resolve(new Error(`the ${name} has stopped`));
+      for (const resolve of calls.values()) resolve(new Error(`the ${name} has stopped${unloggedCause}`));
       onExit?.();
     });
     worker.unref();

@@ -93,6 +93,7 @@ class NodeTrust implements Trust {
   #issuerHash: string;
   #credential: Credential;
   #pass: string;
+  #renewals: Promise<void> = Promise.resolve();
 
   constructor(dataDir: string, id: NodeId, file: ClusterFile, credential: Credential) {
     this.#dataDir = dataDir;
@@ -124,11 +125,18 @@ class NodeTrust implements Trust {
     return this.#pass;
   }
 
-  async renew(file: ClusterFile): Promise<void> {
+  /** Many peers bring the same file at once. Renewals take turns, so that only the first one starts a thread to sign. */
+  renew(file: ClusterFile): Promise<void> {
+    const renewal = this.#renewals.then(() => this.#switchTo(file));
+    this.#renewals = renewal.catch(() => undefined);
+    return renewal;
+  }
+
+  async #switchTo(file: ClusterFile): Promise<void> {
     if (file.recoveryKey !== this.#file.recoveryKey)
       throw new Error("this file was signed by another cluster's recovery key");
-    const credential = await issueOwnCredential(file, this.id);
     if (!isNewer(file, this.#file)) throw new Error("this node already has a newer cluster file");
+    const credential = await issueOwnCredential(file, this.id);
     const before = this.#file;
     saveClusterFile(this.#dataDir, file);
     this.#file = file;
