@@ -3,7 +3,6 @@
 import { adaptiveFormat, formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
 import {
   type CompileOptions,
-  compileQuery,
   type FieldsOfFiles,
   infersTypes,
   type Misfit,
@@ -226,8 +225,10 @@ function compileQueries(
     ...(timeZone !== undefined && { timeZone }),
   };
   const hasKeys = [...new Set(state.formats)].some((format) => keyedSpecOf(format) !== undefined);
-  const compile = hasKeys ? compileUnlessShadowed : compileQuery;
-  const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({ sql, plan: compile(sql, options) }));
+  const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({
+    sql,
+    plan: compileUnlessShadowed(sql, options, hasKeys),
+  }));
   const plans = queries.map(({ plan }) => plan);
   const inference = plans.find(infersTypes);
   if (inference !== undefined) return { ...inference, from: inference.from ?? plans[0]?.from ?? null };

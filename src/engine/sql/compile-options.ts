@@ -53,7 +53,7 @@ export interface CompileOptions extends FeatureScope {
    */
   readonly mayBeColumn?: (name: string, searchesText?: boolean) => boolean;
   /** Called for each name that any other clause resolves as an alias, although a column would take precedence. */
-  readonly onAlias?: (alias: FieldName) => void;
+  readonly onAlias?: (alias: FieldName, precedesDefinition: boolean) => void;
   /** Applies to the fields that have `variants`. */
   readonly perLog?: PerLogOptions;
   /** Whether the format of any file has a source for `_time`. Default: true. */

@@ -283,5 +283,5 @@ export interface BindingContext extends FeatureScope {
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
-  readonly onAlias: ((alias: FieldName) => void) | undefined;
+  readonly onAlias: ((alias: FieldName, precedesDefinition: boolean) => void) | undefined;
 }

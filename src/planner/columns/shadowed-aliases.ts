@@ -1,4 +1,7 @@
-/** A column takes precedence over an alias of the same name, even if it is a key that no sample contains. */
+/**
+ * A column takes precedence over an alias of the same name, even if it is a key that no sample contains. A field inside text does so
+ * only if the name is used before the alias is defined, as in `SELECT took AS ms, 1 AS took`.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -9,13 +12,27 @@ import {
   QueryError,
 } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
+import { hasFeature } from "../../job/features.js";
 
-/** Like `compileQuery`, but reports an alias as an unknown column if the files may have a key that would change the plan. */
-export function compileUnlessShadowed(sql: string, options: CompileOptions): QueryPlan {
+/**
+ * Like `compileQuery`, but reports an alias as an unknown column if the files may have a column that would change the plan.
+ * `hasKeys` says whether any format has keys.
+ */
+export function compileUnlessShadowed(sql: string, options: CompileOptions, hasKeys: boolean): QueryPlan {
   const aliases = new Map<string, FieldName>();
-  const plan = compileQuery(sql, { ...options, onAlias: (alias) => aliases.set(alias.name.toLowerCase(), alias) });
-  for (const alias of aliases.values()) {
-    if (wouldChange(plan, sql, withColumn(options, alias)) && options.mayBeColumn?.(alias.name) === true) {
+  const usedEarly = new Set<string>();
+  const onAlias = (alias: FieldName, precedesDefinition: boolean): void => {
+    aliases.set(alias.name.toLowerCase(), alias);
+    if (precedesDefinition) usedEarly.add(alias.name.toLowerCase());
+  };
+  const plan = compileQuery(sql, { ...options, onAlias });
+  for (const [key, alias] of aliases) {
+    const mayBeKey = hasKeys && options.mayBeColumn?.(alias.name) === true;
+    const mayBeInText =
+      usedEarly.has(key) &&
+      hasFeature({ lacking: options.lacking }, "extendedSql") &&
+      options.mayBeColumn?.(alias.name, true) === true;
+    if ((mayBeKey || mayBeInText) && wouldChange(plan, sql, withColumn(options, alias))) {
       throw new QueryError("unknown-column", sql, 0, `unknown column "${alias.name}"`, { column: alias.name });
     }
   }

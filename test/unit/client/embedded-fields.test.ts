@@ -80,6 +80,19 @@ describe("a field inside text is a column", () => {
     expect(await rowsOf("SELECT level AS code WHERE code = 'INFO'", lines)).toEqual([["INFO"]]);
   });
 
+  test.each([
+    ["klog", klog('"Served" code=7')],
+    ["syslog", syslog("served code=7")],
+    ["JSON", JSON.stringify({ level: "info", msg: "served code=7" })],
+  ])("that a later alias does not hide, in %s", async (_, line) => {
+    expect(await rowsOf("SELECT code AS own, 2 AS code", [line])).toEqual([[7n, 2n]]);
+    expect(await rowsOf("SELECT sum(code) AS own, 2 AS code", [line])).toEqual([[7n, 2n]]);
+    expect(await rowsOf("SELECT own + code FROM (SELECT code AS own, 2 AS code FROM logs)", [line])).toEqual([[9n]]);
+    // The alias is the only possible meaning of these names.
+    expect(await rowsOf("SELECT other + 1, 2 AS other", [line])).toEqual([[3n, 2n]]);
+    expect(await rowsOf("SELECT code + 1, count(*) AS code", [line])).toEqual([[2n, 1n]]);
+  });
+
   test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {
     await expect(query([klog('"No eve=1" user=ada url=/a?id=7')], `SELECT ${name}`)).rejects.toThrow(
       `unknown column "${name}"`,

@@ -252,7 +252,8 @@ export class ExpressionBinder implements Binder {
         aliases: "last",
         within: [...scope.within, item],
       });
-      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type });
+      if (scope.aliases === "last")
+        this.context.onAlias?.({ name: node.name, type: aliased.type }, node.start < item.start);
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
