@@ -77,6 +77,7 @@ function nearestFields({ fields, derivations }: Format, values: readonly string[
     const copied = derivation.kind === "copy" ? reached.get(derivation.from) : undefined;
     for (const output of outputsOf(derivation)) reached.set(output, copied ?? output);
   }
-  const all = [...reached].flatMap(([name, value]) => (names.has(name) ? { name, value } : []));
+  const expected = new Set(fields.flatMap(({ name, isSpeculative }) => (isSpeculative === true ? [] : name)));
+  const all = [...reached].flatMap(([name, value]) => (expected.has(name) ? { name, value } : []));
   return all.filter(({ value }, index) => all.findIndex((other) => other.value === value) === index);
 }

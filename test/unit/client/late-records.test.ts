@@ -280,6 +280,12 @@ test.each([
   expect((await query(lines, `SELECT ${column}`)).rows).toEqual([value]);
 });
 
+test("a request that is cut short has lost its user agent, but no host", async () => {
+  const lines = [...repeated([ACCESS], 20), ACCESS.slice(0, -3)];
+  const { notes } = await query(lines, "SELECT count(host), count(user_agent)");
+  expect(notes.match(/\d+ values? of \w+/g)).toEqual(["1 value of user_agent"]);
+});
+
 test("a zone that every record names also applies inside a container's wrapper", async () => {
   const record = '{"message":"a","datetime":{"date":"2026-03-02 19:15:30","timezone_type":3,"timezone":"Asia/Tokyo"}}';
   const lines = repeated([`2026-03-02T10:15:31Z stdout F ${record}`], 2);

@@ -58,6 +58,7 @@ export function withHostPair(text: string, format: Format): Format {
   const first = "host at the start";
   return {
     ...withTail(format),
+    fields: format.fields.map((field) => (field.name === "host" ? { ...field, isSpeculative: true } : field)),
     required: format.required.map((step) => (step.kind === "access-head" ? { ...step, host: first } : step)),
     derivations: [
       ...findValue("host", "host"),

@@ -32,6 +32,8 @@ export interface FieldSpec {
   readonly holds?: TextContent;
   /** Omitted from `SELECT *`, because few files of the format have it. */
   readonly isHidden?: boolean;
+  /** Set if nothing suggests that the lines have this value, so a line that is cut short is not reported as having lost it. */
+  readonly isSpeculative?: boolean;
   /** A hidden, older name of another field, which `detect` does not list. */
   readonly isAlias?: boolean;
   /** Set for an address from which the format has removed any port. */
