@@ -3,6 +3,7 @@
  * logs, all but one run first as separate queries, and their results are embedded in the plans that follow.
  */
 
+import { hasFeature } from "../../job/features.js";
 import type { RowSequence } from "../../job/result.js";
 import { QueryError, type QueryErrorCode } from "../errors/query-error.js";
 import type { Expression, QueryPlan } from "../plan.js";
@@ -352,8 +353,16 @@ export class QueryBinder implements Subqueries {
     try {
       return this.bind(query);
     } catch (error) {
-      throw asCorrelationError(this.#sql, error, outer);
+      throw this.#mayBeOwnColumn(error) ? error : asCorrelationError(this.#sql, error, outer);
     }
+  }
+
+  /** The subquery's own logs take precedence, so the planner must search them for an unqualified name before it is refused. */
+  #mayBeOwnColumn(error: unknown): boolean {
+    const { mayBeColumn, lacking } = this.#options;
+    const name = error instanceof QueryError ? error.column : undefined;
+    if (name === undefined || name.includes(".") || !hasFeature({ lacking }, "extendedSql")) return false;
+    return mayBeColumn?.(name) === true || mayBeColumn?.(name, true) === true;
   }
 
   /** Wraps materialized rows in a relation that scans no logs. */

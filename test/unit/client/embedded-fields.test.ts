@@ -88,9 +88,26 @@ describe("a field inside text is a column", () => {
     expect(await rowsOf("SELECT code AS own, 2 AS code", [line])).toEqual([[7n, 2n]]);
     expect(await rowsOf("SELECT sum(code) AS own, 2 AS code", [line])).toEqual([[7n, 2n]]);
     expect(await rowsOf("SELECT own + code FROM (SELECT code AS own, 2 AS code FROM logs)", [line])).toEqual([[9n]]);
+    // As with any column, the name then means the field throughout the query.
+    expect(await rowsOf("SELECT code AS own, 2 AS code, code + 1", [line])).toEqual([[7n, 2n, 8n]]);
+    await expect(rowsOf("SELECT max(code), 2 AS code, code + 1", [line])).rejects.toThrow("GROUP BY");
     // The alias is the only possible meaning of these names.
     expect(await rowsOf("SELECT other + 1, 2 AS other", [line])).toEqual([[3n, 2n]]);
     expect(await rowsOf("SELECT code + 1, count(*) AS code", [line])).toEqual([[2n, 1n]]);
+  });
+
+  test("in a subquery, even if the enclosing query has a column of that name", async () => {
+    const directory = temporaryDirectory("embedded");
+    onTestFinished(() => removeDirectory(directory));
+    const [outer, inner] = [join(directory, "outer.log"), join(directory, "inner.log")];
+    writeFileSync(outer, '{"user":"ada","team":1}\n{"user":"bob","team":2}\n');
+    writeFileSync(inner, `${monolog("Refused user=bob")}\n`);
+    const rowsWhere = async (condition: string) =>
+      (await runLocalQuery({ sql: `SELECT team FROM '${outer}' WHERE ${condition}`, files: [], threads: 1 })).table
+        .rows;
+    expect(await rowsWhere(`user IN (SELECT user FROM '${inner}')`)).toEqual([[2n]]);
+    expect(await rowsWhere(`EXISTS (SELECT 1 FROM '${inner}' WHERE user = 'ada')`)).toEqual([]);
+    await expect(rowsWhere(`1 IN (SELECT team FROM '${inner}')`)).rejects.toThrow("from the enclosing query");
   });
 
   test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {

@@ -4,6 +4,7 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
+import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
@@ -246,14 +247,14 @@ export class ExpressionBinder implements Binder {
       isAlias &&
       (scope.aliases === "first" || named === undefined || yields || this.#perLog.prefersAlias(named, scope))
     ) {
-      if (readsRows && this.context.mayBeColumn?.(node.name)) throw this.#unknownColumn(node);
+      const precedesDefinition = node.start < item.start;
+      if (readsRows && this.#mayBeColumn(node.name, precedesDefinition)) throw this.#unknownColumn(node);
       const aliased = this.#bindAlias(node, item.expression, {
         ...scope,
         aliases: "last",
         within: [...scope.within, item],
       });
-      if (scope.aliases === "last")
-        this.context.onAlias?.({ name: node.name, type: aliased.type }, node.start < item.start);
+      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type }, precedesDefinition);
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
@@ -271,6 +272,13 @@ export class ExpressionBinder implements Binder {
     if (member !== undefined) return member;
     if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
+  }
+
+  /** Whether a search of the files may find a column that takes precedence over an alias. A field inside text counts only before it. */
+  #mayBeColumn(name: string, precedesDefinition: boolean): boolean {
+    const { mayBeColumn, lacking } = this.context;
+    if (mayBeColumn?.(name) === true) return true;
+    return precedesDefinition && hasFeature({ lacking }, "extendedSql") && mayBeColumn?.(name, true) === true;
   }
 
   /** Combines the columns of one key that different records spell differently. */
