@@ -26,7 +26,8 @@ import { FULL_RUN_MINUTES, type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak
 import { Recorder } from "./soak/recorder.js";
 import { reportOf } from "./soak/report.js";
 import { downloadNativeFiles, runOverloadedSoak, runSoak, type Soak } from "./soak/run-soak.js";
-import { type Target, targetsOf } from "./soak/targets.js";
+import type { Target } from "./soak/target.js";
+import { targetsOf } from "./soak/targets.js";
 
 const HELP = `Usage: npm run tool -- soak [options]
 

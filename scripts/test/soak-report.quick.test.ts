@@ -48,7 +48,8 @@ function sampleAt(minute: number, { diskBytes = 100, ...given }: Partial<Usage &
     atMs: minute * MINUTE_MS,
     node: { ...sizes, ...counts, openFiles: 100, memoryCaches: {}, keptMs: 1, ...given },
     entries: { store: { bytes: diskBytes, files: 1 }, "audit.log": { bytes: minute * 1e6, files: 1 } },
-    ...{ logs: { bytes: 1, files: 1 }, threads: { main: 6 * minute }, processes: {}, machine: { busy: 1, stolen: 0 } },
+    ...{ logs: { bytes: 1, files: 1 }, threads: { main: 6 * minute }, processes: {} },
+    ...{ largestNodeBytes: 100, machine: { busy: 1, stolen: 0, cores: 2 } },
     ...{ generator: loop, client: loop, bucketBytes: 1, fixedTaskMs: 1 },
   };
 }
@@ -125,6 +126,30 @@ test.each<[string, Partial<Outcome>, string[]]>([
     missed.map((part) => expect.stringContaining(part)),
   );
 });
+
+test.each<[number, number, Partial<Attempt>, string[]]>([
+  [0.84, 100, {}, ["p50"]],
+  [0.86, 100, {}, []],
+  [0.86, 401e6, {}, ["any node"]],
+  [0.86, 100, { elapsedMs: 20_001, inOverload: true }, ["answered or refused", "complete within", "last third"]],
+])(
+  "A full run with slow searches, on cores that are %d busy, with %d bytes and %j, misses %j",
+  (share, bytes, late, missed) => {
+    const samples = [1, 9, 45, 75].map((minute) => ({
+      ...sampleAt(minute),
+      largestNodeBytes: bytes,
+      machine: { busy: 2 * share * 60 * Math.min(minute, 9), stolen: 0, cores: 2 },
+    }));
+    const slow = [
+      ...attempts(3_000, { elapsedMs: 900 }),
+      ...attempts(10_000, { elapsedMs: 900, atMs: ROLLBACK_MS - 1, ...late }),
+    ];
+    const targets = targetsOf(outcomeOf({ samples, attempts: [...slow, ...OTHERS] }));
+    expect(targets.filter(({ verdict }) => verdict === "MISSED").map(({ name }) => name)).toEqual(
+      missed.map((part) => expect.stringContaining(part)),
+    );
+  },
+);
 
 test.each([
   [0, []],

@@ -1,14 +1,15 @@
 /** Adds up the CPU time of the machine, and of groups of processes that may restart. */
 
 import { readFileSync } from "node:fs";
+import { cpus } from "node:os";
 import { orElse } from "../../../src/base/or-else.js";
 import { childrenOf, cpuSecondsOf, TICKS_PER_SECOND } from "../../../test/support/process-usage.js";
 
 /** CPU seconds by name. */
 export type CpuSeconds = Readonly<Record<string, number>>;
 
-/** Returns the time in which the CPUs were busy, and in which a hypervisor withheld them. See proc_stat(5). */
-export function machineCpuSeconds(): Readonly<Record<"busy" | "stolen", number>> {
+/** Returns the time in which the CPUs were busy, the time in which a hypervisor withheld them, and their number. See proc_stat(5). */
+export function machineCpuSeconds(): Readonly<Record<"busy" | "stolen" | "cores", number>> {
   const [total = ""] = readFileSync("/proc/stat", "utf8").split("\n", 1);
   const secondsOf = (...columns: readonly number[]): number =>
     columns.reduce((sum, column) => sum + Number(total.split(/ +/)[column]) / TICKS_PER_SECOND, 0);
@@ -16,6 +17,7 @@ export function machineCpuSeconds(): Readonly<Record<"busy" | "stolen", number>>
   return {
     busy: secondsOf(column.user, column.nice, column.system, column.irq, column.softirq),
     stolen: secondsOf(column.steal),
+    cores: cpus().length,
   };
 }
 

@@ -4,70 +4,33 @@ import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
 import { textTable } from "../../bench/local/text-table.js";
 import type { LastingTotals, MemorySample } from "./lasting-overload.js";
-import { megabytes, shareText } from "./outcome.js";
-import { type Attempt, MAX_SEARCH_MS, type Recorder } from "./recorder.js";
-import { type Target, target, violationTargets } from "./targets.js";
+import { megabytes } from "./outcome.js";
+import { between, isAnswered, isComplete, isRefused, overloadedTargets } from "./overloaded-targets.js";
+import type { Attempt, Recorder } from "./recorder.js";
+import { shareTarget, type Target } from "./target.js";
+import { violationTargets } from "./targets.js";
 
 export type LastingOutcome = LastingTotals & Pick<Recorder, "attempts" | "findings" | "alerts">;
 
-const MAX_PRIVATE_BYTES = 400e6;
-const MIN_SHARE = { decided: 0.99, complete: 0.25, lastThird: 0.8 };
 const RECOVERY = { afterMs: MINUTE_MS, maxSearchMs: 5_000 };
-
-const between = <Item extends { readonly atMs: number }>(
-  items: readonly Item[],
-  fromMs: number,
-  toMs: number,
-): readonly Item[] => items.filter(({ atMs }) => fromMs <= atMs && atMs < toMs);
 
 const ofKind = (attempts: readonly Attempt[], wanted: Attempt["kind"]): readonly Attempt[] =>
   attempts.filter(({ kind }) => kind === wanted);
 
-const isInTime = ({ elapsedMs }: Attempt): boolean => elapsedMs <= MAX_SEARCH_MS;
-const isAnswered = (search: Attempt): boolean => search.isAnswered && isInTime(search);
-const isComplete = (search: Attempt): boolean => search.isComplete && isInTime(search);
-const isRefused = (search: Attempt): boolean => search.isRefused && isInTime(search);
-const isDecided = (search: Attempt): boolean => isAnswered(search) || isRefused(search);
 const isRecovered = (search: Attempt): boolean => search.isComplete && search.elapsedMs <= RECOVERY.maxSearchMs;
 
 const peakOf = (memory: readonly MemorySample[]): number =>
   memory.reduce((peak, { bytes }) => Math.max(peak, ...Object.values(bytes)), 0);
 
-function shareTarget(name: string, min: number, searches: readonly Attempt[], holds: typeof isDecided): Target {
-  const share = searches.filter(holds).length / searches.length;
-  return target(name, `≥ ${100 * min}%`, shareText(searches, holds), share >= min);
-}
-
 export function lastingTargetsOf(outcome: LastingOutcome): readonly Target[] {
-  const { fromMs, toMs } = outcome.underQuotas;
   const searches = ofKind(outcome.attempts, "search");
-  const limited = between(searches, fromMs, toMs);
-  const thirdMs = (toMs - fromMs) / 3;
-  const [first = 0, last = 0] = [fromMs, toMs - thirdMs].map(
-    (startMs) => between(searches, startMs, startMs + thirdMs).filter(isAnswered).length,
-  );
-  const peakBytes = peakOf(outcome.memory);
-  const seconds = MAX_SEARCH_MS / 1000;
   return [
     ...violationTargets(outcome),
-    target(
-      "peak memory of any node without mapped files",
-      `≤ ${megabytes(MAX_PRIVATE_BYTES)}`,
-      megabytes(peakBytes),
-      peakBytes > 0 && peakBytes <= MAX_PRIVATE_BYTES,
-    ),
-    shareTarget(`searches answered or refused within ${seconds} s`, MIN_SHARE.decided, limited, isDecided),
-    shareTarget(`searches complete within ${seconds} s`, MIN_SHARE.complete, limited, isComplete),
-    target(
-      "answers in the last third, and in the first",
-      `≥ ${MIN_SHARE.lastThird} times`,
-      `${last}, ${first}`,
-      last > 0 && last >= MIN_SHARE.lastThird * first,
-    ),
+    ...overloadedTargets(searches, outcome.underQuotas, peakOf(outcome.memory)),
     shareTarget(
       `from a minute after the quotas: complete within ${RECOVERY.maxSearchMs / 1000} s`,
       1,
-      between(searches, toMs + RECOVERY.afterMs, outcome.endMs),
+      between(searches, outcome.underQuotas.toMs + RECOVERY.afterMs, outcome.endMs),
       isRecovered,
     ),
   ];

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { messageOf } from "../../../src/base/message-of.js";
 import { orElse } from "../../../src/base/or-else.js";
-import { cpuSecondsOf, readBytesOf } from "../../../test/support/process-usage.js";
+import { cpuSecondsOf, memoryBytesOf, readBytesOf } from "../../../test/support/process-usage.js";
 import type { ThreadCost } from "../../bench/cpu-cost/thread-probe.js";
 import { type CpuSeconds, CpuTotals, machineCpuSeconds } from "./cpu-usage.js";
 import { type DiskUsage, diskUsageOf, entriesOf } from "./disk-usage.js";
@@ -28,6 +28,8 @@ interface Disks {
 export interface Sample extends Disks {
   readonly atMs: number;
   readonly node: Usage;
+  /** The memory of the largest node, without mapped files. */
+  readonly largestNodeBytes: number;
   /** Of the steady node. */
   readonly threads: CpuSeconds;
   readonly processes: CpuSeconds;
@@ -76,8 +78,9 @@ export class Sampler {
     const node = fleet.node(STEADY_NODE);
     const [scraped, clientLoop] = await Promise.all([fleet.scrape(node), client.call("eventLoop")]);
     const threads = await this.#threadSeconds(node.pid ?? 0);
+    const nodePids = [...fleet.nodes, fleet.restricted].map(({ pid }) => pid);
     const groups = {
-      "all nodes": [...fleet.nodes, fleet.restricted].map(({ pid }) => pid),
+      "all nodes": nodePids,
       client: [client.pid],
       ...Object.fromEntries(Object.entries(this.#pids).map(([name, pid]) => [name, [pid]])),
     };
@@ -85,6 +88,7 @@ export class Sampler {
       ...this.#recentDisks(node.dataDir),
       atMs: Date.now(),
       node: usageOf(node.pid, scraped),
+      largestNodeBytes: Math.max(...nodePids.map((pid) => orElse(() => memoryBytesOf(pid, "RssAnon"), 0))),
       threads,
       processes: { generator: cpuSecondsOf("self").own, ...this.#processes.update(groups) },
       machine: machineCpuSeconds(),

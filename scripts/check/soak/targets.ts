@@ -1,5 +1,6 @@
 /** Compares the figures of a soak with their targets. */
 
+import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { median } from "../../bench/local/measure.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
 import type { Search } from "../../bench/overload/console-search.js";
@@ -18,10 +19,12 @@ import {
   TRANSITIONS,
   thirdOf,
 } from "./outcome.js";
+import { overloadedTargets } from "./overloaded-targets.js";
 import type { Overload } from "./overloads.js";
 import { FULL_RUN_MINUTES, STEADY_NODE } from "./plan.js";
 import { type Attempt, MAX_SEARCH_MS } from "./recorder.js";
 import type { Sample } from "./sampler.js";
+import { shareTarget, type Target, target } from "./target.js";
 
 const MIN_SEARCHES = 3_000;
 const MIN_SHARE = { good: 0.999, goodInBucketOutage: 0.99, complete: 0.94 };
@@ -31,22 +34,12 @@ const MAX_PRIVATE_BYTES = 320e6;
 const MAX_CORE_SHARE = 0.22;
 const SURGE = { minLateGoodput: 0.8, maxAnswerMs: 12_000, maxRefusalMs: 5_000, maxRuleDelayMs: 15_000 };
 const STARVATION = { minAnswered: 0.8, maxRuleDelayMs: 40_000 };
-
-export interface Target {
-  readonly name: string;
-  readonly bar: string;
-  readonly figure: string;
-  readonly verdict: "met" | "MISSED" | "run too short" | "not tested";
-}
+/** A machine is too slow for the load if that keeps its cores busier than this at the start. */
+const BUSY_MACHINE = { share: 0.85, withinMs: 10 * MINUTE_MS };
 
 const isGood = (attempt: Attempt): boolean => attempt.isGood;
 const isAnswered = (attempt: Attempt): boolean => attempt.isAnswered;
 const isComplete = (attempt: Attempt): boolean => attempt.isComplete;
-
-export const target = (name: string, bar: string, figure: string, holds: boolean): Target => ({
-  ...{ name, bar, figure },
-  verdict: holds ? "met" : "MISSED",
-});
 
 export const violationTargets = ({ findings }: Pick<Outcome, "findings">): readonly Target[] =>
   VIOLATION_KINDS.map((kind) => {
@@ -98,8 +91,6 @@ const atMost = (name: string, maxMs: number, ms: number): Target =>
 function searchTargets(outcome: Outcome): readonly Target[] {
   const searches = attemptsOf(outcome, "search");
   const latency = percentilesOf(searches.filter(isAnswered).map(({ elapsedMs }) => elapsedMs));
-  const share = (name: string, min: number, attempts: readonly Attempt[], holds: typeof isGood): Target =>
-    target(name, `≥ ${100 * min}%`, shareText(attempts, holds), attempts.filter(holds).length / attempts.length >= min);
   const inTime = `correct within ${MAX_SEARCH_MS / 1000} s`;
   return [
     target(
@@ -108,10 +99,15 @@ function searchTargets(outcome: Outcome): readonly Target[] {
       `${searches.length}`,
       searches.length >= MIN_SEARCHES,
     ),
-    share(`${inTime}, with all healthy nodes`, MIN_SHARE.good, searches, isGood),
-    share("complete", MIN_SHARE.complete, searches, isComplete),
+    shareTarget(`${inTime}, with all healthy nodes`, MIN_SHARE.good, searches, isGood),
+    shareTarget("complete", MIN_SHARE.complete, searches, isComplete),
     ...(["p50", "p99"] as const).map((rank) => atMost(`latency, ${rank}`, MAX_LATENCY_MS[rank], latency[rank])),
-    share(`in bucket outages: ${inTime}`, MIN_SHARE.goodInBucketOutage, attemptsOf(outcome, "search", true), isGood),
+    shareTarget(
+      `in bucket outages: ${inTime}`,
+      MIN_SHARE.goodInBucketOutage,
+      attemptsOf(outcome, "search", true),
+      isGood,
+    ),
   ];
 }
 
@@ -187,9 +183,28 @@ function resourceTargets(outcome: Outcome): readonly Target[] {
   ];
 }
 
-export function targetsOf(outcome: Outcome): readonly Target[] {
-  const ofFullRun = [...searchTargets(outcome), ...resourceTargets(outcome), ...overloadTargets(outcome)].map(
-    (one): Target => (outcome.plan.minutes < FULL_RUN_MINUTES ? { ...one, verdict: "run too short" } : one),
-  );
-  return [...correctnessTargets(outcome), ...checkTargets(outcome), ...ofFullRun];
+function isMachineTooBusy(outcome: Outcome): boolean {
+  const first = calmIntervals(outcome).filter(([, { atMs }]) => atMs - outcome.startMs <= BUSY_MACHINE.withinMs);
+  return rateOf(first, ({ machine }) => machine.busy / machine.cores) > BUSY_MACHINE.share;
 }
+
+/** On a machine that is too busy, the bars of a lasting overload replace the usual ones, which are only reported. */
+function timeAndResourceTargets(outcome: Outcome): readonly Target[] {
+  const { plan, startMs } = outcome;
+  const usual = [...searchTargets(outcome), ...resourceTargets(outcome), ...overloadTargets(outcome)];
+  const unjudged = (verdict: Target["verdict"]): readonly Target[] => usual.map((one) => ({ ...one, verdict }));
+  if (plan.minutes < FULL_RUN_MINUTES) return unjudged("run too short");
+  if (!isMachineTooBusy(outcome)) return usual;
+  const searches = outcome.attempts.filter(({ kind }) => kind === "search");
+  const peakBytes = Math.max(0, ...outcome.samples.map(({ largestNodeBytes }) => largestNodeBytes));
+  return [
+    ...overloadedTargets(searches, { fromMs: startMs, toMs: startMs + plan.durationMs }, peakBytes),
+    ...unjudged("machine too busy"),
+  ];
+}
+
+export const targetsOf = (outcome: Outcome): readonly Target[] => [
+  ...correctnessTargets(outcome),
+  ...checkTargets(outcome),
+  ...timeAndResourceTargets(outcome),
+];
