@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { builtFile } from "../../../src/base/package-root.js";
-import { freeListeners, nodeFile, spawnNode } from "../../../test/support/spawn-node.js";
+import { environment, freeListeners, nodeFile, spawnNode } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
 import type { Workspace } from "./workspace.js";
 
@@ -61,7 +61,7 @@ export async function startNode(
   // The file is also a shell script, which applies those settings and runs the first `node` on the path.
   const command = [options.isPackaged ? "sh" : process.execPath, nodeFile(options.build)];
   const PATH = [dirname(process.execPath), process.env.PATH].join(delimiter);
-  const env = options.isPackaged ? { ...process.env, PATH } : process.env;
+  const env = options.isPackaged ? { ...environment(), PATH } : environment();
   const { process: child, ready, ended } = spawnNode(flags, { command, logPath, env });
   workspace.adopt(child);
   const timeout = setTimeout(() => child.kill("SIGKILL"), READY_TIMEOUT_MS);
