@@ -16,8 +16,10 @@ export interface Outcome {
   readonly code: number | undefined;
 }
 
-/** A page that takes longer is considered hung. On an idle machine, each takes under a minute. */
-export const LONGEST_MS = 300_000;
+/** A command that takes longer is considered hung. On an idle machine, each takes under half a minute. */
+const LONGEST_COMMAND_MS = 240_000;
+/** The limit for a whole page. In the gate, a slow machine can take eight times as long as an idle one. */
+export const LONGEST_MS = 900_000;
 const SYSTEM_LOGS = {
   "var/log/nginx": ["access.log", "error.log"],
   "var/log/app": ["app.log"],
@@ -92,7 +94,14 @@ function runScript(script: string, root: string, network: string): Promise<strin
       // All of them have exited.
     }
   };
-  const timer = setTimeout(endAll, LONGEST_MS);
+  const pageTimer = setTimeout(endAll, LONGEST_MS);
+  const commandTimer = setTimeout(endAll, LONGEST_COMMAND_MS);
+  let parts = 1;
+  const progress = setInterval(() => {
+    const partsNow = readFileSync(shown, "utf8").split(MARK).length;
+    if (partsNow > parts) commandTimer.refresh();
+    parts = partsNow;
+  }, 5000);
   return new Promise<string>((resolve, reject) => {
     shell.once("error", reject);
     shell.once("exit", () => {
@@ -100,7 +109,9 @@ function runScript(script: string, root: string, network: string): Promise<strin
       resolve(readFileSync(shown, "utf8"));
     });
   }).finally(() => {
-    clearTimeout(timer);
+    clearTimeout(pageTimer);
+    clearTimeout(commandTimer);
+    clearInterval(progress);
     closeSync(output);
   });
 }
