@@ -4,7 +4,7 @@ import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
 import type { FieldSet } from "../formats/model/computed-fields.js";
 import { type Expression, innerName } from "../plan.js";
-import type { FieldName, PerLogOptions } from "./scope.js";
+import type { AliasUse, FieldName, PerLogOptions } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
 export const CUSTOM_COUNTRIES = innerName("countries");
@@ -53,7 +53,7 @@ export interface CompileOptions extends FeatureScope {
    */
   readonly mayBeColumn?: (name: string, searchesText?: boolean) => boolean;
   /** Called for each name that any other clause resolves as an alias, although a column would take precedence. */
-  readonly onAlias?: (alias: FieldName, precedesDefinition: boolean) => void;
+  readonly onAlias?: (use: AliasUse) => void;
   /** Applies to the fields that have `variants`. */
   readonly perLog?: PerLogOptions;
   /** Whether the format of any file has a source for `_time`. Default: true. */

@@ -12,6 +12,14 @@ import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
+/** A name that was resolved as an alias. */
+export interface AliasUse {
+  readonly alias: FieldName;
+  /** The offset in the query of the select item that defines the alias. */
+  readonly definitionStart: number;
+  readonly precedesDefinition: boolean;
+}
+
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
 
@@ -283,5 +291,5 @@ export interface BindingContext extends FeatureScope {
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
-  readonly onAlias: ((alias: FieldName, precedesDefinition: boolean) => void) | undefined;
+  readonly onAlias: ((use: AliasUse) => void) | undefined;
 }

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import {
+  type AliasUse,
   type CompileOptions,
   compileQuery,
   type FieldName,
@@ -19,20 +20,27 @@ import { hasFeature } from "../../job/features.js";
  * `hasKeys` says whether any format has keys.
  */
 export function compileUnlessShadowed(sql: string, options: CompileOptions, hasKeys: boolean): QueryPlan {
-  const aliases = new Map<string, FieldName>();
-  const usedEarly = new Set<string>();
-  const onAlias = (alias: FieldName, precedesDefinition: boolean): void => {
-    aliases.set(alias.name.toLowerCase(), alias);
-    if (precedesDefinition) usedEarly.add(alias.name.toLowerCase());
+  const uses = new Map<string, AliasUse[]>();
+  const onAlias = (use: AliasUse): void => {
+    const key = use.alias.name.toLowerCase();
+    const earlier = uses.get(key);
+    if (earlier === undefined) uses.set(key, [use]);
+    else earlier.push(use);
   };
   const plan = compileQuery(sql, { ...options, onAlias });
-  for (const [key, alias] of aliases) {
+  for (const usesOfName of uses.values()) {
+    const { alias, definitionStart } = usesOfName.at(-1) as AliasUse;
+    const isUsedEarly = usesOfName.some((use) => use.precedesDefinition);
     const mayBeKey = hasKeys && options.mayBeColumn?.(alias.name) === true;
     const mayBeInText =
-      usedEarly.has(key) &&
+      isUsedEarly &&
       hasFeature({ lacking: options.lacking }, "extendedSql") &&
       options.mayBeColumn?.(alias.name, true) === true;
-    if ((mayBeKey || mayBeInText) && wouldChange(plan, sql, withColumn(options, alias))) {
+    if (!mayBeKey && !mayBeInText) continue;
+    const effect = effectOfColumn(plan, sql, withColumn(options, alias));
+    // That one SELECT needs its alias says nothing about an early use in another.
+    const isAmbiguous = isUsedEarly && usesOfName.some((use) => use.definitionStart !== definitionStart);
+    if (effect === "other-plan" || (effect === "invalid-grouping" && isAmbiguous)) {
       throw new QueryError("unknown-column", sql, 0, `unknown column "${alias.name}"`, { column: alias.name });
     }
   }
@@ -40,14 +48,18 @@ export function compileUnlessShadowed(sql: string, options: CompileOptions, hasK
 }
 
 /**
- * Usually the key would only make the query invalid, as in `SELECT lower(a) AS b, count(*) GROUP BY b`. The alias is then the
+ * Usually the column would only make the query invalid, as in `SELECT lower(a) AS b, count(*) GROUP BY b`. The alias is then the
  * only possible reading, which saves a search of the files.
  */
-function wouldChange(plan: QueryPlan, sql: string, options: CompileOptions): boolean {
+function effectOfColumn(
+  plan: QueryPlan,
+  sql: string,
+  options: CompileOptions,
+): "none" | "other-plan" | "invalid-grouping" {
   try {
-    return !isDeepStrictEqual(plan, compileQuery(sql, options));
+    return isDeepStrictEqual(plan, compileQuery(sql, options)) ? "none" : "other-plan";
   } catch (error) {
-    return !(error instanceof QueryError && error.code === "grouping");
+    return error instanceof QueryError && error.code === "grouping" ? "invalid-grouping" : "other-plan";
   }
 }
 

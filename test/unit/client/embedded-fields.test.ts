@@ -94,6 +94,14 @@ describe("a field inside text is a column", () => {
     // The alias is the only possible meaning of these names.
     expect(await rowsOf("SELECT other + 1, 2 AS other", [line])).toEqual([[3n, 2n]]);
     expect(await rowsOf("SELECT code + 1, count(*) AS code", [line])).toEqual([[2n, 1n]]);
+    // A branch that needs its alias does not decide for another.
+    const union = (name: string) =>
+      `SELECT 5 AS ${name}, count(*) + ${name} FROM logs UNION ALL SELECT ${name} AS own, 2 AS ${name} FROM logs ORDER BY 1`;
+    await expect(rowsOf(union("code"), [line])).rejects.toThrow("GROUP BY");
+    expect(await rowsOf(union("other"), [line])).toEqual([
+      [2n, 2n],
+      [5n, 6n],
+    ]);
   });
 
   test("in a subquery, even if the enclosing query has a column of that name", async () => {

@@ -254,7 +254,8 @@ export class ExpressionBinder implements Binder {
         aliases: "last",
         within: [...scope.within, item],
       });
-      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type }, precedesDefinition);
+      const alias = { name: node.name, type: aliased.type };
+      if (scope.aliases === "last") this.context.onAlias?.({ alias, definitionStart: item.start, precedesDefinition });
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
