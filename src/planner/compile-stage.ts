@@ -30,7 +30,7 @@ import { podColumnsOf } from "./columns/query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./columns/query-state.js";
 import { QueryVariants } from "./columns/query-variants.js";
 import { compileUnlessShadowed } from "./columns/shadowed-aliases.js";
-import { type ColumnSearch, nextSearch } from "./columns/unknown-columns.js";
+import { type ColumnSearch, isSearchDue, nextSearch } from "./columns/unknown-columns.js";
 
 /** One scan of a query. */
 export interface Stage {
@@ -184,6 +184,7 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
   );
   return {
     ...files,
+    mayHaveColumn: (name) => isSearchDue(state, from, name),
     computed: appliedSetsOf(state, from).map((applied) => ({
       ...applied,
       absenceOf: (column) => {

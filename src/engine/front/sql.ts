@@ -42,7 +42,6 @@ export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export {
-  type AliasUse,
   type ColumnVariant,
   type FieldName,
   FieldNames,

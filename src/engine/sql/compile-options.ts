@@ -4,7 +4,7 @@ import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
 import type { FieldSet } from "../formats/model/computed-fields.js";
 import { type Expression, innerName } from "../plan.js";
-import type { AliasUse, FieldName, PerLogOptions } from "./scope.js";
+import type { FieldName, PerLogOptions } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
 export const CUSTOM_COUNTRIES = innerName("countries");
@@ -16,7 +16,10 @@ export const TOO_MANY_ROWS: readonly (readonly Value[])[] = [[]];
 export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] => (hasNull ? [[], []] : TOO_MANY_ROWS);
 
 /** The options that depend on the input files. */
-export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog" | "computed">;
+export type FieldsOfFiles = Pick<
+  CompileOptions,
+  "fields" | "areFieldsOpen" | "hasTime" | "isLog" | "computed" | "mayHaveColumn"
+>;
 
 /** The computed fields of some files. */
 export interface AppliedFields {
@@ -52,8 +55,10 @@ export interface CompileOptions extends FeatureScope {
    * reported as unknown instead of being resolved as an alias, because the column would take precedence.
    */
   readonly mayBeColumn?: (name: string, searchesText?: boolean) => boolean;
+  /** Whether a search of these particular files may still find a column of this name. */
+  readonly mayHaveColumn?: (name: string) => boolean;
   /** Called for each name that any other clause resolves as an alias, although a column would take precedence. */
-  readonly onAlias?: (use: AliasUse) => void;
+  readonly onAlias?: (alias: FieldName, precedesDefinition: boolean) => void;
   /** Applies to the fields that have `variants`. */
   readonly perLog?: PerLogOptions;
   /** Whether the format of any file has a source for `_time`. Default: true. */

@@ -12,14 +12,6 @@ import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
-/** A name that was resolved as an alias. */
-export interface AliasUse {
-  readonly alias: FieldName;
-  /** The offset in the query of the select item that defines the alias. */
-  readonly definitionStart: number;
-  readonly precedesDefinition: boolean;
-}
-
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
 
@@ -284,6 +276,8 @@ export interface BindingContext extends FeatureScope {
   readonly elementTypes?: ElementTypes;
   /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
   readonly groupsByNames?: boolean;
+  /** Set if the SELECT has no groups, so that each of its clauses may read any column. */
+  readonly isUngrouped?: boolean;
   /** The keys of GROUP BY, or the items of SELECT DISTINCT, with positions and aliases resolved. */
   readonly groupKeys?: readonly SyntaxExpression[];
   /** The operations on keys that are bound for each log, as keys are. See selects/key-operations.ts. */
@@ -291,5 +285,5 @@ export interface BindingContext extends FeatureScope {
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
-  readonly onAlias: ((use: AliasUse) => void) | undefined;
+  readonly onAlias: ((alias: FieldName, precedesDefinition: boolean) => void) | undefined;
 }

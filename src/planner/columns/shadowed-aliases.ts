@@ -5,7 +5,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import {
-  type AliasUse,
   type CompileOptions,
   compileQuery,
   type FieldName,
@@ -20,27 +19,20 @@ import { hasFeature } from "../../job/features.js";
  * `hasKeys` says whether any format has keys.
  */
 export function compileUnlessShadowed(sql: string, options: CompileOptions, hasKeys: boolean): QueryPlan {
-  const uses = new Map<string, AliasUse[]>();
-  const onAlias = (use: AliasUse): void => {
-    const key = use.alias.name.toLowerCase();
-    const earlier = uses.get(key);
-    if (earlier === undefined) uses.set(key, [use]);
-    else earlier.push(use);
+  const aliases = new Map<string, FieldName>();
+  const usedEarly = new Set<string>();
+  const onAlias = (alias: FieldName, precedesDefinition: boolean): void => {
+    aliases.set(alias.name.toLowerCase(), alias);
+    if (precedesDefinition) usedEarly.add(alias.name.toLowerCase());
   };
   const plan = compileQuery(sql, { ...options, onAlias });
-  for (const usesOfName of uses.values()) {
-    const { alias, definitionStart } = usesOfName.at(-1) as AliasUse;
-    const isUsedEarly = usesOfName.some((use) => use.precedesDefinition);
+  for (const [key, alias] of aliases) {
     const mayBeKey = hasKeys && options.mayBeColumn?.(alias.name) === true;
     const mayBeInText =
-      isUsedEarly &&
+      usedEarly.has(key) &&
       hasFeature({ lacking: options.lacking }, "extendedSql") &&
       options.mayBeColumn?.(alias.name, true) === true;
-    if (!mayBeKey && !mayBeInText) continue;
-    const effect = effectOfColumn(plan, sql, withColumn(options, alias));
-    // That one SELECT needs its alias says nothing about an early use in another.
-    const isAmbiguous = isUsedEarly && usesOfName.some((use) => use.definitionStart !== definitionStart);
-    if (effect === "other-plan" || (effect === "invalid-grouping" && isAmbiguous)) {
+    if ((mayBeKey || mayBeInText) && wouldChange(plan, sql, withColumn(options, alias))) {
       throw new QueryError("unknown-column", sql, 0, `unknown column "${alias.name}"`, { column: alias.name });
     }
   }
@@ -48,18 +40,14 @@ export function compileUnlessShadowed(sql: string, options: CompileOptions, hasK
 }
 
 /**
- * Usually the column would only make the query invalid, as in `SELECT lower(a) AS b, count(*) GROUP BY b`. The alias is then the
+ * Usually the key would only make the query invalid, as in `SELECT lower(a) AS b, count(*) GROUP BY b`. The alias is then the
  * only possible reading, which saves a search of the files.
  */
-function effectOfColumn(
-  plan: QueryPlan,
-  sql: string,
-  options: CompileOptions,
-): "none" | "other-plan" | "invalid-grouping" {
+function wouldChange(plan: QueryPlan, sql: string, options: CompileOptions): boolean {
   try {
-    return isDeepStrictEqual(plan, compileQuery(sql, options)) ? "none" : "other-plan";
+    return !isDeepStrictEqual(plan, compileQuery(sql, options));
   } catch (error) {
-    return error instanceof QueryError && error.code === "grouping" ? "invalid-grouping" : "other-plan";
+    return !(error instanceof QueryError && error.code === "grouping");
   }
 }
 

@@ -104,8 +104,24 @@ export interface ColumnSearch {
 
 /** Returns the next scan for `name`, or undefined if it is absent. With `meaning`, only that one is considered. */
 export function nextSearch(state: QueryState, name: string, meaning?: keyof typeof PROBES): ColumnSearch | undefined {
+  return searchIn(state, [...(state.filesByFrom?.keys() ?? [null])], name, meaning);
+}
+
+/** Whether a scan for `name` is still due in the files of one FROM clause. */
+export function isSearchDue(state: QueryState, from: string | null, name: string): boolean {
+  const froms = [...(state.filesByFrom?.keys() ?? [null])];
+  const own = froms.filter((other) => other === (from ?? ""));
+  return searchIn(state, own.length > 0 ? own : froms, name) !== undefined;
+}
+
+function searchIn(
+  state: QueryState,
+  froms: readonly (string | null)[],
+  name: string,
+  meaning?: keyof typeof PROBES,
+): ColumnSearch | undefined {
   if (readsUnparsed(state.request.sql)) return undefined;
-  const lookups = [...(state.filesByFrom?.keys() ?? [null])]
+  const lookups = froms
     .map((from): Lookup => ({ state, from, name }))
     .filter((lookup) => probeRows(lookup, "words")?.length !== 0);
   const meanings: readonly (readonly Probe[])[] = meaning === undefined ? Object.values(PROBES) : [PROBES[meaning]];

@@ -94,6 +94,11 @@ describe("a field inside text is a column", () => {
     // The alias is the only possible meaning of these names.
     expect(await rowsOf("SELECT other + 1, 2 AS other", [line])).toEqual([[3n, 2n]]);
     expect(await rowsOf("SELECT code + 1, count(*) AS code", [line])).toEqual([[2n, 1n]]);
+    const counted = "SELECT code * 2, count(*) AS code FROM logs";
+    expect(await rowsOf(`${counted} UNION ALL ${counted}`, [line])).toEqual([
+      [2n, 1n],
+      [2n, 1n],
+    ]);
     // A branch that needs its alias does not decide for another.
     const union = (name: string) =>
       `SELECT 5 AS ${name}, count(*) + ${name} FROM logs UNION ALL SELECT ${name} AS own, 2 AS ${name} FROM logs ORDER BY 1`;
@@ -116,6 +121,31 @@ describe("a field inside text is a column", () => {
     expect(await rowsWhere(`user IN (SELECT user FROM '${inner}')`)).toEqual([[2n]]);
     expect(await rowsWhere(`EXISTS (SELECT 1 FROM '${inner}' WHERE user = 'ada')`)).toEqual([]);
     await expect(rowsWhere(`1 IN (SELECT team FROM '${inner}')`)).rejects.toThrow("from the enclosing query");
+  });
+
+  const filler = Array.from({ length: 15_000 }, (_, index) => `{"event":"tick","index":${index}}`);
+  test.each([
+    ["a field inside text", [monolog("Refused user=bob code=7"), monolog("Refused user=cy code=8")]],
+    ["a rare key", [...filler, '{"event":"refused","user":"bob","code":7}', ...filler]],
+  ])("in a correlated subquery, %s takes precedence over a column of the enclosing query", async (_, lines) => {
+    const directory = temporaryDirectory("embedded");
+    onTestFinished(() => removeDirectory(directory));
+    const [outer, inner] = [join(directory, "outer.log"), join(directory, "inner.log")];
+    writeFileSync(outer, '{"user":"ada","team":1,"code":7}\n{"user":"bob","team":2,"code":9}\n');
+    writeFileSync(inner, `${lines.join("\n")}\n`);
+    const valuesOf = async (item: string, where = "true") => {
+      const sql = `SELECT ${item} FROM '${outer}' o WHERE ${where} ORDER BY team`;
+      return (await runLocalQuery({ sql, files: [], threads: 1 })).table.rows.flat();
+    };
+    const exists = (condition: string) => `EXISTS (SELECT 1 FROM '${inner}' i WHERE ${condition})`;
+    expect(await valuesOf("team", exists("user = o.user"))).toEqual([2n]);
+    expect(await valuesOf("team", `NOT ${exists("user = o.user")}`)).toEqual([1n]);
+    expect(await valuesOf("team", exists("i.user = o.user AND code = 7"))).toEqual([2n]);
+    expect(await valuesOf(exists("user = o.user"))).toEqual([false, true]);
+    expect(await valuesOf(`(SELECT count(*) FROM '${inner}' WHERE user = o.user)`)).toEqual([0n, 1n]);
+    expect(await valuesOf(`(SELECT max(code) FROM '${inner}' i WHERE i.user = o.user)`)).toEqual([null, 7n]);
+    // Only the enclosing query has `team`.
+    expect(await valuesOf("team", exists("i.code = o.code AND team = 1"))).toEqual([1n]);
   });
 
   test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {

@@ -248,14 +248,14 @@ export class ExpressionBinder implements Binder {
       (scope.aliases === "first" || named === undefined || yields || this.#perLog.prefersAlias(named, scope))
     ) {
       const precedesDefinition = node.start < item.start;
-      if (readsRows && this.#mayBeColumn(node.name, precedesDefinition)) throw this.#unknownColumn(node);
+      const allowsColumn = readsRows || (precedesDefinition && this.context.isUngrouped === true);
+      if (allowsColumn && this.#mayBeColumn(node.name, precedesDefinition)) throw this.#unknownColumn(node);
       const aliased = this.#bindAlias(node, item.expression, {
         ...scope,
         aliases: "last",
         within: [...scope.within, item],
       });
-      const alias = { name: node.name, type: aliased.type };
-      if (scope.aliases === "last") this.context.onAlias?.({ alias, definitionStart: item.start, precedesDefinition });
+      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type }, precedesDefinition);
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);

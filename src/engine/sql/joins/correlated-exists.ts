@@ -1,5 +1,6 @@
 /** Turns an EXISTS that refers to the enclosing query into a join. */
 
+import { hasFeature } from "../../../job/features.js";
 import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
 import { isLiteral, literalOf } from "../literals.js";
@@ -28,8 +29,18 @@ export const ownQualifiers = (source: SyntaxSource): readonly string[] =>
     ? [...ownQualifiers(source.left), ...ownQualifiers(source.right)]
     : source.qualifiers.slice(-1);
 
-/** Returns a test for the names in a subquery that refer to the enclosing query, whose source is `left`. */
+/** Whether a search may still find the column in the logs of a source, including those behind a `*`. */
+const mayHaveColumn = (source: SyntaxSource, name: string, sources: InnerSources): boolean =>
+  partsOf([source], (part) => part.kind === "select" && part.stars.length === 0).some(
+    (part) => part.kind === "logs" && sources.relation(part).mayHaveColumn?.(name) === true,
+  );
+
+/**
+ * Returns a test for the names in a subquery that refer to the enclosing query, whose source is `left`. The subquery's own columns
+ * take precedence, so the test reports a name as unknown until the planner has searched the subquery's logs for it.
+ */
 export function outerNameTest(
+  statement: StatementContext,
   left: SyntaxSource,
   outer: Relation,
   { source, items }: SyntaxSelect,
@@ -38,7 +49,7 @@ export function outerNameTest(
   const has = (qualifiers: readonly string[], name: string): boolean =>
     qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
   const qualifiers = ownQualifiers(source);
-  return ({ qualifier, name }: SyntaxNode<"name">): boolean => {
+  return ({ qualifier, name, start }: SyntaxNode<"name">): boolean => {
     if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
     if (
       new FieldNames(outer.columns).get(name) === undefined ||
@@ -49,13 +60,16 @@ export function outerNameTest(
     )
       return false;
     const inner = new FieldNames(sources.relation(source).columns);
-    // Logs may have a key that no sample shows.
-    return source.kind !== "logs" && (inner.get(name) ?? inner.synonym(name)) === undefined;
+    if ((inner.get(name) ?? inner.synonym(name)) !== undefined) return false;
+    if (hasFeature(statement, "extendedSql") && mayHaveColumn(source, name, sources))
+      throw new QueryError("unknown-column", statement.sql, start, `unknown column "${name}"`, { column: name });
+    return source.kind !== "logs";
   };
 }
 
 /** Returns the join of `left` with the source of a subquery, if that only filters one table, and uses names of `left` for it. */
 function joinOf(
+  statement: StatementContext,
   left: SyntaxSource,
   outer: Relation,
   query: SyntaxQuery,
@@ -66,8 +80,10 @@ function joinOf(
   if (having !== null || qualify !== null || limit === 0 || offset > 0 || query.groupingSets !== undefined)
     return undefined;
   const qualifiers = ownQualifiers(source);
-  const isOuter = outerNameTest(left, outer, query, sources);
-  if (!partsOf([where], (part) => "id" in part).some((part) => part.kind === "name" && isOuter(part))) return undefined;
+  const isOuter = outerNameTest(statement, left, outer, query, sources);
+  // Every name is tested, because any of them may need a search.
+  const outerNames = partsOf([where], (part) => "id" in part).filter((part) => part.kind === "name" && isOuter(part));
+  if (outerNames.length === 0) return undefined;
   return {
     kind: "join",
     left,
@@ -96,7 +112,7 @@ export function withCorrelatedExists(
   ];
   let left = source;
   for (const node of partsOf(roots, (part) => "id" in part)) {
-    const join = node.kind === "exists" ? joinOf(select.source, left, node.query, sources) : undefined;
+    const join = node.kind === "exists" ? joinOf(statement, select.source, left, node.query, sources) : undefined;
     if (join === undefined || node.kind !== "exists") continue;
     const name = existsName(node.query);
     const required = conjuncts(select.where).find((part) => (part.kind === "not" ? part.operand : part) === node);

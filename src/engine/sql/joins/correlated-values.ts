@@ -80,7 +80,7 @@ export function withCorrelatedValues(
     const { query } = node;
     const correlation =
       node.kind === "subquery" && query.kind === "select"
-        ? correlationOf(statement.sql, query, outerNameTest(select.source, source, query, sources))
+        ? correlationOf(statement.sql, query, outerNameTest(statement, select.source, source, query, sources))
         : undefined;
     const isJoined = correlation !== undefined || source.columns.some(({ name }) => name === existsName(query));
     refuseOuterLogs(statement.sql, select.source, query, isJoined);

@@ -23,6 +23,7 @@ import { type BindingContext, type FieldName, FieldNames, type Scope } from "../
 import { passedContentOf, sortedBy } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { resolvedKeys } from "../tree/class-divisions.js";
+import { isUngrouped } from "../tree/expression-facts.js";
 import { AggregateConversions } from "./aggregate-conversions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { collectPodFields, FinishRewriter } from "./finish-rewriter.js";
@@ -84,7 +85,12 @@ export function bindSelect(statement: StatementContext, select: SyntaxSelect, re
 function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
   const context = contextOf(statement, select, relation);
   const impliedKeys = impliedKeysOf(context, select);
-  const binder = new ExpressionBinder({ ...context, groupKeys: groupKeysOf(select), impliedKeys });
+  const binder = new ExpressionBinder({
+    ...context,
+    groupKeys: groupKeysOf(select),
+    impliedKeys,
+    isUngrouped: isUngrouped(select),
+  });
   const clauses = bindClauses(binder, select, relation);
   const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
   const { first, others } = isGrouped ? groupSteps(binder, select, clauses) : rowSteps(binder, select, clauses);

@@ -1,7 +1,7 @@
 /** What the syntax of an expression shows, however it is spelled. */
 
 import { isAggregateName, SYNONYMS } from "../expressions/bind-call.js";
-import type { SyntaxExpression, SyntaxItem, SyntaxNode, TextRange } from "../parsing/syntax.js";
+import type { SyntaxExpression, SyntaxItem, SyntaxNode, SyntaxSelect, TextRange } from "../parsing/syntax.js";
 import { partsOf, type SyntaxPart } from "./walk.js";
 
 export type Call = SyntaxNode<"call">;
@@ -24,6 +24,10 @@ export const aggregatesIn = (roots: readonly (SyntaxPart | null)[]): readonly Ca
 /** Whether an item calls an aggregate or a window function. */
 export const isAggregated = ({ expression }: SyntaxItem): boolean =>
   partsOf([expression]).some((part) => isWindowCall(part) || isAggregate(part));
+
+/** Whether a SELECT has neither GROUP BY nor an aggregate of its own. */
+export const isUngrouped = (select: SyntaxSelect): boolean =>
+  select.groupBy.length === 0 && !partsOf([select], (part) => part !== select && "id" in part).some(isAggregate);
 
 /** Returns the names outside aggregates, in lowercase. */
 export const namesIn = (roots: readonly (SyntaxPart | null)[]): readonly string[] =>
