@@ -10,6 +10,7 @@ import {
   QueryError,
   TOO_MANY_ROWS,
   tooManyValues,
+  UnsearchedColumn,
   withUserCode,
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
@@ -30,7 +31,7 @@ import { podColumnsOf } from "./columns/query-pods.js";
 import { distinctFormats, filesOf, type QueryState } from "./columns/query-state.js";
 import { QueryVariants } from "./columns/query-variants.js";
 import { compileUnlessShadowed } from "./columns/shadowed-aliases.js";
-import { type ColumnSearch, isSearchDue, nextSearch } from "./columns/unknown-columns.js";
+import { type ColumnSearch, nextSearch, nextSearchOf } from "./columns/unknown-columns.js";
 
 /** One scan of a query. */
 export interface Stage {
@@ -60,10 +61,17 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     if (values) return { plan: withInputs(state, variants, values.plan), search: values };
     const lenient = variants.without(error);
     if (lenient !== undefined) return compileStage(state, lenient);
-    const search = error.column === undefined ? undefined : nextSearch(state, error.column);
+    const search = searchFor(state, error);
     if (search === undefined) throw error;
     return { plan: search.plan, search };
   }
+}
+
+function searchFor(state: QueryState, error: QueryError): ColumnSearch | undefined {
+  if (error.column === undefined) return undefined;
+  return error instanceof UnsearchedColumn
+    ? nextSearchOf(state, error.column, error.logs)
+    : nextSearch(state, error.column);
 }
 
 /** A plan without any rule stays as it is, so that it shares cached partials with requests that count no near misses. */
@@ -184,7 +192,6 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
   );
   return {
     ...files,
-    mayHaveColumn: (name) => isSearchDue(state, from, name),
     computed: appliedSetsOf(state, from).map((applied) => ({
       ...applied,
       absenceOf: (column) => {
@@ -218,6 +225,7 @@ function compileQueries(
     perLog: variants,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name, searchesText) => nextSearch(state, name, searchesText ? "embedded" : "key") !== undefined,
+    mayHaveColumn: (name, logs) => nextSearchOf(state, name, logs) !== undefined,
     ...fieldsOf(state, variants, null),
     ...(filesByFrom && {
       fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, variants, from)])),

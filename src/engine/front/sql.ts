@@ -36,6 +36,7 @@ export {
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { memberOf, parentName, splitsOf } from "../sql/json-values.js";
+export { UnsearchedColumn } from "../sql/own-logs.js";
 export { definitionQuery } from "../sql/parsing/parse-definition.js";
 export { EQUALS_ANY } from "../sql/parsing/parse-quantified.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";

@@ -3,7 +3,6 @@
  * logs, all but one run first as separate queries, and their results are embedded in the plans that follow.
  */
 
-import { hasFeature } from "../../job/features.js";
 import type { RowSequence } from "../../job/result.js";
 import { QueryError, type QueryErrorCode } from "../errors/query-error.js";
 import type { Expression, QueryPlan } from "../plan.js";
@@ -23,6 +22,7 @@ import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
 import { functionTable, unnestJoin } from "./joins/unnest-relation.js";
 import { listOf } from "./json-values.js";
 import { literalOf } from "./literals.js";
+import { dueSearch } from "./own-logs.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
 import type {
   SyntaxFunction,
@@ -49,6 +49,7 @@ import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelect
 import { shownFields } from "./selects/select-items.js";
 import { alignedByName, type SubqueryResult } from "./selects/union-by-name.js";
 import { holding, holdsList } from "./text-values.js";
+import { partsOf } from "./tree/walk.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
@@ -218,7 +219,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, onAlias, lacking, onFallback, perLog } = this.#options;
+    const { nowMs, lookups, mayBeColumn, mayHaveColumn, onAlias, lacking, onFallback, perLog } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -228,6 +229,7 @@ export class QueryBinder implements Subqueries {
       budget: this.#budget,
       countries: countries?.toString(),
       mayBeColumn,
+      mayHaveColumn,
       onAlias,
       lacking,
       onFallback,
@@ -353,16 +355,14 @@ export class QueryBinder implements Subqueries {
     try {
       return this.bind(query);
     } catch (error) {
-      throw this.#mayBeOwnColumn(error) ? error : asCorrelationError(this.#sql, error, outer);
+      const refusal = asCorrelationError(this.#sql, error, outer);
+      if (refusal === error || !(error instanceof QueryError)) throw error;
+      // The subquery's own logs take precedence, so the planner must search them for an unqualified name before it is refused.
+      const { column: name, position: start } = error;
+      if (name === undefined || name.includes(".")) throw refusal;
+      const logs = partsOf([query]).filter((part) => part.kind === "logs");
+      throw dueSearch(this.#context, logs, { name, start }) ?? refusal;
     }
-  }
-
-  /** The subquery's own logs take precedence, so the planner must search them for an unqualified name before it is refused. */
-  #mayBeOwnColumn(error: unknown): boolean {
-    const { mayBeColumn, lacking } = this.#options;
-    const name = error instanceof QueryError ? error.column : undefined;
-    if (name === undefined || name.includes(".") || !hasFeature({ lacking }, "extendedSql")) return false;
-    return mayBeColumn?.(name) === true || mayBeColumn?.(name, true) === true;
   }
 
   /** Wraps materialized rows in a relation that scans no logs. */

@@ -2,8 +2,10 @@
 
 import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
+import type { QueryError } from "../errors/query-error.js";
 import type { FieldSet } from "../formats/model/computed-fields.js";
 import { type Expression, innerName } from "../plan.js";
+import type { SyntaxLogs } from "./parsing/syntax.js";
 import type { FieldName, PerLogOptions } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
@@ -16,10 +18,7 @@ export const TOO_MANY_ROWS: readonly (readonly Value[])[] = [[]];
 export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] => (hasNull ? [[], []] : TOO_MANY_ROWS);
 
 /** The options that depend on the input files. */
-export type FieldsOfFiles = Pick<
-  CompileOptions,
-  "fields" | "areFieldsOpen" | "hasTime" | "isLog" | "computed" | "mayHaveColumn"
->;
+export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog" | "computed">;
 
 /** The computed fields of some files. */
 export interface AppliedFields {
@@ -55,10 +54,13 @@ export interface CompileOptions extends FeatureScope {
    * reported as unknown instead of being resolved as an alias, because the column would take precedence.
    */
   readonly mayBeColumn?: (name: string, searchesText?: boolean) => boolean;
-  /** Whether a search of these particular files may still find a column of this name. */
-  readonly mayHaveColumn?: (name: string) => boolean;
-  /** Called for each name that any other clause resolves as an alias, although a column would take precedence. */
-  readonly onAlias?: (alias: FieldName, precedesDefinition: boolean) => void;
+  /** Whether a search of these logs may still find a column of this name. See own-logs.ts. */
+  readonly mayHaveColumn?: (name: string, logs: readonly SyntaxLogs[]) => boolean;
+  /**
+   * Called for each name that any other clause resolves as an alias, although a column would take precedence. `search` is set if
+   * the name precedes its definition, and its logs have not been searched for it. Throwing it starts that search.
+   */
+  readonly onAlias?: (alias: FieldName, search: QueryError | undefined) => void;
   /** Applies to the fields that have `variants`. */
   readonly perLog?: PerLogOptions;
   /** Whether the format of any file has a source for `_time`. Default: true. */

@@ -10,7 +10,15 @@ import { synonymsOf } from "../formats/model/synonyms.js";
 import type { AggregateCall, Expression, SortKey, WindowCall } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
-import type { SyntaxExpression, SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
+import type {
+  SyntaxExpression,
+  SyntaxItem,
+  SyntaxLogs,
+  SyntaxNode,
+  SyntaxQuery,
+  SyntaxSelect,
+  SyntaxWindow,
+} from "./parsing/syntax.js";
 
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
@@ -276,8 +284,8 @@ export interface BindingContext extends FeatureScope {
   readonly elementTypes?: ElementTypes;
   /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
   readonly groupsByNames?: boolean;
-  /** Set if the SELECT has no groups, so that each of its clauses may read any column. */
-  readonly isUngrouped?: boolean;
+  /** The SELECT whose clauses are bound, if any. Without groups, each of them may read any column. */
+  readonly select?: Pick<SyntaxSelect, "source"> & { readonly isUngrouped: boolean };
   /** The keys of GROUP BY, or the items of SELECT DISTINCT, with positions and aliases resolved. */
   readonly groupKeys?: readonly SyntaxExpression[];
   /** The operations on keys that are bound for each log, as keys are. See selects/key-operations.ts. */
@@ -285,5 +293,6 @@ export interface BindingContext extends FeatureScope {
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
-  readonly onAlias: ((alias: FieldName, precedesDefinition: boolean) => void) | undefined;
+  readonly mayHaveColumn?: ((name: string, logs: readonly SyntaxLogs[]) => boolean) | undefined;
+  readonly onAlias: ((alias: FieldName, search: QueryError | undefined) => void) | undefined;
 }

@@ -12,7 +12,6 @@ import {
   QueryError,
 } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
-import { hasFeature } from "../../job/features.js";
 
 /**
  * Like `compileQuery`, but reports an alias as an unknown column if the files may have a column that would change the plan.
@@ -20,21 +19,18 @@ import { hasFeature } from "../../job/features.js";
  */
 export function compileUnlessShadowed(sql: string, options: CompileOptions, hasKeys: boolean): QueryPlan {
   const aliases = new Map<string, FieldName>();
-  const usedEarly = new Set<string>();
-  const onAlias = (alias: FieldName, precedesDefinition: boolean): void => {
+  const searches = new Map<string, QueryError>();
+  const onAlias = (alias: FieldName, search: QueryError | undefined): void => {
     aliases.set(alias.name.toLowerCase(), alias);
-    if (precedesDefinition) usedEarly.add(alias.name.toLowerCase());
+    if (search !== undefined) searches.set(alias.name.toLowerCase(), search);
   };
   const plan = compileQuery(sql, { ...options, onAlias });
   for (const [key, alias] of aliases) {
     const mayBeKey = hasKeys && options.mayBeColumn?.(alias.name) === true;
-    const mayBeInText =
-      usedEarly.has(key) &&
-      hasFeature({ lacking: options.lacking }, "extendedSql") &&
-      options.mayBeColumn?.(alias.name, true) === true;
-    if ((mayBeKey || mayBeInText) && wouldChange(plan, sql, withColumn(options, alias))) {
-      throw new QueryError("unknown-column", sql, 0, `unknown column "${alias.name}"`, { column: alias.name });
-    }
+    const search = mayBeKey
+      ? new QueryError("unknown-column", sql, 0, `unknown column "${alias.name}"`, { column: alias.name })
+      : searches.get(key);
+    if (search !== undefined && wouldChange(plan, sql, withColumn(options, alias))) throw search;
   }
   return plan;
 }

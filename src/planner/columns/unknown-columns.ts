@@ -4,7 +4,7 @@
  */
 
 import { COMMON_FIELDS } from "../../engine/front/formats.js";
-import { compileQuery, FieldNames, readsUnparsed, splitsOf } from "../../engine/front/sql.js";
+import { compileQuery, FieldNames, readsUnparsed, splitsOf, type UnsearchedColumn } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import type { Note } from "../../job/note.js";
 import type { Value } from "../../job/result.js";
@@ -107,11 +107,21 @@ export function nextSearch(state: QueryState, name: string, meaning?: keyof type
   return searchIn(state, [...(state.filesByFrom?.keys() ?? [null])], name, meaning);
 }
 
-/** Whether a scan for `name` is still due in the files of one FROM clause. */
-export function isSearchDue(state: QueryState, from: string | null, name: string): boolean {
-  const froms = [...(state.filesByFrom?.keys() ?? [null])];
-  const own = froms.filter((other) => other === (from ?? ""));
-  return searchIn(state, own.length > 0 ? own : froms, name) !== undefined;
+/** Like {@link nextSearch}, in the files of these FROM clauses only. A lookup table is never searched. */
+export function nextSearchOf(
+  state: QueryState,
+  name: string,
+  logs: UnsearchedColumn["logs"],
+): ColumnSearch | undefined {
+  const { filesByFrom, lookups } = state;
+  const named = logs.map(({ from }) => from ?? "");
+  if (filesByFrom !== undefined)
+    return searchIn(
+      state,
+      [...filesByFrom.keys()].filter((from) => named.includes(from)),
+      name,
+    );
+  return named.some((from) => !lookups.has(from)) ? searchIn(state, [null], name) : undefined;
 }
 
 function searchIn(

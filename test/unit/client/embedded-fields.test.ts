@@ -144,8 +144,35 @@ describe("a field inside text is a column", () => {
     expect(await valuesOf(exists("user = o.user"))).toEqual([false, true]);
     expect(await valuesOf(`(SELECT count(*) FROM '${inner}' WHERE user = o.user)`)).toEqual([0n, 1n]);
     expect(await valuesOf(`(SELECT max(code) FROM '${inner}' i WHERE i.user = o.user)`)).toEqual([null, 7n]);
+    expect(await valuesOf("team", `EXISTS (SELECT user AS user FROM '${inner}' WHERE user = o.user)`)).toEqual([2n]);
+    expect(await valuesOf(`(SELECT max(code) AS code FROM '${inner}' WHERE user = o.user)`)).toEqual([null, 7n]);
     // Only the enclosing query has `team`.
     expect(await valuesOf("team", exists("i.code = o.code AND team = 1"))).toEqual([1n]);
+  });
+
+  test("only in the logs of the SELECT that may mean it", async () => {
+    const directory = temporaryDirectory("embedded");
+    onTestFinished(() => removeDirectory(directory));
+    const [text, other] = [join(directory, "text.log"), join(directory, "other.log")];
+    writeFileSync(text, `${monolog("Paid user=ada team=1 code=7")}\n`);
+    writeFileSync(other, `${monolog("Seen who=ada")}\n`);
+    const rowsFor = async (sql: string) => (await runLocalQuery({ sql, files: [], threads: 1 })).table.rows;
+    const teams = `WITH o AS (SELECT user AS name, team * 100 AS code FROM '${text}' WHERE code > 50)`;
+    expect(
+      await rowsFor(
+        `${teams} SELECT code FROM o WHERE EXISTS (SELECT 1 FROM '${other}' WHERE who = o.name AND code > 0)`,
+      ),
+    ).toEqual([[100n]]);
+    expect(await rowsFor(`${teams} SELECT code + 1, total AS code FROM (SELECT count(*) AS total FROM o)`)).toEqual([
+      [2n, 1n],
+    ]);
+    writeFileSync(other, `${monolog("Seen code=8")}\n`);
+    expect(await rowsFor(`${teams} SELECT code FROM o WHERE 8 IN (SELECT code FROM '${other}')`)).toEqual([[100n]]);
+    writeFileSync(other, `${monolog("Seen who=ada")}\n`);
+    const starred = `WITH i AS (SELECT * FROM '${text}'), o AS (SELECT who AS user FROM '${other}')`;
+    await expect(
+      rowsFor(`${starred} SELECT 1 FROM o WHERE EXISTS (SELECT 1 FROM i WHERE user = o.user)`),
+    ).rejects.toThrow('* omits the field "user"');
   });
 
   test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {

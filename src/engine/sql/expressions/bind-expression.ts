@@ -4,7 +4,6 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
-import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
@@ -17,6 +16,7 @@ import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
 import { ELEMENT } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
+import { dueSearch, logsBehind } from "../own-logs.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { type BindingContext, type ColumnVariant, definitionOf, type FieldName, type Scope } from "../scope.js";
 import { formOf, withForm } from "../time-forms.js";
@@ -247,15 +247,18 @@ export class ExpressionBinder implements Binder {
       isAlias &&
       (scope.aliases === "first" || named === undefined || yields || this.#perLog.prefersAlias(named, scope))
     ) {
-      const precedesDefinition = node.start < item.start;
-      const allowsColumn = readsRows || (precedesDefinition && this.context.isUngrouped === true);
-      if (allowsColumn && this.#mayBeColumn(node.name, precedesDefinition)) throw this.#unknownColumn(node);
+      if (readsRows && this.context.mayBeColumn?.(node.name)) throw this.#unknownColumn(node);
+      // A field inside text takes precedence only before the alias is defined.
+      const { select } = this.context;
+      const search =
+        select && node.start < item.start ? dueSearch(this.context, logsBehind(select.source), node) : undefined;
+      if (select && search && (readsRows || select.isUngrouped)) throw search;
       const aliased = this.#bindAlias(node, item.expression, {
         ...scope,
         aliases: "last",
         within: [...scope.within, item],
       });
-      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type }, precedesDefinition);
+      if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type }, search);
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
@@ -273,13 +276,6 @@ export class ExpressionBinder implements Binder {
     if (member !== undefined) return member;
     if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
-  }
-
-  /** Whether a search of the files may find a column that takes precedence over an alias. A field inside text counts only before it. */
-  #mayBeColumn(name: string, precedesDefinition: boolean): boolean {
-    const { mayBeColumn, lacking } = this.context;
-    if (mayBeColumn?.(name) === true) return true;
-    return precedesDefinition && hasFeature({ lacking }, "extendedSql") && mayBeColumn?.(name, true) === true;
   }
 
   /** Combines the columns of one key that different records spell differently. */

@@ -1,9 +1,9 @@
 /** Turns an EXISTS that refers to the enclosing query into a join. */
 
-import { hasFeature } from "../../../job/features.js";
 import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
 import { isLiteral, literalOf } from "../literals.js";
+import { dueSearch, logsBehind } from "../own-logs.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
 import { FieldNames } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
@@ -29,11 +29,13 @@ export const ownQualifiers = (source: SyntaxSource): readonly string[] =>
     ? [...ownQualifiers(source.left), ...ownQualifiers(source.right)]
     : source.qualifiers.slice(-1);
 
-/** Whether a search may still find the column in the logs of a source, including those behind a `*`. */
-const mayHaveColumn = (source: SyntaxSource, name: string, sources: InnerSources): boolean =>
-  partsOf([source], (part) => part.kind === "select" && part.stars.length === 0).some(
-    (part) => part.kind === "logs" && sources.relation(part).mayHaveColumn?.(name) === true,
-  );
+/** Whether the logs behind a `*` have a field inside text of this name. Their other hidden columns are not part of any record. */
+const omitsField = (source: SyntaxSource, name: string, sources: InnerSources): boolean =>
+  !name.startsWith("_") &&
+  logsBehind(source).some((logs) => {
+    const column = new FieldNames(sources.relation(logs).columns).get(name);
+    return column?.isHidden === true && column.definition === undefined;
+  });
 
 /**
  * Returns a test for the names in a subquery that refer to the enclosing query, whose source is `left`. The subquery's own columns
@@ -49,21 +51,19 @@ export function outerNameTest(
   const has = (qualifiers: readonly string[], name: string): boolean =>
     qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
   const qualifiers = ownQualifiers(source);
-  return ({ qualifier, name, start }: SyntaxNode<"name">): boolean => {
+  const aliases = items.flatMap(({ alias }) => alias ?? []);
+  return (node: SyntaxNode<"name">): boolean => {
+    const { qualifier, name, start } = node;
     if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
-    if (
-      new FieldNames(outer.columns).get(name) === undefined ||
-      has(
-        items.flatMap(({ alias }) => alias ?? []),
-        name,
-      )
-    )
-      return false;
+    if (new FieldNames(outer.columns).get(name) === undefined) return false;
     const inner = new FieldNames(sources.relation(source).columns);
     if ((inner.get(name) ?? inner.synonym(name)) !== undefined) return false;
-    if (hasFeature(statement, "extendedSql") && mayHaveColumn(source, name, sources))
-      throw new QueryError("unknown-column", statement.sql, start, `unknown column "${name}"`, { column: name });
-    return source.kind !== "logs";
+    const search = dueSearch(statement, logsBehind(source), node);
+    if (search !== undefined) throw search;
+    if (source.kind === "logs" || has(aliases, name)) return false;
+    if (!omitsField(source, name, sources)) return true;
+    const problem = `* omits the field "${name}"; select it by name, or qualify the enclosing query's column`;
+    throw new QueryError("not-supported", statement.sql, start, problem);
   };
 }
 

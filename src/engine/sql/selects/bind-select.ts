@@ -63,6 +63,7 @@ export type StatementContext = Pick<
   | "budget"
   | "countries"
   | "mayBeColumn"
+  | "mayHaveColumn"
   | "onAlias"
   | "lacking"
   | "onFallback"
@@ -87,9 +88,9 @@ function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: R
   const impliedKeys = impliedKeysOf(context, select);
   const binder = new ExpressionBinder({
     ...context,
+    select: { source: select.source, isUngrouped: isUngrouped(select) },
     groupKeys: groupKeysOf(select),
     impliedKeys,
-    isUngrouped: isUngrouped(select),
   });
   const clauses = bindClauses(binder, select, relation);
   const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;

@@ -35,8 +35,6 @@ export interface Relation {
   readonly columns: readonly FieldName[];
   /** Whether unknown names are NULL columns. Set when there are no rows to infer columns from. */
   readonly areColumnsOpen: boolean;
-  /** For logs, whether a search may still find a column that is not in `columns`. */
-  readonly mayHaveColumn?: ((name: string) => boolean) | undefined;
   /** A predicate to combine with WHERE, or null for all rows. */
   readonly filter: Expression | null;
   /** For a JOIN, the columns of each table by lowercase qualifier. */
@@ -135,8 +133,7 @@ export function withSelectedTime(rows: Relation, { orderBy }: SyntaxQuery): Rela
 /** Returns the relation of the log lines within the requested time range. */
 export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOptions): Relation {
   const { from, readsUnparsed } = logs;
-  const files = options.fieldsOf?.get(from) ?? options;
-  const { fields: own, areFieldsOpen = false, hasTime = true, computed = [], mayHaveColumn } = files;
+  const { fields: own, areFieldsOpen = false, hasTime = true, computed = [] } = options.fieldsOf?.get(from) ?? options;
   const fields = sql.endsWith(PREFER_CANONICAL) ? own.map(canonicalColumn) : own;
   const columns = readsUnparsed
     ? [...fields.filter(({ name }) => isCommon(name)), ...UNPARSED_COLUMNS]
@@ -144,7 +141,6 @@ export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOpti
   return {
     columns,
     areColumnsOpen: areFieldsOpen,
-    mayHaveColumn,
     time: hasTime && !readsUnparsed ? (visibleTimeOf(columns) ?? CANONICAL_TIME) : undefined,
     filter: timeRange(sql, new FieldNames(columns, areFieldsOpen), { ...options, hasTime: hasTime && !readsUnparsed }),
     plan: ({ map, finish }) => ({
