@@ -22,7 +22,7 @@ import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
 import { functionTable, unnestJoin } from "./joins/unnest-relation.js";
 import { listOf } from "./json-values.js";
 import { literalOf } from "./literals.js";
-import { dueSearch } from "./own-logs.js";
+import { dueSearch, logsAt } from "./own-logs.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
 import type {
   SyntaxFunction,
@@ -49,7 +49,6 @@ import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelect
 import { shownFields } from "./selects/select-items.js";
 import { alignedByName, type SubqueryResult } from "./selects/union-by-name.js";
 import { holding, holdsList } from "./text-values.js";
-import { partsOf } from "./tree/walk.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
@@ -360,8 +359,7 @@ export class QueryBinder implements Subqueries {
       // The subquery's own logs take precedence, so the planner must search them for an unqualified name before it is refused.
       const { column: name, position: start } = error;
       if (name === undefined || name.includes(".")) throw refusal;
-      const logs = partsOf([query]).filter((part) => part.kind === "logs");
-      throw dueSearch(this.#context, logs, { name, start }) ?? refusal;
+      throw dueSearch(this.#context, logsAt(query, start), { name, start }) ?? refusal;
     }
   }
 

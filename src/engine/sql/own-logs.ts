@@ -2,7 +2,7 @@
 
 import { hasFeature } from "../../job/features.js";
 import { QueryError } from "../errors/query-error.js";
-import type { SyntaxLogs, SyntaxNode, SyntaxSource } from "./parsing/syntax.js";
+import type { SyntaxLogs, SyntaxNode, SyntaxQuery, SyntaxSource } from "./parsing/syntax.js";
 import type { BindingContext } from "./scope.js";
 import { partsOf } from "./tree/walk.js";
 
@@ -18,9 +18,37 @@ export class UnsearchedColumn extends QueryError {
   }
 }
 
+const tablesOf = (source: SyntaxSource): readonly SyntaxSource[] =>
+  source.kind === "join" ? [...tablesOf(source.left), source.right] : [source];
+
+/** Returns the tables whose columns a query passes on with a `*`. */
+function starredTables(query: SyntaxQuery): readonly SyntaxSource[] {
+  if (query.kind !== "select") return query.arms.flatMap(starredTables);
+  const isStarred = ({ qualifiers }: SyntaxSource): boolean =>
+    query.stars.some(
+      ({ qualifier }) =>
+        qualifier === null || qualifiers.some((name) => name.toLowerCase() === qualifier.toLowerCase()),
+    );
+  return tablesOf(query.source).filter(isStarred);
+}
+
 /** Returns the logs whose columns a source has, including those behind a `*`. */
-export const logsBehind = (source: SyntaxSource): readonly SyntaxLogs[] =>
-  partsOf([source], (part) => part.kind === "select" && part.stars.length === 0).filter((part) => part.kind === "logs");
+export function logsBehind(source: SyntaxSource): readonly SyntaxLogs[] {
+  // The loop also visits the tables that it adds, each once.
+  const tables = new Set(tablesOf(source));
+  for (const table of tables)
+    if (table.kind === "query") for (const starred of starredTables(table.query)) tables.add(starred);
+  return [...tables].filter((table) => table.kind === "logs");
+}
+
+/** Returns the logs that could supply the name at an offset within a query. */
+export function logsAt(query: SyntaxQuery, start: number): readonly SyntaxLogs[] {
+  const hasName = (select: SyntaxQuery): boolean =>
+    partsOf([select], (part) => part !== select && "id" in part).some(
+      (part) => part.kind === "name" && part.start === start,
+    );
+  return partsOf([query]).flatMap((part) => (part.kind === "select" && hasName(part) ? logsBehind(part.source) : []));
+}
 
 /** Returns the error that starts a search of these logs for a name, or undefined if none is due. */
 export function dueSearch(

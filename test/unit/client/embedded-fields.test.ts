@@ -169,6 +169,15 @@ describe("a field inside text is a column", () => {
     writeFileSync(other, `${monolog("Seen code=8")}\n`);
     expect(await rowsFor(`${teams} SELECT code FROM o WHERE 8 IN (SELECT code FROM '${other}')`)).toEqual([[100n]]);
     writeFileSync(other, `${monolog("Seen who=ada")}\n`);
+    const counts = async (sql: string) => (await rowsFor(`${teams}, ${sql}`)).length;
+    // An earlier alias of an uncorrelated subquery keeps its precedence.
+    const aliased = `SELECT team * 1000 AS code FROM '${text}' WHERE code > 50`;
+    expect(await rowsFor(`${teams} SELECT code FROM o WHERE EXISTS (${aliased})`)).toEqual([[100n]]);
+    // No `*` passes on the columns of `text`, so `user` is that of the enclosing query.
+    const matches = "SELECT 1 FROM (SELECT name AS user FROM o) u WHERE EXISTS (SELECT 1 FROM i WHERE who = user)";
+    const seen = `SELECT n.* FROM (SELECT who FROM '${other}') n`;
+    expect(await counts(`i AS (${seen} JOIN '${text}' t ON t.user = n.who) ${matches}`)).toBe(1);
+    expect(await counts(`i AS (${seen} WHERE EXISTS (SELECT * FROM '${text}' WHERE team = 1)) ${matches}`)).toBe(1);
     const starred = `WITH i AS (SELECT * FROM '${text}'), o AS (SELECT who AS user FROM '${other}')`;
     await expect(
       rowsFor(`${starred} SELECT 1 FROM o WHERE EXISTS (SELECT 1 FROM i WHERE user = o.user)`),

@@ -45,17 +45,22 @@ export function outerNameTest(
   statement: StatementContext,
   left: SyntaxSource,
   outer: Relation,
-  { source, items }: SyntaxSelect,
+  { source, items, where }: SyntaxSelect,
   sources: InnerSources,
 ): (node: SyntaxNode<"name">) => boolean {
   const has = (qualifiers: readonly string[], name: string): boolean =>
     qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
   const qualifiers = ownQualifiers(source);
   const aliases = items.flatMap(({ alias }) => alias ?? []);
+  const isOuterTable = (qualifier: string): boolean => !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
+  // Once WHERE has become the condition of a join, it cannot see the aliases.
+  const seesAliases = !partsOf([where], (part) => "id" in part).some(
+    (part) => part.kind === "name" && part.qualifier !== null && isOuterTable(part.qualifier),
+  );
   return (node: SyntaxNode<"name">): boolean => {
     const { qualifier, name, start } = node;
-    if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
-    if (new FieldNames(outer.columns).get(name) === undefined) return false;
+    if (qualifier !== null) return isOuterTable(qualifier);
+    if (new FieldNames(outer.columns).get(name) === undefined || (seesAliases && has(aliases, name))) return false;
     const inner = new FieldNames(sources.relation(source).columns);
     if ((inner.get(name) ?? inner.synonym(name)) !== undefined) return false;
     const search = dueSearch(statement, logsBehind(source), node);
