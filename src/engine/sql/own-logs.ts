@@ -18,8 +18,8 @@ export class UnsearchedColumn extends QueryError {
   }
 }
 
-const tablesOf = (source: SyntaxSource): readonly SyntaxSource[] =>
-  source.kind === "join" ? [...tablesOf(source.left), source.right] : [source];
+const joinedTables = (source: SyntaxSource): readonly SyntaxSource[] =>
+  source.kind === "join" ? [...joinedTables(source.left), source.right] : [source];
 
 /** Returns the tables whose columns a query passes on with a `*`. */
 function starredTables(query: SyntaxQuery): readonly SyntaxSource[] {
@@ -29,13 +29,13 @@ function starredTables(query: SyntaxQuery): readonly SyntaxSource[] {
       ({ qualifier }) =>
         qualifier === null || qualifiers.some((name) => name.toLowerCase() === qualifier.toLowerCase()),
     );
-  return tablesOf(query.source).filter(isStarred);
+  return joinedTables(query.source).filter(isStarred);
 }
 
-/** Returns the logs whose columns a source has, including those behind a `*`. */
-export function logsBehind(source: SyntaxSource): readonly SyntaxLogs[] {
+/** Returns the logs whose columns a source has, directly or through a `*`. */
+export function underlyingLogs(source: SyntaxSource): readonly SyntaxLogs[] {
   // The loop also visits the tables that it adds, each once.
-  const tables = new Set(tablesOf(source));
+  const tables = new Set(joinedTables(source));
   for (const table of tables)
     if (table.kind === "query") for (const starred of starredTables(table.query)) tables.add(starred);
   return [...tables].filter((table) => table.kind === "logs");
@@ -47,7 +47,9 @@ export function logsAt(query: SyntaxQuery, start: number): readonly SyntaxLogs[]
     partsOf([select], (part) => part !== select && "id" in part).some(
       (part) => part.kind === "name" && part.start === start,
     );
-  return partsOf([query]).flatMap((part) => (part.kind === "select" && hasName(part) ? logsBehind(part.source) : []));
+  return partsOf([query]).flatMap((part) =>
+    part.kind === "select" && hasName(part) ? underlyingLogs(part.source) : [],
+  );
 }
 
 /** Returns the error that starts a search of these logs for a name, or undefined if none is due. */

@@ -16,7 +16,7 @@ import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
 import { ELEMENT } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
-import { dueSearch, logsBehind } from "../own-logs.js";
+import { dueSearch, underlyingLogs } from "../own-logs.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { type BindingContext, type ColumnVariant, definitionOf, type FieldName, type Scope } from "../scope.js";
 import { formOf, withForm } from "../time-forms.js";
@@ -251,7 +251,7 @@ export class ExpressionBinder implements Binder {
       // A field inside text takes precedence only before the alias is defined.
       const { select } = this.context;
       const search =
-        select && node.start < item.start ? dueSearch(this.context, logsBehind(select.source), node) : undefined;
+        select && node.start < item.start ? dueSearch(this.context, underlyingLogs(select.source), node) : undefined;
       if (select && search && (readsRows || select.isUngrouped)) throw search;
       const aliased = this.#bindAlias(node, item.expression, {
         ...scope,

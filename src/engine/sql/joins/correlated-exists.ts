@@ -3,7 +3,7 @@
 import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
 import { isLiteral, literalOf } from "../literals.js";
-import { dueSearch, logsBehind } from "../own-logs.js";
+import { dueSearch, underlyingLogs } from "../own-logs.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
 import { FieldNames } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
@@ -29,10 +29,10 @@ export const ownQualifiers = (source: SyntaxSource): readonly string[] =>
     ? [...ownQualifiers(source.left), ...ownQualifiers(source.right)]
     : source.qualifiers.slice(-1);
 
-/** Whether the logs behind a `*` have a field inside text of this name. Their other hidden columns are not part of any record. */
+/** Whether the logs that a `*` selects from have a field inside text of this name. Their other hidden columns are not part of any record. */
 const omitsField = (source: SyntaxSource, name: string, sources: InnerSources): boolean =>
   !name.startsWith("_") &&
-  logsBehind(source).some((logs) => {
+  underlyingLogs(source).some((logs) => {
     const column = new FieldNames(sources.relation(logs).columns).get(name);
     return column?.isHidden === true && column.definition === undefined;
   });
@@ -63,7 +63,7 @@ export function outerNameTest(
     if (new FieldNames(outer.columns).get(name) === undefined || (seesAliases && has(aliases, name))) return false;
     const inner = new FieldNames(sources.relation(source).columns);
     if ((inner.get(name) ?? inner.synonym(name)) !== undefined) return false;
-    const search = dueSearch(statement, logsBehind(source), node);
+    const search = dueSearch(statement, underlyingLogs(source), node);
     if (search !== undefined) throw search;
     if (source.kind === "logs" || has(aliases, name)) return false;
     if (!omitsField(source, name, sources)) return true;
