@@ -4,9 +4,9 @@ import { constants, copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
-import { JobState, type JobStatus } from "../../../src/generated/logmr/v1/jobs.js";
 import { ClusterView } from "./cluster-view.js";
 import { DemoError, type LocalNode, runLogmr, startNode } from "./commands.js";
+import { coverageBeyond, percent } from "./job-progress.js";
 import type { Workspace } from "./workspace.js";
 
 export interface DemoRun {
@@ -23,7 +23,6 @@ const NODE_NAMES = ["anna", "bert", "cleo"] as const;
 
 const POLL_MS = 20;
 const MEMBERS_TIMEOUT_MS = 15_000;
-const KILL_TIMEOUT_MS = 30_000;
 /** The node is killed when the job's coverage passes a random point in this range. */
 const EARLIEST_KILL = 0.1;
 const LATEST_KILL = 0.5;
@@ -49,8 +48,9 @@ export async function runDemo(workspace: Workspace, { seed, log, copies, query, 
     print(`   The answer came ${seconds(start)} after the kill.`);
     return await compareWithLocal(logs, query("logs"), clustered, print);
   } catch (error) {
-    if (!(error instanceof DemoError)) throw error;
-    throw new DemoError([error.message, ...nodes.map((node) => node.report())].join("\n\n"));
+    // The cause comes last, where it stays visible.
+    for (const node of nodes) process.stderr.write(`${node.report()}\n`);
+    throw error;
   } finally {
     for (const view of views) view.close();
     for (const node of nodes) await node.kill();
@@ -113,24 +113,6 @@ async function submit(entryNode: LocalNode, sql: string, print: (text: string) =
   return jobId;
 }
 
-/** Waits until a node reports a coverage of at least `point`, and returns that coverage. */
-async function coverageBeyond(point: number, views: readonly ClusterView[], jobId: string): Promise<number> {
-  const start = performance.now();
-  for (;;) {
-    const statuses = await Promise.all(views.map((view) => view.status(jobId)));
-    const known = statuses.filter((status): status is JobStatus => status !== undefined);
-    if (known.some(({ state, coverage }) => state !== JobState.RUNNING || coverage >= 1)) {
-      throw new DemoError("the job ended before anything could be killed: use a larger --size or more --copies");
-    }
-    const coverage = Math.max(0, ...known.map((status) => status.coverage));
-    if (coverage >= point) return coverage;
-    if (performance.now() - start > KILL_TIMEOUT_MS) {
-      throw new DemoError(`the job did not get beyond ${percent(coverage)} in ${KILL_TIMEOUT_MS / 1000} s`);
-    }
-    await pause(POLL_MS);
-  }
-}
-
 async function compareWithLocal(
   logs: string,
   sql: string,
@@ -146,7 +128,5 @@ async function compareWithLocal(
   print(equal ? "   EQUAL, byte for byte." : `   NOT EQUAL. Without a cluster it is:\n${local.slice(0, 2000)}`);
   return equal;
 }
-
-const percent = (share: number): string => `${Math.round(share * 100)}%`;
 
 const seconds = (start: number): string => `${((performance.now() - start) / 1000).toFixed(1)} s`;
