@@ -1,8 +1,8 @@
-import { defineConfig, type TestProjectConfiguration } from "vitest/config";
+import { defineConfig, type TestProjectConfiguration, type TestUserConfig } from "vitest/config";
 import { BUNDLES, bundleTests } from "./test/support/bundle-tests.js";
 import { hideExtraCertificates } from "./test/support/certificates.js";
 import { LongestFirst } from "./test/support/longest-first.js";
-import { filesOutsideGate, gateFiles, isInSuite, sharesProcess, testFiles } from "./test/support/suites.js";
+import { filesOutsideGate, gateFiles, isInSuite, runsAlone, sharesProcess, testFiles } from "./test/support/suites.js";
 
 hideExtraCertificates();
 
@@ -22,9 +22,9 @@ const followsImports = process.argv.some((word) => /^(?:--changed|--watch|-w$)/.
 /** The `root` suite would leave bundles that the owner of the checkout cannot delete. */
 const isBundled = ["quick", "sim", "slow", "long"].includes(suite) && !followsImports;
 
-function project(name: string, include: string[], isolate: boolean): TestProjectConfiguration {
+function project(name: string, include: string[], options: TestUserConfig): TestProjectConfiguration {
   const plugins = isBundled ? [bundleTests(import.meta.dirname, `${suite}-${name}`, include)] : [];
-  return { extends: true, plugins, test: { name, include, isolate } };
+  return { extends: true, plugins, test: { name, include, ...options } };
 }
 
 export default defineConfig({
@@ -42,12 +42,13 @@ export default defineConfig({
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     projects: [
-      project("shared", files.filter(sharesProcess), false),
+      project("shared", files.filter(sharesProcess), { isolate: false }),
       project(
         "isolated",
-        files.filter((file) => !sharesProcess(file)),
-        true,
+        files.filter((file) => !sharesProcess(file) && !runsAlone(file)),
+        { isolate: true },
       ),
+      project("alone", files.filter(runsAlone), { isolate: true, maxWorkers: 1, sequence: { groupOrder: 1 } }),
     ],
   },
 });

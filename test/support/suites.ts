@@ -47,3 +47,6 @@ export function gateFiles(files: readonly string[], suite: string, outside: read
 
 /** Quick files share their worker processes, because loading the modules again takes longer than most tests. */
 export const sharesProcess = (file: string): boolean => suiteOf(file) === "quick" && !hasTag(file, "isolated");
+
+/** Such files run one at a time, after the others. */
+export const runsAlone = (file: string): boolean => hasTag(file, "alone");
