@@ -21,15 +21,24 @@ export class UnsearchedColumn extends QueryError {
 const joinedTables = (source: SyntaxSource): readonly SyntaxSource[] =>
   source.kind === "join" ? [...joinedTables(source.left), source.right] : [source];
 
-/** Returns the tables whose columns a query passes on with a `*`. */
+/** A SEMI or ANTI JOIN has no columns of its right side. */
+const selectableTables = (source: SyntaxSource): readonly SyntaxSource[] =>
+  source.kind === "join"
+    ? [...selectableTables(source.left), ...(source.filter === undefined ? [source.right] : [])]
+    : [source];
+
+/** Returns the tables whose columns a query passes on with a `*`, under their own names. */
 function starredTables(query: SyntaxQuery): readonly SyntaxSource[] {
-  if (query.kind !== "select") return query.arms.flatMap(starredTables);
+  if (query.kind !== "select") {
+    const isByName = query.kind === "union" && query.isByName === true;
+    return (isByName ? query.arms : query.arms.slice(0, 1)).flatMap(starredTables);
+  }
   const isStarred = ({ qualifiers }: SyntaxSource): boolean =>
     query.stars.some(
       ({ qualifier }) =>
         qualifier === null || qualifiers.some((name) => name.toLowerCase() === qualifier.toLowerCase()),
     );
-  return joinedTables(query.source).filter(isStarred);
+  return selectableTables(query.source).filter(isStarred);
 }
 
 /** Returns the logs whose columns a source has, directly or through a `*`. */
@@ -41,12 +50,10 @@ export function underlyingLogs(source: SyntaxSource): readonly SyntaxLogs[] {
   return [...tables].filter((table) => table.kind === "logs");
 }
 
-/** Returns the logs that could supply the name at an offset within a query. */
+/** Returns the logs that could supply the name at an offset within a query: those of its SELECT, and of the enclosing ones. */
 export function logsAt(query: SyntaxQuery, start: number): readonly SyntaxLogs[] {
   const hasName = (select: SyntaxQuery): boolean =>
-    partsOf([select], (part) => part !== select && "id" in part).some(
-      (part) => part.kind === "name" && part.start === start,
-    );
+    partsOf([select], (part) => part.kind === "query").some((part) => part.kind === "name" && part.start === start);
   return partsOf([query]).flatMap((part) =>
     part.kind === "select" && hasName(part) ? underlyingLogs(part.source) : [],
   );

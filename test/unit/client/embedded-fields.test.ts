@@ -184,6 +184,38 @@ describe("a field inside text is a column", () => {
     ).rejects.toThrow('* omits the field "user"');
   });
 
+  test("whatever aliases, joins and set operations a subquery has", async () => {
+    const directory = temporaryDirectory("embedded");
+    onTestFinished(() => removeDirectory(directory));
+    const save = (name: string, lines: readonly string[]) => {
+      writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
+      return `'${join(directory, name)}'`;
+    };
+    const people = save("people.csv", ["name,user,code", "ada,ada,100", "bob,bob,5", "eve,eve,100"]);
+    const json = save("seen.jsonl", ['{"who":"ada"}', '{"who":"bob"}']);
+    const text = save("paid.log", [monolog("Paid user=ada who=ada code=7"), monolog("Paid user=bob who=bob code=70")]);
+    const usual = Array<string>(60_000).fill(`{"who":"ada","n":1,"pad":"${"x".repeat(35)}"}`);
+    const rare = save("rare.jsonl", usual.with(31_234, '{"who":"bob","n":2,"code":70,"user":"bob"}'));
+    const matches = async (subquery: string) => {
+      const sql = `SELECT name FROM ${people} o WHERE EXISTS (${subquery}) ORDER BY 1`;
+      return (await runLocalQuery({ sql, files: [], threads: 1 })).table.rows.join();
+    };
+    expect(await matches(`SELECT user AS user FROM (SELECT * FROM ${rare}) WHERE user = name`)).toBe("bob");
+    expect(await matches(`SELECT n AS code FROM (SELECT * FROM ${rare}) WHERE who = name AND code > 50`)).toBe("bob");
+    await expect(matches(`SELECT 1 AS user FROM (SELECT * FROM ${text}) WHERE user = o.user`)).rejects.toThrow(
+      '* omits the field "user"',
+    );
+    // These tables cannot have a column `user`, so it is that of the enclosing query.
+    const filtered = `SELECT * FROM ${json} j SEMI JOIN ${text} t ON t.who = j.who`;
+    expect(await matches(`SELECT 1 FROM (${filtered}) WHERE who = user`)).toBe("ada,bob");
+    const union = `SELECT who FROM ${json} UNION ALL SELECT * EXCLUDE (time, logger, level) FROM ${text}`;
+    expect(await matches(`SELECT 1 FROM (${union}) WHERE who = user`)).toBe("ada,bob");
+    // `code` is a field of the nearest enclosing SELECT.
+    const nested = `SELECT 1 FROM ${text} t WHERE EXISTS (SELECT 1 FROM ${json} j WHERE j.who = t.who AND code > `;
+    expect(await matches(`${nested} 50)`)).toBe("ada,bob,eve");
+    expect(await matches(`${nested} 80)`)).toBe("");
+  });
+
   test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {
     await expect(query([klog('"No eve=1" user=ada url=/a?id=7')], `SELECT ${name}`)).rejects.toThrow(
       `unknown column "${name}"`,

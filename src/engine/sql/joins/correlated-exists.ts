@@ -52,24 +52,24 @@ export function outerNameTest(
     qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
   const qualifiers = ownQualifiers(source);
   const aliases = items.flatMap(({ alias }) => alias ?? []);
-  const isOuterTable = (qualifier: string): boolean => !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
-  // Once WHERE has become the condition of a join, it cannot see the aliases.
-  const seesAliases = !partsOf([where], (part) => "id" in part).some(
-    (part) => part.kind === "name" && part.qualifier !== null && isOuterTable(part.qualifier),
-  );
-  return (node: SyntaxNode<"name">): boolean => {
+  const isAlias = ({ qualifier, name }: SyntaxNode<"name">): boolean => qualifier === null && has(aliases, name);
+  const conditionNames = partsOf([where], (part) => "id" in part).filter((part) => part.kind === "name");
+  const isOuterColumn = (node: SyntaxNode<"name">): boolean => {
     const { qualifier, name, start } = node;
-    if (qualifier !== null) return isOuterTable(qualifier);
-    if (new FieldNames(outer.columns).get(name) === undefined || (seesAliases && has(aliases, name))) return false;
+    if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
+    if (new FieldNames(outer.columns).get(name) === undefined) return false;
     const inner = new FieldNames(sources.relation(source).columns);
     if ((inner.get(name) ?? inner.synonym(name)) !== undefined) return false;
     const search = dueSearch(statement, underlyingLogs(source), node);
     if (search !== undefined) throw search;
-    if (source.kind === "logs" || has(aliases, name)) return false;
-    if (!omitsField(source, name, sources)) return true;
+    if (source.kind === "logs" || (isAlias(node) && !conditionNames.includes(node))) return false;
+    if (!omitsField(source, name, sources)) return !isAlias(node);
     const problem = `* omits the field "${name}"; select it by name, or qualify the enclosing query's column`;
     throw new QueryError("not-supported", statement.sql, start, problem);
   };
+  // Once WHERE has become the condition of a join, it cannot see the aliases.
+  const seesAliases = !conditionNames.some((node) => !isAlias(node) && isOuterColumn(node));
+  return (node: SyntaxNode<"name">): boolean => !(seesAliases && isAlias(node)) && isOuterColumn(node);
 }
 
 /** Returns the join of `left` with the source of a subquery, if that only filters one table, and uses names of `left` for it. */
