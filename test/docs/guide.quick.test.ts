@@ -1,4 +1,4 @@
-/** Counts what a new user has to read and type. docs.test.ts runs the same commands. */
+/** Counts what a new user has to read and type. page-examples.ts runs the same commands. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

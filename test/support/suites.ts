@@ -45,8 +45,9 @@ export function gateFiles(files: readonly string[], suite: string, outside: read
   return files.filter((file) => !outside.includes(file) && suites.some((one) => isInSuite(file, one)));
 }
 
-/** Quick files share their worker processes, because loading the modules again takes longer than most tests. */
-export const sharesProcess = (file: string): boolean => suiteOf(file) === "quick" && !hasTag(file, "isolated");
-
 /** Such files run one at a time, after the others. */
 export const runsAlone = (file: string): boolean => hasTag(file, "alone");
+
+/** Quick files share their worker processes, because loading the modules again takes longer than most tests. */
+export const sharesProcess = (file: string): boolean =>
+  suiteOf(file) === "quick" && !hasTag(file, "isolated") && !runsAlone(file);

@@ -16,13 +16,12 @@ import { asOfRelation } from "./joins/asof-join.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "./joins/bind-join.js";
 import { existsName } from "./joins/correlated-exists.js";
 import { asCorrelationError } from "./joins/correlated-values.js";
-import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
-import { withoutLateralNames } from "./joins/outer-names.js";
+import { withPrecedence } from "./joins/join-columns.js";
+import { withoutLateralNames, withoutOuterStars } from "./joins/outer-names.js";
 import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
 import { functionTable, unnestJoin } from "./joins/unnest-relation.js";
 import { listOf } from "./json-values.js";
 import { literalOf } from "./literals.js";
-import { dueSearch, logsAt } from "./own-logs.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
 import type {
   SyntaxFunction,
@@ -49,6 +48,7 @@ import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelect
 import { shownFields } from "./selects/select-items.js";
 import { alignedByName, type SubqueryResult } from "./selects/union-by-name.js";
 import { holding, holdsList } from "./text-values.js";
+import { withOwnQualifiers } from "./tree/table-names.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
@@ -148,7 +148,10 @@ export class QueryBinder implements Subqueries {
     const joined = outer.fields.get(existsName(query))?.definition;
     if (joined?.kind === "literal") return literalOf("bool", joined.value !== null);
     if (joined !== undefined) return negated(call("is_null", "bool", joined));
-    const { rows } = this.#resultOf({ ...query, limit: Math.min(1, query.limit ?? 1) }, outer);
+    const { rows } = this.#resultOf(
+      { ...withoutOuterStars(query, outer), limit: Math.min(1, query.limit ?? 1) },
+      outer,
+    );
     if (rows === undefined) return { kind: "field", type: "bool", name: innerName(`part ${query.id}`) };
     return literalOf("bool", rows.length > 0);
   }
@@ -238,7 +241,7 @@ export class QueryBinder implements Subqueries {
 
   /** `hasStar` says whether the enclosing SELECT has a `*`. */
   #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
-    const join = withOwnQualifiers(written);
+    const join = withOwnQualifiers(written, this.#options);
     if (join.right.kind === "function" && join.right.name === "unnest")
       return unnestJoin(this.#context, join, join.right, this.#relationOf(join.left, hasStar));
     const bindLeft = (): Relation =>
@@ -354,12 +357,7 @@ export class QueryBinder implements Subqueries {
     try {
       return this.bind(query);
     } catch (error) {
-      const refusal = asCorrelationError(this.#sql, error, outer);
-      if (refusal === error || !(error instanceof QueryError)) throw error;
-      // The subquery's own logs take precedence, so the planner must search them for an unqualified name before it is refused.
-      const { column: name, position: start } = error;
-      if (name === undefined || name.includes(".")) throw refusal;
-      throw dueSearch(this.#context, logsAt(query, start), { name, start }) ?? refusal;
+      throw asCorrelationError(this.#context, query, error, outer);
     }
   }
 

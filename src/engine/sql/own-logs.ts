@@ -4,6 +4,7 @@ import { hasFeature } from "../../job/features.js";
 import { QueryError } from "../errors/query-error.js";
 import type { SyntaxLogs, SyntaxNode, SyntaxQuery, SyntaxSource } from "./parsing/syntax.js";
 import type { BindingContext } from "./scope.js";
+import { selectableTables, tableNamed } from "./tree/table-names.js";
 import { partsOf } from "./tree/walk.js";
 
 type Name = Pick<SyntaxNode<"name">, "name" | "start">;
@@ -21,30 +22,22 @@ export class UnsearchedColumn extends QueryError {
 const joinedTables = (source: SyntaxSource): readonly SyntaxSource[] =>
   source.kind === "join" ? [...joinedTables(source.left), source.right] : [source];
 
-/** A SEMI or ANTI JOIN has no columns of its right side. */
-const selectableTables = (source: SyntaxSource): readonly SyntaxSource[] =>
-  source.kind === "join"
-    ? [...selectableTables(source.left), ...(source.filter === undefined ? [source.right] : [])]
-    : [source];
-
 /** Returns the tables whose columns a query passes on with a `*`, under their own names. */
 function starredTables(query: SyntaxQuery): readonly SyntaxSource[] {
   if (query.kind !== "select") {
     const isByName = query.kind === "union" && query.isByName === true;
     return (isByName ? query.arms : query.arms.slice(0, 1)).flatMap(starredTables);
   }
-  const isStarred = ({ qualifiers }: SyntaxSource): boolean =>
-    query.stars.some(
-      ({ qualifier }) =>
-        qualifier === null || qualifiers.some((name) => name.toLowerCase() === qualifier.toLowerCase()),
-    );
-  return selectableTables(query.source).filter(isStarred);
+  const { source, stars } = query;
+  return stars.flatMap(({ qualifier }) =>
+    qualifier === null ? selectableTables(source) : (tableNamed(source, qualifier) ?? []),
+  );
 }
 
 /** Returns the logs whose columns a source has, directly or through a `*`. */
 export function underlyingLogs(source: SyntaxSource): readonly SyntaxLogs[] {
   // The loop also visits the tables that it adds, each once.
-  const tables = new Set(joinedTables(source));
+  const tables = new Set<SyntaxSource>(selectableTables(source));
   for (const table of tables)
     if (table.kind === "query") for (const starred of starredTables(table.query)) tables.add(starred);
   return [...tables].filter((table) => table.kind === "logs");
@@ -55,7 +48,7 @@ export function logsAt(query: SyntaxQuery, start: number): readonly SyntaxLogs[]
   const hasName = (select: SyntaxQuery): boolean =>
     partsOf([select], (part) => part.kind === "query").some((part) => part.kind === "name" && part.start === start);
   return partsOf([query]).flatMap((part) =>
-    part.kind === "select" && hasName(part) ? underlyingLogs(part.source) : [],
+    part.kind === "select" && hasName(part) ? joinedTables(part.source).flatMap(underlyingLogs) : [],
   );
 }
 

@@ -210,6 +210,18 @@ describe("a field inside text is a column", () => {
     expect(await matches(`SELECT 1 FROM (${filtered}) WHERE who = user`)).toBe("ada,bob");
     const union = `SELECT who FROM ${json} UNION ALL SELECT * EXCLUDE (time, logger, level) FROM ${text}`;
     expect(await matches(`SELECT 1 FROM (${union}) WHERE who = user`)).toBe("ada,bob");
+    const qualified = `SELECT logs.* FROM ${json} logs JOIN ${text} t ON t.who = logs.who`;
+    expect(await matches(`SELECT 1 FROM (${qualified}) WHERE who = user`)).toBe("ada,bob");
+    const numbered = `SELECT table2.* FROM ${json} JOIN ${text} USING (who)`;
+    await expect(matches(`SELECT 1 FROM (${numbered}) WHERE user = o.user`)).rejects.toThrow("* omits the field");
+    const counts = async (from: string) => {
+      const sql = `SELECT (SELECT count(*) FROM ${json} j ${from}) FROM ${people} o ORDER BY name`;
+      return (await runLocalQuery({ sql, files: [], threads: 1 })).table.rows.join();
+    };
+    expect(await counts(`SEMI JOIN ${text} t ON t.who = j.who WHERE j.who = user`)).toBe("1,1,0");
+    // `code` is a field inside text in a correlated value too.
+    expect(await counts(`WHERE j.who = o.name AND who IN (SELECT who FROM ${text} WHERE code > 50)`)).toBe("0,1,0");
+    expect(await counts(`SEMI JOIN ${text} t ON t.who = j.who AND code > 50 WHERE j.who = o.name`)).toBe("0,1,0");
     // `code` is a field of the nearest enclosing SELECT.
     const nested = `SELECT 1 FROM ${text} t WHERE EXISTS (SELECT 1 FROM ${json} j WHERE j.who = t.who AND code > `;
     expect(await matches(`${nested} 50)`)).toBe("ada,bob,eve");

@@ -7,12 +7,14 @@ import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
 import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral } from "../literals.js";
+import { dueSearch, logsAt } from "../own-logs.js";
 import { plainSelect } from "../parsing/parse-select.js";
 import {
   callNode,
   type SyntaxExpression,
   type SyntaxJoin,
   type SyntaxNode,
+  type SyntaxQuery,
   type SyntaxSelect,
 } from "../parsing/syntax.js";
 import { FieldNames, type OuterScope } from "../scope.js";
@@ -54,14 +56,25 @@ const keyName = ({ id }: SyntaxSelect, index: number): string => innerName(`subq
 const refusal = (sql: string, start: number, problem: string): QueryError =>
   new QueryError("not-supported", sql, start, `a subquery that refers to the enclosing query ${problem}`);
 
-/** Turns a subquery's error about an unknown column into a refusal, if the enclosing query has that column. */
-export function asCorrelationError(sql: string, error: unknown, outer: OuterScope | undefined): unknown {
+/**
+ * Turns a subquery's error about an unknown column into a refusal, if the enclosing query has that column. The subquery's own logs
+ * take precedence, so the planner must first search them for an unqualified name.
+ */
+export function asCorrelationError(
+  statement: StatementContext,
+  query: SyntaxQuery,
+  error: unknown,
+  outer: OuterScope | undefined,
+): unknown {
   if (!(error instanceof QueryError) || error.code !== "unknown-column") return error;
-  const name = /^[\w$]+(?:\.[\w$]+)?/.exec(sql.slice(error.position))?.[0] ?? "";
+  const { column: unknown, position: start } = error;
+  const name = /^[\w$]+(?:\.[\w$]+)?/.exec(statement.sql.slice(start))?.[0] ?? "";
   const [column = "", table] = name.split(".").toReversed();
   const isOutside = table === undefined || outer?.qualifiers.has(table.toLowerCase()) === true;
   if (!isOutside || outer?.fields.get(column) === undefined) return error;
-  return outerNameError(sql, error.position, name);
+  const isUnqualified = unknown !== undefined && !unknown.includes(".");
+  const search = isUnqualified ? dueSearch(statement, logsAt(query, start), { name: unknown, start }) : undefined;
+  return search ?? outerNameError(statement.sql, start, name);
 }
 
 /** Replaces the correlated scalar subqueries of a SELECT with hidden columns of its rows. Throws a QueryError. */
@@ -93,7 +106,7 @@ export function withCorrelatedValues(
     } catch (error) {
       // Otherwise, the planner would look for a deeper reference to the enclosing query among the keys of the logs.
       const qualifiers = new Set(select.source.qualifiers.map((name) => name.toLowerCase()));
-      throw asCorrelationError(statement.sql, error, { fields: new FieldNames(source.columns), qualifiers });
+      throw asCorrelationError(statement, query, error, { fields: new FieldNames(source.columns), qualifiers });
     }
   }
   if (values.size === 0) return { select, rows };

@@ -33,7 +33,7 @@ export function withPrecedence(
   added: readonly FieldName[],
 ): readonly FieldName[] {
   if (join.right.kind !== "logs") return added;
-  const aliases = join.left.qualifiers.filter((name) => name !== "logs");
+  const aliases = join.left.qualifiers.filter((name) => name !== "logs" && name !== "table1");
   const rivals = new FieldNames(aliases.flatMap((alias) => left.tables?.get(alias.toLowerCase()) ?? left.columns));
   return added.map((column) => (rivals.get(column.name) === undefined ? { ...column, isShared: true } : column));
 }
@@ -59,16 +59,3 @@ export function tablesOf(
     ...right.qualifiers.map((name) => [name.toLowerCase(), columns] as const),
   ]);
 }
-
-/**
- * Every reference to files has the qualifier `logs`, but in a JOIN it stays with the left side. Without an alias, the right side
- * is then named after its number: `table2`.
- */
-export function withOwnQualifiers(join: SyntaxJoin): SyntaxJoin {
-  const { left, right } = join;
-  if (right.kind !== "logs" || !left.qualifiers.includes("logs")) return join;
-  const own = right.qualifiers.filter((name) => name !== "logs");
-  return { ...join, right: { ...right, qualifiers: own.length > 0 ? own : [`table${tableCount(join)}`] } };
-}
-
-const tableCount = (source: SyntaxSource): number => (source.kind === "join" ? tableCount(source.left) + 1 : 1);

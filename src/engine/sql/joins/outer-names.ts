@@ -2,8 +2,9 @@
 
 import { QueryError } from "../../errors/query-error.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSource } from "../parsing/syntax.js";
-import { FieldNames } from "../scope.js";
+import { FieldNames, type OuterScope } from "../scope.js";
 import type { Relation } from "../selects/relation.js";
+import { tableNamed } from "../tree/table-names.js";
 import { partsOf } from "../tree/walk.js";
 
 export const outerNameError = (sql: string, start: number, name: string): QueryError =>
@@ -45,6 +46,16 @@ const isCte = (reader: SyntaxQuery, query: SyntaxQuery): boolean => query.start 
 export function refuseOuterLogs(sql: string, outer: SyntaxSource, query: SyntaxQuery, isJoined: boolean): void {
   const name = declaresLogs(outer) ? undeclaredName(query, isJoined) : undefined;
   if (name !== undefined) throw outerNameError(sql, name.start, `${name.qualifier}.${name.name}`);
+}
+
+/** Drops each `a.*` of the enclosing query from the subquery of an EXISTS, whose columns do not matter. */
+export function withoutOuterStars(query: SyntaxQuery, outer: OuterScope): SyntaxQuery {
+  if (query.kind !== "select" || query.source.kind !== "join") return query;
+  const isOuter = (qualifier: string | null): boolean =>
+    qualifier !== null &&
+    outer.qualifiers.has(qualifier.toLowerCase()) &&
+    tableNamed(query.source, qualifier) === undefined;
+  return { ...query, stars: query.stars.filter(({ qualifier }) => !isOuter(qualifier)) };
 }
 
 /**

@@ -6,7 +6,14 @@ import { refusePivot } from "./other-dialects.js";
 import { takeAlias } from "./parse-alias.js";
 import { parseExpression, parseList } from "./parse-expression.js";
 import { parseSubquery, RESERVED_WORDS } from "./parse-primary.js";
-import type { SyntaxFunction, SyntaxJoin, SyntaxLogs, SyntaxSource, SyntaxTable } from "./syntax.js";
+import {
+  numberedName,
+  type SyntaxFunction,
+  type SyntaxJoin,
+  type SyntaxLogs,
+  type SyntaxSource,
+  type SyntaxTable,
+} from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 import type { Token } from "./tokens.js";
 
@@ -115,7 +122,9 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
   const right = cursor.queries.readJoined(() => parseTable(cursor));
   const qualifiers = filter === undefined ? [...left.qualifiers, ...right.qualifiers] : left.qualifiers;
   const filtering = filter && { filter, omitsLeft: first === filter };
-  const join = { kind: "join", left, right, keeps, ...filtering, qualifiers, start } as const;
+  const sides = { kind: "join", left, right, keeps, ...filtering, qualifiers, start } as const;
+  const isRightNumbered = cursor.isQualifier(numberedName({ ...sides, on: null, using: [] }));
+  const join = isRightNumbered ? { ...sides, isRightNumbered } : sides;
   if (first === "," && right.kind !== "function") {
     cursor.queries.noteExtension("a comma between tables", start);
     return { ...join, on: null, using: [], equalities: [] };

@@ -187,6 +187,8 @@ export interface SyntaxJoin {
   /** Set if ON comes from a subquery, in which the names of the right side hide those of the left. */
   readonly isCorrelated?: boolean;
   readonly isAsOf?: boolean;
+  /** Set if the statement refers to the right side by its {@link numberedName}. */
+  readonly isRightNumbered?: boolean;
   /** For a comma, the equalities of WHERE. Those that compare the two sides become join keys. */
   readonly equalities?: readonly SyntaxNode<"binary">[];
   /** Null for CROSS JOIN and USING. */
@@ -196,6 +198,11 @@ export interface SyntaxJoin {
   readonly qualifiers: readonly string[];
   readonly start: number;
 }
+
+const tableCount = (source: SyntaxSource): number => (source.kind === "join" ? tableCount(source.left) + 1 : 1);
+
+/** The name of the last table of a source, if that has no other: `table2`. */
+export const numberedName = (source: SyntaxSource): string => `table${tableCount(source)}`;
 
 /** A CTE. */
 export type NamedQuery = Pick<SyntaxTable, "query" | "columnNames">;

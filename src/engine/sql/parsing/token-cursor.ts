@@ -34,6 +34,7 @@ export class TokenCursor {
   readonly queries: QueryReader;
   readonly #tokens: readonly Token[];
   readonly #tableNames = new Map<string, boolean>();
+  #qualifiers: ReadonlySet<string> | undefined;
   #at = 0;
   #depth = 0;
 
@@ -81,6 +82,14 @@ export class TokenCursor {
     const isName = followers.length > 1 && followers.filter(({ text }) => text !== ".").length === 1;
     this.#tableNames.set(word, isName);
     return isName;
+  }
+
+  /** Whether a lowercase word precedes a dot anywhere in the statement. */
+  isQualifier(word: string): boolean {
+    this.#qualifiers ??= new Set(
+      this.#tokens.filter((_, index) => this.#tokens[index + 1]?.text === ".").map(({ text }) => text.toLowerCase()),
+    );
+    return this.#qualifiers.has(word);
   }
 
   /** Consumes the keywords if all of them come next. */

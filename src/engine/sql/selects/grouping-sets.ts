@@ -10,6 +10,7 @@ import { callNode, type SyntaxExpression, type SyntaxSelect, type SyntaxUnion } 
 import type { FieldNames } from "../scope.js";
 import { functionOf, isAggregate, isAggregated, namesIn, normalized } from "../tree/expression-facts.js";
 import { derivedId, itemOf, nameNode, numberNode, rewritten, rewrittenItems } from "../tree/rewrite.js";
+import { selectableTables } from "../tree/table-names.js";
 import { groupKeysOf } from "../tree/walk.js";
 
 const keyName = (index: number): string => `group key ${index + 1}`;
@@ -134,8 +135,8 @@ class GroupingSets {
 
   /** Whether several tables of a JOIN have this column, although one of them takes precedence. */
   #isSharedName(name: string): boolean {
-    const tables = this.#select.source.kind === "join" ? this.#select.source.qualifiers : [];
-    const owners = tables.filter((table) => table !== "logs" && this.#fields.ofTable(table).get(name) !== undefined);
+    const tables = selectableTables(this.#select.source).flatMap(({ qualifiers }) => qualifiers.slice(-1));
+    const owners = tables.filter((table) => this.#fields.ofTable(table).get(name) !== undefined);
     return owners.length > 1;
   }
 

@@ -1,10 +1,12 @@
 /** Expands `*` in the select list, and names the output columns. */
 
+import { hasFeature } from "../../../job/features.js";
 import { synonymsOf } from "../../formats/model/synonyms.js";
 import { type Expression, isInnerName, type OutputColumn } from "../../plan.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
-import type { SyntaxExpression, SyntaxItem, SyntaxSelect } from "../parsing/syntax.js";
+import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
+import { tableNamed } from "../tree/table-names.js";
 import { isCommon } from "./relation.js";
 
 /** `SELECT *, *` and self-joins double the columns at every level of subqueries. */
@@ -33,9 +35,10 @@ export function expandStars(
       (star) => star.before === before,
     )) {
       const left = new Set(excluded.map((name) => name.toLowerCase()));
+      const starred = qualifier === null ? null : starredTable(binder, source, qualifier, start);
       for (const { name, table = null } of shown) {
         if (left.has(name.toLowerCase())) continue;
-        if (qualifier !== null && table !== null && table.toLowerCase() !== qualifier.toLowerCase()) continue;
+        if (starred !== null && table !== null && table.toLowerCase() !== starred) continue;
         const expression: SyntaxExpression = { kind: "name", qualifier: qualifier ?? table, name, start, end };
         const replacement = replaced.find(({ alias }) => alias?.toLowerCase() === name.toLowerCase());
         if (items.push(replacement ?? { expression, alias: null, start, end }) <= MAX_STAR_COLUMNS) continue;
@@ -55,6 +58,16 @@ export function expandStars(
     if (item !== undefined) items.push(item);
   }
   return items;
+}
+
+/** Returns the lowercase name that the columns of `qualifier.*` carry in a JOIN, which is the last name of their table. */
+function starredTable(binder: ExpressionBinder, source: SyntaxSource, qualifier: string, start: number): string {
+  const written = qualifier.toLowerCase();
+  if (source.kind !== "join") return written;
+  if (!binder.context.qualifiers.has(written))
+    throw binder.failure("unknown-table", start, `unknown table "${qualifier}"; use a name or alias from FROM`);
+  const last = tableNamed(source, qualifier)?.qualifiers.at(-1)?.toLowerCase() ?? written;
+  return last === written || hasFeature(binder.context, "extendedSql") ? last : written;
 }
 
 /** Returns the fields of logs that `*` selects. */
