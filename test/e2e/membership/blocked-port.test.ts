@@ -74,5 +74,7 @@ test("members reports an unreachable gRPC port until it is opened", async () => 
     const seen = await members();
     return seen.stderr === "" ? { found: true, seen } : { seen };
   });
+  // The channel that failed may still be backing off, so the first query can report that it waits.
+  expect(await runQuery()).toMatchObject({ code: 0, stdout: expect.stringContaining('"n":15') });
   expect(await runQuery()).toMatchObject({ code: 0, stdout: expect.stringContaining('"n":15'), stderr: "" });
 });
