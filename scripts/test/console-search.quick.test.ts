@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { type Outcome, searchConsole } from "../bench/overload/console-search.js";
+import { type Outcome, searchConsole } from "../check/soak/console-search.js";
 
 const LINE = { raw: "paid a1b2" };
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { Outcome as SearchOutcome } from "../bench/overload/console-search.js";
-import type { Phase } from "../bench/overload/phases.js";
 import { AlertLedger } from "../check/soak/alert-ledger.js";
+import type { Outcome as SearchOutcome } from "../check/soak/console-search.js";
 import { DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { CHECKS, VIOLATION_KINDS } from "../check/soak/model.js";
 import type { Outcome } from "../check/soak/outcome.js";
+import type { Phase } from "../check/soak/overload-phases.js";
 import { planOf, STEADY_NODE } from "../check/soak/plan.js";
 import type { Attempt } from "../check/soak/recorder.js";
 import type { Sample } from "../check/soak/sampler.js";

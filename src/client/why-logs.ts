@@ -3,7 +3,6 @@
 import { LOOK_BACK_MS } from "../analysis/causes/compare-window.js";
 import { type HealthyLogs, readHealthyLogs } from "../analysis/failures/healthy-logs.js";
 import { MAX_RUN_PATTERNS } from "../analysis/failures/run-lines.js";
-import type { DetectOptions } from "../analysis/incidents/detector.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainRun } from "../analysis/why/explain-run.js";
 import { explainWhy, WhyError, within } from "../analysis/why/explain-why.js";
@@ -18,7 +17,6 @@ import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf, zoneOfTime } from "./time-range.js";
 
 export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> &
-  Pick<DetectOptions, "without"> &
   AnalysisOptions & {
     /** Healthy logs, which are read whole. Matches that they have about as often are normal, and all others are an incident. */
     readonly baselineLogs?: ClientOptions | undefined;

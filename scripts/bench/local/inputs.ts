@@ -24,7 +24,7 @@ import type { Input } from "./queries.js";
 import { rewritten } from "./rewritten-logs.js";
 
 /** Sizes relative to the combined log. For 1 GiB, they are 600 MB of JSON and 256 MiB to compress or convert. */
-export const JSON_SHARE = 600e6 / 2 ** 30;
+const JSON_SHARE = 600e6 / 2 ** 30;
 const SMALL_SHARE = 1 / 4;
 const APPLICATION_SHARE = 1 / 2;
 const XZ_SHARE = 1 / 16;

@@ -21,7 +21,7 @@ export interface Run {
 const MAX_OUTPUT_BYTES = 500 * 1024 * 1024;
 
 /** Returns the CPU time of this process's finished children: `cutime` and `cstime` in proc(5). */
-export function childCpuSeconds(): number {
+function childCpuSeconds(): number {
   return process.platform === "linux" ? cpuSecondsOf("self").children : Number.NaN;
 }
 

@@ -9,9 +9,9 @@ import { NodeClient, NodeClientError, type ResultOfJob } from "../../../src/clie
 import type { RoamingClient } from "../../../src/client/remote/roaming-client.js";
 import type { Credential } from "../../../src/credentials/certificates.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
+import { readBytesOf } from "../../../test/support/process-usage.js";
 import { type LocalNode, startNode } from "../../demo/lib/commands.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
-import { bytesReadBy } from "../cluster/warm-cluster.js";
 import { BenchError } from "../local/measure.js";
 import { ClusterAccess } from "./cluster-access.js";
 import type { CpuGroup, CpuGroups } from "./cpu-groups.js";
@@ -54,7 +54,7 @@ export interface Machine {
   readonly isBare?: boolean;
 }
 
-export const requestOf = (sql: string): JobRequest => ({
+const requestOf = (sql: string): JobRequest => ({
   sql,
   allowIncomplete: false,
   deadlineMs: DEFAULT_DEADLINE_MS,
@@ -62,7 +62,7 @@ export const requestOf = (sql: string): JobRequest => ({
 });
 
 /** Waits until every node sees all nodes and the view is stable. */
-export async function settle(nodes: readonly LocalNode[], credential?: Credential): Promise<void> {
+async function settle(nodes: readonly LocalNode[], credential?: Credential): Promise<void> {
   const startMs = performance.now();
   for (const node of nodes) {
     const client = new NodeClient(node.grpc, credential);
@@ -198,7 +198,7 @@ export class LimitedCluster {
 
   /** Returns the bytes that the nodes have read through system calls, mostly from logs. */
   bytesRead(): number {
-    return this.nodes.reduce((sum, node) => sum + bytesReadBy(node), 0);
+    return this.nodes.reduce((sum, node) => sum + readBytesOf(node.pid), 0);
   }
 
   async kill(): Promise<void> {

@@ -7,7 +7,6 @@ import { isCurrent, isOutdated, PREVIOUS_RELEASE, RELEASE } from "../../../src/j
 import { runClient } from "../../../test/support/node-process.js";
 import { eventually } from "../../../test/support/polling.js";
 import { BUCKET } from "../../../test/support/servers/seaweed.js";
-import { ThreadProbe } from "../../bench/cpu-cost/thread-probe.js";
 import { ScriptError } from "../../command-line.js";
 import { NODE_NAMES } from "../chaos/arena.js";
 import { ChaosNode } from "../chaos/chaos-node.js";
@@ -16,6 +15,7 @@ import type { Host } from "../chaos/host.js";
 import { METRICS_FILE } from "./log-metric.js";
 import { NOISE, RESTRICTED, SOURCES } from "./model.js";
 import { type Plan, STEADY_NODE } from "./plan.js";
+import { ThreadProbe } from "./thread-probe.js";
 import { logsOf } from "./traffic.js";
 import { scrape } from "./usage.js";
 

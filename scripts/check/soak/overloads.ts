@@ -3,18 +3,10 @@
 import { join } from "node:path";
 import { Cgroup } from "../../../test/support/cgroups.js";
 import { startConsole } from "../../../test/support/console-process.js";
-import { ruleDelayMs, type Search } from "../../bench/overload/console-search.js";
-import {
-  capacityOf,
-  LOAD,
-  openLoop,
-  type Phase,
-  phaseText,
-  type Searcher,
-  STARVED_CORES,
-} from "../../bench/overload/phases.js";
 import { NODE_NAMES } from "../chaos/arena.js";
+import { ruleDelayMs, type Search } from "./console-search.js";
 import { traceOf } from "./model.js";
+import { capacityOf, LOAD, openLoop, type Phase, phaseText, type Searcher, STARVED_CORES } from "./overload-phases.js";
 import { OVERLOAD_SHARES, type PlannedOverload } from "./plan.js";
 import type { Parts } from "./workload.js";
 

@@ -3,10 +3,10 @@
 import type { ProblemCode } from "../../../src/client/doctor/diagnosis.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
 import { textTable } from "../../bench/local/text-table.js";
-import { phaseText } from "../../bench/overload/phases.js";
 import { overlaps } from "./ledger.js";
 import { type Finding, type Stage, VIOLATION_KINDS } from "./model.js";
 import { attemptsOf, inStage, megabytes, type Outcome, shareText, TRANSITIONS, thirdOf } from "./outcome.js";
+import { phaseText } from "./overload-phases.js";
 import { overloadName } from "./overloads.js";
 import { STEADY_NODE } from "./plan.js";
 import type { Attempt } from "./recorder.js";

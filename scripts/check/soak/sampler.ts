@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { messageOf } from "../../../src/base/message-of.js";
 import { orElse } from "../../../src/base/or-else.js";
 import { cpuSecondsOf, memoryBytesOf, readBytesOf } from "../../../test/support/process-usage.js";
-import type { ThreadCost } from "../../bench/cpu-cost/thread-probe.js";
 import { type CpuSeconds, CpuTotals, machineCpuSeconds } from "./cpu-usage.js";
 import { type DiskUsage, diskUsageOf, entriesOf } from "./disk-usage.js";
 import { type EventLoop, watchEventLoop } from "./event-loop.js";
 import { timeFixedTask } from "./machine-speed.js";
 import { STEADY_NODE } from "./plan.js";
+import type { ThreadCost } from "./thread-probe.js";
 import { type Usage, usageOf } from "./usage.js";
 import type { Parts } from "./workload.js";
 

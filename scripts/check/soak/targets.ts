@@ -3,8 +3,7 @@
 import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { median } from "../../bench/local/measure.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
-import type { Search } from "../../bench/overload/console-search.js";
-import { durationsMsOf } from "../../bench/overload/phases.js";
+import type { Search } from "./console-search.js";
 import { CHECKS, type Check, VIOLATION_KINDS } from "./model.js";
 import {
   attemptsOf,
@@ -19,6 +18,7 @@ import {
   TRANSITIONS,
   thirdOf,
 } from "./outcome.js";
+import { durationsMsOf } from "./overload-phases.js";
 import { overloadedTargets } from "./overloaded-targets.js";
 import type { Overload } from "./overloads.js";
 import { FULL_RUN_MINUTES, STEADY_NODE } from "./plan.js";

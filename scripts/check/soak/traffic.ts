@@ -4,8 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Processes } from "../../../test/support/node-process.js";
 import { NODE_NAMES } from "../chaos/arena.js";
-import { configureLogrotate, rotatedLogsIn } from "../keep/logrotate.js";
-import { type LogKind, type LogLayout, TimedWriter } from "../keep/timed-writer.js";
+import { configureLogrotate, rotatedLogsIn } from "./logrotate.js";
 import {
   EXCEPTION,
   hasException,
@@ -24,6 +23,7 @@ import {
 import { type Nginx, startNginx } from "./nginx.js";
 import { NoisyPod } from "./noise.js";
 import type { Load } from "./plan.js";
+import { type LogKind, type LogLayout, TimedWriter } from "./timed-writer.js";
 
 const ROTATED_FILES = 3;
 const ROTATIONS_PER_POD = 3;

@@ -57,7 +57,7 @@ const MAX_TOTALS = 4;
 const MAX_GAPS = 4;
 
 /** In the order in which they refine each other's signals. */
-export const DETECTORS = {
+const DETECTORS = {
   errorRates,
   firstFailure,
   newErrors,
@@ -107,8 +107,7 @@ export async function detectIncidents(logs: Logs, measures: Measures, timeline: 
     slowRises,
   };
   let found = Promise.resolve<Signals>({ errors: [], slow: [], outages: [] });
-  for (const [name, detect] of Object.entries(DETECTORS)) {
-    if (name === options.without) continue;
+  for (const detect of Object.values(DETECTORS)) {
     found = Promise.all([found, detect(survey, found)]).then(([earlier, own]) => ({ ...earlier, ...own }));
   }
   return { ...(await found), survey, samples };

@@ -22,8 +22,6 @@ export interface DetectOptions {
   readonly examinesValues: "always" | "after-rise" | "never";
   /** If given, the timeline has only the errors that these logs lack, and all of them are an incident. */
   readonly healthy?: HealthyLogs | undefined;
-  /** The name of a detector to skip, for measuring what it contributes. */
-  readonly without?: string | undefined;
 }
 
 /** What the first scans have shown. */

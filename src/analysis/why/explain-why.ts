@@ -52,7 +52,7 @@ export class WhyError extends Error {}
 
 const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [], unchecked: [] };
 
-type Request = WhyRequest & Pick<DetectOptions, "healthy" | "without">;
+type Request = WhyRequest & Pick<DetectOptions, "healthy">;
 
 /** What is counted, and how it developed. */
 interface Question extends MatchWords {

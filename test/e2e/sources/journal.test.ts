@@ -1,4 +1,4 @@
-/** `journal:` with the real journalctl, locally, in the console and on a node. `npm run tool -- check-journal` uses a real journald. */
+/** `journal:` with the real journalctl, locally, in the console and on a node. */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";

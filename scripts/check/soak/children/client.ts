@@ -3,7 +3,7 @@
 import type { TimeRange } from "../../../../src/client/query-client.js";
 import { type SearchSummary, searchLogs } from "../../../../src/client/search/search-logs.js";
 import { type LogRecord, parseSearch } from "../../../../src/engine/front/search.js";
-import { searchConsole } from "../../../bench/overload/console-search.js";
+import { searchConsole } from "../console-search.js";
 import { watchEventLoop } from "../event-loop.js";
 import { MAX_REQUEST_MS } from "../ledger.js";
 import { type Child, serve } from "./calls.js";

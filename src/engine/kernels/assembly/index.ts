@@ -13,7 +13,7 @@
  * - Do not branch on data that varies between lines, such as key length. A branch misprediction costs more than a few
  *   redundant comparisons.
  *
- * Measure kernels with `npm run bench` and scripts/bench/bench-scan.ts; see docs/internals/measurements.md.
+ * Measure kernels with `npm run bench` and `npm run tool -- scan-time`; see docs/internals/measurements.md.
  */
 
 export * from "./access-lines";

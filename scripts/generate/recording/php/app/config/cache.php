@@ -1,6 +1,0 @@
-<?php
-
-return [
-    'default' => 'redis',
-    'stores' => ['redis' => ['driver' => 'redis']],
-];

@@ -1,6 +1,0 @@
-<?php
-
-return [
-    'paths' => [],
-    'compiled' => base_path('bootstrap/cache'),
-];
