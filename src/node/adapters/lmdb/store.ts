@@ -106,6 +106,8 @@ async function openRecords(
   const isNew = found.root.getKeysCount({ limit: 1 }) === 0;
   let durable: Environment | undefined;
   try {
+    // A new store, as after --new-identity, does not show which key the kept logs have. Files under another key are skipped.
+    if (isNew && keys.oldKey !== undefined) convertFiles(dataDir, keys, true);
     const change = { key: keys.key, oldKey: keyInUse(found, keys, dataDir) };
     if (change.oldKey === change.key) durable = found;
     else {
