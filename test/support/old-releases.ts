@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { packageRoot } from "../../src/base/package-root.js";
 
-/** The releases that CI does not build. */
-export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"] as const;
+/** Every published release. */
+export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9"] as const;
 
 /** Bytes are Latin-1 text. */
 export interface Fixtures {
