@@ -23,8 +23,6 @@ export interface ScannedFile extends FileOrigin {
   readonly format: string;
   /** Applies to the text before anything reads it. */
   readonly mask?: ScanMask | undefined;
-  /** Whether to read the format as the previous release does. See `previousFormat`. */
-  readonly isPrevious?: boolean | undefined;
   /** The size of a Parquet file on a node. Its zone map counts these bytes, because it serves queries of any columns. */
   readonly zoneBytes?: number;
   /** Value of `_zone`. Absent for NULL. */

@@ -237,10 +237,6 @@ export interface RowSelection {
   readonly orderBy: readonly SortKey[];
 }
 
-/** Returns the sort keys of a row query, ignoring the tiebreaker calls found in plans of earlier versions. */
-export const sortKeysOf = ({ orderBy }: RowSelection): readonly SortKey[] =>
-  orderBy.filter(({ expression }) => expression.kind === "key");
-
 export interface OutputColumn {
   readonly name: string;
   readonly expression: Expression;

@@ -15,7 +15,6 @@ import { BlockScan, type ScanTally } from "./columns/block-scan.js";
 import type { FilePart } from "./columns/columnar-file.js";
 import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
 import { PlanColumns } from "./columns/plan-columns.js";
-import { previousFormat } from "./formats/canonical/previous-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { withOwner } from "./formats/inference/own-columns.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
@@ -341,15 +340,14 @@ export class RangeScanner {
 
   #programOf(formatName: string, range: VertexRange): BatchProgram {
     const readers = this.#readersOf(range);
-    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${range.isPrevious} ${formatName}`;
+    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${formatName}`;
     const known = this.#programs.get(name);
     if (known !== undefined) return known;
     const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
-    const current = formatFor(
+    const format = formatFor(
       formatName,
       readers.map(({ plan }) => plan),
     );
-    const format = range.isPrevious === true ? previousFormat(current) : current;
     const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
     this.#programs.set(name, program);
     return program;

@@ -32,7 +32,6 @@ const SCAN_HEADER: Fields<ScanHeader> = {
   planner: true,
   semanticsVersion: true,
   revisions: true,
-  lackingFeatures: true,
   parts: true,
   compiledMap: true,
   nowMs: true,

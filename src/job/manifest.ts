@@ -9,7 +9,6 @@ import { compare } from "../base/compare.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
-import type { LackingFeatures } from "./features.js";
 import type { SourceGaps } from "./gap-summaries.js";
 import type { AbsenceCause } from "./holder-failure.js";
 import {
@@ -192,8 +191,6 @@ export interface ScanHeader extends Pick<FileSnapshot, "nowMs" | "kinds"> {
   readonly semanticsVersion: number;
   /** The revision of each function and format that the job uses. Absent in a local query. */
   readonly revisions?: Revisions;
-  /** The features that the job was planned without, because of outdated members. Read it with `jobScope`. */
-  readonly lackingFeatures?: LackingFeatures;
   /** Results of the finished subqueries, if any. */
   readonly parts?: readonly ManifestSubquery[];
   /** The JSON of the scan's `MapPlan`. A restricted node receives it in place of `parts`, which have the rows of other nodes. */

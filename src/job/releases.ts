@@ -29,6 +29,9 @@ export const SETTLED_IN_JOBS = {
   "release:0.8": 1,
 };
 
+/** The revisions that every new job has. */
+export const JOB_REVISIONS = { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 };
+
 /** The rest of those features. A member record still lists them, because older nodes and clients test for each. */
 export const SETTLED_IN_MEMBERS = {
   "feature:date-call": 1,

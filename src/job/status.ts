@@ -60,7 +60,7 @@ export interface JobStatus {
   readonly hasUnreadableInput?: boolean | null;
   /** Set if a query without a title reads access logs of different names. */
   readonly hasSeveralAccessLogs?: boolean;
-  /** Set if the request has `countsNearMisses`, and no node of release 0.8 prevents it. */
+  /** Set if the request has `countsNearMisses`. */
   readonly countsNearMisses?: boolean;
   /** Number of unparsed lines. It is 0 until the job ends. */
   readonly unparsed: number;

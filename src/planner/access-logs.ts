@@ -12,10 +12,9 @@ import { isAccessFormat, type TextOfFormat } from "../sources/model/format-field
  */
 export function selectAccessLogs<File extends TextOfFormat>(
   files: readonly File[],
-  isPrevious = false,
 ): { readonly logs: readonly File[]; readonly skipped: readonly File[] } {
   const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
-  const selected = new Set([...formats].filter((format) => isAccessFormat(format, isPrevious)));
+  const selected = new Set([...formats].filter(isAccessFormat));
   const isKept = ({ format, isEmpty }: File): boolean => isEmpty || selected.size === 0 || selected.has(format);
   return { logs: files.filter(isKept), skipped: files.filter((file) => !isKept(file)) };
 }

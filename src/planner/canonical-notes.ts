@@ -22,7 +22,7 @@ import type { QueryState } from "./columns/query-state.js";
 import { missedColumnNotes, missedColumnsIn } from "./missed-column-notes.js";
 
 /** The part of a query's state that its notes depend on. */
-export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom" | "lacking">;
+export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
 
 /** Returns the names of the files to which a condition applies. */
 type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];

@@ -14,8 +14,6 @@ import {
   withUserCode,
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
-import type { Feature } from "../job/features.js";
-import { hasFeature } from "../job/features.js";
 import type { Note } from "../job/note.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
@@ -38,8 +36,6 @@ export interface Stage {
   readonly plan: QueryPlan;
   /** Set if the scan searches for a column that the query names and no sample contains. */
   readonly search?: ColumnSearch;
-  /** The lacking features without which the query has an older meaning. */
-  readonly fallbacks?: ReadonlySet<Feature>;
   /** The logs that the query does not fit. */
   readonly misfits?: readonly Misfit[];
 }
@@ -48,13 +44,12 @@ export interface Stage {
 export function compileStage(state: QueryState, variants = new QueryVariants(state)): Stage {
   try {
     const { sql, code } = state.request;
-    const fallbacks = new Set<Feature>();
-    const rows = compileQueries(state, variants, (feature) => fallbacks.add(feature));
+    const rows = compileQueries(state, variants);
     const { misfits } = variants;
     const probe = rows.part === undefined ? nextMisfitProbe(state, rows, misfits) : undefined;
     if (probe !== undefined) return { plan: withInputs(state, variants, probe.plan), search: probe };
     const plan = code === undefined ? withNearMisses(state, rows) : withUserCode(sql, rows, code);
-    return { plan: withInputs(state, variants, plan), fallbacks, ...(rows.part === undefined && { misfits }) };
+    return { plan: withInputs(state, variants, plan), ...(rows.part === undefined && { misfits }) };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
     const values = emptyColumnSearch(state, error, (from) => fieldsOf(state, variants, from).fields);
@@ -76,8 +71,8 @@ function searchFor(state: QueryState, error: QueryError): ColumnSearch | undefin
 
 /** A plan without any rule stays as it is, so that it shares cached partials with requests that count no near misses. */
 function withNearMisses(state: QueryState, plan: QueryPlan): QueryPlan {
-  const { request, lacking } = state;
-  if (request.countsNearMisses !== true || hasJoin(plan) || !hasFeature({ lacking }, "nearMisses")) return plan;
+  const { request } = state;
+  if (request.countsNearMisses !== true || hasJoin(plan)) return plan;
   // A computed field may supply what a record lacks.
   const isGuessed = isDetected(request.format) && allComputedNames(state, plan.from).length === 0;
   const formats = distinctFormats(state, plan.from).map((text) =>
@@ -97,7 +92,7 @@ function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan)
     const formats = distinctFormats(state, from);
     const nested = [...nestedColumns(state, from, formats).keys, ...keysOfOtherFiles(state, from)];
     const withKeys = variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
-    const isAdaptive = isDetected(state.request.format) && hasFeature(state, "revisedFormats");
+    const isAdaptive = isDetected(state.request.format);
     return { ...withKeys, ...(takesStrays(state, map) && { withStrays: true }), ...(isAdaptive && { isAdaptive }) };
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
@@ -184,12 +179,7 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 /** Returns the columns that a query can name in the files of one FROM clause. */
 function fieldsOf(state: QueryState, variants: QueryVariants, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
-  const files = fieldsOfFiles(
-    formats,
-    podColumnsOf(state),
-    allComputedNames(state, from),
-    !hasFeature(state, "revisedFormats"),
-  );
+  const files = fieldsOfFiles(formats, podColumnsOf(state), allComputedNames(state, from));
   return {
     ...files,
     computed: appliedSetsOf(state, from).map((applied) => ({
@@ -209,19 +199,13 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
   };
 }
 
-function compileQueries(
-  state: QueryState,
-  variants: QueryVariants,
-  onFallback: CompileOptions["onFallback"],
-): QueryPlan {
+function compileQueries(state: QueryState, variants: QueryVariants): QueryPlan {
   const { request, nowMs, lookups, results, filesByFrom } = state;
   const { timeZone } = request;
   const options: CompileOptions = {
     nowMs,
     lookups,
     parts: results,
-    lacking: state.lacking,
-    onFallback,
     perLog: variants,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name, searchesText) => nextSearch(state, name, searchesText ? "embedded" : "key") !== undefined,

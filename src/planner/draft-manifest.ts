@@ -6,7 +6,6 @@ import { fullView, isFull } from "../cluster/member.js";
 import { isPlaced } from "../cluster/placement/ring.js";
 import { MAX_HINTED_MEMBERS } from "../cluster/placement/runs.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
-import { hasFeature, jobScope } from "../job/features.js";
 import { type FileKind, holderOf } from "../job/manifest.js";
 import { fileCountOf, type ManifestEntry } from "../job/manifest-entry.js";
 import { snapshotOf } from "../job/manifest-parts.js";
@@ -58,10 +57,7 @@ export function draftManifest(
   );
   if (refusal !== undefined) return refusal;
   const matched = inputs.flatMap(matchesOf);
-  const isPrevious = !hasFeature(jobScope(header), "revisedFormats");
-  const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, isPrevious)
-    : { logs: matched, skipped: [] };
+  const { logs, skipped } = request.accessLogsOnly ? selectAccessLogs(matched) : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined
       ? inputs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))
@@ -92,7 +88,7 @@ export function draftManifest(
     const listed = found[file]?.list?.kinds.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format));
     return listed ?? (found[file]?.isEmpty ? undefined : formats[file]);
   });
-  const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs, isPrevious };
+  const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs };
   const files = withClauses(manifestFiles(found, reading), isListed ? filesByFrom : undefined);
   const [lacking, zones] = [missingInputOf(inputs, request), jobZonesOf(found, job.view)];
   const frozen: ManifestDraft = {
@@ -178,7 +174,7 @@ function withKinds(
   return withFormats(listed, formats);
 }
 
-const QUERY_NOTES: readonly string[] = ["upgrade-pending", "missing-unit", "mixed-types"] satisfies NoteCode[];
+const QUERY_NOTES: readonly string[] = ["missing-unit", "mixed-types"] satisfies NoteCode[];
 
 /** Builds the manifest of a job that reads the same files as an earlier one. */
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {

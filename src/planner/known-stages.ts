@@ -3,7 +3,6 @@
 import { Cache } from "../base/cache.js";
 import { CACHES } from "../base/cache-limits.js";
 import { getOrCreate } from "../base/get-or-create.js";
-import { jobScope } from "../job/features.js";
 import type { ScanHeader } from "../job/manifest.js";
 import { scanHeaderOf } from "../job/manifest-parts.js";
 import type { QueryState } from "./columns/query-state.js";
@@ -41,7 +40,7 @@ function keyOf(manifest: ScanHeader): string | undefined {
   const { request, nowMs, kinds, parts } = scanHeaderOf(manifest);
   if (kinds === undefined || parts !== undefined || (request.lookups ?? request.code) !== undefined) return undefined;
   const parameters = Object.keys(PARAMETERS).map((name) => request[name as keyof typeof PARAMETERS]);
-  const key = JSON.stringify([parameters, nowMs, kinds, jobScope(manifest)]);
+  const key = JSON.stringify([parameters, nowMs, kinds]);
   return key.length <= MAX_KEY_CHARACTERS ? key : undefined;
 }
 

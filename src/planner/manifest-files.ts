@@ -35,8 +35,6 @@ interface Reading extends SpanChoice {
   /** The indexes of the files to which seeking does not apply. */
   readonly tables?: ReadonlySet<number>;
   readonly nowMs: number;
-  /** Whether the files are read as in the previous release, in which fewer records have several lines. */
-  readonly isPrevious?: boolean;
 }
 
 export const isGrowing = (file: Pick<ManifestFile, "encoding" | "mtimeMs">, nowMs: number): boolean =>
@@ -51,13 +49,13 @@ const isLongTail = ({ encoding, scanSize }: ManifestFile, leaves: number): boole
 
 export function manifestFiles(
   found: readonly Described[],
-  { spanLevel, formats, seek, tables, dividesTails, nowMs, isPrevious = false }: Reading,
+  { spanLevel, formats, seek, tables, dividesTails, nowMs }: Reading,
 ): readonly ManifestEntry[] {
   const offsets = seek === undefined ? [] : seekOffsets(found.map(seekableFile), seek);
   return found.map((source, index) => {
     if (source.list !== undefined) return manifestListing(source, tables?.has(index) === true);
     const { leafDigests } = source.description;
-    const file = manifestFile(source, spanLevel, formats[index] ?? "plain", isPrevious);
+    const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
     const isRepeated = dividesTails && isGrowing(file, nowMs);
     const tail = isRepeated || spanLevel.hasRuns ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
     const tailDigests = isRepeated || isLongTail(file, tail?.length ?? 0) ? tail : undefined;
@@ -107,7 +105,7 @@ export function manifestListing(listing: DescribedList, isTable: boolean): Manif
   return { ...holderFields(listing), glob, digest, fileCount, ...definedOnly({ paths }), scanSize, ...seeking };
 }
 
-function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string, isPrevious: boolean): ManifestFile {
+function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string): ManifestFile {
   const { description } = file;
   const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation } = description;
   return {
@@ -118,7 +116,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string,
     ...(description.holeSize !== undefined && { holeSize: description.holeSize }),
     scanSize,
     // The last record of a range can extend past the end of that range.
-    sealedSize: Math.max(0, sealedSize - reachOf(format, !isPrevious)),
+    sealedSize: Math.max(0, sealedSize - reachOf(format)),
     mtimeMs,
     ...(encoding && { encoding }),
     ...(description.hasEmptyText && { hasEmptyText: true }),

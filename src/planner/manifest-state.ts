@@ -7,7 +7,6 @@ import { decodeResult } from "../cluster/job/result-codec.js";
 import { fieldsOfMap, indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
 import { containerIdOf, containerOf } from "../job/containers.js";
-import { jobScope } from "../job/features.js";
 import {
   allFilesOf,
   type IndexedFiles,
@@ -31,7 +30,6 @@ import { isEmptyFile, notedFilesOf, type PlannedFile, plannedFilesOf } from "./f
 import { stageOf } from "./known-stages.js";
 import { relevantNotes } from "./relevant-notes.js";
 import { checkDisclosure } from "./restricted-scans.js";
-import { fallbackNotes } from "./revisions/fallback-notes.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 import { fromTextsOf } from "./source-glob.js";
 
@@ -61,7 +59,6 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
-    ...jobScope(manifest),
     ...(kinds?.some(({ hasRestrictedHolder }) => hasRestrictedHolder) && { maxListValues: 0 }),
     hasSeveralLogs: kinds?.[0]?.hasSeveralLogs,
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
@@ -78,10 +75,9 @@ function byClause(request: QueryParameters, kinds: readonly PlannedFile[]): File
 /** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
-  const { plan, fallbacks, misfits = [] } = stageOf(draft, state);
+  const { plan, misfits = [] } = stageOf(draft, state);
   const notes = distinctNotes([
     ...relevantNotes(draft, plan),
-    ...fallbackNotes(state, fallbacks),
     ...(misfits.length === 0 ? [] : misfitNotes(stateOf(draft, notedFilesOf(draft)), misfits)),
   ]);
   const { map } = plan;

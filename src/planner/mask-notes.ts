@@ -1,4 +1,4 @@
-/** Notes on how masks affect a query. They depend only on the request, the names of columns and the versions of the members. */
+/** Notes on how masks affect a query. They depend only on the request and the names of columns. */
 
 import { logList } from "../base/log-names.js";
 import { keyedSpecOf } from "../engine/front/formats.js";
@@ -19,7 +19,7 @@ function exposedColumns(format: string, mask: ScanMask): readonly string[] {
 
 /** `filesIn` returns the names of the files that have a format. */
 export function maskNotes(
-  { request, formats, lacking }: Pick<QueryState, "request" | "formats" | "lacking">,
+  { request, formats }: Pick<QueryState, "request" | "formats">,
   filesIn: (format: string) => readonly string[],
 ): readonly Note[] {
   const mask = sampleMaskOf(request.format);
@@ -27,7 +27,6 @@ export function maskNotes(
   const kinds = mask.layers.flatMap(kindsOfMask);
   const tokens = [request.sql, ...(request.also ?? [])].flatMap((sql) => tokenize(sql));
   const notes = [noteOf("masked", `These values are masked: ${kinds.join(", ")}.`, [], { kinds: kinds.join() })];
-  if (lacking?.revisedMasks !== undefined) notes.push(noteOf("older-masks", `${lacking.revisedMasks}.`));
   if (hasPseudonyms(masksOf(request.format)))
     notes.push(
       noteOf(

@@ -17,14 +17,13 @@ import { indexNeedlesOf, MISFIT_PART, showsAllColumns } from "../engine/front/sq
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
 import { covers, type Extent } from "../job/extent.js";
-import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
 import { forbiddenReading } from "../job/job-sources.js";
 import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing, type ManifestListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
-import { isCurrent, isOutdated, outdatedMembers } from "../job/releases.js";
+import { isCurrent, isOutdated, JOB_REVISIONS, outdatedMembers } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
@@ -319,9 +318,8 @@ function planInputs(
   header: Header & Pick<Manifest, "nowMs">,
   inputs: readonly FoundInput[],
 ): Manifest | PlanRefusal {
-  const features = jobFeaturesOf(job.view.members);
   const planWith = (revisions: Revisions = {}): Manifest | PlanRefusal => {
-    const required = { ...header, ...features, revisions: { ...revisions, ...features.revisions } };
+    const required = { ...header, revisions: { ...revisions, ...JOB_REVISIONS } };
     const usable = inputs.map((input) => ({ ...input, found: withAgreeingHolders(input.found, required) }));
     const draft = draftManifest(job, required, usable);
     return "code" in draft ? draft : planNextScan(draft);
@@ -340,12 +338,9 @@ function planInputs(
 function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submittedMs: number): Manifest | undefined {
   if (!canContinue(job, earlier)) return undefined;
   const formats = plannedFilesOf(earlier).flatMap(formatsOf);
-  const features = jobFeaturesOf(job.view.members);
-  const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
-  // The formats of the earlier job depend on its features.
-  if (isCurrent({ revisions }) !== isCurrent(earlier)) return undefined;
+  const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...JOB_REVISIONS };
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
-  const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));
+  const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));
   return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;
 }
 

@@ -65,10 +65,7 @@ export function patternsCommand(): Command {
     .optionsGroup(GROUP.output)
     .option("--quiet", "suppress notes, progress and the summary")
     .addOption(verboseOption());
-  return addResourceOptions(command)
-    .addOption(nodeOption())
-    .addOption(maxResultOption().helpGroup(GROUP.cluster))
-    .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
+  return addResourceOptions(command).addOption(nodeOption()).addOption(maxResultOption().helpGroup(GROUP.cluster));
 }
 
 /** A path is an input even if it does not exist, so that a mistyped name is an error. A /regex/ is not a path. */

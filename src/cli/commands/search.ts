@@ -101,8 +101,7 @@ export function searchCommand(): Command {
     .option("--stats", "print statistics as one line of JSON at the end of stderr");
   return addResourceOptions(addOutputFileOption(command))
     .addOption(nodeOption())
-    .addOption(maxResultOption().helpGroup(GROUP.cluster))
-    .addOption(new Option("--allow-incomplete", "has no effect, because a search always does").hideHelp());
+    .addOption(maxResultOption().helpGroup(GROUP.cluster));
 }
 
 async function runSearch(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {

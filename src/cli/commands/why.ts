@@ -72,9 +72,7 @@ export function whyCommand(): Command {
     .addOption(output.argParser(outputOf(["text", "json"])))
     .option("--quiet", "suppress notes and progress")
     .addOption(verboseOption());
-  return addResourceOptions(command)
-    .addOption(nodeOption())
-    .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
+  return addResourceOptions(command).addOption(nodeOption());
 }
 
 async function runWhy(first: string | undefined, others: readonly string[], given: Flags): Promise<void> {

@@ -82,8 +82,6 @@ export class MatchQuery {
   readonly #undatedFiles = new Set<string>();
   /** Each query may read other records, so of each kind, the note with the highest count is kept. */
   readonly #nearMisses = new Map<NoteCode, Note>();
-  /** What the first query of the answer read, if its nodes could not count near misses. */
-  #uncounted: (Pick<QueryRequest, "seek"> & Pick<MatchSelection, "condition">) | undefined;
 
   constructor(snapshot: Snapshot, request: SearchRequest) {
     this.snapshot = {
@@ -128,8 +126,6 @@ export class MatchQuery {
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
       const countsNearMisses = fieldTestsOf(search.root).length > 0 || this.request.countsAll;
       return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview, countsNearMisses }) }, (result) => {
-        if (countsNearMisses && this.snapshot.traits.hasNodes && result.status.countsNearMisses !== true)
-          this.#uncounted ??= { condition: selection.condition, ...definedOnly({ seek }) };
         const { table, stats } = result;
         const { status } = this.#coverage;
         // A search for text does not depend on the format.
@@ -154,17 +150,9 @@ export class MatchQuery {
     return notes.filter((note) => nearMissesOf(note) === undefined);
   }
 
-  /** Returns the notes that `coverage` lacks because the cluster has nodes of release 0.8. Throws what a query throws. */
-  async uncountedNearMisses(): Promise<readonly Note[]> {
-    if (this.#uncounted === undefined) return [];
-    const { previousNearMissNotes } = await import("./previous-near-misses.js");
-    return await previousNearMissNotes(this.snapshot, this.request.search, this.#uncounted);
-  }
-
   /** Call this if no rows of the earlier queries are part of the answer. */
   resetStatus(): void {
     this.#nearMisses.clear();
-    this.#uncounted = undefined;
     this.#coverage = { ...this.#coverage, status: COMPLETE };
   }
 

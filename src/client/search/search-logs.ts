@@ -258,7 +258,6 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     ...(foundNothing ? await missingUnitNotes(scope, request.search) : []),
     ...(count > 0 && !hasZoneNote ? await conversionNotes(snapshot, request.timeZone) : []),
     ...(await fieldNotes(scope, request.search, hasMatches)),
-    ...(await query.uncountedNearMisses()),
   ];
   const advice = await advise().catch((error: unknown) => {
     // The matches are complete, even if a file has since been rotated or a node has stopped.

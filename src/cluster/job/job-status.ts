@@ -6,7 +6,6 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
 import { mayDropHolders, replacedBy } from "../../job/dropped-holders.js";
-import { hasFeature, jobScope } from "../../job/features.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
 import { guessNotes } from "../../job/guess-notes.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
@@ -92,8 +91,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
       hasUnreadableInput: true,
     }),
     ...(manifest.hasSeveralAccessLogs && { hasSeveralAccessLogs: true }),
-    ...(manifest.request.countsNearMisses &&
-      hasFeature(jobScope(manifest), "nearMisses") && { countsNearMisses: true }),
+    ...(manifest.request.countsNearMisses && { countsNearMisses: true }),
     unparsed: counters.unparsed,
     unfitting: mismatchedColumns(counters.findings, counters.malformedFields),
     ...storeNotes([

@@ -3,7 +3,6 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { nodeId } from "../../base/ids.js";
-import { clusterScope } from "../../job/features.js";
 import { isCurrent, outdatedMembers, PREVIOUS_RELEASE, RELEASE_REVISION, remedyFor } from "../../job/releases.js";
 import { computes, type Semantics, USER_CODE } from "../../job/revisions.js";
 import {
@@ -69,7 +68,8 @@ function semanticsOf(self: Semantics, node: Semantics = self): Required<Semantic
   return { semanticsVersion: self.semanticsVersion, revisions: Object.fromEntries(revisions) };
 }
 
-const isUpgraded = ({ members }: View): boolean => clusterScope(members).lacking === undefined;
+const isUpgraded = ({ members }: View): boolean =>
+  members.every((member) => member.state === "left" || isCurrent(member));
 
 /**
  * Returns why a node of this version cannot have a link, if there is a reason. The previous release is accepted only until the whole

@@ -150,8 +150,7 @@ async function emitCounts(
       },
     });
   });
-  const onFields = await fieldNotes({ ...request, snapshot }, request.search, counts.lines > 0);
-  const advice = [...onFields, ...(await query.uncountedNearMisses())];
+  const advice = await fieldNotes({ ...request, snapshot }, request.search, counts.lines > 0);
   const notes = [...query.coverage.notes, ...advice];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });

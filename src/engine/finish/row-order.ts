@@ -10,15 +10,7 @@ import { dependsOnOrderOfPeers } from "../functions/windows/windows.js";
 import { readsPositions } from "../operators/plan-steps.js";
 import type { GroupReader, GroupRow, Partitioning, RankOrder } from "../partial/group-rows.js";
 import { partialSchemaOf } from "../partial/partial-schema.js";
-import {
-  ascending,
-  type FinishPlan,
-  type QueryPlan,
-  type RowStage,
-  type SortKey,
-  sortKeysOf,
-  type WindowStep,
-} from "../plan.js";
+import { ascending, type FinishPlan, type QueryPlan, type RowStage, type SortKey, type WindowStep } from "../plan.js";
 import { exactReader, numberReader } from "./evaluate.js";
 
 /** Compares the exact values of two groups under one sort key. */
@@ -77,7 +69,7 @@ function neededKeysOf(plan: QueryPlan): number | undefined {
  * Returns the distinct sort keys: ORDER BY, then the output columns, then the group keys. Row queries define their own.
  */
 export function fullSortKeys(plan: QueryPlan): readonly SortKey[] {
-  if (plan.map.rows !== undefined) return sortKeysOf(plan.map.rows).slice(0, neededKeysOf(plan));
+  if (plan.map.rows !== undefined) return plan.map.rows.orderBy.slice(0, neededKeysOf(plan));
   const columns = plan.finish.columns.map(({ expression }) => expression);
   const keys = plan.map.keys.map(({ type }, index) => ({ kind: "key", type, index }) as const);
   const implied = [...columns, ...keys].map(ascending);

@@ -10,7 +10,6 @@ export {
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
 export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
-export { previousFormat } from "../formats/canonical/previous-format.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { kindOf } from "../formats/crashes/line-kinds.js";
@@ -118,7 +117,6 @@ export {
   isOptionalColumn,
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
-export { previousFormatString } from "../formats/model/previous-spec.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
 export { synonymsOf } from "../formats/model/synonyms.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";

@@ -32,7 +32,7 @@ import { TIME } from "./scalar/time.js";
 import { TIME_DIFFERENCES } from "./scalar/time-differences.js";
 import { TIME_PARTS } from "./scalar/time-parts.js";
 import { TYPED_LISTS } from "./scalar/typed-lists.js";
-import { TARGET_HOST, URLS } from "./scalar/urls.js";
+import { URLS } from "./scalar/urls.js";
 import { USER_AGENTS } from "./scalar/user-agents.js";
 import { WRITTEN_TIME } from "./scalar/written-time.js";
 import { TIME_ZONES } from "./scalar/zone-functions.js";
@@ -58,7 +58,6 @@ const ALL: readonly ScalarFunction[] = [
   ...LIST_VALUES,
   ...TYPED_LISTS,
   ...LETTER_CASE,
-  TARGET_HOST,
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

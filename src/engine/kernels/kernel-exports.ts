@@ -305,7 +305,7 @@ export interface KernelExports {
   findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, inAllLines: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
-  findClients(text: number, live: number, words: number, isPrevious: number, out: number, rows: number): void;
+  findClients(text: number, live: number, words: number, out: number, rows: number): void;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
@@ -365,7 +365,7 @@ export interface KernelExports {
   uncolorRecords(lines: number, records: number, rows: number, areObjects: number): void;
   uncolorWrappedRecords(lines: number, records: number, texts: number, raws: number, rows: number): void;
   listPossibleTraces(texts: number, records: number, joined: number, list: number, rows: number): bigint;
-  findExceptions(texts: number, records: number, joined: number, list: number, count: number, libraries: number, workspace: number, target: number, types: number, messages: number, signatures: number, isPrevious: number, rows: number): void;
+  findExceptions(texts: number, records: number, joined: number, list: number, count: number, libraries: number, workspace: number, target: number, types: number, messages: number, signatures: number, rows: number): void;
   failLine(line: number, row: number, isOptional: number, out: number): number;
   takeUntilText(lines: number, rows: number, text: bigint, length: number, mayEnd: number, isOptional: number, out: number): number;
   takeUntilAny(lines: number, rows: number, delimiters: number, isOptional: number, out: number): number;
@@ -385,7 +385,7 @@ export interface KernelExports {
   takeDelimitedSlow(line: number, first: number, second: number, count: number, outs: number, row: number): number;
   decodeCountryTable(table: number, planes: number, count: number): void;
   findCountries(address: number, table: number, out: number, fallback: number, rows: number): number;
-  urlHosts(url: number, target: number, out: number, fallback: number, takesBareHosts: number, rows: number): number;
+  urlHosts(url: number, target: number, out: number, fallback: number, rows: number): number;
   urlRoutes(url: number, target: number, out: number, rows: number): void;
   decodeUrls(text: number, target: number, out: number, rows: number): void;
   urlPaths(url: number, out: number, rows: number): void;

@@ -24,14 +24,12 @@ function storeActorWords(batch: Batch, words: ReadonlyMap<string, number>): numb
 
 export function actorStep(
   context: FieldContext,
-  { kind, from, field, isPrevious }: Extract<TextDerivation, { kind: "client" | "user" }>,
+  { kind, from, field }: Extract<TextDerivation, { kind: "client" | "user" }>,
 ): Step {
   const { batch } = context;
-  const words = batch.shared(`actor words ${isPrevious}`, () =>
-    storeActorWords(batch, actorWords(isPrevious === true)),
-  );
+  const words = batch.shared("actor words", () => storeActorWords(batch, actorWords()));
   const [text, out] = [context.columnOf(from).vector, context.newColumn(field, "string").vector];
   const { call } = batch.kernels;
   if (kind === "user") return (rows) => call.findUsers(text, batch.live, words, out, rows);
-  return (rows) => call.findClients(text, batch.live, words, Number(isPrevious === true), out, rows);
+  return (rows) => call.findClients(text, batch.live, words, out, rows);
 }

@@ -16,7 +16,7 @@ const storeLibraryLists = (batch: Batch): number =>
 
 export function exceptionStep(
   context: FieldContext,
-  { from, type, message, signature, isJoined, isPrevious, spansRows }: Extract<Derivation, { kind: "exception" }>,
+  { from, type, message, signature, isJoined, spansRows }: Extract<Derivation, { kind: "exception" }>,
 ): Step {
   const { batch } = context;
   const { call } = batch.kernels;
@@ -36,18 +36,6 @@ export function exceptionStep(
     const [count, longest] = [Number(listed & 0xffffffffn), Number(listed >> 32n)];
     const workspace = decoded.take(3 * (longest + SLACK_BYTES));
     const target = values.take(3 * (count + 1) * MAX_VALUE_BYTES);
-    call.findExceptions(
-      ...texts,
-      list,
-      count,
-      libraries,
-      workspace,
-      target,
-      types,
-      messages,
-      signatures,
-      Number(isPrevious === true),
-      rows,
-    );
+    call.findExceptions(...texts, list, count, libraries, workspace, target, types, messages, signatures, rows);
   };
 }

@@ -46,7 +46,7 @@ function liveCopy(batch: Batch, from: Column, to: Column): (rows: number) => voi
 /** Whether a column that the query names has another type in one of the other formats, whose values are then converted. */
 export function isConverted(format: Format, other: Format, name: string): boolean {
   const [own, theirs] = [format, other].map((one) => resolveField(withCanonicalFields(one).fields, name)?.type);
-  const isNamed = format.isPrevious !== true && format.others?.typed?.includes(name) === true;
+  const isNamed = format.others?.typed?.includes(name) === true;
   return isNamed && own !== undefined && theirs !== undefined && own !== theirs;
 }
 

@@ -12,7 +12,7 @@ import { KernelOrder } from "../partial/kernel-order.js";
 import type { PartialSchema } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import { TableRows } from "../partial/table-rows.js";
-import { type RowSelection, sortKeysOf } from "../plan.js";
+import type { RowSelection } from "../plan.js";
 
 /** Minimum number of excess rows to collect before pruning again. */
 const SLACK_ROWS = 8192;
@@ -38,7 +38,7 @@ export class RowLimit {
     this.#schema = schema;
     this.#rows = rows;
     this.#selection = selection;
-    this.#order = selection.limit === null ? undefined : KernelOrder.of(kernels, schema, sortKeysOf(selection));
+    this.#order = selection.limit === null ? undefined : KernelOrder.of(kernels, schema, selection.orderBy);
     rows.groups.order = this.#order?.address ?? 0;
     this.#maxRows = selection.limit === null ? Number.POSITIVE_INFINITY : 2 * selection.limit;
     this.#maxBytes = canSpill ? Number.POSITIVE_INFINITY : MAX_ROWS_BYTES;
@@ -95,7 +95,7 @@ export class RowLimit {
 
   /** Index of the first sort key, by which rows can be dropped early. Undefined if there is no limit. */
   get firstKey(): number | undefined {
-    const expression = this.#order === undefined ? undefined : sortKeysOf(this.#selection)[0]?.expression;
+    const expression = this.#order === undefined ? undefined : this.#selection.orderBy[0]?.expression;
     return expression?.kind === "key" ? expression.index : undefined;
   }
 

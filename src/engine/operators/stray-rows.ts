@@ -1,5 +1,5 @@
 /**
- * Turns stray records into rows as the previous release does, for a plan with `withStrays` but without `isAdaptive`. See
+ * Turns stray records into rows, for a plan with `withStrays`. See
  * stray-records.ts. Only a batch with unparsed lines is parsed again.
  */
 
@@ -19,7 +19,7 @@ import { SavedRows } from "./saved-rows.js";
 import { noFailures, type Step } from "./step.js";
 import { mayHaveStrays, strayFieldsOf, strayRecordsStep } from "./stray-records.js";
 
-/** In a wrapper, the previous release takes such a format for that of an application log. */
+/** Whether the format, inside any wrapper, is JSON with fixed keys. */
 function isJsonAccessLog({ name }: Format): boolean {
   const { base } = parseSpec(name);
   return base.kind === "named" && formatByName(base.name).hasFixedKeys === true;

@@ -22,8 +22,7 @@ function repeatedSpansOf({ zone }: Format): readonly RepeatedSpan[] {
 }
 
 /** Whether {@link withTimeChecks} adds any check for a format. */
-export const hasTimeChecks = (format: Format): boolean =>
-  format.isPrevious !== true && (isYearless(format.name) || repeatedSpansOf(format).length > 0);
+export const hasTimeChecks = (format: Format): boolean => isYearless(format.name) || repeatedSpansOf(format).length > 0;
 
 /** Adds the checks to `parse`, which fills `time`. */
 export function withTimeChecks(batch: Batch, format: Format, time: Column, parse: Step): Step {

@@ -221,7 +221,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, mayHaveColumn, onAlias, lacking, onFallback, perLog } = this.#options;
+    const { nowMs, lookups, mayBeColumn, mayHaveColumn, onAlias, perLog } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -233,15 +233,13 @@ export class QueryBinder implements Subqueries {
       mayBeColumn,
       mayHaveColumn,
       onAlias,
-      lacking,
-      onFallback,
       perLog,
     };
   }
 
   /** `hasStar` says whether the enclosing SELECT has a `*`. */
   #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
-    const join = withOwnQualifiers(written, this.#options);
+    const join = withOwnQualifiers(written);
     if (join.right.kind === "function" && join.right.name === "unnest")
       return unnestJoin(this.#context, join, join.right, this.#relationOf(join.left, hasStar));
     const bindLeft = (): Relation =>

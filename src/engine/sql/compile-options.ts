@@ -1,6 +1,5 @@
 /** Everything besides its text that determines the meaning of a query. */
 
-import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
 import type { QueryError } from "../errors/query-error.js";
 import type { FieldSet } from "../formats/model/computed-fields.js";
@@ -29,7 +28,7 @@ export interface AppliedFields {
   absenceOf(column: string): "unsearched" | "null" | "mistake";
 }
 
-export interface CompileOptions extends FeatureScope {
+export interface CompileOptions {
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** Inclusive lower bound on `_time`, in milliseconds since the Unix epoch. */

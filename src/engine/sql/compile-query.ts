@@ -11,7 +11,6 @@ import { QueryError } from "../errors/query-error.js";
 import type { QueryPlan } from "../plan.js";
 import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
-import { requireExtendedSql } from "./extended-sql.js";
 import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
 import type { SyntaxQuery } from "./parsing/syntax.js";
@@ -25,7 +24,6 @@ import { withSource } from "./tree/edit-query.js";
  */
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
-  if (statement.extension !== undefined) requireExtendedSql({ ...options, sql }, statement.extension);
   const binder = new QueryBinder(sql, statement, options);
   const plan = withJoinedScans(sql, nextPlan(binder, statement.query));
   if (!binder.hasAssumed || checksAssumptions(plan)) return plan;

@@ -1,6 +1,5 @@
 /** Gives the columns of a SELECT's own logs precedence over another meaning of a name, even if no sample shows them. */
 
-import { hasFeature } from "../../job/features.js";
 import { QueryError } from "../errors/query-error.js";
 import type { SyntaxLogs, SyntaxNode, SyntaxQuery, SyntaxSource } from "./parsing/syntax.js";
 import type { BindingContext } from "./scope.js";
@@ -54,10 +53,9 @@ export function logsAt(query: SyntaxQuery, start: number): readonly SyntaxLogs[]
 
 /** Returns the error that starts a search of these logs for a name, or undefined if none is due. */
 export function dueSearch(
-  context: Pick<BindingContext, "sql" | "lacking" | "mayHaveColumn">,
+  context: Pick<BindingContext, "sql" | "mayHaveColumn">,
   logs: readonly SyntaxLogs[],
   node: Name,
 ): UnsearchedColumn | undefined {
-  if (!hasFeature(context, "extendedSql")) return undefined;
   return context.mayHaveColumn?.(node.name, logs) === true ? new UnsearchedColumn(context.sql, node, logs) : undefined;
 }

@@ -1,6 +1,5 @@
 /** Name resolution, and the state that is collected while the expressions of a SELECT are bound. */
 
-import type { FeatureScope } from "../../job/features.js";
 import type { Value } from "../../job/result.js";
 import type { QueryError } from "../errors/query-error.js";
 import { ADDED_FIELDS } from "../formats/canonical/canonical-fields.js";
@@ -257,7 +256,7 @@ export interface Subqueries {
 }
 
 /** The binder's state for one SELECT. */
-export interface BindingContext extends FeatureScope {
+export interface BindingContext {
   readonly sql: string;
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;

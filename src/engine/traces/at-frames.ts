@@ -3,7 +3,6 @@
 import { customClassBefore } from "./custom-classes.js";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines.js";
 import { isOwnMethod, isOwnPath } from "./library-code.js";
-import { isRevised } from "./revision.js";
 import { afterLead, frameOf, type OpenThrown, type TraceLine, type TraceReader, textAt } from "./trace-model.js";
 
 const METHOD = /^at ([^ (]+)\(/;
@@ -22,7 +21,7 @@ function ownFrameIn(text: string): string | null {
     // A module or a class loader precedes a slash.
     const name = method.slice(method.lastIndexOf("/") + 1);
     // A class that is generated at run time, such as `Order$HibernateProxy$ykFzq1Ee` or `$Proxy123`, has no source.
-    const isGenerated = isRevised() && name.includes("$") && text.includes("(Unknown Source)");
+    const isGenerated = name.includes("$") && text.includes("(Unknown Source)");
     return isOwnMethod(name) && !isGenerated ? name : null;
   }
   const end = text.search(POSITION);
@@ -66,7 +65,7 @@ function headingsOf(lines: readonly TraceLine[], frames: number): OpenThrown[] {
 
 function read(lines: readonly TraceLine[], frames: number): readonly OpenThrown[] {
   // The positions in a backtrace of Rust look like frames of Node.js.
-  if (isRevised() && textAt(lines, frames).includes(".rs:")) return [];
+  if (textAt(lines, frames).includes(".rs:")) return [];
   const chain = headingsOf(lines, frames);
   let [current] = chain;
   if (current === undefined) return [];
@@ -77,7 +76,7 @@ function read(lines: readonly TraceLine[], frames: number): readonly OpenThrown[
     isSuppressed =
       text.startsWith("Suppressed: ") || (isSuppressed && (indent >= frameIndent || !text.startsWith("Caused by: ")));
     // Reactor moves the frames of an exception into a suppressed one.
-    if (isRevised() && (text === "Original Stack Trace:" || text === "Stack trace:")) isSuppressed = false;
+    if (text === "Original Stack Trace:" || text === "Stack trace:") isSuppressed = false;
     if (isSuppressed) continue;
     if (text.startsWith("at ")) {
       current.frame ??= ownFrameIn(text);

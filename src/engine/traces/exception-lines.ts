@@ -1,6 +1,5 @@
 /** Finds `Type: message` in a line, and the line that heads a list of frames. */
 
-import { isRevised } from "./revision.js";
 import { afterLead, type OpenThrown, type TraceLine, textAt, thrownOf } from "./trace-model.js";
 
 /** The characters of a type, in a character class. Python has `f.<locals>.Error`, and .NET has `Outer+Error`. */
@@ -12,7 +11,6 @@ const THROWN = new RegExp(
   String.raw`([${NAME}]+)(?:${ARGUMENTS})?(?: \[\w+\]| \(\w+(?:, \w+)*\))?(?:: (.*)|:?$)`,
   "sy",
 );
-const PREVIOUS_THROWN = new RegExp(String.raw`([${NAME}]+)(?: \[\w+\]| \(\w+\))?(?:: (.*)|:?$)`, "sy");
 export const WORD = new RegExp(`[${NAME}]+`, "g");
 /** A thread dump has this line where a stack trace has its exception. */
 const THREAD_STATE = "java.lang.Thread.State";
@@ -27,9 +25,8 @@ export const isCapitalized = (type: string): boolean => /^[A-Z]/.test(type) && /
 
 /** Reads the type that starts at `at`, and its message. */
 export function thrownAt(text: string, at = 0): OpenThrown | undefined {
-  const regex = isRevised() ? THROWN : PREVIOUS_THROWN;
-  regex.lastIndex = at;
-  const [, type, message = ""] = regex.exec(text) ?? [];
+  THROWN.lastIndex = at;
+  const [, type, message = ""] = THROWN.exec(text) ?? [];
   return type === undefined ? undefined : thrownOf(type, message);
 }
 

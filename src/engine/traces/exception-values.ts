@@ -1,7 +1,6 @@
 /** Reference implementation of the columns that describe a record's exception. Strings have one character per byte. */
 
 import { maskMessage } from "../functions/scalar/pattern-of.js";
-import { asPreviousRelease } from "./revision.js";
 import { type RootCause, rootCauseOfBytes } from "./root-cause.js";
 
 /** A longer value is cut. Keep in sync with `kernels/assembly/traces/root-cause.ts`. */
@@ -22,7 +21,7 @@ function signatureOf({ type, message, frame }: RootCause): string {
   return template === "" ? type : `${type}: ${template}`;
 }
 
-export function exceptionValuesOf(record: string, isPrevious = false): ExceptionValues | undefined {
-  const cause = isPrevious ? asPreviousRelease(() => rootCauseOfBytes(record)) : rootCauseOfBytes(record);
+export function exceptionValuesOf(record: string): ExceptionValues | undefined {
+  const cause = rootCauseOfBytes(record);
   return cause && { type: cut(cause.type), message: cut(cause.message), signature: cut(signatureOf(cause)) };
 }

@@ -3,7 +3,6 @@
 import { customClassBefore, customClassIn } from "./custom-classes.js";
 import { headingOf, NAME, thrownAt } from "./exception-lines.js";
 import { isOwnPath } from "./library-code.js";
-import { isRevised } from "./revision.js";
 import {
   afterLead,
   frameOf,
@@ -34,7 +33,7 @@ function ownFrameFrom(lines: readonly TraceLine[], first: number, thrownIn: stri
     const colon = entry.indexOf(": ");
     const [name = ""] = entry.slice(colon < 0 ? 0 : colon + 2).split("(", 1);
     // Since PHP 8.4, the name of a closure has its path and line.
-    if (isOwnPath(path)) return frameOf(isRevised() && name.includes("{closure:") ? "closure" : name, path);
+    if (isOwnPath(path)) return frameOf(name.includes("{closure:") ? "closure" : name, path);
     path = entry.slice(0, Math.max(0, entry.lastIndexOf("(", Math.max(0, colon))));
   }
   return isOwnPath(path) ? frameOf("", path) : null;

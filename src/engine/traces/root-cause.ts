@@ -10,9 +10,7 @@ import { GO_PANIC } from "./go-panic.js";
 import { exceptionObjectsIn } from "./json-exceptions.js";
 import { LAMBDA_TRACEBACK } from "./lambda-traceback.js";
 import { MONOLOG_OBJECTS, PHP_TRACE } from "./php-trace.js";
-import { PREVIOUS_OBJECTS } from "./previous-objects.js";
 import { PYTHON_TRACEBACK } from "./python-traceback.js";
-import { isRevised } from "./revision.js";
 import { RUBY_BACKTRACE } from "./ruby-backtrace.js";
 import { RUST_ERROR, RUST_PANIC } from "./rust-backtrace.js";
 import { lineOf, type Thrown, type TraceReader } from "./trace-model.js";
@@ -24,16 +22,25 @@ export interface RootCause extends Thrown {
   readonly chain: readonly Thrown[];
 }
 
-const COMMON_READERS = [AT_FRAMES, PYTHON_TRACEBACK, GO_PANIC, PHP_TRACE, RUBY_BACKTRACE, MONOLOG_OBJECTS];
-const READERS = [...COMMON_READERS, RUST_PANIC, RUST_ERROR, GIN_RECOVERY, LAMBDA_TRACEBACK];
-const PREVIOUS_READERS = [...COMMON_READERS, PREVIOUS_OBJECTS];
+const READERS = [
+  AT_FRAMES,
+  PYTHON_TRACEBACK,
+  GO_PANIC,
+  PHP_TRACE,
+  RUBY_BACKTRACE,
+  MONOLOG_OBJECTS,
+  RUST_PANIC,
+  RUST_ERROR,
+  GIN_RECOVERY,
+  LAMBDA_TRACEBACK,
+];
 /** A JSON record may be a string in another one. */
 const MAX_ESCAPE_LEVELS = 2;
 
 /** Each reader runs at most once, so the time is linear. */
 function chainInLines(text: string): readonly Thrown[] {
   const lines = text.split("\n").map(lineOf);
-  const untried = new Set<TraceReader>(isRevised() ? READERS : PREVIOUS_READERS);
+  const untried = new Set<TraceReader>(READERS);
   for (const [at, line] of lines.entries()) {
     for (const reader of untried) {
       if (!reader.recognizes(line.text)) continue;
@@ -54,7 +61,6 @@ function chainIn(record: string): readonly Thrown[] {
     texts.push(text);
     if (level === MAX_ESCAPE_LEVELS || !mayHaveEscapedTrace(text)) break;
   }
-  if (!isRevised()) return [];
   const objects = texts.map(exceptionObjectsIn).find(({ length }) => length > 0);
   return objects ?? texts.flatMap((text) => crashReportIn(text) ?? []).slice(0, 1);
 }
@@ -64,7 +70,7 @@ const singleBackslashes = (name: string): string => name.replaceAll("\\\\", "\\"
 
 /** Compilers number lambdas and anonymous classes, as in `lambda$main$0`, `<Load>b__1_0` and `main.func2`. An edit nearby renumbers them. */
 const withoutOrdinals = (frame: string): string =>
-  isRevised() ? frame.replace(/(?<=\$|__|\||\.func|__DisplayClass)\d+(?:[_.]\d+)*/g, "") : frame;
+  frame.replace(/(?<=\$|__|\||\.func|__DisplayClass)\d+(?:[_.]\d+)*/g, "");
 
 function causeOf(bytes: string, decode: (text: string) => string): RootCause | undefined {
   const chain = chainIn(bytes).map(({ type, message, frame }) => ({

@@ -1,7 +1,5 @@
 /** Restores the lines of a stack trace that was written on one line, as in JSON, logfmt and syslog. */
 
-import { isRevised } from "./revision.js";
-
 /** A backslash escape, an escape of rsyslog, a quote, or the space that .NET writes for a line break before a frame. */
 const SPECIAL = /\\(?:[nrt"\\/]|u(?![dD][89a-fA-F])[\da-fA-F]{4})|#01[12]|"|(?<![\0- ]|\\[nrt]|#01[12]) (?= {3}at )/g;
 /** AWS Lambda writes a carriage return for each line break of a traceback. */
@@ -31,7 +29,7 @@ export const mayHaveEscapedTrace = (text: string): boolean =>
   text.includes("\\n") ||
   text.includes("#012") ||
   (text.includes("xception") && ONE_LINE_TRACES.some((part) => text.includes(part))) ||
-  (isRevised() && QUOTED_TRACES.some((part) => text.includes(part)));
+  QUOTED_TRACES.some((part) => text.includes(part));
 
 /** Other quotes are part of a text, as in `File "shop.py"`. */
 const opensString = (text: string, at: number): boolean => /[{[,:=] ?$/.test(text.slice(Math.max(0, at - 2), at));
@@ -44,8 +42,8 @@ const returnAt = (text: string, next: number): string =>
 export function unescapeLines(text: string): string {
   // After a line break outside any string, quotes belong to the trace.
   let [isInString, isBare] = [false, false];
-  return text.replace(isRevised() ? SPECIAL_OR_RETURN : SPECIAL, (special: string, at: number) => {
-    const isReturn = isRevised() && (special === "\r" || special === "\\r");
+  return text.replace(SPECIAL_OR_RETURN, (special: string, at: number) => {
+    const isReturn = special === "\r" || special === "\\r";
     const part = isReturn ? returnAt(text, at + special.length) : special;
     if (part === '"') {
       if (isBare || (!isInString && !opensString(text, at))) return part;

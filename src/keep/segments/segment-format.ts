@@ -14,7 +14,7 @@ import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";
 import type { SampledFormat } from "../../sources/model/source.js";
-import { loadFormat, storeFormat } from "./stored-formats.js";
+import { loadFormat } from "./stored-formats.js";
 
 /** Raise it for a change that older readers must not ignore. New keys in the footer need no new version. */
 const FORMAT_VERSION = 3;
@@ -331,8 +331,7 @@ function versionOf({ frames }: Footer): number {
 }
 
 /** Returns the JSON that a segment stores. */
-export const footerJson = (footer: Footer): Buffer =>
-  Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
+export const footerJson = (footer: Footer): Buffer => Buffer.from(JSON.stringify(footer));
 
 /** Returns the last frame of a segment. */
 export function encodeFooter(footer: Footer): Buffer {

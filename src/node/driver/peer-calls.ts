@@ -5,7 +5,6 @@ import { isFull } from "../../cluster/member.js";
 import { isPlaced } from "../../cluster/placement/ring.js";
 import { isOutdatedFor, outdatedJobMessage } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
-import { listingFor } from "../../planner/finding/previous-listing.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
@@ -49,8 +48,7 @@ export class PeerCalls {
       onDescribe: (describeRequest, done) => {
         const isAllowed = includesPartOf(describeRequest.submitter?.sources ?? "all", describeRequest.source);
         if (!isAllowed) return done("forbidden");
-        const members = this.#parts.members();
-        callCatalog(this.#catalog, describeRequest, (listing) => done(listingFor(members, describeRequest, listing)));
+        callCatalog(this.#catalog, describeRequest, done);
       },
     };
   }

@@ -1,7 +1,6 @@
 /** Opens the files of a vertex, and verifies that they still match the manifest. */
 
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
-import { hasFeature, jobScope } from "../../job/features.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { NO_PSEUDONYM_KEY, type PseudonymKeyOf, scanMaskOf } from "../../job/masks.js";
 import { fileName } from "../../job/missing-input.js";
@@ -46,7 +45,6 @@ export class VertexFiles {
     onOpened: (opened: OpenedFile) => void,
   ): void {
     const ranges: ScanRange[] = [];
-    const isPrevious = !hasFeature(jobScope(manifest), "revisedFormats");
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const mask = scanMaskOf(manifest.request.format, this.#keyOf);
     if (mask === "no-key") {
@@ -70,7 +68,6 @@ export class VertexFiles {
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
         ...(origin?.isRestricted && manifest.request.allowIncomplete && { mayBeSkipped: true }),
-        ...(isPrevious && { isPrevious }),
         ...(mask && { mask }),
         ...(encoding === "parquet" && manifest.revisions && { zoneBytes: scanSize }),
       };

@@ -105,7 +105,7 @@ export class OwnTask {
   }
 
   #list(questions: readonly Question[], done: (listings: readonly Listing[]) => void): void {
-    const terms = { isOfSnapshot: this.#request.isOfSnapshot, members: this.#ports.driver.view().members };
+    const terms = { isOfSnapshot: this.#request.isOfSnapshot };
     this.#isListing = true;
     this.#watchListing(() => this.#isListing);
     gather<Question, Listing>(

@@ -10,11 +10,11 @@ import type { Lifetime } from "../../base/lifetime.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import { memberIn } from "../../cluster/member.js";
 import type { FailedHolder } from "../../job/dropped-holders.js";
-import { jobFeaturesOf } from "../../job/features.js";
 import { ordinalOf } from "../../job/listed-files.js";
 import { allFilesOf, holderOf, type Manifest, SEMANTICS_VERSION, totalCountersOf } from "../../job/manifest.js";
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
+import { JOB_REVISIONS } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
@@ -186,7 +186,7 @@ export class SmallQuery {
     if (forecast === undefined) return undefined;
     const { id: jobId, clientKey } = this.#terms;
     const own = { jobId, clientKey, request: query, planner: driver.self.id, semanticsVersion: SEMANTICS_VERSION };
-    const header = { ...own, ...jobFeaturesOf(driver.view().members), nowMs: this.#nowMs, kinds: forecast.kinds };
+    const header = { ...own, revisions: JOB_REVISIONS, nowMs: this.#nowMs, kinds: forecast.kinds };
     return JSON.stringify(header).length <= MAX_HEADER_CHARACTERS ? { header, forecast } : undefined;
   }
 

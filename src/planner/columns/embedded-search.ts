@@ -17,7 +17,6 @@ import {
 import { columnNamesOf, compileQuery, type FieldName, queryFactsOf, scaledMeasureOf } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
 import type { QueryPlan } from "../../engine/plan.js";
-import { hasFeature } from "../../job/features.js";
 import type { Note } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queriesOf } from "./computed-fields.js";
@@ -58,7 +57,7 @@ function emptyFieldPattern(name: string): string {
 /** Whether a record can have the field without its name. */
 function mayLackLabel({ state, from, name }: Lookup): boolean {
   const formats = distinctFormats(state, from).map((format) => formatByName(format));
-  if (hasFeature(state, "revisedFormats") && formats.some((format) => columnOfOtherFormat(format, name))) return true;
+  if (formats.some((format) => columnOfOtherFormat(format, name))) return true;
   return name.toLowerCase() === "status" && formats.some((format) => unlabeledStatusOf(format) !== undefined);
 }
 

@@ -12,7 +12,6 @@ import {
   type QueryError,
   TextComparisonError,
 } from "../../engine/front/sql.js";
-import { hasFeature } from "../../job/features.js";
 import { queriesOf } from "./computed-fields.js";
 import { probeId, probeRows } from "./probe-results.js";
 import { distinctFormats, hasDeclaredColumns, type QueryState } from "./query-state.js";
@@ -24,8 +23,7 @@ export function emptyColumnSearch(
   error: QueryError,
   fieldsOf: (from: string | null) => readonly FieldName[],
 ): ColumnSearch | undefined {
-  const compared =
-    error instanceof TextComparisonError && hasFeature(state, "revisedFormats") ? error.field : undefined;
+  const compared = error instanceof TextComparisonError ? error.field : undefined;
   if (hasDeclaredColumns(state.request) || (error.code !== "type-mismatch" && compared === undefined)) return undefined;
   const named = new Set(
     queriesOf(state.request)

@@ -16,7 +16,6 @@ import {
 } from "../../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../../engine/plan.js";
-import { hasFeature } from "../../job/features.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { queriesOf } from "./computed-fields.js";
 import { isPrefixed } from "./embedded-search.js";
@@ -39,9 +38,7 @@ export function withRecordKeys(
     !NEVER_EMBEDDED.test(name) && formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
-    fieldsOfFormats(formats, !hasFeature(state, "revisedFormats")).filter(
-      (field) => !COMMON_FIELDS.includes(field) && !ADDED_FIELDS.includes(field),
-    ),
+    fieldsOfFormats(formats).filter((field) => !COMMON_FIELDS.includes(field) && !ADDED_FIELDS.includes(field)),
   );
   const inferred = inferredTypes(formats);
   const foundInText = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name));

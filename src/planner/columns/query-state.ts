@@ -10,7 +10,6 @@
 
 import { isDetected, isInferred, widenOwnTypes, withJournalMessages } from "../../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
-import type { LackingFeatures } from "../../job/features.js";
 import { type Finding, findingsOf } from "../../job/findings.js";
 import type { FilePod } from "../../job/pods.js";
 import type { JobRequest } from "../../job/request.js";
@@ -76,8 +75,6 @@ export interface QueryState {
   readonly hasSeveralLogs?: boolean | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;
-  /** The features that some member of the cluster lacks. */
-  readonly lacking?: LackingFeatures | undefined;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

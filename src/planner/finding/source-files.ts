@@ -36,7 +36,6 @@ import { gapNotes, type NodeGaps, sourceGapsOf } from "./gap-notes.js";
 import { downNodeNote, goneNodeNotes, namesakeNotes } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
-import { listingFor } from "./previous-listing.js";
 import { askStandIns, endsBefore, type HolderListing, standInOf, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {
@@ -371,12 +370,10 @@ export class SourceFinder {
     return [noteOf("source-empty", text)];
   }
 
-  #describerFor({ self, members }: View): Describe {
+  #describerFor({ self }: View): Describe {
     return (holder, question, done) => {
-      const answer: typeof done = (listing) =>
-        done(typeof listing === "string" ? listing : listingFor(members, question, listing));
-      if (holder.id === self) callCatalog(this.#catalog, question, answer);
-      else this.#exchange.describe(holder, question, answer);
+      if (holder.id === self) callCatalog(this.#catalog, question, done);
+      else this.#exchange.describe(holder, question, done);
     };
   }
 

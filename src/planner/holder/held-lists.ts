@@ -10,7 +10,6 @@ import { digestOf } from "../../base/digest.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { IdleCache } from "../../base/idle-cache.js";
 import type { Digest, NodeId } from "../../base/ids.js";
-import type { Member } from "../../cluster/member.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { isFile, type ManifestListing } from "../../job/manifest-entry.js";
 import type { IndexNeedles } from "../../job/needles.js";
@@ -20,7 +19,6 @@ import type { Clock } from "../../ports/clock.js";
 import type { Question } from "../../ports/holder-requests.js";
 import type { DescribeRequest, FileDescription, Listing, StandInRequest } from "../../ports/source-catalog.js";
 import { callCatalog } from "../../sources/model/listing.js";
-import { hasNewerFormats, listingFor } from "../finding/previous-listing.js";
 import { withoutRuledOut } from "../manifest-state.js";
 import type { ListingCatalog } from "./listing-catalog.js";
 import type { ListingStore, StoredListing } from "./listing-store.js";
@@ -83,12 +81,11 @@ export class HeldLists {
   }
 
   /**
-   * Lists the files, and returns a summary in their place. If a summary cannot describe them, or has a format that one of `members`
-   * cannot read, the response is that for a job.
+   * Lists the files, and returns a summary in their place. If a summary cannot describe them, the response is that for a job.
    */
   list(
     question: Question,
-    { isOfSnapshot, members }: { readonly isOfSnapshot: boolean; readonly members: readonly Member[] },
+    { isOfSnapshot }: { readonly isOfSnapshot: boolean },
     done: (listing: Listing) => void,
   ): void {
     const lists = isOfSnapshot ? this.#ofSnapshots : this.#ofSingleQueries;
@@ -96,10 +93,7 @@ export class HeldLists {
     this.#catalog.list(
       { ...question, detail: "sizes", needsLineage: true },
       (listing, dividesTails) => this.#hold(lists, { ...listing, question, dividesTails }),
-      (listing) =>
-        listing.files.some(isExplicit) || hasNewerFormats(members, question, listing)
-          ? this.#catalog.describe(question, (described) => done(listingFor(members, question, described)))
-          : done(listing),
+      (listing) => (listing.files.some(isExplicit) ? this.#catalog.describe(question, done) : done(listing)),
     );
   }
 

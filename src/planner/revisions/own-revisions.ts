@@ -26,8 +26,7 @@ import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
 import { BASELINE } from "./baseline.js";
 
 /**
- * The functions and formats whose values changed after the baseline, and stay listed. New changes are rows
- * of `job/features.ts`, which need no entry of their own in a member record.
+ * The functions and formats whose values changed after the baseline, and stay listed.
  */
 const CHANGED: Revisions = {
   "function:quantity": 2,

@@ -2,12 +2,11 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { Member } from "../../cluster/member.js";
-import { previousFormatString, shortName } from "../../engine/front/formats.js";
+import { shortName } from "../../engine/front/formats.js";
 import { SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
 import { masksOf, withoutMasks } from "../../job/masks.js";
-import { RELEASE_REVISION } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
@@ -45,8 +44,6 @@ export function requestRevisions(
   const candidates = new Set([
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
-    // The formats in the summary of a long listing are not rewritten for the previous release.
-    ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_REVISION] : []),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(request.dropsHolders && request.allowIncomplete ? [DROPPED_HOLDERS] : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),

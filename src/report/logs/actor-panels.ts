@@ -14,7 +14,7 @@ const ACTOR_PANELS = [
 
 type ActorPanel = (typeof ACTOR_PANELS)[number];
 
-/** An anonymous report names nobody. A cluster with older nodes lacks the columns. */
+/** An anonymous report names nobody. */
 export const actorPanelsOf = ({ fields, isAnonymous }: ReportOptions): readonly ActorPanel[] =>
   ACTOR_PANELS.filter(({ column }) => isAnonymous !== true && fields.has(column));
 

@@ -9,8 +9,6 @@ import {
   FORMATS,
   formatByName,
   isInferred,
-  previousFormat,
-  previousFormatString,
   recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
@@ -30,28 +28,22 @@ export interface TextOfFormat {
 /**
  * `formats` are the distinct formats of the files that are not empty. If there are none, as after a rotation, every column
  * name is valid and the result has no rows. Throws a FormatError for an unknown format.
- *
- * With `isPrevious`, the result is that of the previous release, so that both versions compile the same plan.
  */
 export function fieldsOfFiles(
   formats: readonly string[],
   pods?: QueryPods,
   computed: readonly string[] = [],
-  isPrevious = false,
 ): FieldsOfFiles {
-  const names = suppliedFields(formats, computed, isPrevious);
+  const names = suppliedFields(formats, computed);
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
   return {
-    fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats, isPrevious), isPrevious), formats, pods), listing],
+    fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats)), formats, pods), listing],
     areFieldsOpen: formats.length === 0,
     hasTime: names.includes("_time"),
     isLog: isLog(formats),
   };
 }
-
-const formatOf = (name: string, isPrevious: boolean): ReturnType<typeof formatByName> =>
-  isPrevious ? previousFormat(formatByName(name)) : formatByName(name);
 
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also
@@ -66,9 +58,9 @@ export const isLog = (formats: readonly string[]): boolean =>
 
 export const hasTime = (format: string): boolean => canonicalOrigins(formatByName(format))._time.length > 0;
 
-function orAllFormats(formats: readonly string[], isPrevious = false): readonly string[] {
+function orAllFormats(formats: readonly string[]): readonly string[] {
   if (formats.length > 0) return formats;
-  return FORMATS.map(({ name }) => name).filter((name) => !isPrevious || previousFormatString(name) === name);
+  return FORMATS.map(({ name }) => name);
 }
 
 /** A constant column with the JSON array of {@link suppliedFields}. It lets a client ask a cluster for that list. */
@@ -86,32 +78,23 @@ const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
 const haveAccessFields = (fields: readonly FieldSpec[]): boolean =>
   ACCESS_LOG_FIELDS.every((name) => fields.some((field) => field.name === name));
 
-export const isAccessFormat = (format: string, isPrevious = false): boolean =>
-  haveAccessFields(fieldsOfFormats([format], isPrevious));
+export const isAccessFormat = (format: string): boolean => haveAccessFields(fieldsOfFormats([format]));
 
 /**
  * Returns the names of the formats' fields, including hidden ones, but without canonical columns that have no source. The
  * names of the `computed` fields follow, and then the markers above that apply.
  */
-export function suppliedFields(
-  given: readonly string[],
-  computed: readonly string[] = [],
-  isPrevious = false,
-): readonly string[] {
-  const formats = orAllFormats(given, isPrevious);
+export function suppliedFields(given: readonly string[], computed: readonly string[] = []): readonly string[] {
+  const formats = orAllFormats(given);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
-    formats.some(
-      (format) =>
-        canonicalOrigins(isPrevious ? { ...formatByName(format), isPrevious } : formatByName(format))[name].length > 0,
-    );
+    formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
   const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
-  const fields = fieldsOfFormats(formats, isPrevious);
-  const isAccessLog = (format: string): boolean => isAccessFormat(format, isPrevious);
+  const fields = fieldsOfFormats(formats);
   return [
     ...new Set([...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)), ...computed]),
     ...(fields.some(shadowsCanonical) ? [HAS_SHADOWING_KEY] : []),
     ...(formats.some(isInferred) ? [HAS_STRUCTURED_LOG] : []),
-    ...(haveAccessFields(fields) && !formats.some(isAccessLog) ? [HAS_NO_ACCESS_LOG] : []),
+    ...(haveAccessFields(fields) && !formats.some(isAccessFormat) ? [HAS_NO_ACCESS_LOG] : []),
   ];
 }
 
@@ -149,10 +132,10 @@ export function parseSuppliedFields(supplied: readonly string[]): {
 }
 
 /** Returns the union of the formats' fields. Throws a FormatError for an unknown format. */
-export function fieldsOfFormats(names: readonly string[], isPrevious = false): readonly FieldSpec[] {
+export function fieldsOfFormats(names: readonly string[]): readonly FieldSpec[] {
   const fields = new Map<string, FieldSpec>();
   for (const name of new Set(names)) {
-    for (const field of withCanonicalFields(formatOf(name, isPrevious)).fields) {
+    for (const field of withCanonicalFields(formatByName(name)).fields) {
       const known = fields.get(field.name);
       // A field is hidden only if every format hides it.
       const chosen = known === undefined || (known.isHidden === true && field.isHidden !== true) ? field : known;

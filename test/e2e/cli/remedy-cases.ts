@@ -186,7 +186,6 @@ export const REMEDIES: Readonly<
   "clock-skew": CLUSTER,
   "client-clock": CLUSTER,
   "older-reading": CLUSTER,
-  "older-masks": CLUSTER,
   "no-records-in-range": [
     {
       log: "2026-03-02 12:30:00 INFO paid\n",
@@ -303,7 +302,6 @@ export const REMEDIES: Readonly<
       "4(?:.0)?",
     ),
   ],
-  "upgrade-pending": CLUSTER,
   "unmasked-columns": NO_TEXT,
   "masked-literal": NO_TEXT,
   "masked-networks": NO_TEXT,

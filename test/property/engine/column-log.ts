@@ -38,7 +38,6 @@ interface ScanOptions extends Partial<ByteRange> {
   readonly also?: readonly string[];
   readonly scanSize?: number;
   readonly fileIndex?: number;
-  readonly isPrevious?: boolean | undefined;
 }
 
 export class ColumnLog {
@@ -201,7 +200,6 @@ export function runHistory(log: ColumnLog, name: string, steps: number): { compa
           ...range,
           scanSize,
           fileIndex: random.integer(0, 3),
-          isPrevious: random.chance(0.05) || undefined,
         };
         const { reads, findings } = log.compare(sql, options);
         counts.compared += 1;

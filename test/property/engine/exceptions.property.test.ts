@@ -14,13 +14,13 @@ const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
 const HEADER = "2026-03-02 10:15:30,125 [main] ERROR shop - ";
 
 /** Returns the number of records with an exception. */
-function expectLikeReference(texts: readonly string[], isPrevious = false): number {
+function expectLikeReference(texts: readonly string[]): number {
   const log = Buffer.from(texts.map((text) => `${HEADER}${text}\n`).join(""));
   accumulator.reset();
-  accumulator.scan(memoryReader(log), { ...wholeRange(log, "logback"), ...(isPrevious && { isPrevious }) });
+  accumulator.scan(memoryReader(log), wholeRange(log, "logback"));
   const rows = tableOf(accumulator, map);
   for (const [raw, ...values] of rows) {
-    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"), isPrevious);
+    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"));
     const expected = [found?.type, found?.message, found?.signature];
     expect(values.slice(0, 3), String(raw)).toEqual(
       expected.map((one) => (one === undefined ? null : Buffer.from(one, "latin1").toString())),
@@ -42,13 +42,10 @@ const ENCODINGS: readonly ((text: string) => string)[] = [
   (text) => text.replaceAll("\n", "\r"),
 ];
 
-test.each([false, true])(
-  "the kernel reads recorded traces like the reference implementation (previous: %s)",
-  (isPrevious) => {
-    const texts = ENCODINGS.flatMap((encode) => TRACES.map(encode));
-    expect(expectLikeReference(texts, isPrevious)).toBeGreaterThan(3 * TRACES.length);
-  },
-);
+test("the kernel reads recorded traces like the reference implementation", () => {
+  const texts = ENCODINGS.flatMap((encode) => TRACES.map(encode));
+  expect(expectLikeReference(texts)).toBeGreaterThan(3 * TRACES.length);
+});
 
 test("the kernel ignores the depths of an object like the reference implementation", () => {
   const nested = (depth: number): string =>
@@ -114,10 +111,6 @@ test("the kernel reads damaged and spliced traces like the reference implementat
       return encode(edited);
     });
   fc.assert(
-    fc.property(
-      fc.array(record, { minLength: 20, maxLength: 40 }),
-      fc.boolean(),
-      (texts, isPrevious) => void expectLikeReference(texts, isPrevious),
-    ),
+    fc.property(fc.array(record, { minLength: 20, maxLength: 40 }), (texts) => void expectLikeReference(texts)),
   );
 });

@@ -4,8 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
-import { previousNearMissNotes } from "../../../src/client/search/previous-near-misses.js";
-import { searchLogs, withReachableLogs } from "../../../src/client/search/search-logs.js";
+import { searchLogs } from "../../../src/client/search/search-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
 import { nearMissesOf } from "../../../src/job/near-miss-notes.js";
 import type { Note } from "../../../src/job/note.js";
@@ -92,10 +91,6 @@ test.each(Object.entries(FORMS))(
       const search = parseSearch(text);
       const { notes } = await searchLogs(options, { search }, { onRecords: () => undefined });
       expect(countsOf(notes), text).toEqual(expected);
-      const previous = await withReachableLogs(options, "", (logs) =>
-        previousNearMissNotes(logs, search, { condition: "" }),
-      );
-      expect(countsOf(previous), `${text}, with nodes of the previous release`).toEqual(expected);
     }
   },
 );

@@ -4,7 +4,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
-import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("table-names");
@@ -71,15 +70,4 @@ test("EXISTS can select the * of the enclosing query", async () => {
 
 test("the * of an unknown table is an error", async () => {
   await expect(rowsOf("SELECT c.*, a.n FROM logs a JOIN logs b ON a.n < b.n")).rejects.toThrow('unknown table "c"');
-});
-
-test("in a cluster with the previous release, the name keeps its older meaning, and the fallback is reported", () => {
-  const fallbacks = (sql: string) => {
-    const features = new Set<string>();
-    const options = { nowMs: 0, fields: [{ name: "n", type: "i64" }], lacking: { extendedSql: "upgrade web-3" } };
-    compileQuery(sql, { ...options, onFallback: (feature) => features.add(feature) });
-    return [...features];
-  };
-  expect(fallbacks("SELECT a.n FROM logs a JOIN logs ON a.n = logs.n")).toEqual(["extendedSql"]);
-  expect(fallbacks("SELECT b.* FROM logs JOIN logs b ON logs.n = b.n")).toEqual([]);
 });

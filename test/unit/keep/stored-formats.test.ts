@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { loadFormat, storeFormat } from "../../../src/keep/segments/stored-formats.js";
+import { loadFormat } from "../../../src/keep/segments/stored-formats.js";
 
 test.each([
   ["0.3", { format: "combined" }, "combined"],
@@ -16,5 +16,4 @@ test.each([
 ])("a footer of version %s with %j has its newest format string", (_, stored, format) => {
   const stream = loadFormat({ id: "a", format: { ...stored, timedFrom: 0 } });
   expect(stream).toEqual({ id: "a", format: { format, timedFrom: 0 } });
-  expect(storeFormat(stream)).toEqual(stream);
 });

@@ -72,16 +72,6 @@ describe("A planner", () => {
     expect(await plan(COUNT, {}, { view: awaiting })).toMatchObject({ absent: [["old"]] });
   });
 
-  test("turns features on once the last older member has left, and does not continue a job from before", async () => {
-    const earlier = expectManifest(
-      await clusterOf([current, { name: "five", state: "dead", revisions: PREVIOUS }]).plan(COUNT),
-    );
-    expect(earlier.lackingFeatures?.revisedFormats).toContain('run "logmr members retire five"');
-    const { plan, asked } = clusterOf([current, { name: "five", state: "left", revisions: PREVIOUS }]);
-    expect(expectManifest(await plan(COUNT, {}, { earlier })).revisions).toHaveProperty([RELEASE_REVISION], 1);
-    expect(asked).toHaveLength(1);
-  });
-
   test("does not continue a job that was planned for an outdated member", async () => {
     const planned = expectManifest(await clusterOf([current, previous, { ...old, revisions: PREVIOUS }]).plan(COUNT));
     const { [PREVIOUS_REVISION]: _, ...revisions } = planned.revisions ?? {};

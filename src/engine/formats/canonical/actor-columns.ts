@@ -2,7 +2,6 @@
 
 import { lazy } from "../../../base/lazy.js";
 import { CLIENT_KEYS, QUOTED_USER, USER_KEYS, USER_PATTERNS, VAGUE_CLIENT_KEYS } from "../model/actor-words.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { normalizedName, RECORD_TEXT, type Source } from "../model/pick.js";
 import { isXml } from "./embedded-columns.js";
@@ -75,8 +74,7 @@ function derivationsOf(
   };
   const pick = (sources: readonly Source[], as: "text" | "message" = "text"): string =>
     add((field) => ({ kind: "pick", as, sources, field }));
-  const search = (from: string): string =>
-    add((field) => corrected<Derivation>({ kind, from, field }, [{ kind, from, field, isPrevious: true }]));
+  const search = (from: string): string => add((field) => ({ kind, from, field }));
   const firstAddress = (from: string): string => add((field) => ({ kind: "address", from, field }));
   const checked = (from: string): string => (kind === "client" ? search(firstAddress(from)) : from);
   const texts = format.fields.filter(({ type }) => type === "string").map(({ name }) => name);

@@ -68,7 +68,6 @@ const extended = new WeakMap<Format, Format>();
 
 /** Returns the format with its canonical columns. Applying it twice has no further effect. */
 export function withCanonicalFields(format: Format): Format {
-  if (format.isPrevious === true) return format;
   return getOrCreate(extended, format, () => extendLike(format, format));
 }
 

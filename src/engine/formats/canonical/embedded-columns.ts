@@ -1,6 +1,5 @@
 /** Adds the fields inside a format's text to its columns. interpreter/embedded-fields.ts defines their syntax. */
 
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import type { EmbeddedColumn } from "../model/format-spec.js";
 import { contentOfType, valueTypeOf } from "../model/guessed-types.js";
@@ -49,15 +48,15 @@ function derivationsOf(format: Format, { name, type, isInferred }: EmbeddedColum
   const syntax = isXml(format) ? "xml" : "clauses";
   const find = (from: string, key: string): string => {
     const field = nextField();
-    const step = {
+    derivations.push({
       kind: "embedded",
       from,
       key,
       field,
       syntax,
       isDecoded: isInJson || syntax === "xml" || from !== WHOLE_TEXT,
-    } as const;
-    derivations.push(corrected<Derivation>({ ...step, inAllLines: true }, [step]));
+      inAllLines: true,
+    });
     return field;
   };
   const firstOf = (fields: readonly string[]): string =>

@@ -1,7 +1,6 @@
 /** Adds the columns that describe the root cause of a record's stack trace. The trace may be anywhere in the record. */
 
 import { EXCEPTION_COLUMNS } from "../../../job/exception-columns.js";
-import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import { RECORD_TEXT } from "../model/pick.js";
 
@@ -31,7 +30,7 @@ export function withExceptionColumns(format: Format): Format {
     isJoined: format.joins !== undefined,
     ...(format.traceJoin && { spansRows: true as const }),
   };
-  const derivations = [...format.derivations, corrected(step, [{ ...step, isPrevious: true }])];
+  const derivations = [...format.derivations, step];
   return { ...format, fields: [...format.fields, ...added], derivations };
 }
 

@@ -12,7 +12,6 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
-import { corrected, previousSteps } from "../model/corrected-steps.js";
 import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import {
@@ -136,9 +135,7 @@ const eventSources = (role: Role, sampled: SampledKeys): readonly KeySource[] =>
     .map((source) => ({ ...source, lacksAlias: true }));
 
 const PYTHON_LEVELS = PYTHON_SIGNATURES.flatMap((signature) =>
-  ["level", "severity"].map((key) =>
-    corrected<KeySource>({ key, when: listOf(signature), scale: "python", lacksAlias: true }),
-  ),
+  ["level", "severity"].map((key): KeySource => ({ key, when: listOf(signature), scale: "python", lacksAlias: true })),
 );
 
 const OCSF_LEVEL: Source = { key: "severity_id", when: ["class_uid"], scale: "ocsf" };
@@ -297,11 +294,7 @@ function originsOf(format: Format): CanonicalOrigins {
   };
   const others = format.others?.supply === "records" ? [] : (format.others?.formats ?? []);
   const { time, level, message } = byRole((role) => [
-    ...new Set(
-      (format.isPrevious === true ? previousSteps(sources[role]) : sources[role])
-        .filter((source) => isSampled(source, role, sampled))
-        .map(nameOf),
-    ),
+    ...new Set(sources[role].filter((source) => isSampled(source, role, sampled)).map(nameOf)),
     ...(format.others?.columns.test(`_${role}`) &&
     others.some((other) => canonicalOrigins(other)[`_${role}`].length > 0)
       ? ["the record's own format"]

@@ -4,7 +4,6 @@
  */
 
 import { layoutOf } from "../../time/date-layouts.js";
-import { corrected } from "../model/corrected-steps.js";
 import type {
   Conversion,
   Derivation,
@@ -77,16 +76,16 @@ function withOwnUnits(step: Derivation): readonly Derivation[] {
   const { from, field } = step;
   const [bare, named] = [`${field} without a unit`, `${field} with a unit`];
   return [
-    corrected<Derivation>({ kind: "match", from, pattern: "(.*[^smh])$", field: `${bare} as text` }),
-    corrected<Derivation>({ kind: "match", from, pattern: "(.*[smh])$", field: `${named} as text` }),
-    corrected<Derivation>({ ...step, from: `${bare} as text`, field: bare }),
-    corrected<Derivation>({
+    { kind: "match", from, pattern: "(.*[^smh])$", field: `${bare} as text` },
+    { kind: "match", from, pattern: "(.*[smh])$", field: `${named} as text` },
+    { ...step, from: `${bare} as text`, field: bare },
+    {
       ...step,
       from: `${named} as text`,
       field: named,
       conversion: { type: "f64", hasUnits: true },
-    }),
-    corrected<Derivation>({ kind: "either", from: bare, other: named, field }, [step]),
+    },
+    { kind: "either", from: bare, other: named, field },
   ];
 }
 

@@ -32,7 +32,7 @@ function patternOf(
 }
 
 function putException(values: Values, names: Extract<Derivation, { kind: "exception" }>, text: string | null): void {
-  const found = exceptionValuesOf(text ?? "", names.isPrevious);
+  const found = exceptionValuesOf(text ?? "");
   for (const part of ["type", "message", "signature"] as const) put(values, names[part], found?.[part] ?? null);
 }
 

@@ -29,13 +29,13 @@ function addressAt(line: string, start: number): string | undefined {
 }
 
 /** Returns the role of the words before an address: `client`, `origin`, `target` or 0. */
-function introductionOf(line: string, start: number, isPrevious = false): number {
+function introductionOf(line: string, start: number): number {
   let at = line.endsWith("::ffff:", start) ? start - "::ffff:".length : start;
   // As in `Chrome/120.0.6.1`.
   let found: number = /^[A-Za-z]\/$/.test(line.slice(Math.max(0, at - 2), at)) ? WORD.target : 0;
   for (let count = 0; count < MAX_WORDS_BACK; count += 1) {
     const [all = "", word = "", gap = ""] = LAST_WORD.exec(line.slice(Math.max(0, at - MAX_WORD_BYTES), at)) ?? [];
-    const roles = rolesOf(word, isPrevious);
+    const roles = rolesOf(word);
     found = roles & (WORD.client | WORD.origin | WORD.target) || found;
     // A name may be attached to the address, as in `from mail.example.org[192.0.2.7]`.
     const isName = (roles & (WORD.client | WORD.origin | WORD.target)) === 0 && /[[(/@:]$/.test(gap);
@@ -111,7 +111,7 @@ function roleOfPosition(line: string, start: number, end: number): number {
  * Returns the first address after a word such as `client`, or else after one such as `from`, or else the only address that may be
  * a client's. An IPv4-mapped address becomes IPv4.
  */
-export function findClient(message: string, isPrevious = false): string | null {
+export function findClient(message: string): string | null {
   const [line = ""] = message.split("\n", 1);
   const unintroduced = new Set<string>();
   let hasSuffix = false;
@@ -123,10 +123,10 @@ export function findClient(message: string, isPrevious = false): string | null {
     const address = addressAt(line, start);
     if (address === undefined) continue;
     const end = start + address.length;
-    const role = introductionOf(line, start, isPrevious) || (isLookedUp(line, start, end) ? WORD.target : 0);
+    const role = introductionOf(line, start) || (isLookedUp(line, start, end) ? WORD.target : 0);
     const implied = role === 0 ? roleOfPosition(line, start, end) : 0;
     if (role === 0 && isFirstOfPair(line, start, end, count === 0)) source ??= address;
-    if (!isPrevious && isReceivingServer(line.slice(0, start))) isOutgoing = true;
+    if (isReceivingServer(line.slice(0, start))) isOutgoing = true;
     [start, count] = [end, count + 1];
     if (role === WORD.client || implied === WORD.client) return address;
     if (role === WORD.target) target ??= address;
@@ -138,7 +138,7 @@ export function findClient(message: string, isPrevious = false): string | null {
   if (origin?.isChange === false) return origin.address;
   if (hasOtherTopic(line)) return null;
   // Postfix repeats the server of `relay=` in its reply, without such a word.
-  if (!isPrevious && target !== undefined && unintroduced.size === 1) unintroduced.delete(target);
+  if (target !== undefined && unintroduced.size === 1) unintroduced.delete(target);
   return (
     origin?.address ??
     source ??

@@ -46,7 +46,7 @@ export function deriveText(derivation: TextDerivation, values: ReadonlyMap<strin
       return convertToken(token, { type: "string" }, false);
     }
     case "client":
-      return fromText(findClient(text, derivation.isPrevious));
+      return fromText(findClient(text));
     case "user":
       return fromText(findUser(text));
     case "unescape":

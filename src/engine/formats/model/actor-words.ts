@@ -120,25 +120,18 @@ export const QUOTED_USER = String.raw`[^\n]*?(?:uthentication|ogin|ogon|ign-in) 
 const plainWord = (word: string): string =>
   word.replace(/[_.-]/g, "").replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
 
-/** Node.js names the server after these codes, as in `connect ECONNREFUSED 192.0.2.9:5432`. The previous release lacks them. */
+/** Node.js names the server after these codes, as in `connect ECONNREFUSED 192.0.2.9:5432`. */
 const ERROR_CODES = "econnrefused econnreset etimedout ehostunreach ehostdown enetunreach eaddrinuse eaddrnotavail";
 
-const previousWords = lazy((): ReadonlyMap<string, number> => {
+/** The bits of {@link WORD} by {@link plainWord}. */
+export const actorWords = lazy((): ReadonlyMap<string, number> => {
   const roles = new Map<string, number>();
   for (const role of Object.keys(WORD) as (keyof typeof WORD)[]) {
     for (const word of WORDS[role].split(" ").map(plainWord)) roles.set(word, (roles.get(word) ?? 0) | WORD[role]);
   }
+  for (const code of ERROR_CODES.split(" ")) roles.set(code, WORD.target);
   return roles;
 });
 
-const currentWords = lazy(
-  (): ReadonlyMap<string, number> =>
-    new Map([...previousWords(), ...ERROR_CODES.split(" ").map((code) => [code, WORD.target] as const)]),
-);
-
-/** The bits of {@link WORD} by {@link plainWord}. */
-export const actorWords = (isPrevious: boolean): ReadonlyMap<string, number> =>
-  isPrevious ? previousWords() : currentWords();
-
 /** Returns the bits of {@link WORD} for a word as it is written. */
-export const rolesOf = (word: string, isPrevious = false): number => actorWords(isPrevious).get(plainWord(word)) ?? 0;
+export const rolesOf = (word: string): number => actorWords().get(plainWord(word)) ?? 0;

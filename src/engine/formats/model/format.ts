@@ -260,8 +260,6 @@ export type Derivation =
       readonly message: string;
       readonly signature: string;
       readonly isJoined: boolean;
-      /** Reads traces as the previous release does. */
-      readonly isPrevious?: true;
       /** The first row of a stack trace has the text of all its rows. See {@link Format.traceJoin}. */
       readonly spansRows?: true;
     }
@@ -305,8 +303,6 @@ export interface Format extends Traits {
   readonly joins?: RecordJoin;
   /** Replaces `startShapes` for XML that has no wrapper. */
   readonly elements?: ElementRule;
-  /** Set by canonical/previous-format.ts. The format has its canonical columns, and is read as the previous release does. */
-  readonly isPrevious?: true;
   /** Applied to each record before it is parsed, and to `_raw`. */
   readonly cleanup?: readonly Cleanup[];
   /** The zone of timestamps that have none. The default is UTC. */

@@ -37,7 +37,7 @@ export type TextDerivation =
       readonly field: string;
     }
   /** The client or the user that the first line of a message names. See interpreter/find-client.ts and find-user.ts. */
-  | { readonly kind: "client" | "user"; readonly from: string; readonly field: string; readonly isPrevious?: true }
+  | { readonly kind: "client" | "user"; readonly from: string; readonly field: string }
   /** Extends a text that ends with the first line of a record to its other lines. Done in place. */
   | { readonly kind: "continued"; readonly from: string; readonly field: string }
   /** Replaces the inner text of a record's first line with the joined text of all its lines. Done in place. */

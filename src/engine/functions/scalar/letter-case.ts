@@ -25,7 +25,7 @@ export function simpleUpper(text: string): string {
   return full.length === text.length ? full : Array.from(text, upperLetter).join("");
 }
 
-/** What `lower`, `upper` and ILIKE are bound to. The functions of those names keep the values of the previous release. */
+/** What `lower`, `upper` and ILIKE are bound to. The functions of those names fold only ASCII letters. */
 export const LETTER_CASE: readonly ScalarFunction[] = [
   inKernels(stringFunction("unicode_lower", "string", simpleLower)),
   inKernels(stringFunction("unicode_upper", "string", simpleUpper)),

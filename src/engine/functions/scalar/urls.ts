@@ -68,11 +68,7 @@ function routePart(part: string): string {
 /** The target of a CONNECT request (RFC 9110, section 9.3.6). Digits alone, as in `10:30`, are not a host. */
 const HOST_AND_PORT = /^(?!\d*:)(?:[\w.-]+|\[[\w.:-]*\]):\d{1,5}$/;
 
-/** What `url_host` is bound to. The function of that name keeps the values of the previous release. */
-export const TARGET_HOST: ScalarFunction = {
-  ...stringFunction("target_host", "string", (url) => (HOST_AND_PORT.test(url) ? hostOf(url) : splitUrl(url).host)),
-  inKernels: true,
-};
+const urlHost = (url: string): string | null => (HOST_AND_PORT.test(url) ? hostOf(url) : splitUrl(url).host);
 
 export const URLS: readonly ScalarFunction[] = [
   documented(
@@ -82,7 +78,7 @@ export const URLS: readonly ScalarFunction[] = [
       "url_host('https://Example.com:8443/a')",
       "example.com",
     ],
-    { ...stringFunction("url_host", "string", (url) => splitUrl(url).host), inKernels: true },
+    { ...stringFunction("url_host", "string", urlHost), inKernels: true },
   ),
   documented(["url_path(url)", "The path, without the query string.", "url_path('/shop?item=7')", "/shop"], {
     ...stringFunction("url_path", "string", (url) => splitUrl(url).path),

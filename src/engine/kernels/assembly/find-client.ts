@@ -12,10 +12,10 @@ const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
 
 /** Writes the client of each live row, or NULL. `words` is the table of actor-words.ts. */
-export function findClients(text: Vector, live: usize, words: usize, isPrevious: u32, out: Vector, rows: u32): void {
+export function findClients(text: Vector, live: usize, words: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     useFirstLine(text, live, row, words);
-    const span = findClient(isPrevious != 0);
+    const span = findClient();
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
@@ -247,7 +247,7 @@ function isSameText(one: u64, other: u64): bool {
 }
 
 /** Returns a span, or 0. */
-function findClient(isPrevious: bool): u64 {
+function findClient(): u64 {
   let isFirst = true;
   let source: u64 = 0;
   let origin: u64 = 0;
@@ -272,7 +272,7 @@ function findClient(isPrevious: bool): u64 {
     if (role == CLIENT || (mayImply && followsHandle(start))) return spanOf(start, length);
     if (mayImply && source == 0 && (isSource(end) || isFirstOfPair(start, end, isFirst))) source = spanOf(start, length);
     isFirst = false;
-    if (!isPrevious && isReceivingServer(start)) isOutgoing = true;
+    if (isReceivingServer(start)) isOutgoing = true;
     if (role == TARGET && target == 0) target = spanOf(start, length);
     if (role == ORIGIN && origin == 0) {
       origin = spanOf(start, length);
@@ -286,6 +286,6 @@ function findClient(isPrevious: bool): u64 {
   }
   if (origin != 0) return isChange && hasOtherTopic() ? 0 : origin;
   if (source != 0) return hasOtherTopic() ? 0 : source;
-  if (!isPrevious && isSameText(only, target)) return 0;
+  if (isSameText(only, target)) return 0;
   return only == 0 || hasSeveral || hasSuffix || isOutgoing || hasOtherTopic() ? 0 : only;
 }

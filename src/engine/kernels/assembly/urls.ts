@@ -133,7 +133,7 @@ function isHostAndPort(start: usize, end: usize): bool {
  * Extracts lowercase hosts without user or port, or NULL if there is no host. `target` must be as large as the input.
  * Lists rows with non-ASCII hosts in `fallback`, and returns their count.
  */
-export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usize, takesBareHosts: u32, rows: u32): u32 {
+export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usize, rows: u32): u32 {
   let top = target;
   let fallbackCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -149,7 +149,7 @@ export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usiz
     let start = authorityStart(spanAddress(span), urlEnd);
     let end = start;
     if (start != spanAddress(span)) while (end < urlEnd && !isTerminator(load<u8>(end), true)) end++;
-    else if (takesBareHosts != 0 && isHostAndPort(start, urlEnd)) end = urlEnd;
+    else if (isHostAndPort(start, urlEnd)) end = urlEnd;
     for (let at = end; at > start; at--) {
       if (load<u8>(at - 1) != 0x40) continue;
       start = at;

@@ -51,10 +51,9 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   const out = batch.newColumn("string");
   const [buffer, lowered] = [new ScratchBuffer(batch), new ScratchBuffer(batch)];
   const fallback = batch.newList();
-  const takesBareHosts = Number(call.function === "target_host");
   compiler.addStep((rows) => {
     const target = buffer.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
-    const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, fallback, takesBareHosts, rows);
+    const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, fallback, rows);
     if (count > 0) lowerRows(batch, out, fallback, count, lowered);
   });
   return out;
@@ -96,7 +95,6 @@ function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
 
 export const URLS: Readonly<Record<string, CallCompiler>> = {
   url_host: compileHost,
-  target_host: compileHost,
   url_route: compileRoute,
   url_path: textKernel("urlPaths", "string"),
   url_param: compileParameter,

@@ -46,8 +46,7 @@ export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
 
 /** A million referrers have only a few hosts, and extracting a host is faster than looking up a referrer. */
 const isSubject = (part: Expression): part is Expression =>
-  part.kind === "field" ||
-  (part.kind === "call" && ["url_host", "target_host"].includes(part.function) && part.arguments.every(isField));
+  part.kind === "field" || (part.kind === "call" && part.function === "url_host" && part.arguments.every(isField));
 
 /** Functions not worth caching: NULL tests are trivial, and there are almost as many paths as URLs. */
 const CHEAP: ReadonlySet<string> = new Set(["is_null", "not", "split_part", "url_path", "url_route"]);

@@ -1,7 +1,6 @@
 /** Binds function calls: aggregates, window functions, scalar functions and special forms such as `now()`. */
 
 import { assert } from "../../../base/assert.js";
-import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { EMBEDDED_NAMES } from "../../formats/model/pick.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
@@ -34,7 +33,7 @@ import {
 import { withoutMonthBucket } from "./bind-months.js";
 import { compared } from "./bind-predicates.js";
 import { plainPatternCall } from "./bind-regexp.js";
-import { bindDateBin, bindExtendedAggregate } from "./bind-rewritten.js";
+import { bindDateBin, bindQuantileList } from "./bind-rewritten.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
@@ -115,7 +114,7 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (name === "count_if") return bindCountIf(binder, node, scope);
   if (name === "bool_or" || name === "bool_and") return bindBoolAggregate(binder, node, scope);
   const isAggregate = AGGREGATE_NAMES.includes(name);
-  const extended = isAggregate ? bindExtendedAggregate(binder, node, name, scope) : undefined;
+  const extended = isAggregate ? bindQuantileList(binder, node, name, scope) : undefined;
   if (extended !== undefined) return extended;
   if (WINDOW_ONLY.has(name) || (isAggregate && node.call.over !== null)) return bindWindow(binder, node, name, scope);
   if (isAggregate) return bindAggregate(binder, node, name, scope);
@@ -290,12 +289,6 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   if (name.startsWith("regexp_extract") && second !== undefined) checkGroup(binder, node, second, group);
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
   if ((name === "lower" || name === "upper") && unit !== undefined) return bindCaseConversion(binder, name, unit, node);
-  if (name === "url_host" && unit !== undefined) {
-    // A referrer is a whole URL, so a report need not mention an upgrade.
-    const scope =
-      unit.kind === "field" && unit.name === "referer" ? { lacking: binder.context.lacking } : binder.context;
-    if (hasFeature(scope, "revisedValues")) return binder.invoke("target_host", "string", operands, node);
-  }
   if (name === "list_distinct" && unit !== undefined) {
     return holding(
       binder.invoke("distinct_elements", "string", operands, node),

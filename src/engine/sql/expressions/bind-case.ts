@@ -3,7 +3,6 @@
  * kernels, prefilters and indexes need no tables of letters.
  */
 
-import { hasFeature } from "../../../job/features.js";
 import { simpleLower, simpleUpper } from "../../functions/scalar/letter-case.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import type { Expression } from "../../plan.js";
@@ -21,8 +20,7 @@ export function bindCaseConversion(
   range: TextRange,
 ): Expression {
   const isAscii = isLiteral(text) && !hasCaseBeyondAscii(String(text.value));
-  const isUnicode = !isAscii && hasFeature(binder.context, "unicodeCase");
-  return binder.invoke(isUnicode ? `unicode_${name}` : name, "string", [text], range);
+  return binder.invoke(isAscii ? name : `unicode_${name}`, "string", [text], range);
 }
 
 /** The tables that searches read. They fold as grep does, because the substring index cannot find `İ` for `i`. */
@@ -38,22 +36,15 @@ export function bindUnicodeLike(
   const { context } = binder;
   const { expression } = pattern;
   if (!isLiteral(expression)) {
-    if (!hasFeature(context, "unicodeCase")) return undefined;
     const operands = [text, expression].map((operand) => bindCaseConversion(binder, "lower", operand, range));
     return binder.invoke("like", "bool", operands, range);
   }
   if (!hasCaseBeyondAscii(String(expression.value))) {
     const needsUnicode =
       /[ik]/i.test(String(expression.value)) && !SEARCHED.some((name) => context.qualifiers.has(name));
-    if (!needsUnicode || !hasFeature(context, "unicodeCase")) return undefined;
+    if (!needsUnicode) return undefined;
     return binder.invoke("unicode_ilike", "bool", [text, expression], range);
   }
-  if (!hasFeature(context, "unicodeCase"))
-    throw binder.failure(
-      "not-supported",
-      pattern.start,
-      `this pattern is not supported yet: ${context.lacking?.unicodeCase}`,
-    );
   const regex = literalOf("string", regexOfLike(String(expression.value)));
   compiledPattern(binder, { ...pattern, expression: regex }, "ILIKE");
   return binder.invoke("regexp_matches", "bool", [text, regex], range);

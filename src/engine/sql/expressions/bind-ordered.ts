@@ -8,7 +8,6 @@ import type { PackedSortKey } from "../../functions/scalar/typed-lists.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -125,7 +124,6 @@ function sortedList(
 ): Expression {
   const { distinct, orderBy = [] } = node.call;
   if (distinct) throw distinctOrderError(binder, node);
-  requireExtendedSql(binder.context, { name: "this ORDER BY inside an aggregate", start: node.start });
   const keys = orderBy.flatMap((key) => {
     const operand = operandOf(binder, key, scope);
     refuseAmbiguous(binder.context.sql, operand);

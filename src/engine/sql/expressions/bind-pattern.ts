@@ -1,6 +1,5 @@
 /** Binds `~` and validates patterns, with errors that point into the pattern. */
 
-import { hasFeature } from "../../../job/features.js";
 import type { Expression } from "../../plan.js";
 import { casesBeyondAscii, withBothCases } from "../../regex/case-folding.js";
 import { type CompiledPattern, compilePattern } from "../../regex/compiled-pattern.js";
@@ -26,7 +25,7 @@ export function bindPattern(binder: Binder, pattern: Operand, name: string): Exp
   compiledPattern(binder, pattern, name);
   if (!isLiteral(expression) || typeof expression.value !== "string") return expression;
   const source = withBothCases(expression.value, false, casesBeyondAscii);
-  if (source === expression.value || !hasFeature(binder.context, "unicodeCase")) return expression;
+  if (source === expression.value) return expression;
   const folded = literalOf("string", source);
   compiledPattern(binder, { ...pattern, expression: folded }, name);
   return folded;

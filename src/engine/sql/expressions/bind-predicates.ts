@@ -67,7 +67,7 @@ export function bindComparison(
   const [first, second] = unified;
   const decided = beyondIntegers(name, first, second) ?? beyondIntegers(SWAPPED.get(name) ?? name, second, first);
   if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, range);
-  const result = withSameMeasure(binder, name, compared(binder, name, unified, range), [column, constant], values);
+  const result = withSameMeasure(name, compared(binder, name, unified, range), [column, constant], values);
   if (name !== "eq") return result;
   return connected("or", [result, ...sameNumberTests(binder, written), ...proxyListTests(binder, column, constant)]);
 }

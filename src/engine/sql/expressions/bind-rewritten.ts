@@ -4,7 +4,6 @@ import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { Expression } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted } from "../coerce.js";
-import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral } from "../literals.js";
 import { type BinaryOperator, callNode, type SyntaxExpression, type SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -13,21 +12,11 @@ import type { Binder } from "./binder.js";
 
 type CallNode = SyntaxNode<"call">;
 
-/** The aggregates that the previous release lacks. */
-const NEW_AGGREGATES: ReadonlySet<string> = new Set(["stddev_pop", "var_pop", "var_samp"]);
-
 /** Binds `quantile(x, [0.5, 0.9])` as one aggregate per fraction. Returns undefined for other aggregates. Throws a QueryError. */
-export function bindExtendedAggregate(
-  binder: Binder,
-  node: CallNode,
-  name: string,
-  scope: Scope,
-): Expression | undefined {
-  if (NEW_AGGREGATES.has(name)) requireExtendedSql(binder.context, { name: `${name}()`, start: node.start });
+export function bindQuantileList(binder: Binder, node: CallNode, name: string, scope: Scope): Expression | undefined {
   const [value, list, ...others] = node.call.arguments;
   if (value === undefined || list?.kind !== "call" || list.call.name !== "list_value") return undefined;
   if (aggregateFunction(name)?.takesFraction !== true || list.call.arguments.length === 0) return undefined;
-  requireExtendedSql(binder.context, { name: "a list of fractions", start: list.start });
   const quantiles = list.call.arguments.map((fraction) =>
     binder.bind({ ...node, call: { ...node.call, arguments: [value, fraction, ...others] } }, scope),
   );
@@ -43,7 +32,6 @@ export function bindDateBin(binder: Binder, node: CallNode, scope: Scope): Expre
     const problem = "date_bin() takes a width, a timestamp and an origin; without an origin, write time_bucket()";
     throw binder.failure("type-mismatch", start, problem);
   }
-  requireExtendedSql(binder.context, { name: "date_bin()", start });
   const micros = converted(binder.context.sql, binder.operand(width, scope), "interval");
   if (!isLiteral(micros) || Number(micros.value) <= 0)
     throw binder.failure(

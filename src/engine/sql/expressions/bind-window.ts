@@ -23,7 +23,6 @@ import {
 } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
@@ -152,7 +151,6 @@ function reference(binder: Binder, node: CallNode, { name, operands }: Target, s
     throw binder.failure("not-supported", node.start, problem);
   }
   if (FRAMED_QUANTILES.includes(definition)) {
-    requireExtendedSql(binder.context, { name: `${name}() OVER`, start: node.start });
     if (first?.type === "interval" && name !== "quantile")
       throw binder.failure("not-supported", node.start, `${name}() OVER takes no intervals; convert them with epoch()`);
   }

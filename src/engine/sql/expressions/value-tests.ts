@@ -1,6 +1,5 @@
 /** Tests that complete a comparison of a text column with a constant, for values that are lists or have another kind of unit. */
 
-import { hasFeature } from "../../../job/features.js";
 import { bytesOf, hasClearUnit } from "../../functions/scalar/quantity.js";
 import type { Expression } from "../../plan.js";
 import { call, connected, negated } from "../canonical.js";
@@ -19,7 +18,6 @@ const SIZE_OR_NUMBER_END = String.raw`(?:[0-9bBiIKMGT]|[yY][tT][eE][sS]?)\s*$`;
  * greater nor less than `9ms`. A bare number fits both. `written` are the operands before their conversion to `values`.
  */
 export function withSameMeasure(
-  { context }: Binder,
   name: string,
   result: Expression,
   written: readonly Expression[],
@@ -30,7 +28,6 @@ export function withSameMeasure(
     (operand, at) => !isLiteral(operand) && operand.type === "string" && values[at]?.type === "f64",
   );
   if (text === undefined || constant === undefined || !hasClearUnit(String(constant.value))) return result;
-  if (!hasFeature(context, "revisedValues")) return result;
   const isSize = bytesOf(String(constant.value)) !== null;
   const fits = isSize ? matches(text, SIZE_OR_NUMBER_END) : negated(matches(text, SIZE_END));
   if (name !== "ne") return connected("and", [result, fits]);
@@ -53,6 +50,5 @@ export function proxyListTests({ context }: Binder, text: Expression, wanted: Ex
     return [];
   const value = String(wanted.value);
   if (!STATUS.test(value) && !(NUMBER_OR_ADDRESS.test(value) && PROXY_LIST.test(text.name))) return [];
-  if (!hasFeature(context, "revisedValues")) return [];
   return [matches(text, `^(?:[^ ]+${SEPARATOR})*${value.replaceAll(".", "\\.")}(?:${SEPARATOR}[^ ]+)*$`)];
 }

@@ -5,7 +5,6 @@
 
 import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
-import { requireExtendedSql } from "../extended-sql.js";
 import { isLiteral } from "../literals.js";
 import { dueSearch, logsAt } from "../own-logs.js";
 import { plainSelect } from "../parsing/parse-select.js";
@@ -98,7 +97,6 @@ export function withCorrelatedValues(
     const isJoined = correlation !== undefined || source.columns.some(({ name }) => name === existsName(query));
     refuseOuterLogs(statement.sql, select.source, query, isJoined);
     if (correlation === undefined || query.kind !== "select") continue;
-    requireExtendedSql(statement, { name: "a correlated subquery", start: node.start });
     try {
       const { table, value } = decorrelated(statement, query, correlation);
       rows = joined(statement, { select, rows }, { query, table, correlation }, sources);

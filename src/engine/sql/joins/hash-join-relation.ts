@@ -121,7 +121,6 @@ class HashJoinBinder {
     return this.#join.keeps === side || this.#join.keeps === "both";
   }
 
-  /** Has a fixed name, so that the other placeholders are numbered as in earlier releases. */
   #carryTime(expression: Expression): Expression {
     const placeholder = { ...TIME, name: innerName("time of the left side") };
     this.#carried.set(placeholder.name, { side: "left", expression, placeholder });

@@ -136,7 +136,6 @@ function parsePredicateTail(
     const pattern = parseConcatenation(cursor);
     const range = { start, end: cursor.lastEnd };
     const ignoresCase = symbol.text.endsWith("*");
-    if (ignoresCase) cursor.queries.noteExtension(`the operator ${symbol.text}`, symbol.start);
     const match: SyntaxExpression = ignoresCase
       ? callNode("regexp_matches", [operand, pattern, { kind: "string", value: "i", ...range }], range)
       : { kind: "matches", operand, pattern, ...range };

@@ -101,7 +101,6 @@ const isReserved = ({ text }: Token): boolean => RESERVED_WORDS.has(text.toLower
 
 function parseAsOfJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
   const { start } = cursor.next();
-  cursor.queries.noteExtension("ASOF JOIN", start);
   const join = parseJoin(cursor, left);
   if (join.on !== null && join.filter === undefined && (join.keeps === "matches" || join.keeps === "left"))
     return { ...join, isAsOf: true };
@@ -126,7 +125,6 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxJoin {
   const isRightNumbered = cursor.isQualifier(numberedName({ ...sides, on: null, using: [] }));
   const join = isRightNumbered ? { ...sides, isRightNumbered } : sides;
   if (first === "," && right.kind !== "function") {
-    cursor.queries.noteExtension("a comma between tables", start);
     return { ...join, on: null, using: [], equalities: [] };
   }
   if (first === "cross" || first === ",") return { ...join, on: null, using: [] };

@@ -13,7 +13,6 @@ export const MAX_GROUPING_SETS = 32;
 /** Throws a QueryError. */
 export function parseGroupBy(cursor: TokenCursor): Grouping {
   if (cursor.takeKeywords("all")) return { groupBy: "all" };
-  const { start } = cursor.peek();
   let sets: Sets = [[]];
   let hasSets = false;
   do {
@@ -25,7 +24,6 @@ export function parseGroupBy(cursor: TokenCursor): Grouping {
     throw cursor.failure("not-supported", "WITH ROLLUP is not supported; write GROUP BY ROLLUP (a, b)");
   if (!hasSets) return { groupBy: sets.flat() };
   cursor.queries.noteWindow();
-  cursor.queries.noteExtension("GROUP BY with ROLLUP, CUBE or GROUPING SETS", start);
   return { groupBy: [...new Set(sets.flat())], groupingSets: sets };
 }
 

@@ -88,7 +88,7 @@ function parseWord(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
     return { kind: "call", call: { ...NO_ARGUMENTS, name: word }, ...range };
   }
   if (word === "array" && cursor.isSymbol("[", 1) && !isSubscriptAhead(cursor)) {
-    cursor.queries.noteExtension("ARRAY[…]", cursor.next().start);
+    cursor.next();
     return { ...parseListValue(cursor, readExpression), start: range.start };
   }
   const literal = parseTypedLiteral(cursor);

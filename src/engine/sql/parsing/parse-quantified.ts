@@ -28,7 +28,6 @@ export function parseQuantified(
 ): SyntaxExpression {
   const quantifier = cursor.next();
   const name = quantifier.text.toUpperCase();
-  cursor.queries.noteExtension(name, quantifier.start);
   const isAll = (name === "ALL") !== isNegated;
   const isMembership = operator === (isAll ? "<>" : "=");
   const range = () => ({ start, end: cursor.lastEnd });

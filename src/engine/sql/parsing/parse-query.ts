@@ -1,6 +1,5 @@
 /** Parses a statement: WITH, set operations, and ORDER BY and LIMIT. Subqueries use the same code. */
 
-import type { Extension } from "../extended-sql.js";
 import { refuseOtherLanguage } from "./other-dialects.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames } from "./parse-from.js";
@@ -29,8 +28,6 @@ export interface SyntaxStatement {
   readonly hasStars: boolean;
   /** Whether the query may run in several stages: it has a subquery, a CTE, a JOIN, a set operation or a window function. */
   readonly hasStages: boolean;
-  /** The first use of syntax that the previous release lacks. */
-  readonly extension: Extension | undefined;
 }
 
 /** A command asks for several properties of its queries before it compiles them, and a scan can have a hundred. */
@@ -63,7 +60,7 @@ function readStatement(sql: string): SyntaxStatement {
   if (cursor.peek().kind === "end") {
     reader.resolveDottedNames();
     reader.joinFilesOfOperands();
-    const { uses, hasStars, hasStages, extension } = reader;
+    const { uses, hasStars, hasStages } = reader;
     const [main] = [...reader.logs, ...reader.joined];
     // A log that is joined with a summary of itself is not a lookup table.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
@@ -83,7 +80,6 @@ function readStatement(sql: string): SyntaxStatement {
       uses,
       hasStars,
       hasStages,
-      extension,
     };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
@@ -113,7 +109,6 @@ function takeByName(cursor: TokenCursor, isUnion: boolean): boolean {
   if (!cursor.takeKeywords("by", "name")) return false;
   if (!isUnion)
     throw cursor.failure("not-supported", "only UNION supports BY NAME; select the columns in the same order", start);
-  cursor.queries.noteExtension("UNION BY NAME", start);
   return true;
 }
 
@@ -139,7 +134,6 @@ class StatementReader implements QueryReader {
   readonly uses = new Map<number, number>();
   hasStars = false;
   hasStages = false;
-  extension: Extension | undefined;
   #selectCount = 0;
   /** By query number: the UNION arms that feed it, counting each use of a CTE. */
   readonly #arms = new Map<number, number>();
@@ -188,16 +182,11 @@ class StatementReader implements QueryReader {
       if (logs.from === null) continue;
       this.joined.push(...this.logs.splice(this.logs.indexOf(logs), 1));
       this.queried.push(logs.from);
-      this.noteExtension("a subquery of another file", logs.start);
     }
   }
 
   noteWindow(): void {
     this.hasStages = true;
-  }
-
-  noteExtension(name: string, start: number): void {
-    this.extension ??= { name, start };
   }
 
   resolveDottedNames(): void {

@@ -59,7 +59,6 @@ const ALL_COLUMNS: SelectList = { items: [], stars: [{ start: 0, end: 0, before:
 export function parseValues(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   const { start } = cursor.next();
   cursor.queries.noteWindow();
-  cursor.queries.noteExtension("VALUES", start);
   const rows: SyntaxExpression[] = [];
   do rows.push({ kind: "row", start: cursor.peek().start, values: parseList(cursor), end: cursor.lastEnd });
   while (cursor.takeSymbol(","));
@@ -160,7 +159,7 @@ function parseItems(cursor: TokenCursor): SelectList {
 function parseModifiers(cursor: TokenCursor): Pick<SyntaxStar, "excluded" | "replaced"> {
   const excluded = parseExcluded(cursor);
   if (!cursor.isKeyword("replace")) return { excluded };
-  cursor.queries.noteExtension("* REPLACE", cursor.next().start);
+  cursor.next();
   const isList = cursor.takeSymbol("(");
   const replaced: SyntaxItem[] = [];
   do {
@@ -236,7 +235,7 @@ function parseLimit(cursor: TokenCursor): { limit: number | null; offset: number
 
 /** Parses `FETCH FIRST 10 ROWS ONLY`, and returns the count. */
 function parseFetch(cursor: TokenCursor): number {
-  cursor.queries.noteExtension("FETCH FIRST", cursor.next().start);
+  cursor.next();
   if (!cursor.takeKeywords("next")) cursor.expectKeyword("first");
   const count = cursor.isKeyword("row") || cursor.isKeyword("rows") ? 1 : parseCount(cursor, "FETCH FIRST");
   refuseRest(cursor);

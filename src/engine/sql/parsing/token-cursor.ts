@@ -17,8 +17,6 @@ export interface QueryReader {
   names(): readonly string[];
   noteLogs(logs: SyntaxLogs): void;
   noteWindow(): void;
-  /** Records syntax that the previous release lacks. */
-  noteExtension(name: string, start: number): void;
   /** The lowercase qualifiers of all tables. */
   readonly tableNames: Set<string>;
   /** The names with a dot. Once all tables are known, those that start with no table lose their qualifier. */

@@ -65,8 +65,6 @@ export type StatementContext = Pick<
   | "mayBeColumn"
   | "mayHaveColumn"
   | "onAlias"
-  | "lacking"
-  | "onFallback"
   | "perLog"
   | "elementTypes"
   | "groupsByNames"

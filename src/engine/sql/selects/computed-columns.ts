@@ -185,14 +185,14 @@ class SetBinder {
 
   /** Calendar functions use UTC, so that a field has the same value in every query. */
   #bind(sql: string, columns: readonly FieldName[]): Value {
-    const { lookups, lacking, onFallback, perLog } = this.#options;
+    const { lookups, perLog } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     const text = definitionQuery(sql);
     const refuse = (): never => {
       throw new Error("Assertion failed: a computed field has no subqueries or windows");
     };
     const binder = new ExpressionBinder({
-      ...{ sql: text, nowMs: 0, zone: undefined, budget: new ExpansionBudget(text), lacking, onFallback },
+      ...{ sql: text, nowMs: 0, zone: undefined, budget: new ExpansionBudget(text) },
       ...{ fields: new FieldNames(columns), qualifiers: new Set(), aliases: new Map(), aggregates: [], windows: [] },
       ...{ windowNamed: refuse, subqueries: { value: refuse, list: refuse, exists: refuse } },
       ...{ countries: countries?.toString(), mayBeColumn: undefined, onAlias: undefined },

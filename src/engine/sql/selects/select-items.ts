@@ -1,6 +1,5 @@
 /** Expands `*` in the select list, and names the output columns. */
 
-import { hasFeature } from "../../../job/features.js";
 import { synonymsOf } from "../../formats/model/synonyms.js";
 import { type Expression, isInnerName, type OutputColumn } from "../../plan.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
@@ -66,8 +65,7 @@ function starredTable(binder: ExpressionBinder, source: SyntaxSource, qualifier:
   if (source.kind !== "join") return written;
   if (!binder.context.qualifiers.has(written))
     throw binder.failure("unknown-table", start, `unknown table "${qualifier}"; use a name or alias from FROM`);
-  const last = tableNamed(source, qualifier)?.qualifiers.at(-1)?.toLowerCase() ?? written;
-  return last === written || hasFeature(binder.context, "extendedSql") ? last : written;
+  return tableNamed(source, qualifier)?.qualifiers.at(-1)?.toLowerCase() ?? written;
 }
 
 /** Returns the fields of logs that `*` selects. */

@@ -1,6 +1,5 @@
 /** The names of the tables in a JOIN. Every reference to files has the qualifier `logs`, but it can mean only one of them. */
 
-import { type FeatureScope, hasFeature } from "../../../job/features.js";
 import { numberedName, type SyntaxJoin, type SyntaxSource } from "../parsing/syntax.js";
 
 type Table = SyntaxJoin["right"];
@@ -42,22 +41,21 @@ function withoutDefaultNames(source: SyntaxSource): SyntaxSource {
 }
 
 /** The default names `records` and `unparsed` stay with an earlier table that has no alias. */
-function withoutTakenName(table: Table, unaliased: readonly Table[], features: FeatureScope): Table {
+function withoutTakenName(table: Table, unaliased: readonly Table[]): Table {
   const [first = "", ...others] = table.qualifiers;
   const isTaken = first !== "logs" && !lacksAlias(table) && unaliased.some((earlier) => hasQualifier(earlier, first));
-  return isTaken && others.length > 0 && hasFeature(features, "extendedSql") ? { ...table, qualifiers: others } : table;
+  return isTaken && others.length > 0 ? { ...table, qualifiers: others } : table;
 }
 
 /** Gives the qualifier `logs` to the table that is explicitly named `logs`, and otherwise to the left side. */
-export function withOwnQualifiers(join: SyntaxJoin, features: FeatureScope = {}): SyntaxJoin {
+export function withOwnQualifiers(join: SyntaxJoin): SyntaxJoin {
   const { left, filter } = join;
   if (!left.qualifiers.includes("logs")) return join;
   const earlier = writtenTables(left);
   const unaliased = earlier.filter(lacksAlias);
-  const right = withoutTakenName(join.right, unaliased, features);
+  const right = withoutTakenName(join.right, unaliased);
   const takesName = isNamedLogs(right) && join.isRightNumbered !== true && !earlier.some(isNamedLogs);
-  if (!takesName || !hasFeature(features, "extendedSql"))
-    return { ...join, right: withoutDefaultName(right, numberedName(join)) };
+  if (!takesName) return { ...join, right: withoutDefaultName(right, numberedName(join)) };
   // A `*` needs some name for each table.
   const needsNames = unaliased.length > 0 && filter === undefined;
   return { ...join, left: needsNames ? withoutDefaultNames(left) : left, right };

@@ -1,6 +1,5 @@
 /** Request logs of web framework servers that have their own format. */
 
-import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   COMMON_FIELDS,
@@ -85,12 +84,12 @@ export const GIN: Format = {
     CLIENT_WITHOUT_PORT,
     { kind: "date-time", from: "date", clock: "clock", field: "time" },
     { kind: "url", from: "url", path: "path", query: "query" },
-    corrected({ kind: "convert", from: "latency", field: "request_time", conversion: { type: "f64", hasUnits: true } }),
+    { kind: "convert", from: "latency", field: "request_time", conversion: { type: "f64", hasUnits: true } },
   ],
   fields: [
     ...["time", "remote_addr", "method", "url", "path", "query", "status"].map((name) => fieldNamed(name)),
     LATENCY,
-    corrected({ ...fieldNamed("request_time"), isHidden: true }),
+    { ...fieldNamed("request_time"), isHidden: true },
     ...COMMON_FIELDS,
   ],
 };

@@ -4,7 +4,6 @@
  */
 
 import type { ValueType } from "../../../plan.js";
-import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   type Derivation,
@@ -131,11 +130,7 @@ class ProgramBuilder {
     ) {
       // Behind a proxy, the client's place often has the list of X-Forwarded-For.
       this.#addLiteral(before);
-      const word: FieldOperation = { kind: "until", delimiter: " ", mayEnd: false, field: token };
-      this.#operations.push(
-        corrected<FieldOperation>({ kind: "list", field: token }, [word]),
-        corrected<FieldOperation>({ kind: "literal", text: " " }),
-      );
+      this.#operations.push({ kind: "list", field: token }, { kind: "literal", text: " " });
       this.#texts[index + 1] = after.slice(1);
     } else if (variable.field === "user_agent" && this.#agentPattern(index) !== "") {
       this.#addLiteral(before);

@@ -3,7 +3,6 @@
 import { customClassBefore } from "./custom-classes";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
-import { isRevised } from "./revision";
 import { after, afterLast, beforeDigits, byteAt, endsWith, equals, find, findEnd, startsWith } from "./text";
 import { CURSOR, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
@@ -37,7 +36,7 @@ function offerFrame(start: usize, end: usize): void {
   const method = methodEnd(start, end);
   if (method != 0) {
     const name = afterLast(start, method, 0x2f);
-    const isGenerated = isRevised && find(name, method, "$") != 0 && find(start, end, "(Unknown Source)") != 0;
+    const isGenerated = find(name, method, "$") != 0 && find(start, end, "(Unknown Source)") != 0;
     if (isOwnMethod(name, method) && !isGenerated) takeFrame(name, method, 0, 0);
     return;
   }
@@ -64,7 +63,7 @@ function takeInnermost(): void {
 }
 
 export function readAtFrames(frames: TraceLine): bool {
-  if (isRevised && find(frames.start, frames.end, ".rs:") != 0) return false;
+  if (find(frames.start, frames.end, ".rs:") != 0) return false;
   const isScript = methodEnd(frames.start + 3, frames.end) == 0;
   if (headingOf(frames, isScript)) takeInnermost();
   else if (isScript && customClassBefore(frames)) takeCause();
@@ -77,7 +76,7 @@ export function readAtFrames(frames: TraceLine): bool {
     const end = line.end;
     if (isSuppressed) isSuppressed = line.indent >= frames.indent || !startsWith(start, end, "Caused by: ");
     else isSuppressed = startsWith(start, end, "Suppressed: ");
-    if (isSuppressed && isRevised) isSuppressed = !equals(start, end, "Original Stack Trace:") && !equals(start, end, "Stack trace:");
+    if (isSuppressed) isSuppressed = !equals(start, end, "Original Stack Trace:") && !equals(start, end, "Stack trace:");
     if (isSuppressed) continue;
     if ((load<u32>(start) & 0xffffff) == 0x207461 && start + 3 <= end) {
       if (wantsFrame) offerFrame(start + 3, end);

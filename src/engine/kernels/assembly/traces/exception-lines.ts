@@ -2,7 +2,6 @@
 
 import { isLetter } from "../ascii";
 import { isWordByte } from "../vector";
-import { isRevised } from "./revision";
 import { after, byteAt, endsWith, equals, findEnd, isUpper, startsWith } from "./text";
 import { PEEK, TraceLine } from "./trace-line";
 import { PARSED, Thrown } from "./trace-model";
@@ -52,7 +51,7 @@ const MAX_ARGUMENTS_BYTES: usize = 500;
 
 /** Skips the type arguments of .NET, which start with a backtick. */
 function afterArguments(start: usize, end: usize): usize {
-  if (!isRevised || !startsWith(start, end, "`")) return start;
+  if (!startsWith(start, end, "`")) return start;
   let at = start + 1;
   while (at < end && at <= start + MAX_ARGUMENTS_BYTES && byteAt(at) != 0x20 && byteAt(at) != 0x3a) at++;
   return at > start + 1 ? at : start;
@@ -67,7 +66,7 @@ function afterCode(start: usize, end: usize): usize {
     const code = at + 2;
     for (at = code; at < end && isIdentifierByte(byteAt(at)); ) at++;
     if (at == code) return start;
-  } while (isRevised && close == 0x29 && startsWith(at, end, ", "));
+  } while (close == 0x29 && startsWith(at, end, ", "));
   return at < end && byteAt(at) == close ? at + 1 : start;
 }
 

@@ -3,7 +3,6 @@
 import { customClassBefore, customClassIn } from "./custom-classes";
 import { afterName, headingOf, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { isRevised } from "./revision";
 import { after, afterDigits, equals, find, findEnd, findLast, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
@@ -36,7 +35,7 @@ function offerFrames(line: TraceLine): void {
     const open = find(name, line.end, "(");
     if (isOwnPath(path, pathEnd)) {
       const nameEnd = open == 0 ? line.end : open;
-      const closure: usize = isRevised ? find(name, nameEnd, "{closure:") : 0;
+      const closure = find(name, nameEnd, "{closure:");
       if (closure == 0) takeFrame(name, nameEnd, path, pathEnd);
       else takeFrame(closure + 1, closure + 8, path, pathEnd);
       return;

@@ -14,9 +14,7 @@ import { readJsonExceptions } from "./json-exceptions";
 import { isTracebackTitle, readLambdaTraceback } from "./lambda-traceback";
 import { useLibraryLists } from "./library-code";
 import { isMonologObject, isPhpTitle, readMonologObjects, readPhpTrace } from "./php-trace";
-import { isTypeKey, readExceptionObjects } from "./previous-objects";
 import { pythonPathEnd, readTraceback } from "./python-traceback";
-import { isRevised, useRevisedRules } from "./revision";
 import { isRubyFrame, readBacktrace } from "./ruby-backtrace";
 import { isRustErrorTitle, isRustPanic, readRustError, readRustPanic } from "./rust-backtrace";
 import { afterDigits, byteAt, endsWith, find } from "./text";
@@ -27,10 +25,7 @@ import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines";
 /** Keep in sync with traces/exception-values.ts. */
 const MAX_VALUE_BYTES: usize = 400;
 const MAX_ESCAPE_LEVELS = 2;
-const READERS = 11;
-/** The readers that only one release has, as a bit for each. */
-const PREVIOUS_READERS = 0b000_0100_0000;
-const REVISED_READERS = 0b111_1000_0000;
+const READERS = 10;
 /** The start of the text of a line whose wrapper does not parse. */
 const FAILED: u32 = 0xffffffff;
 /** Room for the vector stores and loads after a decoded text. */
@@ -52,10 +47,9 @@ function recognizes(reader: i32, line: TraceLine): bool {
   if (reader == 3) return isPhpTitle(line);
   if (reader == 4) return isRubyFrame(line);
   if (reader == 5) return isMonologObject(line);
-  if (reader == 6) return isTypeKey(line);
-  if (reader == 7) return isRustPanic(line);
-  if (reader == 8) return isRustErrorTitle(line);
-  return reader == 9 ? ginPathEnd(line) != 0 : isTracebackTitle(line);
+  if (reader == 6) return isRustPanic(line);
+  if (reader == 7) return isRustErrorTitle(line);
+  return reader == 8 ? ginPathEnd(line) != 0 : isTracebackTitle(line);
 }
 
 function read(reader: i32, line: TraceLine): bool {
@@ -65,15 +59,14 @@ function read(reader: i32, line: TraceLine): bool {
   if (reader == 3) return readPhpTrace(line);
   if (reader == 4) return readBacktrace(line);
   if (reader == 5) return readMonologObjects(line);
-  if (reader == 6) return readExceptionObjects(line);
-  if (reader == 7) return readRustPanic(line);
-  if (reader == 8) return readRustError(line);
-  return reader == 9 ? readGinRecovery(line) : readLambdaTraceback(line);
+  if (reader == 6) return readRustPanic(line);
+  if (reader == 7) return readRustError(line);
+  return reader == 8 ? readGinRecovery(line) : readLambdaTraceback(line);
 }
 
 function findInLines(start: usize, end: usize, needsFrame: bool): bool {
   const line = RECOGNIZED;
-  let tried = isRevised ? PREVIOUS_READERS : REVISED_READERS;
+  let tried = 0;
   for (line.open(start, end); line.exists; line.next()) {
     for (let reader = 0; reader < READERS; reader++) {
       if ((tried & (1 << reader)) != 0 || !recognizes(reader, line)) continue;
@@ -114,7 +107,7 @@ function findRootCause(text: u64, workspace: usize, needsFrame: bool): bool {
     start = target;
     target = end + SLACK_BYTES;
   }
-  return isRevised && findWithoutFrames(level + 1, target);
+  return findWithoutFrames(level + 1, target);
 }
 
 /** Appends a name with single backslashes, or a message as it is. It stops one byte after `limit`. */
@@ -136,7 +129,7 @@ function precedesOrdinal(start: usize, at: usize): bool {
 function appendFrame(target: usize, limit: usize, start: usize, end: usize): usize {
   let top = target;
   let copied = start;
-  for (let at = start; isRevised && at < end; at++) {
+  for (let at = start; at < end; at++) {
     if (!isDigit(byteAt(at)) || !precedesOrdinal(start, at)) continue;
     top = append(top, limit, copied, at, true);
     at = afterDigits(at, end);
@@ -227,8 +220,7 @@ export function listPossibleTraces(texts: Vector, records: usize, joined: usize,
  * Fills the columns that are not 0, for the `count` rows in `list`. The other rows become NULL. `workspace` must hold the longest
  * text three times, each with SLACK_BYTES. `target` must hold MAX_VALUE_BYTES for each value, and for three more.
  */
-export function findExceptions(texts: Vector, records: usize, joined: usize, list: usize, count: u32, libraries: usize, workspace: usize, target: usize, types: usize, messages: usize, signatures: usize, isPrevious: u32, rows: u32): void {
-  useRevisedRules(isPrevious == 0);
+export function findExceptions(texts: Vector, records: usize, joined: usize, list: usize, count: u32, libraries: usize, workspace: usize, target: usize, types: usize, messages: usize, signatures: usize, rows: u32): void {
   useLibraryLists(libraries);
   if (types != 0) memory.fill(changetype<Vector>(types).nulls, 1, rows);
   if (messages != 0) memory.fill(changetype<Vector>(messages).nulls, 1, rows);

@@ -1,7 +1,6 @@
 /** Restores the lines of a stack trace that was written on one line. */
 
 import { isDigit, isHex } from "../ascii";
-import { isRevised } from "./revision";
 import { byteAt, endsWith, find, startsWith } from "./text";
 
 const QUOTE: u32 = 0x22;
@@ -17,7 +16,7 @@ function hasQuotedTrace(at: usize, end: usize): bool {
 
 export function mayHaveEscapedTrace(at: usize, end: usize): bool {
   if (find(at, end, "\\n") != 0 || find(at, end, "#012") != 0) return true;
-  if (isRevised && hasQuotedTrace(at, end)) return true;
+  if (hasQuotedTrace(at, end)) return true;
   if (find(at, end, "xception") == 0) return false;
   return (find(at, end, "    at ") | find(at, end, "[object] (") | find(at, end, '"code":') | find(at, end, '"code\\":') | find(at, end, '"exc_type')) != 0;
 }
@@ -74,7 +73,7 @@ export function unescapeLines(start: usize, end: usize, target: usize): usize {
     if (plain == 16 || at == end) continue;
     let byte = byteAt(at);
     let length: usize = 1;
-    if (isRevised && (byte == RETURN || startsWith(at, end, "\\r"))) {
+    if (byte == RETURN || startsWith(at, end, "\\r")) {
       length = byte == RETURN ? 1 : 2;
       if (isAtLineEnd(at + length, end)) {
         at += length;

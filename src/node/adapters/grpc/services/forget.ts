@@ -16,7 +16,6 @@ import {
   type ForgetSelection,
 } from "../../../../generated/logmr/v1/cluster.js";
 import { type Extent, extentOf } from "../../../../job/extent.js";
-import { clusterScope, hasFeature } from "../../../../job/features.js";
 import { isOutdated, TOO_OLD } from "../../../../job/releases.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/finding/source-files.js";
@@ -72,10 +71,6 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
   const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
   if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
-  if (joinsCrashes(view) !== joinsCrashes(parts.node.view()))
-    throw new Error(
-      "the versions of the nodes changed during the search, so nothing was removed; run the command again",
-    );
   const members = view.members.filter(({ state }) => state !== "left");
   const holders = members.filter(({ sources }) =>
     sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
@@ -84,7 +79,7 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     holders.map(async (holder): Promise<Outcome> => {
       const own = {
         query,
-        selection: { ...selectionFor(holder, streams), joinsCrashes: joinsCrashes(view) },
+        selection: { ...selectionFor(holder, streams), joinsCrashes: true },
         thisNodeOnly: true,
         members: members.map(keeperName),
         standsInFor: standInSources(
@@ -111,8 +106,6 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     rules: parts.alerts.list("all").flatMap((rule) => (hasValuesFrom(rule, globs) ? rule.name : [])),
   };
 }
-
-const joinsCrashes = ({ members }: View): boolean => hasFeature(clusterScope(members), "revisedFormats");
 
 const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
 

@@ -32,7 +32,7 @@ const REQUEST: Disclosure<JobRequest> = {
 };
 
 const MANIFEST: Disclosure<Manifest> = {
-  ...{ jobId: true, planner: true, semanticsVersion: true, revisions: true, lackingFeatures: true, nowMs: true },
+  ...{ jobId: true, planner: true, semanticsVersion: true, revisions: true, nowMs: true },
   ...{ spanLevel: true, planDigest: true, seek: true, extent: true, readsStoredView: true },
   // These are replaced.
   ...{
