@@ -30,6 +30,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --stages A,…     compare only at these of ${STAGES.join(", ")};
                    or compare each log alone with all logs together, at ${UNION_STAGES.join(", ")}, or union for all three;
                    or, with moved, compare real records at several places of a large log
+  --all-pairs      with the union stages, compare the added columns of every pair of formats
   --check C        run only check C of each scenario
   --simplify A,…   apply the simplifications that shrinking found
   --end SECONDS    end the records at this Unix time (default: the current minute)
@@ -47,6 +48,7 @@ const values = readFlags(HELP, {
   shrink: { type: "string", default: "1" },
   only: { type: "string" },
   stages: { type: "string", default: STAGES.join() },
+  "all-pairs": { type: "boolean", default: false },
   check: { type: "string" },
   simplify: { type: "string" },
   end: { type: "string" },
@@ -69,7 +71,7 @@ const unionStages = UNION_STAGES.filter(
 if (unionStages.length > 0) {
   if (values.stages.split(",").length > unionStages.length) throw new Error("the union stages run without the others");
   const options = { seed, comparisons: wanted, only, onlyCheck, build: values.build, saveIn: values.keep };
-  process.exit((await compareUnions({ ...options, stages: unionStages })) ? 0 : 1);
+  process.exit((await compareUnions({ ...options, stages: unionStages, allPairs: values["all-pairs"] })) ? 0 : 1);
 }
 const stages = STAGES.filter((stage) => values.stages.split(",").includes(stage));
 if (stages.length < values.stages.split(",").length) throw new Error(`--stages takes some of ${STAGES.join()}`);

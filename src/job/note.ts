@@ -52,7 +52,6 @@ export const NOTE_IMPORTANCE = {
   "duplicate-name": "warning",
   "clock-skew": "warning",
   "client-clock": "warning",
-  "older-reading": "warning",
   "no-records-in-range": "warning",
   "not-a-field": "warning",
   "range-as-text": "warning",

@@ -185,7 +185,6 @@ export const REMEDIES: Readonly<
   "duplicate-name": CLUSTER,
   "clock-skew": CLUSTER,
   "client-clock": CLUSTER,
-  "older-reading": CLUSTER,
   "no-records-in-range": [
     {
       log: "2026-03-02 12:30:00 INFO paid\n",

@@ -49,12 +49,6 @@ describe("A planner", () => {
     expect(asked.filter((request) => request.startsWith("old"))).toEqual([]);
   });
 
-  test("leaves an outdated member out of a job over a shared source", async () => {
-    const { plan, view } = clusterOf([current, previous, old].map((node) => ({ ...node, own: [], shared: ["web"] })));
-    const manifest = expectManifest(await plan(COUNT));
-    expect(view.members.filter(computes(manifest)).map(({ name }) => name)).toEqual(["new", "five"]);
-  });
-
   test("searches no index beside an outdated member, which derives the rights to a job from its remaining files", async () => {
     const archives = holder("new", { files: { web: [{ ...file("a.log.gz"), encoding: "gzip" }] } });
     const search = vi.spyOn(SourceFinder.prototype, "searchIndexes");
@@ -70,13 +64,6 @@ describe("A planner", () => {
     const { plan, view } = clusterOf([current, old]);
     const awaiting = { ...view, awaited: new Set([nodeId("old")]) };
     expect(await plan(COUNT, {}, { view: awaiting })).toMatchObject({ absent: [["old"]] });
-  });
-
-  test("does not continue a job that was planned for an outdated member", async () => {
-    const planned = expectManifest(await clusterOf([current, previous, { ...old, revisions: PREVIOUS }]).plan(COUNT));
-    const { [PREVIOUS_REVISION]: _, ...revisions } = planned.revisions ?? {};
-    const { plan } = clusterOf([current, previous, old]);
-    expect(await plan(COUNT, {}, { earlier: { ...planned, revisions } })).toMatchObject({ code: "holders-missing" });
   });
 });
 

@@ -1,5 +1,6 @@
 /** Looks up the columns that a query names, but that an access log's sample lacks, among the pairs at the end of each line. */
 
+import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import type { Derivation, Format } from "../model/format.js";
 import { parseSpec, printBase, printSpec } from "../model/spec-syntax.js";
 import { resolveField } from "../model/synonyms.js";
@@ -17,7 +18,9 @@ const hasAgent = ({ fields }: Format): boolean =>
 
 /** Whether a format lacks a column that its lines can have as a pair. A pair such as `level=…` is about something else than the request. */
 export function mayGainPair(text: string, name: string): boolean {
-  if (!takesPairs(text) || resolveField(formatByName(text).fields, name) !== undefined) return false;
+  if (!takesPairs(text)) return false;
+  // A derived column, such as `client_addr`, is not lacking.
+  if (resolveField(withCanonicalFields(formatByName(text)).fields, name) !== undefined) return false;
   return !/^(?:_|(?:level|severity|message)$)/.test(name) && PAIR_KEY.test(name);
 }
 

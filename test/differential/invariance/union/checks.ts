@@ -4,8 +4,8 @@ import { sqlName, sqlString } from "../../../../src/base/sql-text.js";
 import type { RandomStream } from "../../../support/random-stream.js";
 
 export interface UnionCheck {
-  readonly kind: "search" | "filter" | "excluding" | "arithmetic" | "name" | "alias";
-  /** A search, or else SQL. */
+  readonly kind: "search" | "filter" | "excluding" | "arithmetic" | "name" | "alias" | "columns";
+  /** A search, the names of two logs for `columns`, or else SQL. */
   readonly text: string;
   /** For `excluding`, the one log that the query selects. */
   readonly file?: string;

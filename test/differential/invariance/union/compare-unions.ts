@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../../src/base/group-by.js";
 import { shellWord } from "../../../../src/base/shell-word.js";
-import { type UnionComparison, UnionRunner, type UnionStage } from "./stage.js";
+import { SCENARIOS_OF_ALL_PAIRS, type UnionComparison, UnionRunner, type UnionStage } from "./stage.js";
 
 export interface UnionOptions {
   readonly stages: readonly UnionStage[];
@@ -11,6 +11,8 @@ export interface UnionOptions {
   /** The numbers of the only scenarios to run, and of their only check. */
   readonly only: readonly number[] | undefined;
   readonly onlyCheck: number | undefined;
+  /** Compares the added columns of all pairs of formats, and nothing else. */
+  readonly allPairs: boolean;
   readonly build: string | undefined;
   readonly saveIn: string | undefined;
 }
@@ -20,13 +22,22 @@ const tally = (comparisons: readonly UnionComparison[], keyOf: (comparison: Unio
 
 /** Prints each violation and a summary. Returns whether there was none. */
 export async function compareUnions(options: UnionOptions): Promise<boolean> {
-  const { stages, seed, only, build } = options;
-  const runner = new UnionRunner(stages, build);
+  const { stages, seed, only, allPairs, onlyCheck, build, saveIn } = options;
+  const scenarios = only?.length ?? (allPairs ? SCENARIOS_OF_ALL_PAIRS : undefined);
+  const runner = new UnionRunner(stages, seed, build);
   const compared: UnionComparison[] = [];
   try {
     await runner.start();
-    for (let index = 0; only ? index < only.length : compared.length < options.comparisons; index += 1) {
-      const comparisons = await runner.run(seed, only?.[index] ?? index, options.onlyCheck, options.saveIn);
+    for (
+      let index = 0;
+      scenarios === undefined ? compared.length < options.comparisons : index < scenarios;
+      index += 1
+    ) {
+      const drawn = only?.[index] ?? index;
+      const comparisons = [
+        ...(allPairs ? [] : await runner.run(drawn, onlyCheck, saveIn)),
+        ...(await runner.runPairs(drawn, onlyCheck, saveIn)),
+      ];
       compared.push(...comparisons);
       for (const { scenario, stage, number, check, problem } of comparisons) {
         if (problem === undefined) continue;

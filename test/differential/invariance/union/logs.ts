@@ -1,11 +1,9 @@
 /** Draws the logs of a scenario: some from the format corpus and the benchmark's generator, and some that reuse their names. */
 
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { packageRoot } from "../../../../src/base/package-root.js";
 import { LOG_FORMATS } from "../../../support/logs/generator/line-formats.js";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../support/logs/generator/log-generator.js";
 import type { RandomStream } from "../../../support/random-stream.js";
+import { CORPUS_LOGS } from "./format-logs.js";
 
 export interface DrawnLog {
   /** Unique in its scenario. */
@@ -14,11 +12,6 @@ export interface DrawnLog {
   /** Names with values, including those that `SELECT *` does not show. */
   readonly values: readonly (readonly [name: string, value: string])[];
 }
-
-const CORPUS = join(packageRoot(), "test/unit/engine/formats/corpus");
-const CORPUS_LOGS = readdirSync(CORPUS, { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith("input.log"))
-  .sort();
 
 /** Known formats declare the first ones. */
 const NAMES = ["status", "Status", "pid", "bytes", "time", "host", "took", "db", "minute", "user", "body.code"];
@@ -77,7 +70,7 @@ function drawConflictingLog(random: RandomStream, names: readonly string[]): Omi
 }
 
 function drawKnownLog(random: RandomStream): Omit<DrawnLog, "file"> {
-  if (random.chance(0.6)) return { text: readFileSync(join(CORPUS, random.pick(CORPUS_LOGS))), values: [] };
+  if (random.chance(0.6)) return { text: random.pick(CORPUS_LOGS).text, values: [] };
   const options = { seed: random.integer(1, 1e6), format: random.pick(LOG_FORMATS), length: { lines: 60 } };
   const blocks = Array.from(generateLog({ ...DEFAULT_LOG_OPTIONS, ...options }), (block) => Buffer.from(block));
   return { text: Buffer.concat(blocks), values: [] };

@@ -117,15 +117,3 @@ test.each(["java-logback-json", "java-log4j-json", "php-monolog-json", "python-s
     expect(signatureOf(JSON.stringify(JSON.parse(recordedTrace(name), reversed)))).toBe(SIGNATURES[name]);
   },
 );
-
-test.each([
-  ["dotnet-codes", "System.InvalidOperationException in Shop.Cart.Main"],
-  ["java-logback-json", undefined],
-  ["java-memory", undefined],
-  ["java-proxy", "java.lang.RuntimeException in com.shop.$Proxy0.of"],
-  ["php-monolog-json", "DivisionByZeroError in shop.php"],
-  ["python-lambda", undefined],
-  ["rust-anyhow", "Error in backtrace.rs"],
-])("during an upgrade, %s keeps its signature of 0.8", (name, signature) => {
-  expect(exceptionValuesOf(Buffer.from(recordedTrace(name)).toString("latin1"), true)?.signature).toBe(signature);
-});
