@@ -21,7 +21,7 @@ exclude:
   - /var/log/{btmp,wtmp,lastlog,faillog,tallylog}*
   - /var/log/{journal,private,README}
 
-# Keeps the logs after rotation has deleted them: here for 30 days, within 2 GiB of the data directory.
+# Keeps the logs after rotation has deleted them: here for 30 days, in the data directory.
 # keep: [system=30d]
 # With a bucket, they also outlive this machine. Put its AWS_ variables in /etc/logmr/node.env, readable only by root.
 # keep-in: s3://example-logs/production

@@ -1,6 +1,7 @@
 /** Decides when a keeper commits, and writes the text and the positions of each commit as one segment. */
 
 import { shortDuration } from "../base/duration.js";
+import type { DiskReserve } from "./disk-reserve.js";
 import { Evictions } from "./evictions.js";
 import { GlobRules } from "./glob-rules.js";
 import type { KeeperOptions } from "./keeper-options.js";
@@ -38,6 +39,7 @@ export class Commits {
   readonly #options: KeeperOptions;
   readonly #clock: KeeperClock;
   readonly #table: StreamTable;
+  readonly #disk: DiskReserve;
   readonly #maxPendingBytes: number;
   #time: SteadyTime;
   #retention: Retention;
@@ -45,7 +47,8 @@ export class Commits {
   #lastCommit = 0;
   #committedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: KeeperOptions, table: StreamTable, pods: StreamPods) {
+  constructor(options: KeeperOptions, table: StreamTable, pods: StreamPods, disk: DiskReserve) {
+    this.#disk = disk;
     this.#options = options;
     this.#clock = options.clock;
     this.#table = table;
@@ -67,7 +70,8 @@ export class Commits {
   }
 
   get limits(): AllLimits {
-    return { ageMs: this.#retention.ageMs, maxBytes: this.#options.maxBytes, rules: this.rules.stored };
+    const { maxBytes } = this.#options;
+    return { ageMs: this.#retention.ageMs, maxBytes, rules: this.rules.stored, diskQuotaOf: this.#disk.quotaOf };
   }
 
   get #heartbeatMs(): number {
@@ -90,7 +94,8 @@ export class Commits {
   }
 
   get isFull(): boolean {
-    return this.#table.pendingBytes >= this.#maxPendingBytes || this.#table.pendingFrames >= MAX_SEGMENT_FRAMES;
+    const maxBytes = Math.min(this.#maxPendingBytes, this.#disk.maxCommitBytes);
+    return this.#table.pendingBytes >= maxBytes || this.#table.pendingFrames >= MAX_SEGMENT_FRAMES;
   }
 
   get isDue(): boolean {

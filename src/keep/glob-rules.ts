@@ -61,11 +61,11 @@ export class GlobRules {
   }
 
   /** Returns the limits under which a log is copied, and how much is stored under them. Without a path, they are those of the source. */
-  quotaOf(all: AllLimits, path?: string): Limits & { readonly storedBytes: number } {
+  quotaOf(all: AllLimits, path?: string): GlobRule & { readonly storedBytes: number } {
     const rule = path === undefined ? undefined : this.ruleOf(path);
     const glob = rule?.glob ?? SOURCE_RULE;
     const { ageMs, maxBytes } = rule?.ageMs === 0 ? rule : limitsOf(all, glob);
-    return { ageMs, maxBytes, storedBytes: this.#set.usage.get(glob) ?? 0 };
+    return { glob, ageMs, maxBytes, storedBytes: this.#set.usage.get(glob) ?? 0 };
   }
 
   /** A rule that is `off` and has no frames has an age of 0. */

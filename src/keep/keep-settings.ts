@@ -12,7 +12,7 @@ export interface KeepRule {
   readonly glob?: string;
   /** 0 for `off`. */
   readonly ageMs: number;
-  /** The limit for this node's segments. Undefined for the default. */
+  /** The limit for this node's segments. Undefined for none. */
   readonly maxBytes: number | undefined;
 }
 
@@ -28,16 +28,15 @@ export interface KeepSettings {
   readonly encryption?: ServerEncryption;
   /** New lines are committed at least this often. */
   readonly delayMs: number;
-  /** Keeping pauses while less of a disk is free, from 0 to 1. */
-  readonly minFreeShare: number;
+  /** Keeping pauses while less of a disk is free, from 0 to 1. Undefined for the defaults in disk-reserve.ts. */
+  readonly minFreeShare: number | undefined;
 }
 
 /** On a restricted node, this value of `--keep-in` selects that of its gateways. */
 export const CLUSTER_DESTINATION = "cluster";
 
 export const DEFAULT_DELAY_MS = 10_000;
-export const DEFAULT_MIN_FREE_PERCENT = 20;
-/** The default size in a directory, and the most that awaits its upload. */
+/** What a rule may use below the disk's reserve, and the most that awaits its upload. */
 export const DISK_BYTES = 2 * 2 ** 30;
 const MIN_BYTES = 2 ** 20;
 const MIN_AGE_MS = 1_000;

@@ -1,6 +1,5 @@
 /** Describes a keeper for `logmr doctor`. Everything is computed on request, so that polls cost nothing more. */
 
-import { bytesAbove } from "../base/disk-space.js";
 import { DAY_MS } from "../base/time-units.js";
 import type { KeeperHealth, KeepQuota } from "../generated/logmr/v1/cluster.js";
 import { compilePermitted, isWithinRights, permittedGlobs } from "../job/source-rights.js";
@@ -48,24 +47,25 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
     isListed && orAfterTimeout(archive.checkRemote(), keeper, () => undefined),
   ]);
   const { status, options } = keeper;
-  const { source, local, minFreeShare, clock, delayMs } = options;
+  const { source, clock, delayMs } = options;
   const permitted = permittedGlobs(rights, source);
   const { matches } = compilePermitted(permitted);
   const used = await usedSpaceOf(set, permitted, clock);
-  const disk = await (stores.remote ?? local).diskSpace?.().catch(() => undefined);
-  const roomBytes = disk?.totalBytes ? Math.max(0, bytesAbove(disk, minFreeShare)) : Number.POSITIVE_INFINITY;
+  const { disk } = keeper;
+  await disk.hasRoom(stores.remote === undefined ? "local" : "remote").catch(() => undefined);
   const evictions = keeper.evictions.filter(
     ({ evictedMs, prefix }) =>
       keeper.steadyMs - evictedMs < RECENT_MS && (permitted?.some((glob) => mayMatchPrefix(glob, prefix)) ?? true),
   );
   const quotas = quotasOf(status, options).flatMap((quota): KeepQuota | [] => {
-    const { glob, ageMs, storedBytes = 0, maxBytes = Number.POSITIVE_INFINITY } = quota;
+    const { glob, ageMs, maxBytes = Number.POSITIVE_INFINITY } = quota;
+    const limitBytes = Math.min(maxBytes, disk.quotaOf?.(glob) ?? maxBytes);
     const isEvicting = evictions.some(
-      (one) => (one.glob ?? "") === glob && one.maxBytes >= maxBytes && !one.predatesRule,
+      (one) => (one.glob ?? "") === glob && one.maxBytes >= limitBytes && !one.predatesRule,
     );
     if (!isWithinRights([`${source}:${glob}`], rights))
       return glob === "" || isEvicting ? { glob: "", ageMs, isEvicting, isUnmatched: false } : [];
-    const capacityBytes = Math.min(retainedBytesOf({ ageMs, maxBytes }), storedBytes + roomBytes);
+    const capacityBytes = Math.min(retainedBytesOf({ ageMs, maxBytes }), disk.capacityOf(glob));
     return { ...quota, isEvicting, ...(Number.isFinite(capacityBytes) && { capacityBytes }) };
   });
   const lost = status.gaps.flatMap(({ kind, path, toMs }) =>
@@ -81,7 +81,7 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
     ...{ source, delayMs, storedBytes, oldestMs, quotas },
     pause: status.pause ?? "",
     lagMs: Math.max(keeper.lagMs, uploadLagMs(options, status)),
-    minFreeDisk: minFreeShare,
+    minFreeDisk: disk.floorShare,
     // A reason can name any file.
     failures: status.problems.map(({ task, reason }) => ({ task, reason: permitted === undefined ? reason : "" })),
     largest: [...used.largest],

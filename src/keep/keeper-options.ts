@@ -16,6 +16,8 @@ export interface KeeperOptions<Input extends Copier = Copier>
     Pick<KeepSettings, "delayMs" | "minFreeShare"> {
   readonly source: string;
   readonly globs?: readonly GlobRule[];
+  /** What each rule may use below the disk's reserve, if it has less. The default is `DISK_BYTES`. */
+  readonly minDiskQuotaBytes?: number;
   readonly node: string;
   readonly zone: string;
   readonly owner?: OwnerSettings;

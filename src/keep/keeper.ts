@@ -7,6 +7,7 @@ import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
 import { type PollPolicy, PollSchedule } from "../sources/follow/poll-schedule.js";
 import { Commits } from "./commits.js";
+import { DiskReserve } from "./disk-reserve.js";
 import { Downtime } from "./downtime.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -54,6 +55,7 @@ export class Keeper<Input extends Copier = Copier> {
   readonly options: KeeperOptions<Input>;
   readonly #clock: KeeperClock;
   readonly damage: DamageCheck;
+  readonly disk: DiskReserve;
   readonly pods = new StreamPods();
   readonly #table: StreamTable;
   readonly #upkeep: Upkeep;
@@ -87,9 +89,10 @@ export class Keeper<Input extends Copier = Copier> {
     this.#problems = new Problems(options);
     this.options = options;
     this.damage = new DamageCheck(options.archive);
-    this.#pause = new Pause(options);
+    this.disk = new DiskReserve(options);
+    this.#pause = new Pause(options, this.disk);
     this.#startedAtMs = options.clock.nowMs();
-    this.#commits = new Commits(options, this.#table, this.pods);
+    this.#commits = new Commits(options, this.#table, this.pods, this.disk);
     this.#schedule = new PollSchedule(POLLS, (onChange) => options.files.watch(onChange), options.clock);
     this.#downtime = new Downtime(options.files, options.clock);
     this.#upkeep = new Upkeep({
@@ -101,7 +104,7 @@ export class Keeper<Input extends Copier = Copier> {
       commit: () => this.#commitState(),
       defersUpload: () => this.#commits.defersUpload,
       isExtra: (segment) => this.#commits.extras.has(segment),
-      hasRoom: (side) => this.#pause.hasRoom(side),
+      disk: this.disk,
       onOutcome: (task, problem) => this.#problems.report(task, problem),
     });
     this.#loaded = this.#load();
@@ -332,7 +335,10 @@ export class Keeper<Input extends Copier = Copier> {
       clock: this.#clock,
       state: this.#commits.resume(state),
       horizonMs: (path) => this.steadyMs - quotaOf(path).ageMs,
-      importsOldText: (path) => quotaOf(path).storedBytes < quotaOf(path).maxBytes / 2,
+      importsOldText: (path) => {
+        const { glob, storedBytes, maxBytes } = quotaOf(path);
+        return storedBytes < Math.min(maxBytes, this.disk.capacityOf(glob)) / 2;
+      },
       isOff: (path) => this.#commits.rules.ruleOf(path)?.ageMs === 0,
       globOf: (path) => this.#commits.rules.ruleOf(path)?.glob,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),

@@ -1,9 +1,11 @@
 /** The kept sources of a node, as the keeper thread has them. Its public methods are the operations of that thread. */
 
 import { randomBytes } from "node:crypto";
+import { statfsSync } from "node:fs";
 import { hostname } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { digestOf } from "../base/digest.js";
+import { diskSpaceOf } from "../base/disk-space.js";
 import { requestInZone } from "../engine/front/formats.js";
 import type { KeeperHealth } from "../generated/logmr/v1/cluster.js";
 import type { ManifestFile } from "../job/manifest.js";
@@ -24,15 +26,15 @@ import { dataKey } from "../runtime/encryption.js";
 import { urgently } from "../runtime/thread-turns.js";
 import { readContainer } from "../sources/files/container-config.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
-import { isS3Url } from "../sources/model/object-url.js";
 import { type KnownPods, PodTable } from "../sources/model/pod-table.js";
 import { KeptColumns } from "./columns/kept-columns.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
+import { reserveShareOf } from "./disk-reserve.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import { JournalCopier } from "./journal/journal-copier.js";
 import { type JournalPlan, planJournal } from "./journal/plan-journal.js";
-import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
+import { footersDirectory, keptDirectory } from "./keep-settings.js";
 import { Keeper } from "./keeper.js";
 import { keeperHealth } from "./keeper-health.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -104,7 +106,7 @@ export class KeptSources {
     );
     this.columns = new KeptColumns({
       dataDir,
-      minFreeShare,
+      minFreeShare: reserveShareOf(diskSpaceOf(statfsSync(dataDir)), minFreeShare),
       maxBytes: start.maxColumnBytes,
       log,
       uploads: remote !== undefined,
@@ -116,17 +118,16 @@ export class KeptSources {
       this.columns.noteRemoval();
     };
     const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
-    const defaultBytes = isS3Url(destination ?? "") || start.clusterUrl ? Number.POSITIVE_INFINITY : DISK_BYTES;
     for (const { source, input, logZone, ageMs, maxBytes: given, globs: rules } of start.sources) {
       const owner = keeperIn(this.#settings, source);
       const own = `${source}/${nodeDirectory(node)}`;
       const local = spool.below(own);
       const ownStores = { local, remote: remote?.below(own), footers: footers.below(own) };
       const archive = new SegmentArchive({ ...ownStores, isGuarded: start.clusterUrl !== undefined }, onRemoved);
-      const maxBytes = given ?? defaultBytes;
+      const maxBytes = given ?? Number.POSITIVE_INFINITY;
       const globs = rules.map((rule) => ({
         ...rule,
-        maxBytes: rule.ageMs === 0 ? 0 : (rule.maxBytes ?? defaultBytes),
+        maxBytes: rule.ageMs === 0 ? 0 : (rule.maxBytes ?? Number.POSITIVE_INFINITY),
       }));
       const options = { source, globs, node, zone, owner, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
       const ports = {

@@ -1,6 +1,7 @@
 /** Decides whether a keeper pauses, and attributes the losses of that time to the pause. */
 
 import type { Gap } from "../job/gaps.js";
+import type { DiskReserve } from "./disk-reserve.js";
 import { DISK_BYTES } from "./keep-settings.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -9,24 +10,21 @@ import { totalBytesOf } from "./retention.js";
 export class Pause {
   reason: KeeperStatus["pause"] = "starting";
   readonly #options: KeeperOptions;
+  readonly #disk: DiskReserve;
   /** The latest pause, in Unix milliseconds. */
   #fromMs = Number.POSITIVE_INFINITY;
   #toMs = Number.POSITIVE_INFINITY;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: KeeperOptions, disk: DiskReserve) {
+    this.#disk = disk;
     this.#options = options;
-  }
-
-  async hasRoom(side: "local" | "remote"): Promise<boolean> {
-    const { archive, minFreeShare } = this.#options;
-    return ((await archive.stores[side]?.freeShare()) ?? 1) >= minFreeShare;
   }
 
   async update(): Promise<void> {
     const { archive, source, log, local, maxBytes, globs, clock } = this.#options;
     const before = this.reason;
     const isSpoolFull = archive.spoolBytes >= Math.min(DISK_BYTES, totalBytesOf({ maxBytes, rules: globs }) / 2);
-    this.reason = (await this.hasRoom("local")) ? (isSpoolFull ? "spool-full" : undefined) : "disk-full";
+    this.reason = (await this.#disk.hasRoom("local")) ? (isSpoolFull ? "spool-full" : undefined) : "disk-full";
     if (this.reason === before) return;
     // A pause of the previous process has lasted until now.
     if (before === "starting")
@@ -36,7 +34,7 @@ export class Pause {
     if (this.reason === "disk-full")
       log.warn(
         { source, path: local.location },
-        "Keeping is paused, because the disk has less free space than --keep-min-free",
+        "Keeping is paused, because the disk has too little free space; see --keep-min-free",
       );
     else if (this.reason === "spool-full") log.warn({ source }, "Keeping is paused until segments have been uploaded");
     else if (before !== "starting") log.info({ source }, "Keeping has resumed");

@@ -40,6 +40,11 @@ export interface Limits {
 /** The limits of a source, and those of its globs. */
 export interface AllLimits extends Limits {
   readonly rules?: readonly StoredRule[] | undefined;
+  /**
+   * Set while the disk is short of space. Returns the lasting bytes within which a glob replaces its oldest frames. Unlike `maxBytes`,
+   * it is reached from above: frames are evicted only once at least as many bytes have been added.
+   */
+  readonly diskQuotaOf?: ((glob: string) => number) | undefined;
 }
 
 /** A glob whose limits are not known has none. */
@@ -48,6 +53,10 @@ export function limitsOf(all: AllLimits, glob: string): Limits {
   const { ageMs = Infinity, maxBytes = Infinity } = all.rules?.find((rule) => rule.glob === glob) ?? {};
   return { ageMs, maxBytes };
 }
+
+/** Returns the size above which a glob's frames are evicted. */
+export const evictionBytesOf = (all: AllLimits, glob: string): number =>
+  Math.min(limitsOf(all, glob).maxBytes, all.diskQuotaOf?.(glob) ?? Infinity);
 
 /** The sum of all sizes. */
 export const totalBytesOf = ({ maxBytes, rules = [] }: Omit<AllLimits, "ageMs">): number =>
@@ -62,20 +71,41 @@ export const mergedBytesOf = ({ maxBytes }: Limits): number => Math.min(MERGED.s
 /** The size to which segments are deleted. The rest is room for a commit and a merge. */
 export const retainedBytesOf = (limits: Limits): number => limits.maxBytes - 3 * mergedBytesOf(limits);
 
+/** Merging drops the footers of small segments. */
+export function lastingBytesOf(segment: Segment, glob: string): number {
+  if (segment.isMerged) return segment.shares.get(glob) ?? 0;
+  return segment.frames.reduce(
+    (sum, { rule = SOURCE_RULE, storedBytes }) => sum + (rule === glob ? storedBytes : 0),
+    0,
+  );
+}
+
+/** Returns the sums of {@link lastingBytesOf} by glob. */
+export function lastingUsageOf(segments: readonly Segment[]): Map<string, number> {
+  const usage = new Map<string, number>();
+  for (const segment of segments) {
+    for (const glob of segment.shares.keys()) usage.set(glob, (usage.get(glob) ?? 0) + lastingBytesOf(segment, glob));
+  }
+  return usage;
+}
+
 /** Finds the oldest frames of each rule that exceed its limits. The newest segment stays, because it has the keeper's state. */
 export function expiryOf(segments: readonly Segment[], all: AllLimits, time: Ages): Expiry {
   const expiry = new Map<Segment, Set<string>>();
   // A rule leaves this map at its first segment that stays.
   const usage = usageOf(segments);
+  const lasting = all.diskQuotaOf && lastingUsageOf(segments);
   for (const segment of segments.slice(0, -1)) {
     if (usage.size === 0) break;
     for (const [glob, bytes] of segment.shares) {
       const [usedBytes, limits] = [usage.get(glob), limitsOf(all, glob)];
       // A removed rule is forgotten with its last frame, but may still have gaps.
       const isForgotten = bytes === 0 && limits.ageMs === Infinity;
+      lasting?.set(glob, (lasting.get(glob) ?? 0) - lastingBytesOf(segment, glob));
+      const isReplaced = (lasting?.get(glob) ?? 0) > (all.diskQuotaOf?.(glob) ?? Infinity);
       if (
         usedBytes !== undefined &&
-        (isForgotten || usedBytes > retainedBytesOf(limits) || time.ageOf(segment) > limits.ageMs)
+        (isForgotten || isReplaced || usedBytes > retainedBytesOf(limits) || time.ageOf(segment) > limits.ageMs)
       ) {
         usage.set(glob, usedBytes - bytes);
         expiry.set(segment, (expiry.get(segment) ?? new Set<string>()).add(glob));
@@ -91,14 +121,24 @@ export function expiredSegments(segments: readonly Segment[], expiry: Expiry): r
   return end < 0 ? segments : segments.slice(0, end);
 }
 
+/** Lowers the disk quotas by the margin of `KeeperState.retained`. */
+function tighterDiskQuotas(all: AllLimits, newBytesOf: (glob: string) => number): AllLimits["diskQuotaOf"] {
+  const { diskQuotaOf } = all;
+  return diskQuotaOf && ((glob) => diskQuotaOf(glob) - newBytesOf(glob) - 3 * mergedBytesOf(limitsOf(all, glob)));
+}
+
 /** Returns `KeeperState.retained`. It leaves a margin, because `newBytes` and a merge are added before the next commit. */
 export function retainedSegment(
   segments: readonly Segment[],
-  limits: Limits,
+  limits: AllLimits,
   newBytes: number,
   time: Ages,
 ): KeeperState["retained"] {
-  const tighter = { ...limits, maxBytes: limits.maxBytes - newBytes - 3 * mergedBytesOf(limits) };
+  const tighter = {
+    ...limits,
+    maxBytes: limits.maxBytes - newBytes - 3 * mergedBytesOf(limits),
+    diskQuotaOf: tighterDiskQuotas(limits, () => newBytes),
+  };
   const expired = [...expiryOf(segments, tighter, time).values()].filter((globs) => globs.has(SOURCE_RULE)).length;
   const segment = segments[expired];
   // The newest segment may have been spared only for being the newest.
@@ -118,7 +158,7 @@ export function retainedByGlob(
     const limits = limitsOf(all, rule.glob);
     return { ...rule, maxBytes: limits.maxBytes - newBytesOf(rule.glob) - 3 * mergedBytesOf(limits) };
   });
-  const expiry = expiryOf(segments, { ...all, rules }, time);
+  const expiry = expiryOf(segments, { ...all, rules, diskQuotaOf: tighterDiskQuotas(all, newBytesOf) }, time);
   return rules.flatMap(({ glob, ...limits }) => {
     const segment = segments.find((one) => one.shares.get(glob) && !expiry.get(one)?.has(glob));
     const isSpared = segment === segments.at(-1) && (segment?.shares.get(glob) ?? 0) > retainedBytesOf(limits);

@@ -5,9 +5,10 @@ import { DAY_MS, MINUTE_MS } from "../base/time-units.js";
 import type { SpaceUse } from "../generated/logmr/v1/cluster.js";
 import { scopeName, scopeOfPath } from "../job/pods.js";
 import { compilePermitted } from "../job/source-rights.js";
+import { lastingBytesOf } from "./retention.js";
 import type { Frame, Stream } from "./segments/segment-format.js";
 import { SOURCE_RULE } from "./segments/segment-format.js";
-import type { Segment, SegmentSet } from "./segments/segment-set.js";
+import type { SegmentSet } from "./segments/segment-set.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
 
 const MAX_LISTED = 20;
@@ -79,15 +80,6 @@ export async function usedSpaceOf(
   };
   if (packs.length > 0) cache.set(set, { key, atMs: clock.nowMs(), used });
   return used;
-}
-
-/** Merging drops the footers of small segments. */
-function lastingBytesOf(segment: Segment, glob: string): number {
-  if (segment.isMerged) return segment.shares.get(glob) ?? 0;
-  return segment.frames.reduce(
-    (sum, { rule = SOURCE_RULE, storedBytes }) => sum + (rule === glob ? storedBytes : 0),
-    0,
-  );
 }
 
 /** Returns a rule's stored bytes per day over the last day, without the first copy of existing files. Undefined if it is too early. */

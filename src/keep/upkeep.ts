@@ -2,11 +2,13 @@
 
 import { messageOf } from "../base/message-of.js";
 import { InputError } from "../sources/model/input-error.js";
+import type { DiskReserve } from "./disk-reserve.js";
 import type { Evictions } from "./evictions.js";
 import { nextErasure, recentlyErased } from "./forgetting/withdrawn-text.js";
 import {
   type AllLimits,
   type Expiry,
+  evictionBytesOf,
   expiredSegments,
   expiryOf,
   limitsOf,
@@ -44,8 +46,7 @@ export interface UpkeepOptions {
   /** See `Commits.defersUpload` and `Commits.extras`. */
   defersUpload(): boolean;
   isExtra(segment: Segment): boolean;
-  /** Whether a store's disk has room for another segment. */
-  hasRoom(side: "local" | "remote"): Promise<boolean>;
+  readonly disk: Pick<DiskReserve, "hasRoom" | "isNearFloor">;
   /** Called after each run of a task, with undefined if it succeeded. */
   onOutcome(task: Task, problem: string | undefined): void;
 }
@@ -71,9 +72,11 @@ export class Upkeep {
 
   /** Applies retention to the local store, and starts whichever tasks are not running. Throws if a file cannot be deleted. */
   async run(): Promise<void> {
-    const { archive } = this.#options;
+    const { archive, disk, evictions } = this.#options;
     const limits = this.#options.limits();
     this.#expire();
+    // After a crash, no size limit would show that these segments were deleted early.
+    if (limits.diskQuotaOf !== undefined && evictions.hasChanges) await this.#options.commit();
     // After a crash, the destination may still have expired segments. The break that follows them would look like a loss.
     archive.onOlderSegment = () => this.#expire();
     const ages = [limits, ...(limits.rules ?? [])].map(({ ageMs }) => ageMs);
@@ -83,7 +86,8 @@ export class Upkeep {
     const erased = recentlyErased(archive.set, this.#options.clock.wallMs());
     const hasErased = erased.some((key) => !this.#erased.has(key));
     this.#hasErasedCopies ||= hasErased;
-    await archive.deleteDiscarded("local", hasErased || usedBytes + 2 * mergedBytesOf(limits) > totalBytesOf(limits));
+    const isOverLimit = usedBytes + 2 * mergedBytesOf(limits) > totalBytesOf(limits);
+    await archive.deleteDiscarded("local", hasErased || isOverLimit || disk.isNearFloor);
     this.#erased = new Set(erased);
     if (!this.#isJoining) this.#start("merge", () => this.#merge());
     if (archive.stores.remote !== undefined) this.#start("upload", () => this.#upload());
@@ -122,7 +126,7 @@ export class Upkeep {
   }
 
   async #merge(): Promise<void> {
-    const { archive, limits, hasRoom } = this.#options;
+    const { archive, limits, disk } = this.#options;
     const { local } = archive.stores;
     if (this.#options.clock.nowMs() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
       this.#checkedAtMs.local = this.#options.clock.nowMs();
@@ -138,7 +142,8 @@ export class Upkeep {
         .catch((error: unknown) => failures.push(error) === 1);
       const candidates = archive.set.segments.filter((segment) => !this.#unmergeable.has(segment));
       const segments = nextMerge(candidates, limits(), this.#options.clock.wallMs());
-      if (segments.length > 0 && (await hasRoom("local")))
+      const mergedBytes = segments.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+      if (segments.length > 0 && (await disk.hasRoom("local", mergedBytes)))
         await this.#replace(segments, () => mergeSegments(local, segments, footerOf, this.#options.clock.pause));
       else if (!hasRewritten) break;
       await this.run();
@@ -188,7 +193,8 @@ export class Upkeep {
     for (const segment of segments) {
       for (const glob of expiry.get(segment) ?? []) {
         const frames = segment.frames.filter(({ rule = SOURCE_RULE }) => rule === glob);
-        evictions.record(frames, { ...limitsOf(limits(), glob), ...(glob !== SOURCE_RULE && { glob }) });
+        const [{ ageMs }, maxBytes] = [limitsOf(limits(), glob), evictionBytesOf(limits(), glob)];
+        evictions.record(frames, { ageMs, maxBytes, ...(glob !== SOURCE_RULE && { glob }) });
       }
     }
   }
@@ -230,12 +236,13 @@ export class Upkeep {
   }
 
   async #upload(): Promise<void> {
-    const { archive, hasRoom } = this.#options;
+    const { archive, disk } = this.#options;
+    const hasRoom = (): Promise<boolean> => disk.hasRoom("remote", archive.unsent[0]?.storedBytes);
     if (this.#options.clock.nowMs() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
       await archive.sync(true);
       this.#checkedAtMs.remote = this.#options.clock.nowMs();
     }
-    while (archive.spoolBytes > 0 && !this.#options.defersUpload() && (await hasRoom("remote"))) {
+    while (archive.spoolBytes > 0 && !this.#options.defersUpload() && (await hasRoom())) {
       if (archive.unsent.some(this.#options.isExtra)) await this.#joinExtras();
       if (!(await archive.uploadNext())) break;
     }
@@ -243,7 +250,7 @@ export class Upkeep {
     const isUrgent = this.#hasErasedCopies && archive.spoolBytes === 0;
     await archive.deleteDiscarded("remote", isUrgent);
     if (isUrgent && archive.spoolBytes === 0) this.#hasErasedCopies = false;
-    if (archive.spoolBytes > 0 && !(await hasRoom("remote")))
-      throw new Error(`the disk of ${archive.stores.remote?.location} has less free space than --keep-min-free`);
+    if (archive.spoolBytes > 0 && !(await hasRoom()))
+      throw new Error(`the disk of ${archive.stores.remote?.location} has too little free space; see --keep-min-free`);
   }
 }

@@ -10,6 +10,9 @@ import { percentText, sentenceOf } from "./findings-text.js";
 /** A healthy keeper reads an idle source every ten seconds. */
 const LAG_MARGIN_MS = 15_000;
 
+/** A size limit holds more than this share of its size, unless the disk is the smaller limit. */
+const MIN_RETAINED_SHARE = 0.8;
+
 type Place = Readonly<Record<"node" | "source", string>>;
 
 export function keepingOf(
@@ -26,7 +29,7 @@ function pauseProblem(place: Place, { pause, minFreeDisk, lostFiles }: KeeperHea
   const [cause, remedy] =
     pause === "disk-full"
       ? [
-          `The disk has ${percentText(freeDisk)} free, and --keep-min-free is ${percentText(minFreeDisk)}.`,
+          `The disk has ${percentText(freeDisk)} free, and keeping needs ${percentText(minFreeDisk)}.`,
           "Free disk space, or lower --keep-min-free (Helm: settings.keep-min-free).",
         ]
       : ["Too many segments await their upload.", "Restore access to the destination in --keep-in."];
@@ -50,14 +53,22 @@ function failureProblem(place: Place, { task, reason }: KeeperFailure): Problem 
       ]);
 }
 
-function evictionProblem(place: Place, { glob, ageMs, storedBytes }: KeepQuota, keeper: KeeperHealth): Problem {
+function evictionProblem(place: Place, quota: KeepQuota, keeper: KeeperHealth): Problem {
   const { node, source } = place;
+  const { glob, ageMs, storedBytes, capacityBytes, maxBytes = Number.POSITIVE_INFINITY } = quota;
+  const title = `${node} evicts "${glob === "" ? source : `${source}:${glob}`}" logs early.`;
   // A user who may read only part of the source cannot see what fills it.
   const names =
     glob === "" && storedBytes !== undefined ? keeper.largestWithoutQuota.slice(0, 3).map(({ name }) => name) : [];
   const users = names.length === 0 ? "" : ` The most space is used by ${nameList(names)}.`;
+  if (capacityBytes !== undefined && capacityBytes < maxBytes * MIN_RETAINED_SHARE)
+    return problemOf("evicted", place, [
+      title,
+      `The disk is short of space, so new lines have replaced lines that were younger than ${shortDuration(ageMs)}.${users}`,
+      "Free or add disk space, or move the segments to a bucket with --keep-in.",
+    ]);
   return problemOf("evicted", place, [
-    `${node} evicts "${glob === "" ? source : `${source}:${glob}`}" logs early.`,
+    title,
     `The size limit has deleted lines that were younger than ${shortDuration(ageMs)}.${users}`,
     glob === ""
       ? `Raise the size in --keep, or give the largest logs a quota with --keep '${source}:GLOB=AGE:SIZE' (Helm: keep.size, keep.namespaces).`

@@ -115,10 +115,6 @@ class RestrictedStore implements SegmentStore {
     return this.#storeOf(object.name).locate(object);
   }
 
-  freeShare(): Promise<number> {
-    return this.#main.freeShare();
-  }
-
   async checkOutage(object: StoredObject): Promise<string | undefined> {
     return await this.#storeOf(object.name).checkOutage?.(object);
   }

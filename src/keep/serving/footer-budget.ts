@@ -39,7 +39,6 @@ function metered(store: SegmentStore, charge: (name: string, footerBytes: number
     put: (name, content) => store.put(name, content),
     delete: (name) => store.delete(name),
     locate: (object) => store.locate(object),
-    freeShare: () => store.freeShare(),
     ...(store.checkOutage && { checkOutage: store.checkOutage.bind(store) }),
     read: async (object, start, end) => {
       const bytes = await store.read(object, start, end);

@@ -90,10 +90,6 @@ export class BucketStore implements SegmentStore {
     return problem && `${this.location} is unavailable: ${problem}`;
   }
 
-  freeShare(): Promise<number> {
-    return Promise.resolve(1);
-  }
-
   async #list(prefix: string): Promise<readonly StoredObject[]> {
     const { bucket, key } = splitS3Url(`${this.location}/`);
     const objects: StoredObject[] = [];

@@ -73,11 +73,6 @@ export class ClusterStore implements SegmentStore {
     return objectLocator(this.#remote(object));
   }
 
-  /** A node that is cut off must go on copying to its own disk. */
-  freeShare(): Promise<number> {
-    return Promise.resolve(1);
-  }
-
   async checkOutage(object: StoredObject): Promise<string | undefined> {
     const problem = await this.#probe.check(() => fetchRange(this.#remote(object), 0, 1));
     return problem && `${this.location} is unavailable: ${problem}`;

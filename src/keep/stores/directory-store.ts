@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import type { Dirent } from "node:fs";
 import { link, mkdir, open, readdir, rename, rm, rmdir, stat, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { type DiskSpace, diskSpaceOf, freeShareOf } from "../../base/disk-space.js";
+import { type DiskSpace, diskSpaceOf } from "../../base/disk-space.js";
 import type { Locator } from "../../ports/executor.js";
 import { processClock } from "../../runtime/clock.js";
 import { deriveKey, type Key } from "../../runtime/encryption.js";
@@ -125,10 +125,6 @@ export class DirectoryStore implements SegmentStore {
   locate({ name, bytes }: StoredObject): Locator {
     const key = segmentKey(this.#options.key, name);
     return fileLocator(join(this.location, name), key === undefined ? undefined : { start: 0, end: bytes, key });
-  }
-
-  async freeShare(): Promise<number> {
-    return freeShareOf(await this.diskSpace());
   }
 
   async diskSpace(): Promise<DiskSpace> {

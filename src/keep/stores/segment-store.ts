@@ -43,8 +43,6 @@ export interface SegmentStore {
   delete(name: string): Promise<void>;
   /** Returns where scan threads read the object. */
   locate(object: StoredObject): Locator;
-  /** Returns the share of the disk that is free, from 0 to 1. It is 1 for a bucket. */
-  freeShare(): Promise<number>;
   /** Returns why the store is unavailable, or undefined if it responds to a request for the object. Absent for a directory. */
   checkOutage?(object: StoredObject): Promise<string | undefined>;
   /** Absent for a bucket. */

@@ -6,7 +6,6 @@ import { columnsDirectory } from "../../keep/columns/column-directory.js";
 import {
   CLUSTER_DESTINATION,
   DEFAULT_DELAY_MS,
-  DEFAULT_MIN_FREE_PERCENT,
   footersDirectory,
   type KeepRule,
   type KeepSettings,
@@ -44,7 +43,7 @@ export function keepSettingsOf(given: (name: SettingName) => readonly string[], 
         ? destination
         : destination && (isS3Url(destination) ? destination.replace(/\/+$/, "") : resolve(destination)),
     delayMs: Math.max(MIN_DELAY_MS, durationMs(delay) ?? DEFAULT_DELAY_MS),
-    minFreeShare: (minFree === undefined ? DEFAULT_MIN_FREE_PERCENT : Number.parseInt(minFree, 10)) / 100,
+    minFreeShare: minFree === undefined ? undefined : Number.parseInt(minFree, 10) / 100,
   };
 }
 

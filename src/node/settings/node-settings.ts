@@ -129,7 +129,7 @@ export const NODE_SETTINGS = {
   keep: repeated(
     "keep-rule",
     "NAME[:GLOB]=AGE[:SIZE]",
-    "copy the source's logs into segments and keep them for AGE, such as web=30d (default SIZE: 2GiB, or no limit in a bucket); a GLOB has its own limits, or is off",
+    "copy the source's logs into segments and keep them for AGE, such as web=30d (default SIZE: no limit, except that of the disk); a GLOB has its own limits, or is off",
   ),
   "keep-in": setting(
     "destination",
@@ -139,7 +139,11 @@ export const NODE_SETTINGS = {
   "keep-sse": choice(["AES256", "aws:kms", "aws:kms:dsse"], "request server-side encryption from the bucket"),
   "keep-sse-key": setting("text", "ARN", "encrypt with this KMS key (default: the AWS managed key)"),
   "keep-delay": setting("duration", "TIME", "store new lines at least this often (default: 10s)"),
-  "keep-min-free": setting("percent", "PERCENT", "pause keeping while less of the disk is free (default: 20%)"),
+  "keep-min-free": setting(
+    "percent",
+    "PERCENT",
+    "pause keeping while less of the disk is free (default: replace the oldest lines below 20% or 20GiB, and pause below 5% or 1GiB)",
+  ),
   metrics: setting("text", "FILE", "compute the counters and histograms in FILE from this node's logs, for /metrics"),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),

@@ -77,7 +77,7 @@ function noteOnGaps(source: string, summaries: readonly GapSummary[]): Note {
 
 function noteOnEvictions(source: string, summaries: readonly GapSummary[]): Note {
   const { nodes, since, until, affected } = factsOf(source, summaries);
-  const cause = "the size limit of --keep evicted them early (see logmr doctor)";
+  const cause = "the size limit of --keep or a lack of disk space evicted them early (see logmr doctor)";
   const text = `Lines of "${source}" on ${nodes} from ${since} to ${until} may be missing: ${cause}.${affected}`;
   return noteOf("evicted", text, [], { source, since, until });
 }

@@ -42,7 +42,7 @@ test.skipIf(spawnSync("unshare", [...ON_SMALL_DISK, "true"]).status !== 0)(
     const filler = `/proc/${node.process.pid}/root${disk}/filler`;
     expect(() => writeFileSync(filler, Buffer.alloc(32 * 2 ** 20))).toThrow("ENOSPC");
     const { problems, keeping } = await untilProblems(at, ["keeping-paused a", "disk-low a"]);
-    expect(problems[0]?.text).toContain("has 0% free, and --keep-min-free is 20%");
+    expect(problems[0]?.text).toContain("has 0% free, and keeping needs 5%");
     expect(keeping).toMatchObject([{ state: "paused" }]);
     writeFileSync(join(logs, "job.log"), numberedLines(10, 20));
     expect((await runClient(["sources", ...at])).stderr).toContain("Keeping is paused");

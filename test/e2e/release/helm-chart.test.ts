@@ -74,6 +74,16 @@ describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" 
   });
 });
 
+test.skipIf(!hasHelm)("Keeping leaves a fifth of the disk to the kubelet, unless the user sets another share", () => {
+  const sharesWith = (values: object): readonly string[] => [
+    ...new Set(JSON.stringify(podsWith(values)).match(/(?<=--keep-min-free=|LOGMR_KEEP_MIN_FREE","value":")[^"]+/g)),
+  ];
+  expect(sharesWith({})).toEqual(["20%"]);
+  expect(sharesWith({ settings: { "keep-min-free": "30%" } })).toEqual(["30%"]);
+  expect(sharesWith({ extraEnv: [{ name: "LOGMR_KEEP_MIN_FREE", value: "10%" }] })).toEqual(["10%"]);
+  expect(sharesWith({ keep: { enabled: false } })).toEqual([]);
+});
+
 test.skipIf(!hasHelm)("Namespaces get their own rules, and a name precedes a pattern", () => {
   const namespaces = { audit: { age: "90d" }, "ci-*": { size: "64MiB" }, "ci-load": { enabled: false } };
   expect(JSON.stringify(podsWith({ keep: { namespaces } })).match(/(?<=--keep=)[^"]+/g)).toEqual([

@@ -124,7 +124,10 @@ export class SimulatedKeeper {
       checkAlive();
       if (this.isBucketDown) throw new Error(BUCKET_DOWN);
     };
-    const local = memoryStore("local", objects.local, checkAlive, () => Number(!this.isDiskFull));
+    const local = memoryStore("local", objects.local, checkAlive, () => ({
+      totalBytes: 2 ** 40,
+      freeBytes: this.isDiskFull ? 0 : 2 ** 40,
+    }));
     const remote = this.hasBucket ? memoryStore("remote", objects.remote, checkBucket) : undefined;
     const archive = new SegmentArchive(
       { local, remote, footers: memoryStore("footers", objects.footers, checkAlive) },

@@ -1,5 +1,6 @@
 /** Stores in memory, and a parser that is much faster than the engine. */
 
+import type { DiskSpace } from "../../../src/base/disk-space.js";
 import type { SegmentStore } from "../../../src/keep/stores/segment-store.js";
 import type { TextParser } from "../../../src/keep/streams/keeper-ports.js";
 import { detectFormat, textInMemory } from "../../../src/keep/streams/stream-format.js";
@@ -10,7 +11,7 @@ export function memoryStore(
   location: string,
   objects: Map<string, Buffer>,
   check: () => void,
-  freeShare = (): number => 1,
+  diskSpace?: () => DiskSpace,
 ): SegmentStore {
   const call = async <Result>(work: () => Result): Promise<Result> => {
     check();
@@ -36,7 +37,7 @@ export function memoryStore(
     },
     delete: (name) => call(() => void objects.delete(name)),
     locate: ({ name }) => ({ kind: "file", path: name }),
-    freeShare: async () => freeShare(),
+    ...(diskSpace && { diskSpace: async () => diskSpace() }),
   };
   return store;
 }

@@ -25,6 +25,10 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* The kubelet evicts pods long before the disk is as full as a node's default allows. A flag would override the user's variable. */}}
+{{- $isGiven := hasKey .Values.settings "keep-min-free" }}
+{{- range .Values.extraEnv }}{{ if eq .name "LOGMR_KEEP_MIN_FREE" }}{{ $isGiven = true }}{{ end }}{{ end }}
+{{- if and $args (not $isGiven) }}{{ $args = append $args "--keep-min-free=20%" }}{{ end }}
 {{- toJson $args }}
 {{- end -}}
 

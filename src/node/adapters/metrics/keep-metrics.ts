@@ -36,7 +36,7 @@ export function keepMetrics(statuses: readonly KeeperStatus[], startMs: number, 
   );
   gauge(
     "logmr_keep_evicting",
-    "1 if a size limit has deleted lines before their age limit in the last two hours.",
+    "1 if a size limit or a lack of disk space has deleted lines before their age limit in the last two hours.",
     ({ evictedMs = 0 }) => Number(nowMs - evictedMs < EVICTING_MS),
   );
   const help = "1 if keeping is paused for this reason.";

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { assert } from "../../../../base/assert.js";
+import { freeShareOf } from "../../../../base/disk-space.js";
 import { getOrCreate } from "../../../../base/get-or-create.js";
 import { decodeJson, encodeJson } from "../../../../base/json-bytes.js";
 import { messageOf } from "../../../../base/message-of.js";
@@ -11,6 +12,7 @@ import { clusterDestination } from "../../../../cluster/links/restricted-records
 import { keeperName, memberIn } from "../../../../cluster/member.js";
 import type { RestrictedIdentity } from "../../../../credentials/restricted-identity.js";
 import type { LinkServer, SegmentsRequest } from "../../../../generated/logmr/v1/link.js";
+import { reserveShareOf } from "../../../../keep/disk-reserve.js";
 import type { KeepSettings } from "../../../../keep/keep-settings.js";
 import { keeperStore } from "../../../../keep/segments/keeper-store.js";
 import { numbersOf } from "../../../../keep/segments/segment-format.js";
@@ -65,7 +67,7 @@ interface OpenOperation extends SegmentOperation {
 
 interface Destination {
   readonly store: SegmentStore;
-  readonly minFreeShare: number;
+  readonly minFreeShare: number | undefined;
   /** By source and node. Each remembers which directory it uses. */
   readonly ofNodes: Map<string, SegmentStore>;
 }
@@ -140,7 +142,9 @@ export class SegmentService {
     if (kind === "list") return await store.list();
     if (object === undefined) throw new Error("the operation names no segment");
     if (kind === "delete") return await store.delete(object.name);
-    if ((await store.freeShare()) < (this.#destination?.minFreeShare ?? 0))
+    // A restricted node cannot measure this disk and replace its oldest lines, so it gets none of the reserve.
+    const disk = await this.#destination?.store.diskSpace?.();
+    if (disk !== undefined && freeShareOf(disk) < reserveShareOf(disk, this.#destination?.minFreeShare))
       throw new Error("the disk of --keep-in is nearly full");
     return await this.#budget.within(node.id, object.bytes, ended, async () => {
       await this.#quota.take(store);
