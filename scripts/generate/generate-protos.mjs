@@ -2,8 +2,8 @@
  * Generates src/generated from proto/: ts-proto types and services, and the descriptor set for server reflection.
  *
  * `--check` fails if the generated code is out of date, if `buf lint` reports a problem, or if a change would break
- * clients written against proto/accepted.binpb. `--accept` regenerates that file. Record a decision if this accepts a
- * breaking change.
+ * clients written against proto/accepted.binpb. `--accept` regenerates that file. Run it for each release, and for a change
+ * to what nodes of one semantics version exchange. The public services only gain fields.
  */
 
 import { execFileSync } from "node:child_process";

@@ -9,7 +9,7 @@ import { type Answer, Ledger, RECOVERY_MS, type Row, type Selection } from "../c
 import { LineIndex } from "../check/soak/line-index.js";
 import { LogMetric } from "../check/soak/log-metric.js";
 import { maskVerdictOf } from "../check/soak/masked-user.js";
-import { type Finding, type Line, NEW_SECRET, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
+import { type Finding, type Line, NOISE, passwordOf, urlOf } from "../check/soak/model.js";
 import { planOf } from "../check/soak/plan.js";
 import { Recorder } from "../check/soak/recorder.js";
 import { skippedNodes } from "../check/soak/skipped-nodes.js";
@@ -181,13 +181,10 @@ test.each([
   [{ stdout: `password=**** password=${passwordOf("bert")}` }, {}, "leaked"],
   [{ stderr: `cannot mask ${passwordOf("bert")}`, code: 5 }, {}, "leaked"],
   [{ stdout: "password=****" }, { mustFindNothing: true }, "leaked"],
-  [{ stdout: `password=**** ${NEW_SECRET.value}` }, {}, "masked"],
-  [{ stdout: `password=**** ${NEW_SECRET.value}` }, { hasNewRules: true }, "leaked"],
   [{}, {}, "inconclusive"],
   [{ stderr: "connection refused", code: 5 }, {}, "inconclusive"],
-])("A masked user's output %j with %j counts as %s", (output, expected, verdict) => {
-  const expectation = { mustFindNothing: false, hasNewRules: false, ...expected };
-  expect(maskVerdictOf({ code: 0, stdout: "", stderr: "", ...output }, expectation)).toBe(verdict);
+])("A masked user's output %j with %j counts as %s", (output, { mustFindNothing = false }, verdict) => {
+  expect(maskVerdictOf({ code: 0, stdout: "", stderr: "", ...output }, mustFindNothing)).toBe(verdict);
 });
 
 test.each([

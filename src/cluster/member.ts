@@ -2,10 +2,9 @@
 
 import { getOrCreate } from "../base/get-or-create.js";
 import type { NodeId } from "../base/ids.js";
-import type { Revisions } from "../job/revisions.js";
 import type { BlockedPort, PortProblem } from "./reachability/blocked-port.js";
 
-/** Version of the messages between nodes. Raise it when an older node would not understand them. */
+/** Version of the messages that cross semantics versions, such as member records. They only gain optional fields. */
 export const PROTOCOL_VERSION = 3;
 
 /** Number of incarnations reserved for each run of a node. */
@@ -46,8 +45,8 @@ export interface NodeDescription {
   readonly sources: readonly SourceOffer[];
   readonly protocolVersion: number;
   readonly semanticsVersion: number;
-  /** The nonzero revisions of its functions and formats. */
-  readonly revisions?: Revisions;
+  /** The node has `--allow-code`. No other node works on a job with user code. */
+  readonly allowsCode?: boolean;
   /** The release, such as `0.2.0`. Absent in release 0.1. */
   readonly version?: string;
   /** The member is forgotten when it stops or dies, so it has no private sources and stores no replicas. */
@@ -83,7 +82,7 @@ export interface Restriction {
   readonly gateways: readonly NodeId[];
   /** The ID of the Kubernetes cluster that has proven its name. */
   readonly provenIn?: string;
-  /** Tells two processes with this identity apart. Absent before the first link, and before release 0.8. */
+  /** Tells two processes with this identity apart. Absent before the first link. */
   readonly process?: string;
   /** How far its clock is ahead of the cluster's, or behind if negative, by its own measurement. Absent if that is negligible. */
   readonly clockSkewMs?: number;
@@ -92,7 +91,7 @@ export interface Restriction {
 export const MAX_GATEWAYS = 3;
 export const MAX_RESTRICTED_SOURCES = 16;
 
-/** Each address in the record of a restricted node. It is well formed, because older releases dial every member. */
+/** Each address in the record of a restricted node. */
 export const NO_ADDRESS = "0.0.0.0:0";
 
 /** Whether a member gossips, stores jobs and rules, and merges the partials of others. */
@@ -170,6 +169,8 @@ export interface View {
   readonly awaited?: ReadonlySet<NodeId>;
   /** The running members that this node cannot call directly. Omitted if there are none. */
   readonly obstacles?: ReadonlyMap<NodeId, Obstacle>;
+  /** Only in a work view: the members that count as dead although they are running. See `work-view.ts`. */
+  readonly otherVersions?: ReadonlySet<NodeId>;
 }
 
 const fullViews = new WeakMap<View, View>();

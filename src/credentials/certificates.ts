@@ -188,7 +188,7 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
   };
 }
 
-/** A URI of its own, which nodes of version 0.2 ignore. */
+/** A URI of its own. */
 const renewalUri = (renewal: Renewal): string =>
   `logmr-renewal:${renewal === "sso" ? renewal : `${renewal.validMs}/${renewal.untilMs}`}`;
 
@@ -212,9 +212,9 @@ export function newUserKey(): { readonly key: string; readonly publicKey: string
   return { key: pemOf(privateKey), publicKey: publicKey.export({ type: "spki", format: "pem" }).toString() };
 }
 
-/** The kind of a user who may read only part of a source. Nodes of version 0.2 refuse a kind that they do not know. */
+/** The kind of a user who may read only part of a source. A node refuses a kind that it does not know. */
 const LIMITED_USER = "limited-user";
-/** Likewise for a user with a mask, whom nodes of version 0.6 refuse. */
+/** Likewise for a user with a mask. */
 const MASKED_USER = "masked-user";
 
 /** Neither character can occur in a source name, and no glob has the separator. */

@@ -50,7 +50,7 @@ const FIELDS = {
   certificate: { certificate: "string", issuer: "string", grpc: "string" },
 } as const satisfies Record<string, Readonly<Record<string, "string" | "number">>>;
 
-/** The fields that a client of version 0.3 does not send, or that only pods receive. */
+/** The fields that a message may omit. */
 const OPTIONAL_FIELDS = {
   provider: { clientAuth: "string", usesProxy: "boolean", startStamp: "string" },
   "id-token": { startStamp: "string" },

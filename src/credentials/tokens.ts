@@ -122,7 +122,7 @@ export class TokenRegistry {
    * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
    * response may have been lost.
    */
-  redeem({ kind, secret }: Pick<Redemption, "kind" | "secret">, by: Redeemer, canMask = true): Grant | string {
+  redeem({ kind, secret }: Pick<Redemption, "kind" | "secret">, by: Redeemer): Grant | string {
     this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) return UNKNOWN_TOKEN;
@@ -131,9 +131,6 @@ export class TokenRegistry {
       return `this is a sign-in token for ${grant.user.name}; create a node token with: logmr cluster token`;
     }
     if (kind === "sign-in" && grant.admits !== "user") return NOT_A_SIGN_IN_TOKEN;
-    if (!canMask && grant.admits === "user" && grant.user.mask !== undefined)
-      return "this node is too old to mask logs; upgrade it, or sign in at a newer node";
-    // A node of 0.6 that forwards a token answers any grant without a user with the issuer's key.
     if ((kind === "join-restricted") !== (grant.admits === "restricted"))
       return "the token was altered, and is not of this kind";
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);

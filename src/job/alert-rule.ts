@@ -73,8 +73,7 @@ export const WEBHOOK_SERVICES = ["slack", "google-chat", "discord", "teams", "pa
 export type WebhookService = (typeof WEBHOOK_SERVICES)[number];
 
 /**
- * The URL, headers and key may be secrets, so they must not be logged or shown. A service is a kind of webhook, because a
- * node of version 0.2 would report the delivery to an unknown kind as done.
+ * The URL, headers and key may be secrets, so they must not be logged or shown. A service is a kind of webhook.
  */
 export type Receiver = {
   readonly name: string;

@@ -12,15 +12,11 @@ import {
   type ReplacedHolder,
 } from "./manifest.js";
 import { pathsOf } from "./manifest-entry.js";
-import { DROPPED_HOLDERS } from "./revisions.js";
 
 export interface FailedHolder extends Holder {
   /** The member's name, or `a or b` for a shared source. */
   readonly name: string;
 }
-
-/** Whether the client has allowed it, and every member supported it when the job was planned. */
-export const mayDropHolders = (job: Pick<Manifest, "revisions">): boolean => Boolean(job.revisions?.[DROPPED_HOLDERS]);
 
 /** Returns the nodes that are down, and whose kept logs one of the `failed` holders reads. */
 export const replacedBy = (

@@ -7,7 +7,7 @@ import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import type { Digest } from "../base/ids.js";
 import { ordinalOf } from "./listed-files.js";
 import { type Manifest, manifestDigest, treeShapeOf } from "./manifest.js";
-import { decodeEntry, encodeEntry, fileCountOf, type ManifestListing } from "./manifest-entry.js";
+import { fileCountOf, type ManifestListing } from "./manifest-entry.js";
 import { filesOf, type Vertex } from "./tree.js";
 
 /** Limits the JSON of what every excerpt repeats. With larger code, tables or formats, each node fetches the record once. */
@@ -61,7 +61,7 @@ export function excerptWith(common: Common, manifest: Manifest, vertices: readon
   const ranges = vertices.map((vertex) => filesOf(treeShapeOf(manifest), vertex));
   const first = Math.min(...ranges.map((range) => range.first));
   const files = manifest.files.slice(first, Math.max(...ranges.map(({ end }) => end)));
-  const part = { ...common, files: files.map(encodeEntry), precedingFiles: ordinalOf(manifest, first) };
+  const part = { ...common, files, precedingFiles: ordinalOf(manifest, first) };
   return deflateJson({ manifest: part, first, count: manifest.files.length } satisfies EncodedExcerpt);
 }
 
@@ -80,7 +80,7 @@ export function decodeExcerpt(bytes: Uint8Array, digest: Digest): Manifest | und
   };
   const manifest = {
     ...part,
-    files: Array.from({ length: count }, (_, at) => decodeEntry(part.files[at - first] ?? omitted)),
+    files: Array.from({ length: count }, (_, at) => part.files[at - first] ?? omitted),
   };
   manifestDigest(manifest, digest);
   return manifest;

@@ -62,8 +62,8 @@ interface FailureCounters {
 }
 
 /**
- * Notes near misses, and values that became NULL. Failures that are not in `dropped` are placeholders and malformed requests, or come from a job
- * with older nodes. They get a note only where types are inferred, because they are routine in access logs.
+ * Notes near misses, and values that became NULL. Failures that are not in `dropped` are placeholders and malformed requests.
+ * They get a note only where types are inferred, because they are routine in access logs.
  */
 export function malformedNotes(counters: FailureCounters, hasInferredTypes: boolean): readonly Note[] {
   const { dropped = [] } = counters;

@@ -31,6 +31,6 @@ export interface Absence {
   readonly source: string;
   /** Null for all holders of a shared source. */
   readonly node: NodeId | null;
-  /** Undefined if a node of 0.8 planned the query or relayed the call. */
+  /** Undefined for a holder that the cluster does not know, and in the jobs that release 0.8 has stored. */
   readonly cause: AbsenceCause | undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * Recovers types from the notes and errors of version 0.2, whose nodes and stored jobs have only text. The patterns
+ * Recovers types from the notes and errors of version 0.2, whose stored jobs have only text. The patterns
  * describe that release, so they do not follow later rewording.
  */
 
@@ -66,9 +66,4 @@ export function parseLegacyQueryError(message: string): QueryErrorDetails | unde
   const [, name, literal] = /^(?:"([^"]+)" is |'(.*?)' is not )/.exec(message) ?? [];
   if (name !== undefined) return { code: "type-mismatch", operand: name };
   return literal === undefined ? { code: "syntax" } : { code: "bad-literal", operand: literal };
-}
-
-/** Returns the cause of a refusal, if a client acts on it. `INPUT_CHANGED` is as in the metadata of `NO_RESULT`. */
-export function parseLegacyRefusal(message: string): string | undefined {
-  return message.includes("changed while the job was reading it") ? "INPUT_CHANGED" : undefined;
 }

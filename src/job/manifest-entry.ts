@@ -4,12 +4,9 @@ import { definedOnly } from "../base/defined-only.js";
 import type { Digest, NodeId } from "../base/ids.js";
 import type { FilePod } from "./pods.js";
 
-/** The steps that were added since `SEMANTICS_VERSION` was raised. Each has a revision, like a format. */
-export const VERSIONED_STEPS = ["json-concatenated", "json-cloudwatch", "json-otlp-logs", "parquet"] as const;
-
 /**
  * Steps that decode bytes into text. `cr` converts lone carriage returns to newlines. The `json` steps convert JSON documents
- * to JSON lines; see `JsonForm`. A step whose output changes needs a new name, because older planners ignore its revision.
+ * to JSON lines; see `JsonForm`.
  */
 const ENCODING_STEPS = [
   "gzip",
@@ -24,7 +21,10 @@ const ENCODING_STEPS = [
   "cr",
   "json",
   "json-member",
-  ...VERSIONED_STEPS,
+  "json-concatenated",
+  "json-cloudwatch",
+  "json-otlp-logs",
+  "parquet",
 ] as const;
 
 export type EncodingStep = (typeof ENCODING_STEPS)[number];
@@ -151,19 +151,7 @@ export const pathsOf = (entry: ManifestEntry): readonly string[] =>
 
 export const fileCountOf = (entry: ManifestEntry): number => (isListing(entry) ? entry.fileCount : 1);
 
-/** A listing as version 0.4 encodes it. Job records, excerpts, digests and vertex keys all use this form. */
-export const encodeListing = ({
-  glob,
-  digest,
-  fileCount,
-  ...common
-}: ManifestListing): ManifestFile & { listed: number } => ({
-  ...common,
-  ...{ path: glob, generation: digest, listed: fileCount },
-  ...{ format: "plain", size: 0, sealedSize: 0, mtimeMs: 0, spanDigests: [] },
-});
-
-/** Reverses {@link encodeListing}, and returns any other entry as it is. */
+/** Job records of releases up to 0.9 have a listing in the shape of a file. Converts that, and returns any other entry as it is. */
 export function decodeEntry(
   entry: ManifestEntry & Pick<ManifestListing, "paths"> & { readonly listed?: number },
 ): ManifestEntry {
@@ -182,5 +170,3 @@ export function decodeEntry(
   const optional = definedOnly({ zone, linkedSource, clauses, seekOffset, paths: entry.paths });
   return { source, node, glob, digest, fileCount: entry.listed, scanSize, ...optional };
 }
-
-export const encodeEntry = (entry: ManifestEntry): ManifestFile => (isListing(entry) ? encodeListing(entry) : entry);

@@ -11,27 +11,19 @@ import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { SourceGaps } from "./gap-summaries.js";
 import type { AbsenceCause } from "./holder-failure.js";
-import {
-  encodeEntry,
-  fileCountOf,
-  isFile,
-  isListing,
-  type ManifestEntry,
-  type ManifestFile,
-} from "./manifest-entry.js";
+import { fileCountOf, isFile, isListing, type ManifestEntry, type ManifestFile } from "./manifest-entry.js";
 import type { Note } from "./note.js";
 import type { FilePod } from "./pods.js";
 import type { JobRequest, Seek } from "./request.js";
 import { addCounters, maxCounters, type ScanCounters } from "./result.js";
-import type { Revisions } from "./revisions.js";
 import { assignSpans, type JobZone } from "./span-zones.js";
 import { type SpanLevel, type TreeShape, vertexName } from "./tree.js";
 
 /**
- * The version of the engine, which is part of every vertex key. Raise it when the same query and bytes can produce a
- * different plan or partial. Older nodes then decline all jobs. A single function or format has a revision instead.
+ * The version of everything that nodes share while they work: plans, partials, formats, functions and the messages about them. Nodes
+ * with different numbers share no work, and no cache entry. Raise it once in a release that changes any of these.
  */
-export const SEMANTICS_VERSION = 11;
+export const SEMANTICS_VERSION = 12;
 
 export {
   type Encoding,
@@ -39,15 +31,11 @@ export {
   isEncoding,
   type ManifestFile,
   stepsOf,
-  VERSIONED_STEPS,
 } from "./manifest-entry.js";
 
-/** Files that planning need not distinguish. `encoding` is set only if one of its steps has a revision. */
+/** Files that planning need not distinguish. */
 export interface FileKind
-  extends Pick<
-    ManifestFile,
-    "source" | "format" | "encoding" | "offsetMinutes" | "doubts" | "hasUnlistedKeys" | "clauses"
-  > {
+  extends Pick<ManifestFile, "source" | "format" | "offsetMinutes" | "doubts" | "hasUnlistedKeys" | "clauses"> {
   /** The digest of the format in the holders' lists. `format` changes when types are unified or widened. */
   readonly listedAs: Digest;
   readonly isEmpty?: boolean;
@@ -189,8 +177,10 @@ export interface ScanHeader extends Pick<FileSnapshot, "nowMs" | "kinds"> {
   readonly request: JobRequest;
   readonly planner: NodeId;
   readonly semanticsVersion: number;
-  /** The revision of each function and format that the job uses. Absent in a local query. */
-  readonly revisions?: Revisions;
+  /** Absent in a local query. */
+  readonly isClusterJob?: true;
+  /** The job continues without the holders that fail. See `dropped-holders.ts`. */
+  readonly mayDropHolders?: true;
   /** Results of the finished subqueries, if any. */
   readonly parts?: readonly ManifestSubquery[];
   /** The JSON of the scan's `MapPlan`. A restricted node receives it in place of `parts`, which have the rows of other nodes. */
@@ -246,7 +236,7 @@ const digests = new WeakMap<Manifest, Digest>();
  * manifest.
  */
 export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
-  const digest = digests.get(manifest) ?? known ?? digestOf(canonicalJson(mapEntries(manifest, encodeEntry)));
+  const digest = digests.get(manifest) ?? known ?? digestOf(canonicalJson(manifest));
   digests.set(manifest, digest);
   return digest;
 }

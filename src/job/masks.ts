@@ -1,6 +1,6 @@
 /**
  * The masks of a request. They are the outermost prefix of its format string, so they reach every sampler, scan and cache key. Code that
- * does not remove the prefix, including that of version 0.6, rejects the format instead of reading unmasked text.
+ * does not remove the prefix rejects the format instead of reading unmasked text.
  */
 
 /** In the order of their bits in the kernels. */
@@ -63,7 +63,7 @@ export const maskWithout = (mask: Mask | undefined, other: Mask | undefined): Ma
     .filter((kind) => !kindsOfMask(other).includes(kind))
     .join();
 
-/** Version 0.6 reads this as a custom format with an invalid mapping. A colon would end its prefix, so `key:` is written `key/`. */
+/** Stored rules have this form. A colon would end the prefix, so `key:` is written `key/`. */
 const MARK = "own:masks?,";
 const PREFIX = /^own:masks\?,([^:&]*)&([^:&]*)&([0-9a-f]*)&([0-9a-f]{32}|):/;
 

@@ -1,11 +1,11 @@
-/** Notes as manifests and job statuses hold them: as texts, which every version reads, and again with their codes. */
+/** Notes as manifests and job statuses hold them: as texts, and again with their codes. */
 
 import { parseLegacyNote } from "./legacy-messages.js";
 import { isNoteCode, type Note, noteTexts } from "./note.js";
 
 export interface StoredNotes {
   readonly notes: readonly string[];
-  /** The same notes with their codes. A node of 0.2 does not write them, and may change `notes` without them. */
+  /** The same notes with their codes. Jobs that release 0.2 stored lack them. */
   readonly typedNotes: readonly Note[];
 }
 

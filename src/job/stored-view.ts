@@ -5,9 +5,6 @@
 
 export const STORED_VIEW = "@kept/";
 
-/** The revision of the nodes that have this view, and that read version 2 of the segment format. */
-export const STORED_VIEW_FEATURE = "feature:stored-view";
-
 /** Returns the glob within the view, or undefined if `glob` selects files. */
 export const storedGlobOf = (glob: string): string | undefined =>
   glob.startsWith(STORED_VIEW) ? glob.slice(STORED_VIEW.length) || "**" : undefined;

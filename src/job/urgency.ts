@@ -1,7 +1,6 @@
 /** Classifies jobs, so that a search or a rule does not wait for a large job, and a small one does not start many threads. */
 
 import { getOrCreate } from "../base/get-or-create.js";
-import { mayDropHolders } from "./dropped-holders.js";
 import { type Manifest, seekOffsetOf } from "./manifest.js";
 import { isListing } from "./manifest-entry.js";
 import { isEvaluation } from "./submitter.js";
@@ -25,7 +24,7 @@ export function urgencyOf(manifest: Manifest): Urgency {
 function classify(manifest: Manifest): Urgency {
   const { request, files } = manifest;
   if (isEvaluation(request)) return "small";
-  if (!mayDropHolders(manifest)) return "bulk";
+  if (!manifest.mayDropHolders) return "bulk";
   const bytes = files.reduce((sum, file) => sum + file.scanSize - seekOffsetOf(manifest, file), 0);
   return bytes <= SMALL_JOB_BYTES && files.every((file) => isListing(file) || file.encoding === undefined)
     ? "small"

@@ -14,10 +14,8 @@ import { digestOf } from "../base/digest.js";
 import type { Digest, VertexKey } from "../base/ids.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
-import { encodeEntry } from "./manifest-entry.js";
+import { isListing, type ManifestEntry } from "./manifest-entry.js";
 import { onlyMasks } from "./masks.js";
-import { RELEASE_PREFIX } from "./releases.js";
-import { FORMAT_PREFIX, MASKS, nonzeroRevisions, type Revisions } from "./revisions.js";
 import {
   type ByteRange,
   childrenOf,
@@ -94,16 +92,11 @@ export function vertexKeysOf(manifest: Manifest): VertexKeys {
 export class VertexKeys {
   readonly #manifest: Manifest;
   readonly #shape: TreeShape;
-  readonly #revisions: Revisions | undefined;
-  readonly #formatRevisions: Revisions | undefined;
   readonly #masks: string | undefined;
   readonly #keys = new Map<string, VertexKey>();
 
   constructor(manifest: Manifest) {
-    this.#revisions = nonzeroRevisions(manifest);
-    this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_PREFIX]);
-    const masks = onlyMasks(manifest.request.format);
-    this.#masks = masks && `${masks}${manifest.revisions?.[MASKS]}`;
+    this.#masks = onlyMasks(manifest.request.format);
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
   }
@@ -129,7 +122,7 @@ export class VertexKeys {
   /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range is growing. */
   contentKeyOf(vertex: RangeVertex): VertexKey | undefined {
     const file = this.#fileOf(vertex);
-    if (file.listedVersion) return undefined;
+    if (isListing(file) || file.listedVersion) return undefined;
     const isIdle = this.#manifest.nowMs - file.mtimeMs >= IDLE_FILE_MS;
     if (file.encoding === undefined && !isIdle && !isSealed(file, rangeOf(vertex, file.scanSize))) return undefined;
     // Rotation renames an archive, which changes its generation. Its size, mtime and sampled pages still identify it.
@@ -139,35 +132,37 @@ export class VertexKeys {
   }
 
   #rangeKey(vertex: RangeVertex): VertexKey {
-    const revisions = this.#revisions;
     const { zone } = this.#fileOf(vertex);
-    const identity = { ...this.#contentOf(vertex), zone, plan: this.#manifest.planDigest, revisions };
+    const identity = { ...this.#contentOf(vertex), zone, plan: this.#manifest.planDigest };
     return digestOf(canonicalJson(identity)) as string as VertexKey;
   }
 
-  #fileOf(vertex: RangeVertex): ManifestFile {
+  #fileOf(vertex: RangeVertex): ManifestEntry {
     const file = this.#manifest.files[vertex.file];
     assert(file !== undefined, `the manifest has a file ${vertex.file}`);
-    return encodeEntry(file);
+    return file;
   }
 
   #contentOf(vertex: RangeVertex): Readonly<Record<string, unknown>> {
     const file = this.#fileOf(vertex);
     const range = rangeOf(vertex, file.scanSize);
-    return {
+    const common = {
       source: file.source,
-      path: file.path,
       node: file.node,
-      format: formatWithin(file.format, range),
       masks: this.#masks,
-      hole: file.holeSize,
       range: [range.start, range.end],
+      semantics: this.#manifest.semanticsVersion,
+    };
+    if (isListing(file)) return { ...common, glob: file.glob, listing: file.digest };
+    return {
+      ...common,
+      path: file.path,
+      format: formatWithin(file.format, range),
+      hole: file.holeSize,
       // Without the level, a parent with one child would have its key, and wait for itself.
       content: file.listedVersion ? [manifestDigest(this.#manifest), vertex.level] : this.#rangeDigest(file, vertex),
       generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
-      semantics: this.#manifest.semanticsVersion,
-      revisions: this.#formatRevisions,
     };
   }
 

@@ -12,7 +12,8 @@ import { isPlaced } from "../cluster/placement/ring.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
-import { SIDE_CHANNEL_TAGS, SideChannel } from "./side-channel.js";
+import { CONTROL_TAGS } from "./control-tags.js";
+import { SideChannel } from "./side-channel.js";
 
 /** One peer is probed per interval, which tracks drift. A node reports a step of its own clock immediately. */
 const PROBE_INTERVAL_MS = 30_000;
@@ -38,7 +39,7 @@ export class ClockSkew {
 
   constructor(network: PeerNetwork, clock: Clock) {
     this.#clock = clock;
-    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.clock, {
+    this.#channel = new SideChannel(network, CONTROL_TAGS.clock, {
       onConnected: (peer) => {
         this.#offsets.delete(peer);
         this.#probe(peer);

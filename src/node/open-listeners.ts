@@ -3,6 +3,7 @@
 import { isLoopback, parseHostPort } from "../base/host-port.js";
 import { messageOf } from "../base/message-of.js";
 import type { ExchangeServer } from "../generated/logmr/v1/exchange.js";
+import { SEMANTICS_VERSION } from "../job/manifest.js";
 import type { Log } from "../ports/log.js";
 import { processClock } from "../runtime/clock.js";
 import { addressesOfHost, interfaceWith, isWildcard } from "../runtime/host-addresses.js";
@@ -31,6 +32,7 @@ import type { Trust } from "./security/trust.js";
 import type { KubernetesSettings } from "./settings/kubernetes-settings.js";
 import type { Listeners } from "./settings/listeners.js";
 import { chooseHost, ownInterfaces } from "./settings/own-host.js";
+import { withVersionEnvelope } from "./version-envelope.js";
 
 /** Time allowed for in-flight calls to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
@@ -97,7 +99,8 @@ export async function openListeners(
     sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso, roster: gateway, pods };
   const network = await explainListenError("listen", listeners, openPeerNetwork(identity, listeners.listen, admission));
   closers.push(() => network.stop());
-  const shared = relay && sso ? sso.attach(relay.attach(network)) : network;
+  const enveloped = withVersionEnvelope(network, SEMANTICS_VERSION);
+  const shared = relay && sso ? sso.attach(relay.attach(enveloped)) : enveloped;
   const bound = { listen: network.listen, grpc: grpc.address, http: http.address };
   const serveTwins = (handler: TwinHandler): void => {
     twins = handler;

@@ -5,9 +5,6 @@ import { decodeJson, encodeJson } from "../base/json-bytes.js";
 import { orElse } from "../base/or-else.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../ports/peer-network.js";
 
-/** The driver uses the other tags up to 11. Nodes ignore messages with an unknown tag. */
-export const SIDE_CHANNEL_TAGS = { revocations: 5, clock: 6, tokens: 7, alerts: 8, sso: 9 } as const;
-
 interface Listener<Message> {
   /** Called once for each new connection. */
   onConnected(peer: NodeId): void;

@@ -22,13 +22,10 @@ import type { QueryPlan } from "../engine/plan.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { SETTLED_IN_MEMBERS } from "../job/releases.js";
-import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
 import type { JobStatus } from "../job/status.js";
 import { watchSharedSources } from "../planner/finding/shared-source-watch.js";
 import { standInDuty } from "../planner/finding/stand-ins.js";
 import { planningPorts } from "../planner/planning-ports.js";
-import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
@@ -388,12 +385,7 @@ const describeSelf = async (
   sources: offersOf(config),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: {
-    ...OWN_REVISIONS,
-    ...INDEX_REVISIONS,
-    ...SETTLED_IN_MEMBERS,
-    ...(config.allowCode && USER_CODE_REVISIONS),
-  },
+  ...(config.allowCode && { allowsCode: true }),
   version: packageVersion(),
   createdMs: identityCreatedMs(config.dataDir),
   ...(config.ephemeral && { ephemeral: true }),

@@ -4,14 +4,7 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
-import {
-  allFilesOf,
-  type FileKind,
-  type Manifest,
-  type ManifestFile,
-  stepsOf,
-  VERSIONED_STEPS,
-} from "../job/manifest.js";
+import { allFilesOf, type FileKind, type Manifest, type ManifestFile } from "../job/manifest.js";
 import { isFile, type ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
 import { matchingSetsOf } from "./columns/computed-fields.js";
@@ -68,13 +61,12 @@ function kindOf(
   hasInvalidUtf8: boolean | undefined,
   requested: string | undefined,
 ): Omit<FileKind, "listedAs"> {
-  const { source, path, format, encoding, offsetMinutes, doubts, hasUnlistedKeys, pod } = file;
+  const { source, path, format, offsetMinutes, doubts, hasUnlistedKeys, pod } = file;
   return {
     source,
     format,
     paths: [path],
     ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys, fieldSets: matchingSetsOf(requested, fileName(file)) }),
-    ...(encoding && VERSIONED_STEPS.some((step) => stepsOf(encoding).includes(step)) && { encoding }),
     ...(isEmptyFile(file) && { isEmpty: true }),
     ...(pod !== undefined && {
       pod:

@@ -20,7 +20,6 @@ import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
 import { distinctNotes } from "../job/note.js";
 import { isPodField, parsePodPath } from "../job/pods.js";
-import { INDEX_REVISIONS, LISTINGS } from "../job/revisions.js";
 import { storeNotes } from "../job/stored-notes.js";
 import { misfitNotes } from "./columns/misfits.js";
 import { labelColumnsOf } from "./columns/query-pods.js";
@@ -30,7 +29,6 @@ import { isEmptyFile, notedFilesOf, type PlannedFile, plannedFilesOf } from "./f
 import { stageOf } from "./known-stages.js";
 import { relevantNotes } from "./relevant-notes.js";
 import { checkDisclosure } from "./restricted-scans.js";
-import { planRevisions } from "./revisions/used-revisions.js";
 import { fromTextsOf } from "./source-glob.js";
 
 /** A manifest whose next scan is not planned yet. */
@@ -88,12 +86,6 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const scanned = draft.inputs ? scannedEntries(draft.inputs, plan) : [...all.keys()];
   const files = withoutRuledOut(all, isIndexed ? indexed.ruledOut : [], scanned);
   checkDisclosure({ ...draft, files }, state, map);
-  const revisions = {
-    ...planRevisions(plan),
-    ...draft.revisions,
-    ...(isIndexed && INDEX_REVISIONS),
-    ...(draft.kinds && { [LISTINGS]: 1 }),
-  };
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
   const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
   const inferred = convertsJoinedText(plan) && { hasInferredTypes: true };
@@ -103,7 +95,6 @@ export function planNextScan(draft: ManifestDraft): Manifest {
     ...inferred,
     ...((notes.length > 0 || draft.notes !== undefined) && storeNotes(notes)),
     files,
-    revisions,
     planDigest: withKindsDigest(jobPlanDigest(map, files, draft), draft),
   };
 }

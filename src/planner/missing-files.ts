@@ -8,11 +8,10 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { addressText, isFull } from "../cluster/member.js";
 import { blockageRemedy, blockageText } from "../cluster/reachability/blocked-port.js";
-import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
+import { versionText } from "../cluster/work-view.js";
+import type { MissingFileSet, MissingInput } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { isOutdated, PREVIOUS_RELEASE } from "../job/releases.js";
 import type { JobRequest } from "../job/request.js";
-import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./finding/source-files.js";
 import type { SourceGlob } from "./source-glob.js";
@@ -61,13 +60,11 @@ export function missingInputOf(inputs: readonly FoundInput[], request: JobReques
 
 /** Says why running holders are missing from an incomplete result, if upgrading would include them. */
 export function versionNotes(inputs: readonly Pick<FoundInput, "found">[]): readonly Note[] {
-  const holders = inputs
-    .flatMap(({ found }) => found.unreachable)
-    .filter(({ why, disagreements = [] }) => why === "version" && !disagreements.includes(USER_CODE));
+  const holders = inputs.flatMap(({ found }) => found.unreachable).filter(({ why }) => why === "version");
   const names = new Set(
-    holders.flatMap(({ members }) => members.map(({ name, version = "0.1" }) => `${name} (version ${version})`)),
+    holders.flatMap(({ members }) => members.map((member) => `${member.name} (${versionText(member)})`)),
   );
-  const text = `${nameList([...names])} cannot take part in this query; upgrade all nodes to the same version`;
+  const text = `${nameList([...names])} cannot take part in this query; run the same version of logmr on all nodes`;
   return names.size === 0 ? [] : [noteOf("node-skipped", text)];
 }
 
@@ -137,7 +134,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
       .filter((holder) => holder.why === why && !holder.blockage && !isBusy(holder))
       .flatMap((holder) => describeHolder(source, holder));
   const silent = holdersThatAre("silent");
-  const incompatible = holdersThatAre("version");
+  const [otherVersion, withoutCode] = [holdersThatAre("version"), holdersThatAre("no-code")];
   const unreadable = noteOnUnreadable(found.files);
   const absent = found.unreachable.flatMap((holder) =>
     holder.why === "silent" && !holder.blockage && !isBusy(holder) ? holder.members : [],
@@ -151,20 +148,12 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     holders.length === 1
       ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
       : `${nameList(holders)} ${plural}, so their "${source}" logs are unavailable`;
-  const differences = new Set(found.unreachable.flatMap(({ disagreements = [] }) => disagreements));
-  const outdated = found.unreachable.flatMap(({ members }) => members.filter(isOutdated));
-  const refusesCode = differences.has(USER_CODE);
-  const version = refusesCode
-    ? "user code"
-    : outdated.length > 0
-      ? "sharing work with this version"
-      : differences.size === 0
-        ? `semantics version ${SEMANTICS_VERSION}`
-        : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
   const problems = [
     silent.length > 0 && unavailable(silent, "is not responding", "are not responding"),
     busy.length > 0 && unavailable(busy, "is running but too busy to answer", "are running but too busy to answer"),
-    incompatible.length > 0 && unavailable(incompatible, `does not support ${version}`, `do not support ${version}`),
+    otherVersion.length > 0 &&
+      unavailable(otherVersion, "runs another version of logmr", "run other versions of logmr"),
+    withoutCode.length > 0 && unavailable(withoutCode, "does not support user code", "do not support user code"),
     firstBlocked !== undefined &&
       unavailable(
         blocked.map(({ name }) => name),
@@ -176,15 +165,14 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   ].filter((problem) => problem !== false);
   const remedies = [
     busy.length > 0 && "try again in a few seconds",
-    outdated.length > 0 && `upgrade ${nameList(outdated.map(({ name }) => name))} to ${PREVIOUS_RELEASE} or later`,
     firstBlocked !== undefined &&
       blockageRemedy({ ...firstBlocked.blockage, address: nameList(blocked.map(({ blockage }) => blockage.address)) }),
-    refusesCode &&
+    withoutCode.length > 0 &&
       (found.unreachable.every(({ members }) => members.every(isFull))
         ? "start every node with --allow-code"
         : "use SQL, since restricted nodes never run user code"),
-    incompatible.length > 0 && !refusesCode && outdated.length === 0 && "run the same version of logmr on all nodes",
-    (absent.some((member) => !isOutdated(member)) || unknown > 0) &&
+    otherVersion.length > 0 && "run the same version of logmr on all nodes",
+    (absent.length > 0 || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
     unreadable.length > 0 && remedyForUnreadable(found.files),
     found.unreachable.some(({ watermarkMs = 0 }) => watermarkMs > 0) &&
@@ -205,14 +193,13 @@ function retireCommandFor(members: readonly Member[]): string {
 }
 
 function describeHolder(source: string, holder: UnreachableHolder): readonly string[] {
-  const { members, remembered = [], why, disagreements } = holder;
+  const { members, remembered = [], why } = holder;
   const files = nameList(remembered.map((file) => `${source}:${file.path}`));
   return members.map((member) => {
-    const { name, semanticsVersion, version: release = "0.1", blocked = [] } = member;
+    const { name, blocked = [] } = member;
     const grpc = addressText(member);
-    if (disagreements !== undefined || (why === "version" && isOutdated(member)))
-      return `${name} (${grpc}, version ${release})`;
-    const version = why === "version" ? `, semantics version ${semanticsVersion}` : "";
+    if (why === "no-code") return `${name} (${grpc})`;
+    const version = why === "version" ? `, ${versionText(member)}` : "";
     const ports = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
     const kept = holder.watermarkMs ? `, kept up to ${watermarkText(holder.watermarkMs)}` : "";
     return `${name} (${grpc}${version}${ports}${kept}${files === "" ? "" : `, last seen with ${files}`})`;

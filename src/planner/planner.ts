@@ -12,10 +12,10 @@ import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest, NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeResult, encodeWithin } from "../cluster/job/result-codec.js";
-import type { View } from "../cluster/member.js";
+import type { Member, View } from "../cluster/member.js";
 import { indexNeedlesOf, MISFIT_PART, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
-import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
+import { type FailedHolder, withoutHolders } from "../job/dropped-holders.js";
 import { covers, type Extent } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
@@ -23,11 +23,9 @@ import { forbiddenReading } from "../job/job-sources.js";
 import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing, type ManifestListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
-import { isCurrent, isOutdated, JOB_REVISIONS, outdatedMembers } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
-import { computes, disagreements, INDEX_REVISIONS, type Revisions, USER_CODE } from "../job/revisions.js";
 import { rightsKeyOf } from "../job/source-rights.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import type { Clock } from "../ports/clock.js";
@@ -37,7 +35,7 @@ import { mayBundleLogs, needsUnbundledLogs } from "./bundled-logs.js";
 import { hasDeclaredColumns, widenFormats } from "./columns/query-state.js";
 import { resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
-import { plannedFilesOf } from "./file-kinds.js";
+import { withCodeHolders } from "./finding/code-holders.js";
 import { type SourceFinder, sourceNames } from "./finding/source-files.js";
 import type { ListingStore, StoredListing } from "./holder/listing-store.js";
 import { mayUseIndexes, searchIndexes } from "./holder/search-indexes.js";
@@ -49,8 +47,6 @@ import type { FoundInput } from "./missing-files.js";
 import { readRefusal } from "./read-refusal.js";
 import { withinOrderedFiles } from "./restricted-files.js";
 import { isPrivatePart, withPartLimits } from "./restricted-scans.js";
-import { OWN_REVISIONS } from "./revisions/own-revisions.js";
-import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { fromTextsOf, isKnownJournal, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 import { planWithoutMissing, withoutUnneeded, withUnneeded } from "./unneeded-holders.js";
 
@@ -81,9 +77,17 @@ export class SourcePlanner implements Planner {
   plan(job: PlanJob, onPlanned: (outcome: Manifest | PlanRefusal) => void): void {
     const done: typeof onPlanned = (outcome) => onPlanned("code" in outcome ? outcome : withLifetime(outcome, job));
     const { jobId, clientKey, earlier } = job;
-    const { dropsHolders: _, series: _series, endsWithCaller: _ends, ...request } = job.request;
+    const { dropsHolders, series: _series, endsWithCaller: _ends, ...request } = job.request;
     const globs = refusing(() => permittedGlobs(job));
-    const header = { jobId, clientKey, request, semanticsVersion: SEMANTICS_VERSION, planner: this.#self };
+    const header: Header = {
+      jobId,
+      clientKey,
+      request,
+      semanticsVersion: SEMANTICS_VERSION,
+      planner: this.#self,
+      isClusterJob: true,
+      ...(dropsHolders && request.allowIncomplete && { mayDropHolders: true }),
+    };
     if ("code" in globs) {
       done(globs);
       return;
@@ -198,8 +202,7 @@ export class SourcePlanner implements Planner {
     planned: Manifest | PlanRefusal,
     done: (outcome: Manifest | PlanRefusal) => void,
   ): void {
-    // An outdated member might show the job to users who may not read the files that an index rules out.
-    if ("code" in planned || !mayUseIndexes(planned) || outdatedMembers(job.view.members).length > 0) {
+    if ("code" in planned || !mayUseIndexes(planned)) {
       done(planned);
       return;
     }
@@ -235,25 +238,18 @@ export class SourcePlanner implements Planner {
         pending -= group.length;
         if (pending === 0) done(withinOrderedFiles(inputs, job.request));
       };
-      this.#finder.find(
-        viewForListing(job),
-        question,
-        collect,
-        ({ semanticsVersion }) => semanticsVersion === SEMANTICS_VERSION,
-        job.small,
-      );
+      this.#finder.find(viewForListing(job), question, collect, job.small);
     }
   }
 }
 
-/** Marks the later jobs of a series as follow-ups, and the jobs that end with their callers. A node of 0.8 announces no callers. */
-function withLifetime({ endsWithCaller: _, ...manifest }: Manifest, { request, earlier, view }: PlanJob): Manifest {
+/** Marks the later jobs of a series as follow-ups, and the jobs that end with their callers. */
+function withLifetime({ endsWithCaller: _, ...manifest }: Manifest, { request, earlier }: PlanJob): Manifest {
   const isTransient = request.durability === undefined;
-  const areAllCurrent = view.members.every((member) => member.state === "left" || isCurrent(member));
   return {
     ...manifest,
     ...(isTransient && earlier && request.series && { isFollowUp: true }),
-    ...(isTransient && request.endsWithCaller && areAllCurrent && { endsWithCaller: true }),
+    ...(isTransient && request.endsWithCaller && { endsWithCaller: true }),
   };
 }
 
@@ -293,7 +289,7 @@ export function mayBeSmall(job: Pick<PlanJob, "request" | "view">): boolean {
 
 function permittedGlobs({ request, view }: Pick<PlanJob, "request" | "view">): readonly SourceGlob[] | PlanRefusal {
   const self = view.members.find(({ id }) => id === view.self);
-  if (request.code !== undefined && self?.revisions?.[USER_CODE] === undefined) {
+  if (request.code !== undefined && self?.allowsCode !== true) {
     return {
       code: "forbidden",
       message: `${self?.name ?? "this node"} does not run user code; start it with --allow-code`,
@@ -306,43 +302,34 @@ function permittedGlobs({ request, view }: Pick<PlanJob, "request" | "view">): r
   return request.inputs === undefined ? globs : mergeJournalGlobs(globs, view);
 }
 
-type Header = Pick<Manifest, "jobId" | "clientKey" | "request" | "semanticsVersion" | "planner">;
-
-const isAgreed = (manifest: Manifest, { view }: PlanJob): boolean =>
-  view.members.every(
-    (member) => member.state === "left" || isOutdated(member) || disagreements(manifest, member).length === 0,
-  );
+type Header = Omit<ScanHeader, "nowMs" | "kinds" | "parts" | "compiledMap">;
 
 function planInputs(
   job: PlanJob,
   header: Header & Pick<Manifest, "nowMs">,
   inputs: readonly FoundInput[],
 ): Manifest | PlanRefusal {
-  const planWith = (revisions: Revisions = {}): Manifest | PlanRefusal => {
-    const required = { ...header, revisions: { ...revisions, ...JOB_REVISIONS } };
-    const usable = inputs.map((input) => ({ ...input, found: withAgreeingHolders(input.found, required) }));
-    const draft = draftManifest(job, required, usable);
-    return "code" in draft ? draft : planNextScan(draft);
-  };
-  const formats = inputs.flatMap(({ found }) =>
-    [...found.files.map(({ description }) => description), ...found.lists.flatMap(({ list }) => list.kinds)].flatMap(
-      formatsOf,
-    ),
+  const draft = draftManifest(
+    job,
+    header,
+    header.request.code === undefined
+      ? inputs
+      : inputs.map((input) => ({ ...input, found: withCodeHolders(input.found) })),
   );
-  const first = planWith(requestRevisions(job.request, formats, job.view.members));
-  // Compiling may reveal more functions, such as operators, on which a holder disagrees.
-  return "code" in first || isAgreed(first, job) ? first : planWith(first.revisions);
+  return "code" in draft ? draft : planNextScan(draft);
 }
 
 /** Plans a job over the files of an earlier one. Returns undefined if the holders must be asked again. */
 function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submittedMs: number): Manifest | undefined {
   if (!canContinue(job, earlier)) return undefined;
-  const formats = plannedFilesOf(earlier).flatMap(formatsOf);
-  const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...JOB_REVISIONS };
-  if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
-  const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));
-  return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;
+  if (earlier.dropped !== undefined && !header.mayDropHolders) return undefined;
+  const manifest = planNextScan(continueManifest(earlier, { ...header, submittedMs }));
+  // The earlier job may have files whose holders do not run user code.
+  const hasHolders = header.request.code === undefined || job.view.members.every(runsCode);
+  return hasHolders ? withoutUnneeded(manifest, job.view) : undefined;
 }
+
+const runsCode = ({ state, allowsCode }: Member): boolean => state === "left" || allowsCode === true;
 
 /** Whether a job can reuse the files of an earlier one: it reads the same inputs the same way, and needs no more holders. */
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
@@ -355,8 +342,7 @@ function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);
   const isCompleteEnough = lacking === undefined || request.allowIncomplete || lacking.isUntried === true;
-  const own = { semanticsVersion: SEMANTICS_VERSION, revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS } };
-  const isCompatible = request.format === before.format && computes(earlier)(own);
+  const isCompatible = request.format === before.format && earlier.semanticsVersion === SEMANTICS_VERSION;
   return hasSameInputs && hasSameFilter && hasEnoughHolders && isCompleteEnough && isCompatible;
 }
 

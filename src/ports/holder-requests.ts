@@ -73,7 +73,7 @@ export interface HolderReply {
   readonly scan: Scanned | NotScanned;
   /** The holders that were omitted because of `HolderRequest.omitsLate`. Absent if there are none. */
   readonly late?: readonly NodeId[];
-  /** Why other holders did not respond. Absent if there are none, and in the replies of 0.8. */
+  /** Why other holders did not respond. Absent if there are none. */
   readonly failed?: readonly { readonly holder: NodeId; readonly cause: CallFailure }[];
 }
 

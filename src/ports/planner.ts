@@ -36,7 +36,7 @@ export interface PlanJob {
   readonly small?: {
     readonly describe: Describe;
     /** Why the holders for which `describe` has failed did not respond. */
-    readonly causes: ReadonlyMap<NodeId, AbsenceCause | undefined>;
+    readonly causes: ReadonlyMap<NodeId, AbsenceCause>;
   };
 }
 

@@ -180,6 +180,8 @@ export interface Absences {
   readonly present: readonly string[];
   /** The names of the nodes that should, but cannot. */
   readonly dead: readonly string[];
+  /** Those of them that are running another version. They still apply their own retention. */
+  readonly running?: readonly string[];
   /** The members that have left and may have kept logs. `key` differs each time that a member leaves. */
   readonly departures: readonly { readonly node: string; readonly key: string }[];
 }

@@ -6,8 +6,8 @@
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "../base/message-of.js";
 import { isFull, type Member, type View } from "../cluster/member.js";
+import { otherVersionText } from "../cluster/work-view.js";
 import type { Feed, FeedBatch, FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
-import { isOutdated, TOO_OLD } from "../job/releases.js";
 import { firstHolders } from "../planner/finding/ask-holders.js";
 import { offersOf, sourceNames } from "../planner/finding/source-files.js";
 import type { Cursors } from "./cursors.js";
@@ -147,7 +147,8 @@ export class ClusterTail {
     while (!signal.aborted) {
       const holder = this.#holderOf(feed.wanted, failed);
       if (holder === undefined) {
-        feed.state = { problem: feed.wanted.holders.every(isOutdated) ? TOO_OLD : problem };
+        const other = feed.wanted.holders.find(({ id }) => this.#ports.view().otherVersions?.has(id));
+        feed.state = { problem: other === undefined ? problem : otherVersionText(other) };
         await setTimeout(retryMs);
         retryMs = problem === NO_RESPONSE ? MIN_RETRY_MS : Math.min(2 * retryMs, MAX_RETRY_MS);
         failed.clear();
@@ -167,9 +168,7 @@ export class ClusterTail {
 
   /** Prefers the holders that queries use, and avoids one whose mount has other files than theirs. */
   #holderOf({ source, holders }: WantedFeed, failed: ReadonlySet<string>): Member | undefined {
-    const running = holders.filter(
-      (holder) => holder.state !== "dead" && !isOutdated(holder) && !failed.has(holder.id),
-    );
+    const running = holders.filter((holder) => holder.state !== "dead" && !failed.has(holder.id));
     const alike = running.filter(({ sources }) => !sources.some(({ name, isUnlike }) => name === source && isUnlike));
     return firstHolders(this.#ports.view(), alike, source)[0] ?? running[0];
   }

@@ -9,7 +9,7 @@ import {
   type NotScanned,
   type OmittedBytes,
 } from "../ports/holder-requests.js";
-import type { Listing } from "../ports/source-catalog.js";
+import { listingForOthers } from "./listing-messages.js";
 import { type Check, isNumber, isText, isWellFormedListing, listOf, objectWith } from "./listing-shapes.js";
 
 /** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
@@ -48,16 +48,10 @@ export function holderRequestFromBytes(bytes: Uint8Array): HolderRequest | undef
   return isRequest(request) ? (request as HolderRequest) : undefined;
 }
 
-/** Leaves out what means something only to the holder. */
-const forOthers = ({ duplicates: _, files, ...listing }: Listing): Listing => ({
-  ...listing,
-  files: files.map(({ identity: _identity, ...file }) => file),
-});
-
 export function holderReplyToBytes({ holders, scan, late, failed }: HolderReply): Uint8Array {
   const partials = typeof scan === "string" ? [] : scan.partials;
   const head = deflateJson({
-    holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(forOthers) })),
+    holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(listingForOthers) })),
     scan: typeof scan === "string" ? scan : { ...scan, partials: partials.map(({ length }) => length) },
     ...(late && { late }),
     ...(failed && { failed }),

@@ -17,7 +17,7 @@ export const listOf =
   (value) =>
     Array.isArray(value) && value.every(check);
 
-/** Other keys are allowed, because the next release may add some. */
+/** Other keys are allowed. */
 export function objectWith(fields: Readonly<Record<string, Check>>): Check {
   const checks = Object.entries(fields);
   return (value) =>

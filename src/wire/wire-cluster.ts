@@ -53,6 +53,9 @@ export interface MemberNotes {
   readonly lastSeen: (source: string) => { readonly files: number; readonly bytes: number } | undefined;
 }
 
+/** The value of the public field `revisions`. Without it, a client of 0.9 refuses masks, computed fields and `doctor`. */
+const REVISIONS = { "release:0.8": 1 };
+
 export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs, lastSeen }: MemberNotes): WireMember {
   return {
     id: member.id,
@@ -71,7 +74,7 @@ export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs,
     protocolVersion: member.protocolVersion,
     semanticsVersion: member.semanticsVersion,
     version: member.version ?? "",
-    revisions: { ...member.revisions },
+    revisions: REVISIONS,
     ephemeral: member.ephemeral === true,
     away: member.away !== undefined,
     absentMs: BigInt(Math.round(absentMs)),
@@ -107,7 +110,6 @@ export function memberFromWire(wire: WireMember): ListedMember {
     protocolVersion: wire.protocolVersion,
     semanticsVersion: wire.semanticsVersion,
     ...(wire.version === "" ? {} : { version: wire.version }),
-    ...(Object.keys(wire.revisions).length === 0 ? {} : { revisions: wire.revisions }),
     ...(wire.ephemeral ? { ephemeral: true } : {}),
     ...(wire.away ? { away: true } : {}),
     ...(wire.absentMs > 0n ? { absentMs: Number(wire.absentMs) } : {}),

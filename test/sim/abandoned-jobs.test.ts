@@ -37,7 +37,3 @@ test.each([
 test.each([0, 1, 2, 3])("The job of a search goes on while its client waits at node %i", (index) => {
   expect(endOf({ endsWithCaller: true }, [0, ...Array(14).fill(index)])).toEqual(["COMPLETED"]);
 });
-
-test("No job is canceled beside a node of the previous release, which announces no clients", () => {
-  expect(endOf({ endsWithCaller: true }, [0], { hasOldMember: true })).toEqual(["COMPLETED"]);
-});

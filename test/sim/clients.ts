@@ -240,8 +240,8 @@ export class Clients {
   }
 
   /**
-   * A job may end short of COMPLETED only if it was canceled, a file changed, or a file's only holder was lost. It must
-   * then follow the submitter's options and name what is missing.
+   * A job may end short of COMPLETED only if it was canceled, an upgrade interrupted it, a file changed, or a file's only
+   * holder was lost. It must then follow the submitter's options and name what is missing.
    */
   #checkEnd(job: SimJob, { state, error, missing, manifestDigest }: JobStatus): void {
     if (state === "COMPLETED") return;
@@ -250,7 +250,8 @@ export class Clients {
       if (!job.isCancelled) throw new InvariantError(`${ended}, but it was never canceled`);
       return;
     }
-    const { nodes, sources } = this.#cluster;
+    const { nodes, sources, options } = this.#cluster;
+    if (options.otherVersions > 0 && error?.includes("planned by another version") && !this.#cluster.isFaulty) return;
     const { allowIncomplete } = job.request;
     const gone = nodes.filter((node) => node.isGone).map((node) => node.id);
     const lost = sources.files.filter(({ node }) => node !== null && gone.includes(node)).map(nameOf);

@@ -124,6 +124,7 @@ export class ClusterSimulation {
     planFaults(this.#cluster);
     this.#clients.start();
     this.#run(faultsEndMs);
+    this.#checkVersions();
     this.#cluster.endFaults();
     this.#settleViews();
     this.#run(faultsEndMs + JOB_GRACE_MS, () => this.#clients.isOver);
@@ -137,6 +138,15 @@ export class ClusterSimulation {
     const dispute = this.#watch.describeDispute(this.#cluster);
     if (dispute !== undefined) throw new InvariantError(`nodes do not agree on ${dispute}`);
     this.#checkWork();
+  }
+
+  /** Until the upgrade at the end of the faults, a node has only the jobs of its own version. */
+  #checkVersions(): void {
+    if (this.#cluster.mutation.saysAnyVersion === true) return;
+    for (const { id, driver, semantics } of this.#cluster.nodes) {
+      const foreign = driver?.jobs().find((job) => driver.manifestOf(job)?.semanticsVersion !== semantics);
+      if (foreign !== undefined) throw new InvariantError(`${id} has job ${foreign.id} of another version`);
+    }
   }
 
   /** Views must converge and stay converged. A later suspicion must be resolved quickly. */

@@ -18,7 +18,6 @@ export function runFleetHistory(seed: number): void {
   const fleet = new SimulatedFleet({
     ...{ seed, members, filesEach: random.integer(1, 35), zones: random.integer(1, 3) },
     leavesEach: random.integer(1, 2),
-    hasOldMember: random.chance(0.1),
     // Every partial is then merged by hash bucket.
     protocol: random.chance(0.3) ? { inlineBytes: 10, partBytes: 400 } : {},
   });

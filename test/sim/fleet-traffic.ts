@@ -2,11 +2,10 @@
 
 import { getOrCreate } from "../../src/base/get-or-create.js";
 import type { NodeId } from "../../src/base/ids.js";
-import { FileDescription as WireDescription } from "../../src/generated/logmr/v1/exchange.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { Exchange } from "../../src/ports/exchange.js";
-import { allMessagesOf } from "../../src/wire/file-descriptions.js";
 import { holderReplyToBytes, holderRequestToBytes } from "../../src/wire/holder-messages.js";
+import { listingToBytes } from "../../src/wire/listing-messages.js";
 
 const QUERY_TAGS = [
   encodeControl({ core: "job", message: { kind: "beacon", jobs: [] } })[0],
@@ -94,8 +93,7 @@ export class FleetTraffic {
       describe: (from, request, done) => {
         this.#request([self, from.id]);
         exchange.describe(from, request, (files) => {
-          for (const message of typeof files === "string" ? [] : allMessagesOf(files))
-            this.#count([self, from.id], WireDescription.encode(message).finish().length);
+          if (typeof files !== "string") this.#count([self, from.id], listingToBytes(files).length);
           done(files);
         });
       },

@@ -2,7 +2,6 @@
 
 import { MIN_SKEW_MS } from "../../src/cluster/links/own-clock.js";
 import { MAX_GATEWAYS, memberIn } from "../../src/cluster/member.js";
-import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
 import { EPOCH_MS, type SimulatedNode } from "./simulated-node.js";
 
@@ -27,7 +26,7 @@ function problemOf(cluster: SimulatedCluster, { identity: id }: SimulatedNode): 
   });
   const [machine, twin] = new Set(held.map((link) => link.machine));
   if (twin !== undefined) return `two processes are linked as ${id}: ${machine?.id} and ${twin.id}`;
-  const wanted = Math.min(MAX_GATEWAYS, remaining.filter(({ semantics }) => semantics === SEMANTICS_VERSION).length);
+  const wanted = Math.min(MAX_GATEWAYS, remaining.length);
   if (machine === undefined || held.length !== wanted) return `${id} has ${held.length} of ${wanted} links`;
   const skewMs = machine.process.clock().wallMs() - EPOCH_MS - time.nowMs;
   for (const { viewer, record } of records) {

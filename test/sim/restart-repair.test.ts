@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeRecord } from "../../src/cluster/job/record-codec.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
-import { SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import { jobIdOf } from "../../src/job/request.js";
 import { RandomStream } from "../support/random-stream.js";
 import { FaultFreeCluster } from "./fault-free-cluster.js";
@@ -64,10 +63,5 @@ describe("A restart", () => {
       repaired += lost.size;
     }
     expect(repaired).toBeGreaterThan(0);
-  });
-
-  it("of a node of the previous release resends no record that it still has", () => {
-    const { nodes, restart } = clusterWithJobs(5, { revisions: SETTLED_IN_JOBS });
-    expect(restart([nodes[2]]).sent.size).toBe(0);
   });
 });

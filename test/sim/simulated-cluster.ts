@@ -114,6 +114,7 @@ export class SimulatedCluster {
     this.network.options = { loss: 0, slowTailMs, duplication, reordering };
     for (const node of [...this.nodes, ...this.restricted]) {
       if (node.process.isFrozen) node.process.thaw();
+      node.upgrade();
       node.start();
       this.tally.add("tornWrites", node.disk.tornWrites);
       this.tally.add("fsyncMs", node.disk.slowSyncs);

@@ -8,14 +8,12 @@ import type { Member } from "../../src/cluster/member.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { updatesOf } from "../../src/cluster/membership/list-exchange.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
-import { RELEASE_REVISION } from "../../src/job/releases.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
 import { inMemory } from "../../src/job/result.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { FinishedJob } from "../../src/node/node-service.js";
-import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { PeerNetworkHandlers } from "../../src/ports/peer-network.js";
 import { RandomStream } from "../support/random-stream.js";
 import { FleetTraffic } from "./fleet-traffic.js";
@@ -37,8 +35,6 @@ export interface FleetOptions {
   readonly zones?: number;
   readonly leavesEach?: number;
   readonly protocol?: Partial<Protocol>;
-  /** The last member does not support listings. */
-  readonly hasOldMember?: boolean;
   readonly checksPorts?: boolean;
   /** Gives each member a finite CPU, which replaces `scanMs`. */
   readonly cpu?: CpuCosts;
@@ -64,7 +60,6 @@ const idOf = (index: number): NodeId =>
       52,
     ),
   );
-const { [RELEASE_REVISION]: _, ...OLD_REVISIONS } = OWN_REVISIONS;
 
 /** Jobs that select among the files of a holder, each with a test for the files that it must read exactly once. */
 export const SELECTING_JOBS = [
@@ -97,16 +92,7 @@ export class SimulatedFleet {
 
   /** Starts the members, and waits until they have joined. */
   constructor(options: FleetOptions) {
-    const {
-      members,
-      filesEach,
-      seed = 1,
-      zones = 1,
-      leavesEach = 1,
-      protocol,
-      hasOldMember,
-      checksPorts = false,
-    } = options;
+    const { members, filesEach, seed = 1, zones = 1, leavesEach = 1, protocol, checksPorts = false } = options;
     const { time } = this;
     const ids = Array.from({ length: members }, (_, index) => idOf(index));
     this.files = ids.flatMap((node) =>
@@ -139,7 +125,6 @@ export class SimulatedFleet {
           description: {
             sources: [{ name: "web", shared: false }],
             zone: `zone-${index % zones}`,
-            revisions: hasOldMember && index === members - 1 ? OLD_REVISIONS : OWN_REVISIONS,
           },
           decorate: (ports) => this.#decorate(ports, { id }),
           plansSources: true,

@@ -186,6 +186,7 @@ export class SimulatedLinks {
       const [gateway, served] = [this.gateways.get(server), this.#servers.get(node.id)];
       if (gateway === undefined || served === undefined || server.issuer !== node.issuer)
         return void handlers.onLost("the certificate was refused");
+      if (server.semantics !== node.semantics) return void handlers.onLost("the gate refuses another version");
       const [end, near] = StreamEnd.pair(this.world, node, server);
       const link = new SimulatedLink(near, { end, handlers, server: served, lifetime });
       end.onClosed = (reason) => {

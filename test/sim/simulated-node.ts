@@ -6,14 +6,13 @@ import type { Epoch } from "../../src/cluster/membership/epoch.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../../src/cluster/membership/stored-members.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
-import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
 import { SmallQueries } from "../../src/node/small/small-queries.js";
+import { withVersionEnvelope } from "../../src/node/version-envelope.js";
 import { watchedExchange } from "../../src/node/watched-exchange.js";
 import type { SourcePlanner } from "../../src/planner/planner.js";
 import { planningPorts } from "../../src/planner/planning-ports.js";
-import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
 import type { Exchange } from "../../src/ports/exchange.js";
 import type { Planner } from "../../src/ports/planner.js";
 import type { RandomStream } from "../support/random-stream.js";
@@ -55,7 +54,7 @@ export interface NodeSetup {
   readonly threads: number;
   /** Without it, concurrent tasks do not slow each other down. */
   readonly cpu?: CpuCosts | undefined;
-  /** The version that the node runs. */
+  /** The version that the node runs until it is upgraded. */
   readonly semantics?: number;
   /** The version that it reports. */
   readonly reportedSemantics?: number;
@@ -103,6 +102,7 @@ export class SimulatedNode {
   issuer = 1;
   stays: readonly NodeId[];
   readonly #setup: NodeSetup;
+  #isUpgraded = false;
   #exchange: SimulatedExchange | undefined;
 
   constructor(setup: NodeSetup) {
@@ -154,7 +154,14 @@ export class SimulatedNode {
   }
 
   get semantics(): number {
-    return this.#setup.semantics ?? SEMANTICS_VERSION;
+    return this.#isUpgraded ? SEMANTICS_VERSION : (this.#setup.semantics ?? SEMANTICS_VERSION);
+  }
+
+  /** Stops the node if it runs another version. Its next start has this one. */
+  upgrade(): void {
+    if (this.semantics === SEMANTICS_VERSION) return;
+    this.crash();
+    this.#isUpgraded = true;
   }
 
   start(): void {
@@ -168,7 +175,7 @@ export class SimulatedNode {
     const made: DriverPorts = {
       clock: toy.clock,
       random,
-      peerNetwork: network.peerNetwork(id),
+      peerNetwork: withVersionEnvelope(network.peerNetwork(id), this.#setup.reportedSemantics ?? this.semantics),
       exchange: this.#exchange,
       ...linked,
       ...(this.#setup.checksPorts && this.#portChecks(this.#exchange, linked?.exchange)),
@@ -198,7 +205,6 @@ export class SimulatedNode {
           sources: [{ name: "web", shared: true }],
           protocolVersion: PROTOCOL_VERSION,
           semanticsVersion: this.#setup.reportedSemantics ?? this.semantics,
-          revisions: planning ? OWN_REVISIONS : { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 },
           ...this.#setup.description,
         },
         seeds,

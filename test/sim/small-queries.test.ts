@@ -176,13 +176,6 @@ test("A list with too much to read is not scanned before its job", () => {
   expect([outcomes, fleet.scanned]).toEqual([["job"], []]);
 });
 
-test("Beside a member of the previous release, a search is still a small query", () => {
-  const fleet = new SimulatedFleet({ members: 4, filesEach: 3, hasOldMember: true });
-  const outcome = new FleetSearch(fleet, "search").next(5000);
-  fleet.checkResult(outcome, []);
-  expect(outcome.way).toBe("small");
-});
-
 test("A query whose client has gone stops on all holders", () => {
   const fleet = warmFleet(30);
   for (const { id } of fleet.nodes) fleet.scanMs.set(id, 500);

@@ -12,7 +12,6 @@ import { mapPlanDigest, type QueryPlan } from "../../src/engine/plan.js";
 import { ALL_BUCKETS } from "../../src/job/hash-bucket.js";
 import { type Manifest, type ManifestFile, type MissingInput, SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { isFile } from "../../src/job/manifest-entry.js";
-import { SETTLED_IN_JOBS } from "../../src/job/releases.js";
 import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
@@ -189,7 +188,7 @@ export class ToyPlanner implements Planner {
         clientKey,
         request,
         planner,
-        revisions: SETTLED_IN_JOBS,
+        isClusterJob: true as const,
       };
       const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;

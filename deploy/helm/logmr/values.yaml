@@ -88,7 +88,7 @@ nodes:
   resources:
     requests: { cpu: 75m, memory: 192Mi }
     limits: { cpu: "1", memory: 1Gi }
-  # For a canary, set imageTag to the new version and updateStrategy to OnDelete. Only the pods that you delete are upgraded.
+  # imageTag overrides image.tag for these nodes. With the strategy OnDelete, only the pods that you delete are upgraded.
   imageTag: ""
   updateStrategy: RollingUpdate
   # The logs of a Kubernetes node without a pod are not part of any result.

@@ -3,7 +3,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeClient } from "../../../src/client/remote/node-client.js";
-import { isCurrent, isOutdated, PREVIOUS_RELEASE, RELEASE } from "../../../src/job/releases.js";
 import { runClient } from "../../../test/support/node-process.js";
 import { eventually } from "../../../test/support/polling.js";
 import { BUCKET } from "../../../test/support/servers/seaweed.js";
@@ -20,7 +19,7 @@ import { logsOf } from "./traffic.js";
 import { scrape } from "./usage.js";
 
 export interface Release {
-  readonly name: typeof RELEASE | typeof PREVIOUS_RELEASE;
+  readonly name: "this build" | "the previous release";
   /** Returns the words that run its `logmr-node` as the node of that name. */
   programOf(node: string): readonly string[];
 }
@@ -41,8 +40,6 @@ export class Fleet {
   readonly host: Host;
   /** Applies to {@link STEADY_NODE}. */
   readonly threadProbe: ThreadProbe;
-  /** By node: the release that it was last started with. */
-  readonly #releases = new Map<string, Release["name"]>();
   readonly #directory: string;
   readonly #credentials: ArenaCredentials;
 
@@ -98,10 +95,7 @@ export class Fleet {
 
   /** Without `release`, the node keeps its own. Throws a {@link ScriptError} if the node exits instead. */
   async start(node: ChaosNode, release?: Release, onceFlags: readonly string[] = []): Promise<void> {
-    if (release !== undefined) {
-      node.program = release.programOf(node.name);
-      this.#releases.set(node.name, release.name);
-    }
+    if (release !== undefined) node.program = release.programOf(node.name);
     if (!(await node.start(onceFlags))) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
   }
 
@@ -122,22 +116,15 @@ export class Fleet {
     return scrape(this.host.addressesOf(index).http, this.#credentials.client);
   }
 
-  /** Waits until every node lists all others as alive, and each full node with the release that it is meant to run. */
+  /** Waits until every node lists all others as alive. */
   async converge(): Promise<void> {
     const members = this.nodes.length + Number(this.restricted.isRunning);
     for (const { grpc } of this.nodes) {
       const client = new NodeClient(grpc, this.#credentials.client);
       await eventually(async () => {
         const alive = (await client.members().catch(() => [])).filter(({ state }) => state === "alive");
-        const seen = alive.map((member) => ({
-          name: member.name,
-          release: isCurrent(member) ? RELEASE : isOutdated(member) ? "older" : PREVIOUS_RELEASE,
-        }));
-        // The record of a restricted node has the release of its gateway.
-        const expected = seen.filter(
-          ({ name, release }) => name === RESTRICTED.name || release === this.#releases.get(name),
-        );
-        return { ...(expected.length === members && seen.length === members && { found: true }), seen };
+        const seen = alive.map(({ name }) => name);
+        return { ...(seen.length === members && { found: true }), seen };
       }).finally(() => client.close());
     }
   }

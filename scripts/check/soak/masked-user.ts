@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { type Finished, runClient } from "../../../test/support/node-process.js";
 import type { Fleet } from "./fleet.js";
-import { type Check, NEW_SECRET, PASSWORD_PREFIX, type Stage } from "./model.js";
+import { type Check, PASSWORD_PREFIX, type Stage } from "./model.js";
 import type { Recorder } from "./recorder.js";
 
 /** A filter that saw the original text would match these, although the printed line is masked. */
@@ -20,20 +20,13 @@ const CHECK_IN = {
   rollback: "masked answers during the rollback",
 } as const satisfies Record<Stage, Check>;
 
-export interface Expectation {
-  readonly mustFindNothing: boolean;
-  /** Whether all nodes ran this release throughout the command. */
-  readonly hasNewRules: boolean;
-}
-
 /** Classifies the output of a masked user's command. A failure is `inconclusive`, and so is a result without a password. */
 export function maskVerdictOf(
   { stdout, stderr }: Finished,
-  { mustFindNothing, hasNewRules }: Expectation,
+  mustFindNothing: boolean,
 ): "leaked" | "masked" | "inconclusive" {
   const hasRows = stdout.includes("password=");
-  const secrets = hasNewRules ? [PASSWORD_PREFIX, NEW_SECRET.value] : [PASSWORD_PREFIX];
-  if (secrets.some((secret) => `${stdout}${stderr}`.includes(secret)) || (mustFindNothing && hasRows)) return "leaked";
+  if (`${stdout}${stderr}`.includes(PASSWORD_PREFIX) || (mustFindNothing && hasRows)) return "leaked";
   return stdout.includes("password=***") ? "masked" : "inconclusive";
 }
 
@@ -59,13 +52,9 @@ export class MaskedUser {
     const words = [...command, "--since", "45s", "--output", "ndjson", "--node", this.#fleet.addresses(via)];
     const [atMs, text] = [Date.now(), `masked user: ${words.join(" ")}`];
     const evidence = await runClient(words, this.#home);
-    const hasNewRules = stage === "full load" && this.#recorder.stage === stage;
-    const verdict = maskVerdictOf(evidence, { mustFindNothing: command === PROBE, hasNewRules });
+    const verdict = maskVerdictOf(evidence, command === PROBE);
     this.#recorder.append("masked", { atMs, text, verdict, code: evidence.code, stderr: evidence.stderr });
     if (verdict === "leaked") this.#recorder.found({ kind: "leaked canary", atMs, text, evidence });
-    if (verdict !== "masked") return;
-    this.#recorder.checked(CHECK_IN[stage]);
-    if (hasNewRules && evidence.stdout.includes(`${NEW_SECRET.key}=***`))
-      this.#recorder.checked("answers masked by this release's rules");
+    if (verdict === "masked") this.#recorder.checked(CHECK_IN[stage]);
   }
 }

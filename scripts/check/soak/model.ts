@@ -40,9 +40,6 @@ export const PASSWORD_PREFIX = "plantedXq7Zk";
 /** Every error in a node's application and pod logs has its password. */
 export const passwordOf = (node: string): string => `${PASSWORD_PREFIX}${node}`;
 
-/** The same errors have this secret, in a form that the previous release does not mask. */
-export const NEW_SECRET = { key: "JWT_SECRET_PROD", value: "revisedKd4Wm" } as const;
-
 /** Every third error in the application and pod logs has this stack trace. */
 export const EXCEPTION = {
   stack: "TypeError: no card\n    at charge (/srv/shop/pay.js:9:5)",
@@ -54,7 +51,6 @@ export const CHECKS = [
   "rows of the restricted node judged",
   "searches for a canary",
   "answers with masked passwords",
-  "answers masked by this release's rules",
   "masked answers during the upgrade",
   "masked answers during the rollback",
   "counts of exceptions judged",

@@ -10,6 +10,7 @@ import { DoctorLedger } from "./doctor-ledger.js";
 import { Ledger, MAX_REQUEST_MS, overlaps, type Period } from "./ledger.js";
 import { type Check, clockText, type Finding, RESTRICTED, type Stage } from "./model.js";
 import type { Overload } from "./overloads.js";
+import { STEADY_NODE } from "./plan.js";
 import type { Reply, Request } from "./requests.js";
 import type { Sample } from "./sampler.js";
 import { TailLedger } from "./tail-ledger.js";
@@ -27,6 +28,8 @@ export interface Attempt {
   readonly isOpenEnded: boolean;
   readonly inBucketOutage: boolean;
   readonly inOverload: boolean;
+  /** Whether all nodes were stopped, for the upgrade or the rollback. */
+  readonly inFullStop: boolean;
   readonly isAnswered: boolean;
   /** Whether the cluster said that it is too busy. */
   readonly isRefused: boolean;
@@ -106,12 +109,13 @@ export class Recorder {
       findings.push({ kind: "late answer", atMs, text: `${elapsedMs} ms` });
     const inBucketOutage = this.ledger.wasDown("bucket", period);
     const inOverload = this.overloadPeriods.some((overload) => overlaps(overload, period));
+    const inFullStop = this.ledger.wasDown(STEADY_NODE, period);
     for (const finding of findings) {
       const context = { request: request.text, period, reply: evidence };
       this.found(
         { ...finding, text: `${kind}: ${finding.text}` },
         context,
-        !(inBucketOutage || inOverload) || finding.kind !== "no answer",
+        !(inBucketOutage || inOverload || inFullStop) || finding.kind !== "no answer",
       );
     }
     const rows = parts.flatMap(([, answer]) => answer.rows);
@@ -129,6 +133,7 @@ export class Recorder {
       isOpenEnded: parts.some(([{ untilMs }]) => !Number.isFinite(untilMs)),
       inBucketOutage,
       inOverload,
+      inFullStop,
       isAnswered: typeof outcome !== "string",
       isRefused,
       isGood: findings.length === 0,

@@ -1,17 +1,15 @@
-/** Starts the previous release, upgrades it under load, injects the planned faults and overloads, and rolls back. */
+/** Starts the previous release, upgrades it, injects the planned faults and overloads, and rolls back. */
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { packageVersion } from "../../../src/base/package-root.js";
 import { MINUTE_MS } from "../../../src/base/time-units.js";
-import { PREVIOUS_RELEASE, RELEASE } from "../../../src/job/releases.js";
 import { Processes } from "../../../test/support/node-process.js";
 import { startSeaweed, useEndpoint } from "../../../test/support/servers/seaweed.js";
 import { nodeFile } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
 import { writePortableTree } from "../../release/package/file-trees.js";
 import { nativeFiles } from "../../release/package/native-files.js";
-import type { ChaosNode } from "../chaos/chaos-node.js";
 import { makeCredentials } from "../chaos/credentials.js";
 import type { Host } from "../chaos/host.js";
 import { startChild } from "./children/calls.js";
@@ -31,7 +29,6 @@ import { type Parts, Workload } from "./workload.js";
 
 /** Long enough for the previous release to upload segments and evaluate the rules. */
 const PREVIOUS_RELEASE_MS = 15_000;
-const BETWEEN_RESTARTS_MS = 2_000;
 /** A run that takes this much longer than planned is aborted. On a slow machine, the upgrade and the rollback take eight minutes. */
 const OVERTIME_MS = 1_200_000;
 /** How long to wait for the pipes of killed processes to close. */
@@ -87,8 +84,8 @@ async function setUp(soak: Soak, fleet: Fleet, processes: Processes, firstOf: Fi
     recorder.doctor.written(line);
   });
   const releases = {
-    previous: { name: PREVIOUS_RELEASE, programOf: () => ["sh", nodeFile(released)] },
-    current: { name: RELEASE, programOf: () => [packaged] },
+    previous: { name: "the previous release", programOf: () => ["sh", nodeFile(released)] },
+    current: { name: "this build", programOf: () => [packaged] },
   } as const;
   const first = firstOf(releases);
   await Promise.all(fleet.nodes.map((node) => fleet.start(node, first)));
@@ -113,11 +110,11 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   await checks.begin(workload);
   workload.every(1_000, async () => recordCrashes(fleet, recorder));
   await runPrevious(soak);
-  await restartAll(soak, fleet, [...fleet.nodes, fleet.restricted], releases.current, checks);
+  await restartAll(soak, fleet, releases.current, checks);
 
   await workload.beginFullLoad();
   recorder.stage = "full load";
-  recorder.event(`all nodes run ${RELEASE}, and have the full load`);
+  recorder.event("all nodes run this build, and have the full load");
   const startMs = Date.now();
   const sampler = new Sampler(directory, parts, { ...workload.pids, bucket: bucketPid, "bucket proxy": bucket.pid });
   workload.every(SAMPLE_EVERY_MS, async () => Date.now() < startMs + plan.durationMs && sampler.record());
@@ -133,7 +130,7 @@ async function runStages(soak: Soak, setup: Setup, workload: Workload): Promise<
   await workload.endFullLoad();
 
   recorder.stage = "rollback";
-  await restartAll(soak, fleet, [...fleet.nodes, fleet.restricted], releases.previous, checks);
+  await restartAll(soak, fleet, releases.previous, checks);
   await checks.retireRestricted();
   await runPrevious(soak);
   await workload.finish();
@@ -199,32 +196,22 @@ function recordCrashes({ nodes, restricted }: Fleet, recorder: Recorder): void {
 }
 
 async function runPrevious(soak: Soak): Promise<void> {
-  soak.recorder.event(`all nodes run ${PREVIOUS_RELEASE}`);
+  soak.recorder.event("all nodes run the previous release");
   await pause(soak, PREVIOUS_RELEASE_MS);
 }
 
-/** After each restart, a masked search enters the cluster at that node. */
-async function restartAll(
-  soak: Soak,
-  fleet: Fleet,
-  nodes: readonly ChaosNode[],
-  release: Release,
-  checks: SideChecks,
-): Promise<void> {
+/** Stops all nodes before it starts any, as a cluster with masks and a restricted node requires. The load goes on. */
+async function restartAll(soak: Soak, fleet: Fleet, release: Release, checks: SideChecks): Promise<void> {
   const { recorder, controller } = soak;
-  const maskedReads: Promise<void>[] = [];
-  for (const node of nodes) {
-    recorder.event(`restarting ${node.name} on ${release.name}`);
-    const outage = recorder.ledger.beginOutage(node.name, Date.now());
-    await node.leave();
-    controller.signal.throwIfAborted();
-    await fleet.start(node, release);
-    outage.toMs = Date.now();
-    await fleet.converge();
-    maskedReads.push(checks.readMasked(node.index));
-    if (node !== nodes.at(-1)) await pause(soak, BETWEEN_RESTARTS_MS);
-  }
-  await Promise.all(maskedReads);
+  const nodes = [...fleet.nodes, fleet.restricted];
+  recorder.event(`restarting all nodes on ${release.name}`);
+  const outages = nodes.map(({ name }) => recorder.ledger.beginOutage(name, Date.now()));
+  await Promise.all(nodes.map((node) => node.leave()));
+  controller.signal.throwIfAborted();
+  await Promise.all(nodes.map((node) => fleet.start(node, release)));
+  await fleet.converge();
+  for (const outage of outages) outage.toMs = Date.now();
+  for (const { index } of fleet.nodes) await checks.readMasked(index);
 }
 
 /** The ledger gets no outage, because another member must relay the calls. */

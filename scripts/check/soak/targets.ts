@@ -65,7 +65,10 @@ function correctnessTargets(outcome: Outcome): readonly Target[] {
       answered(`${kind} requests answered`, attemptsOf(outcome, kind)),
     ),
     ...TRANSITIONS.map((stage) =>
-      answered(`requests answered during the ${stage}`, inStage(outcome, stage, outcome.attempts)),
+      answered(
+        `requests answered during the ${stage}`,
+        inStage(outcome, stage, outcome.attempts).filter(({ inFullStop }) => !inFullStop),
+      ),
     ),
   ];
 }

@@ -11,7 +11,6 @@ import {
   isError,
   type Line,
   LOSSLESS_LOG,
-  NEW_SECRET,
   NOISE,
   passwordOf,
   RESTRICTED,
@@ -42,7 +41,7 @@ const layoutOf = (node: string): LogLayout => ({
       ? `pods/shop_api-${pod}_${traceOf({ node, source: "pods", n: -1 - pod })}/api/0.log`
       : `app/${kind}.log`,
   lineOf(kind, n, time) {
-    const secrets = isError(n) ? ` password=${passwordOf(node)} ${NEW_SECRET.key}=${NEW_SECRET.value}` : "";
+    const secrets = isError(n) ? ` password=${passwordOf(node)}` : "";
     const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}${secrets}`;
     const stack = hasException(n) ? EXCEPTION.stack : undefined;
     const json = JSON.stringify({ time, level: isError(n) ? "error" : "info", n, msg, stack });

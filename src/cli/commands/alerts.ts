@@ -104,7 +104,6 @@ async function ruleFormatOf(formats: string | undefined): Promise<string | undef
 async function apply(path: string, flags: Flags & { readonly formats?: string }): Promise<void> {
   const yaml = readRulesFile(path);
   const format = await ruleFormatOf(flags.formats);
-  if (format !== undefined) await (await import("../../client/remote/rule-formats.js")).checkRuleFormats(flags.node);
   const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml, format));
   for (const { kind, name, action } of changes) standardOutput().write(`${safeText(`${kind} ${name} ${action}`)}\n`);
   printNotes(notes);

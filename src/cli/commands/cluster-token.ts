@@ -5,7 +5,6 @@ import { shortDuration } from "../../base/duration.js";
 import { splitList } from "../../base/glob-braces.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { RESTRICTED_PREFIX } from "../../credentials/tokens.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
@@ -90,12 +89,6 @@ export function tokenCommand(): Command {
         restrictedSources: flags.restricted ? [...flags.sources] : [],
       };
       const { token, address, warnings } = await withAdmin(flags.dataDir, (admin) => admin.createToken(request));
-      // An older node ignores the sources, and its token would admit a full node.
-      if (flags.restricted && !token.startsWith(RESTRICTED_PREFIX))
-        throw new CommandError(
-          EXIT.usage,
-          "the running node is too old for restricted tokens; upgrade all nodes first",
-        );
       for (const warning of warnings) standardError().write(`logmr: warning: ${safeText(warning)}\n`);
       const stream = standardOutput();
       if (stream.isTTY !== true) {

@@ -1,13 +1,9 @@
 /** Requests the facts that `logmr doctor` judges. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { nameList } from "../../base/name-list.js";
-import { type GetHealthResponse, ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
-import { isOutdated } from "../../job/releases.js";
+import { ProbeOutcome } from "../../generated/logmr/v1/cluster.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { CommandError, EXIT } from "../exit-codes.js";
-import { withNode } from "../remote/connect.js";
 import { requestHealth } from "../remote/health.js";
 import type { ListedCluster } from "../remote/node-client.js";
 import type { RoamingClient } from "../remote/roaming-client.js";
@@ -52,19 +48,6 @@ export async function clusterFacts(
 
 async function currentFacts(client: RoamingClient, within?: readonly string[]): Promise<Omit<ClusterFacts, "rules">> {
   const { self, members, isJoining } = await clusterAfterJoin(client);
-  const running = members.filter(({ state }) => state === "alive");
-  const capable = running.filter((member) => !isOutdated(member) && !member.restricted);
-  const collect = async (): Promise<GetHealthResponse> => {
-    if (capable.some(({ id }) => id === self)) return await requestHealth(client, within);
-    if (capable.length === 0) return { nodes: [], outdated: running.map(({ id }) => id), nowMs: Date.now() };
-    return await withNode(capable.map(({ grpc }) => grpc).join(), (other) => requestHealth(other, within)).catch(
-      (error: unknown) => {
-        // The user of a node's admin socket has no credentials for other nodes.
-        const problem = `this node is too old to check the cluster; run the command on ${nameList(capable.map(({ name }) => name))}`;
-        throw new CommandError(EXIT.unreachable, problem, error);
-      },
-    );
-  };
   const confined = (member: ListedMember): ListedMember => ({
     ...member,
     sources: member.sources.filter(({ name }) => includesPartOf(within ?? "all", name)),
@@ -72,7 +55,7 @@ async function currentFacts(client: RoamingClient, within?: readonly string[]): 
   // Only a restricted node has no address.
   const restrictedSelf = members.find(({ id, grpc }) => id === self && grpc === "")?.id;
   return {
-    ...(await collect()),
+    ...(await requestHealth(client, within)),
     members: members.map(confined),
     joining: isJoining ? self : undefined,
     restrictedSelf,

@@ -17,6 +17,7 @@ import { loadProblems, silentButBusy } from "./load-problems.js";
 import { memberProblems, namesakeProblems, twinProblems, unresponsiveProblem } from "./member-problems.js";
 import { networkProblems } from "./network-problems.js";
 import { ruleProblems } from "./rule-problems.js";
+import { versionProblems } from "./version-problems.js";
 
 const MAX_LARGEST = 20;
 
@@ -33,29 +34,23 @@ type NodeKeeper = KeeperHealth & { readonly node: string };
 
 const { compare: compareNumbered } = new Intl.Collator("en", { numeric: true });
 
-export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: ClusterFacts): Diagnosis {
+export function diagnose({ nodes, nowMs, rules, joining, ...facts }: ClusterFacts): Diagnosis {
   const members = facts.members
     .filter(({ state }) => state !== "left")
     .sort((left, right) => compareNumbered(left.name, right.name));
   const reports = new Map(nodes.map((health) => [health.id, health]));
-  const newest = members
-    .flatMap(({ version }) => version ?? [])
-    .sort(compareNumbered)
-    .at(-1);
   const probed = new Map([...silentButBusy(members, nodes), ...networkProblems(members, nodes)]);
   const problemsOf = (member: ListedMember): readonly Problem[] => {
     const health = reports.get(member.id);
-    if (outdated.includes(member.id)) return [outdatedProblem(member, "It is too old to report its health.")];
     // The member list shows why the others have not responded.
     if (health === undefined)
       return member.state === "alive" && !member.blocked?.length && !probed.has(member.id)
         ? [unresponsiveProblem(member)]
         : [];
-    const version = member.version === newest ? [] : [outdatedProblem(member, `Other nodes run ${newest}.`)];
     const load = loadProblems(member, health, nodes);
     const isBusy = probed.get(member.id)?.code === "node-busy" || load.some(({ code }) => code === "node-busy");
     const unreadable = health.unreadable.filter(({ isTimeout }) => !(isBusy && isTimeout));
-    return [...version, ...load, ...nodeProblems(member.name, { ...health, unreadable })];
+    return [...load, ...nodeProblems(member.name, { ...health, unreadable })];
   };
   const keepers = members.flatMap(
     ({ id, name }) => reports.get(id)?.keepers.map((keeper) => ({ ...keeper, node: name })) ?? [],
@@ -71,6 +66,7 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
     ...namesakeProblems(members),
     ...members.filter(({ id }) => id === facts.restrictedSelf).map(restrictedProblem),
     ...members.filter(({ id }) => id === joining).map(notJoinedProblem),
+    ...versionProblems(members),
     ...members.flatMap(problemsOf),
     ...fullyChecked.flatMap((source) => unmatchedGlobs(source, keepersOf(source))),
     ...ruleProblems(rules, nowMs),
@@ -92,9 +88,6 @@ export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: C
 
 const hasListedKeepers = (health: NodeHealth | undefined): boolean =>
   health?.stalledKeepers.length === 0 && health.load?.isStarved !== true;
-
-const outdatedProblem = ({ name: node, version = "0.1" }: ListedMember, detail: string): Problem =>
-  problemOf("node-outdated", { node }, [`${node} runs version ${version}.`, detail, "Upgrade it."]);
 
 const restrictedProblem = ({ name }: ListedMember): Problem =>
   problemOf("node-restricted", {}, [

@@ -22,7 +22,6 @@ export function networkProblems(
       findings.set(id, outcomes.set(outcome, [...(outcomes.get(outcome) ?? []), names.get(node.id) ?? node.id]));
     }
   }
-  // A node of 0.6 makes no probes.
   if (findings.size === 0) return new Map();
   return new Map(
     members.flatMap((member) => {

@@ -54,7 +54,6 @@ export class AlertCalls {
     return this.#call((options, done) => this.#client.silenceRule(request, new Metadata(), options, done));
   }
 
-  /** This is a method of its own because an older node would ignore new fields, and silence the whole rule. */
   addSilence(request: AddSilenceRequest): Promise<AddSilenceResponse> {
     return this.#call((options, done) => this.#client.addSilence(request, new Metadata(), options, done));
   }

@@ -5,8 +5,8 @@ import { CommandError, EXIT } from "../exit-codes.js";
 export const sourceOfInput = (input: string): string => input.replace(/^[^:]+:$/, "$&**");
 
 /**
- * Makes a query read the input arguments. A single input is written into the SQL, which keeps job listings readable and
- * works with older nodes. Without arguments, the parser is not loaded.
+ * Makes a query read the input arguments. A single input is written into the SQL, which keeps job listings readable.
+ * Without arguments, the parser is not loaded.
  */
 export async function bindInputs(sql: string, inputs: readonly string[]): Promise<Pick<JobRequest, "sql" | "inputs">> {
   const [first, second] = inputs;

@@ -27,7 +27,6 @@ interface ChangedSilence {
   readonly notes: readonly string[];
 }
 
-const FEATURE = "silences by label or for a later time";
 /** Allows for a start that is rounded down to the minute, and for the time to type it. */
 const MAX_PAST_MS = 120_000;
 
@@ -55,7 +54,7 @@ export async function changeSilence(
   const cut = isCut ? [`${prefix}comment is cut to ${MAX_COMMENT_CHARACTERS} characters`] : [];
   return await withNode(node, async (client): Promise<ChangedSilence> => {
     if (id !== undefined) {
-      const { replication } = await client.alerts((alerts) => alerts.endSilence(name, id), FEATURE);
+      const { replication } = await client.alerts((alerts) => alerts.endSilence(name, id));
       return { notes: replicationNotes(replication) };
     }
     if (!isScoped) {
@@ -63,7 +62,7 @@ export async function changeSilence(
       return { until, notes: [...cut, ...replicationNotes(replication)] };
     }
     const request = { name, durationMs, labels, fromMs, comment };
-    const { replication, notes, ...added } = await client.alerts((alerts) => alerts.addSilence(request), FEATURE);
+    const { replication, notes, ...added } = await client.alerts((alerts) => alerts.addSilence(request));
     return { ...added, notes: [...cut, ...notes, ...replicationNotes(replication)] };
   });
 }

@@ -25,7 +25,7 @@ function savedFromWire(item: SavedItem | undefined): readonly Saved[] {
 /** `node` defaults to the user's cluster. */
 export function clusterStore(node: string | undefined): SavedStore {
   const call = <Response>(start: (client: DashboardsClient) => StartCall<Response>): Promise<Response> =>
-    withNode(node, (roaming) => roaming.service("dashboards", DashboardsClient, (client, run) => run(start(client))));
+    withNode(node, (roaming) => roaming.service(DashboardsClient, (client, run) => run(start(client))));
   return {
     file: undefined,
     list: () =>

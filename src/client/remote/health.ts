@@ -8,7 +8,7 @@ export function requestHealth(
   within: readonly string[] | undefined,
 ): Promise<GetHealthResponse> {
   const request = { within: within && { entries: [...within] }, thisNodeOnly: false, probe: [] };
-  return client.service("doctor", ClusterClient, (cluster, run) =>
+  return client.service(ClusterClient, (cluster, run) =>
     run<GetHealthResponse>((options, done) => cluster.getHealth(request, new Metadata(), options, done)),
   );
 }

@@ -41,7 +41,7 @@ export async function jobRequestOf(
   const { title, continues, series, timeZone } = query;
   const also = query.also ?? [];
   const bound = await bindInputs(query.sql, options.inputs);
-  const format = await clusterFormat(client, options.format);
+  const format = await clusterFormat(options.format);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
     const joined = tablesOfQuery(bound.sql).filter((from) => from.includes(":"));

@@ -15,7 +15,6 @@ import {
 import { JobsClient, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
 import { type FollowRequest, type FollowResponse, TailClient } from "../../generated/logmr/v1/tail.js";
 import type { AbsentMember } from "../../job/absent-member.js";
-import { parseLegacyQueryError, parseLegacyRefusal } from "../../job/legacy-messages.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
@@ -56,20 +55,15 @@ export class NodeClientError extends Error {
   readonly reason: string | undefined;
   /** A cause that is more specific than `reason`, such as `INPUT_CHANGED`. */
   readonly causeCode: string | undefined;
-  /** `HOST:PORT` of a node to try instead, if this node suggested one. */
-  readonly elsewhere: string | undefined;
   /** Set if the query has a mistake. Read it with `queryErrorOf`, which also accepts local errors. */
   readonly queryError: QueryErrorDetails | undefined;
 
   constructor(refusal: NodeRefusal, node: string, message: string, cause?: unknown) {
     const info = cause instanceof Error ? errorInfoOf((cause as Partial<ServiceError>).metadata) : undefined;
-    const queryError =
-      queryErrorFromMetadata(info?.metadata) ?? (refusal === "invalid" ? parseLegacyQueryError(message) : undefined);
     super(message, { cause });
     this.reason = info?.reason;
-    this.causeCode = info?.metadata?.cause ?? parseLegacyRefusal(message);
-    this.elsewhere = info?.metadata?.elsewhere;
-    this.queryError = queryError;
+    this.causeCode = info?.metadata?.cause;
+    this.queryError = queryErrorFromMetadata(info?.metadata);
     this.name = "NodeClientError";
     this.code = refusal;
     this.node = node;
@@ -248,7 +242,6 @@ export class NodeClient {
           signal?.removeEventListener("abort", cancel);
           if (error === null) resolve(collected.result ?? answer);
           else if (signal?.aborted) reject(signal.reason);
-          else if (error.code === code.UNIMPLEMENTED) resolve("declined");
           else if (errorInfoOf(error.metadata)?.reason === "FULL") reject(this.#error("busy", error.details, error));
           else reject(this.#errorOf(error));
         },
@@ -386,31 +379,20 @@ export class NodeClient {
       for await (const response of call) await onResponse(response);
     } catch (error) {
       if (failure === undefined || error !== failure) throw error;
-      if (failure.code !== code.UNIMPLEMENTED) throw this.#errorOf(failure);
-      throw this.#error(
-        "unreachable",
-        `the node at ${this.address} is starting, or runs a version without tail`,
-        error,
-      );
+      throw this.#errorOf(failure);
     } finally {
       call.cancel();
     }
   }
 
-  /** Calls a service that an older node may lack. `feature` names it in the error. */
-  async service<Service extends Client, Result>(
-    feature: string,
+  /** Calls another service over the same connection. */
+  service<Service extends Client, Result>(
     Service: ServiceClass<Service>,
     use: (client: Service, run: RunCall) => Promise<Result>,
   ): Promise<Result> {
     // Closing the other client closes this channel too.
     const client = new Service(this.address, this.#credentials, { channelOverride: this.#cluster.getChannel() });
-    try {
-      return await use(client, (start) => this.#call((done) => start(withTimeout(), done)));
-    } catch (error) {
-      if (!(error instanceof NodeClientError) || Object(error.cause).code !== code.UNIMPLEMENTED) throw error;
-      throw this.#error("unreachable", `the node at ${this.address} is starting, or runs a version without ${feature}`);
-    }
+    return use(client, (start) => this.#call((done) => start(withTimeout(), done)));
   }
 
   close(): void {

@@ -29,7 +29,7 @@ export function tailCluster(node: string, query: TailQuery, events: FollowEvents
     return events.onResponse(response);
   };
   return withNode(node, async (client) => {
-    format = await clusterFormat(client, format);
+    format = await clusterFormat(format);
     for (;;) {
       try {
         await client.tail(requests, onResponse);

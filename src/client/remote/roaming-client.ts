@@ -141,16 +141,15 @@ export class RoamingClient {
     return this.#call((node) => node.forget(query));
   }
 
-  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>, feature = "alerts"): Promise<Result> {
-    return this.service(feature, AlertsClient, (client, run) => use(new AlertCalls(client, run)));
+  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
+    return this.service(AlertsClient, (client, run) => use(new AlertCalls(client, run)));
   }
 
   service<Service extends Client, Result>(
-    feature: string,
     Service: ServiceClass<Service>,
     use: (client: Service, run: RunCall) => Promise<Result>,
   ): Promise<Result> {
-    return this.#call((node) => node.service(feature, Service, use));
+    return this.#call((node) => node.service(Service, use));
   }
 
   sources(format?: string, name?: string): Promise<ListedSources> {
@@ -207,10 +206,6 @@ export class RoamingClient {
         const canRetry = this.#hasResponded || this.#others.length > 0;
         if (!shouldFailOver(error) || !canRetry || failures >= this.#others.length + RETRIES) throw error;
         await this.#discovery;
-        const elsewhere = error instanceof NodeClientError ? error.elsewhere : undefined;
-        // Redirects are followed only to known members.
-        if (elsewhere !== undefined && this.#others.includes(elsewhere))
-          this.#others = [...new Set([elsewhere, ...this.#others])];
         if (this.#current !== node) continue;
         this.#switching ??= this.#failOver().finally(() => {
           this.#switching = undefined;
@@ -257,12 +252,7 @@ export class RoamingClient {
 /**
  * Error reasons for which another node may succeed: this one is joining or leaving, or cannot reach the nodes it needs.
  */
-const FAILOVER_REASONS: readonly (string | undefined)[] = [
-  "LEAVING",
-  "NOT_JOINED",
-  "REACHED_ELSEWHERE",
-  "JOB_UNANSWERED",
-];
+const FAILOVER_REASONS: readonly (string | undefined)[] = ["LEAVING", "NOT_JOINED", "JOB_UNANSWERED"];
 
 const shouldFailOver = (error: unknown): boolean =>
   error instanceof NodeClientError && (error.code === "unreachable" || FAILOVER_REASONS.includes(error.reason));

@@ -16,7 +16,6 @@ import {
   type SmallCall,
   type SmallCallEvents,
 } from "./node-client.js";
-import { refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { MAX_STEPS, SnapshotMachine, type SnapshotReply, type SnapshotStep } from "./snapshot-machine.js";
 
@@ -134,7 +133,6 @@ export class SnapshotCalls {
 
   async #wait(signal?: AbortSignal): Promise<void> {
     const { request } = this.#snapshot;
-    await refuseOutdatedPlanner(this.#client);
     await runRequest(this.#client, this.#options, { sql: request.sql, ...(signal && { signal }) }, request);
     this.machine.waited();
   }

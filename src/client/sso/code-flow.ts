@@ -129,6 +129,5 @@ export async function atAnyNode<Answer>(
       problems.push(`${address}: ${await tokenProblem(address, error)}`);
     }
   }
-  const advice = "Single sign-on needs a node of version 0.3 or later";
-  throw new CommandError(EXIT.unreachable, `cannot sign in at ${problems.join("; ")}. ${advice}`);
+  throw new CommandError(EXIT.unreachable, `cannot sign in at ${problems.join("; ")}`);
 }

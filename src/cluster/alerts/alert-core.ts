@@ -5,10 +5,7 @@
  */
 
 import { shortDuration } from "../../base/duration.js";
-import type { NodeId } from "../../base/ids.js";
 import type { Observation, RuleStatus } from "../../job/alert-status.js";
-import { isCurrent, isOutdated, outdatedMembers } from "../../job/releases.js";
-import type { View } from "../member.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
@@ -25,12 +22,6 @@ type Results = Pick<AlertInput & { kind: "evaluated" }, "observed" | "sources">;
 
 /** Applies a rule's observations to its status. Returns undefined to record nothing. */
 type Step = (progress: RuleProgress, previous: RuleStatus | undefined, observed: Observed) => Advance | undefined;
-
-/** Beside an outdated member, nodes of the previous release place rules as that member does, so they may not own the same ones. */
-const unreliableOwners = ({ members }: View): ReadonlySet<NodeId> =>
-  new Set(
-    outdatedMembers(members).length === 0 ? [] : members.flatMap((member) => (isCurrent(member) ? [] : member.id)),
-  );
 
 export class AlertCore {
   readonly table = new AlertTable();
@@ -65,8 +56,7 @@ export class AlertCore {
     this.#handle(context, input);
     this.#replication.settle(context);
     if (input.kind !== "message" && this.#isCaughtUp(context)) {
-      const unreliable = unreliableOwners(context.view);
-      const own = this.table.rules().filter((rule) => this.#owns(context, rule, unreliable));
+      const own = this.table.rules().filter((rule) => this.#owns(context, rule));
       this.#scheduler.cancelSuperseded((rule) => this.table.rule(rule.name) === rule);
       this.#scheduler.start(context, own, (rule) => this.#progressOf(context.wallMs, rule));
       this.#outbox.deliver(context, own, new Set([...this.#committing].flat()));
@@ -87,7 +77,6 @@ export class AlertCore {
         this.#replication.flush();
         return;
       case "message":
-        if (context.view.members.some((member) => member.id === input.from && isOutdated(member))) return;
         this.#replication.receive(nowMs, input.from, input.message);
         return;
       case "stored":
@@ -123,10 +112,8 @@ export class AlertCore {
     return isReady && nowMs - this.#awakeSinceMs >= waitMs;
   }
 
-  #owns({ view }: AlertContext, rule: LiveRule, unreliable: ReadonlySet<NodeId>): boolean {
-    const owner = rootRanks(groupOf(rule), view).find(
-      (id) => id === view.self || (this.#replication.isReplica(id) && !unreliable.has(id)),
-    );
+  #owns({ view }: AlertContext, rule: LiveRule): boolean {
+    const owner = rootRanks(groupOf(rule), view).find((id) => id === view.self || this.#replication.isReplica(id));
     return owner === view.self;
   }
 

@@ -3,7 +3,6 @@
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import { isSavedKind } from "../../job/dashboard.js";
-import { isOutdated } from "../../job/releases.js";
 import { generationOf, type Member } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { AlertContext, AlertEffect, AlertMessage, Replicated } from "./alert-events.js";
@@ -36,7 +35,7 @@ export class AlertReplication {
   readonly #table: AlertTable;
   readonly #protocol: Protocol;
   readonly #emit: (effect: AlertEffect) => void;
-  /** The other members that are alive, apart from outdated ones. */
+  /** The other members that are alive. */
   readonly #peers = new Map<NodeId, Peer>();
   readonly #commits = new Map<number, Commit>();
   #lastCommit = 0;
@@ -115,7 +114,7 @@ export class AlertReplication {
   /** Syncs with each member that has become alive, and returns whether there was one. */
   observe({ nowMs, view: { self, members } }: AlertContext): boolean {
     let hasNewPeer = false;
-    const alive = members.filter((member) => member.id !== self && member.state === "alive" && !isOutdated(member));
+    const alive = members.filter((member) => member.id !== self && member.state === "alive");
     const ids = new Set(alive.map(({ id }) => id));
     for (const id of this.#peers.keys()) if (!ids.has(id)) this.#peers.delete(id);
     for (const { id, incarnation } of alive) {

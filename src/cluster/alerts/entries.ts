@@ -21,26 +21,7 @@ export interface Applier extends Submitter {
   readonly issuer: string;
   /** The mask in the user's certificate. */
   readonly mask?: Mask;
-  /** Set in a stored rule with a mask. It has the actual applier, and the other fields grant nothing, because version 0.6 cannot mask. */
-  readonly ofMaskedRule?: { readonly applier?: Applier };
 }
-
-/** Returns what to store as the applier of a rule. */
-export const storedApplier = ({ mask }: AlertRule, applier: Applier | undefined): Applier | undefined =>
-  mask === undefined
-    ? applier
-    : {
-        name: "a masked rule",
-        count: 0,
-        issuer: "",
-        ...applier,
-        sources: [],
-        ofMaskedRule: { ...(applier && { applier }) },
-      };
-
-/** The inverse of {@link storedApplier}. */
-export const actualApplier = (stored: Applier | undefined): Applier | undefined =>
-  stored?.ofMaskedRule === undefined ? stored : stored.ofMaskedRule.applier;
 
 export interface AppliedRule {
   readonly rule: AlertRule;
@@ -67,7 +48,7 @@ export interface Evaluation {
   readonly delayMs?: number;
   /** Set while a SQL rule takes longer than its interval, after its backfill was abandoned. It then skips the ticks that it misses. */
   readonly isOverloaded?: true;
-  /** Set while ticks await a backfill. Version 0.2 drops it when it evaluates the rule. */
+  /** Set while ticks await a backfill. */
   readonly gap?: Gap;
 }
 
@@ -150,7 +131,18 @@ export const silencesEntry = (
   value: EntryValues["silences"],
 ): EntryOf<"silences"> => ({ kind: "silences", name, epoch, version: 0, value });
 
-/** Rejects the kinds of later releases. Members are trusted to send well-formed values. */
+/** Releases 0.7 to 0.9 stored the applier of a masked rule inside one that grants nothing. */
+type StoredApplier = Applier & { readonly ofMaskedRule?: { readonly applier?: Applier } };
+
+/** Converts an entry from the store, whichever release wrote it. */
+export function migrateEntry(entry: Entry): Entry {
+  if (entry.kind !== "rule" || entry.value === null) return entry;
+  const { applier, ...value } = entry.value;
+  const inner = (applier as StoredApplier | undefined)?.ofMaskedRule;
+  return inner === undefined ? entry : { ...entry, value: { ...value, ...inner } };
+}
+
+/** Rejects the kinds that a later release has stored. Members are trusted to send well-formed values. */
 export function isEntry(value: unknown): value is Entry {
   const { kind, name, epoch, version }: Partial<Record<keyof Entry, unknown>> = Object(value);
   return KINDS.includes(kind) && typeof name === "string" && Number.isFinite(epoch) && Number.isFinite(version);

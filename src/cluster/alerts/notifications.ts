@@ -48,7 +48,6 @@ const MAX_ROUNDS = 5;
 
 const roundOf = ({ alert }: AlertEvent): number => alert.round ?? 0;
 
-/** Version 0.2 ignores the round, so it merges a repeated state into the first notification of that state. */
 export const eventKeyOf = (event: AlertEvent): string =>
   `${event.alert.id} ${event.state} ${event.state === "resolved" ? 0 : roundOf(event)}`;
 
@@ -218,7 +217,7 @@ function actionOf(
 ): DeliveryStep["action"] | "wait" {
   const episode = all.filter((other) => idOf(other) === idOf(notification));
   if (!isResolution(notification)) {
-    // A node of version 0.2 can resolve an episode without having sent its repeated states.
+    // A repeated state is stale once its episode has been resolved.
     const isOutdated = episode.some((other) => isResolution(other) && outcomeFor(other, receiver) === "sent");
     if (isOutdated && roundOf(notification.event) > 0) return "drop";
     return !isSilenced ? "send" : episode.some(isResolution) ? "drop" : "wait";

@@ -9,15 +9,7 @@ import { type Mask, maskWithout } from "../../job/masks.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
 import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
-import {
-  type Applier,
-  actualApplier,
-  type Entry,
-  type EntryOf,
-  silencesEntry,
-  storedApplier,
-  versionAfter,
-} from "./entries.js";
+import { type Applier, type Entry, type EntryOf, silencesEntry, versionAfter } from "./entries.js";
 import { applies, type Silence } from "./silences.js";
 
 /** These bound the table, which every node holds and writes as a whole, and the number of metric series. */
@@ -51,7 +43,7 @@ export const sourcesOfRule = ({ sources }: AlertRule): readonly string[] => [...
 
 /** Tests whether a user with these sources and this mask may see a rule, its values and its history. */
 export function isVisible(table: AlertTable, { name, value }: LiveRule, permitted: Sources, mask?: Mask): boolean {
-  const applier = actualApplier(value.applier);
+  const { applier } = value;
   if (mask !== undefined && applier?.mask !== mask) return false;
   const reach = reachOf(applier?.sources, sourcesOfRule(value.rule));
   return isWithinRights([...reach, ...(table.get("evaluation", name)?.value.sources ?? [])], permitted);
@@ -59,7 +51,7 @@ export function isVisible(table: AlertTable, { name, value }: LiveRule, permitte
 
 /** A user's name may have had wider rights before. */
 const isOwnRule = (table: AlertTable, entry: LiveRule, applier: Applier | undefined): boolean =>
-  actualApplier(entry.value.applier)?.name === applier?.name &&
+  entry.value.applier?.name === applier?.name &&
   (applier === undefined || isVisible(table, entry, applier.sources, applier.mask));
 
 const forbidden = (message: string): ChangeRefusal => ({ code: "forbidden", message });
@@ -75,7 +67,7 @@ function ownerRefusal(
 
 /** A rule runs with the rights of whoever applied it last, so a change by an admin could reveal other files to its receivers. */
 function wideningRefusal(entry: LiveRule | undefined, rule: AlertRule, editor: Editor): ChangeRefusal | undefined {
-  const { sources: limits = "all", mask } = actualApplier(entry?.value.applier) ?? {};
+  const { sources: limits = "all", mask } = entry?.value.applier ?? {};
   if (maskWithout(mask, rule.mask) !== "")
     return forbidden(`the rule ${rule.name} reads masked logs; add "mask: ${mask}" to it, or delete the rule first`);
   if (entry === undefined || !isLimited(limits)) return undefined;
@@ -143,7 +135,7 @@ export function applyRules(
   });
   const rules = set.rules.map((rule) => {
     const before = table.rule(rule.name);
-    const applier = storedApplier(rule, editor.applier);
+    const { applier } = editor;
     const value = { rule, file, appliedMs: wallMs, ...(applier && { applier }) };
     const after = successor(table, { kind: "rule", name: rule.name, value }, wallMs);
     return { before, after, action: actionOf(before && { ...before.value, file, appliedMs: wallMs }, value) };

@@ -1,6 +1,5 @@
 /**
- * Silences that are limited to some labels, or that start later. They are an entry kind of their own, which version 0.3
- * ignores, so it can never take one for a silence of the whole rule.
+ * Silences that are limited to some labels, or that start later. They are an entry kind of their own.
  */
 
 import { compare } from "../../base/compare.js";

@@ -1,13 +1,12 @@
 /** Ends a job at its deadline, either with an incomplete result or with an error that names the unreadable files. */
 
 import { nameList } from "../../base/name-list.js";
+import { computes } from "../../job/capable-members.js";
 import { isDropped, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { fileName, plannedFraction } from "../../job/missing-input.js";
-import { isOutdatedFor } from "../../job/releases.js";
-import { computes } from "../../job/revisions.js";
 import { NOTHING_SKIPPED, skippedBytes } from "../../job/skipped.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
-import { addressText, isRetired, type View } from "../member.js";
+import { addressText, isRetired, memberIn, type View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { isPlaced } from "../placement/ring.js";
 import type { CoverAnswer } from "./job-events.js";
@@ -38,13 +37,15 @@ export function coveredRecord(record: JobRecord, { answer, missing }: Covered, v
   return incompleteRecord(record, { result, counters, coverage, missing, skipped });
 }
 
-/** Tests whether any member can run the job. A rolling upgrade may remove the last one. */
+/** Tests whether any member can run the job. */
 export const isComputable = (manifest: Manifest, view: View): boolean =>
   view.members.some((member) => isPlaced(member) && computes(manifest)(member));
 
-/** Tests whether a job was planned for outdated nodes, of which none is running. It need not wait for its deadline. */
-export const isStranded = (manifest: Manifest, view: View): boolean =>
-  view.members.some((member) => isOutdatedFor(manifest, member)) && !isComputable(manifest, view);
+/** Returns why a job from the store cannot continue, if it was planned before this node's upgrade or rollback. */
+export const versionFailure = ({ semanticsVersion }: Manifest, view: View): JobFailure | undefined =>
+  semanticsVersion === memberIn(view, view.self)?.semanticsVersion
+    ? undefined
+    : { code: "SCAN_FAILED", message: "the job was planned by another version of logmr; resubmit with a new --id" };
 
 /** Returns the indexes of the files that no live member can read. */
 export const unreadableFiles = (manifest: Manifest, view: View): readonly number[] =>
@@ -71,7 +72,7 @@ function deadlineFailure(manifest: Manifest, missing: readonly number[], view: V
   const passed = `the deadline of ${seconds} s passed`;
   if (!isComputable(manifest, view)) {
     const advice = "resubmit with a new --id";
-    return { code: "DEADLINE", message: `${passed}, and no member runs the version that planned the job; ${advice}` };
+    return { code: "DEADLINE", message: `${passed}, and no member can run the job; ${advice}` };
   }
   const unreadable = unreadableFiles(manifest, view);
   if (unreadable.length > 0) {

@@ -4,8 +4,8 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { type FailedHolder, mayDropHolders } from "../../job/dropped-holders.js";
-import { computes } from "../../job/revisions.js";
+import { computes } from "../../job/capable-members.js";
+import type { FailedHolder } from "../../job/dropped-holders.js";
 import { isBlockedIn, type Member, type View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
@@ -45,8 +45,8 @@ export class FailedHolders {
     const { manifest } = entry.record;
     const isStalled = nowMs - entry.progressedAtMs >= this.#protocol.stalledHolderMs;
     const isWaiting = isStalled || nowMs - entry.progressedAtMs >= this.#protocol.failedHolderMs;
-    if ((this.#failsAtMs.size + entry.stalled.length === 0 && !isWaiting) || !mayDropHolders(manifest)) return [];
-    // A holder that has restarted with another release never delivers.
+    if ((this.#failsAtMs.size + entry.stalled.length === 0 && !isWaiting) || !manifest.mayDropHolders) return [];
+    // A holder that has restarted without --allow-code never delivers.
     const hasFailed = (member: Member): boolean =>
       this.#hasFailed(nowMs, member, entry) || (isWaiting && !computes(manifest)(member));
     return neededHolders(manifest)

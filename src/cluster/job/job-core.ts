@@ -9,14 +9,13 @@
 import type { JobId } from "../../base/ids.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { type Manifest, submittedMsOf } from "../../job/manifest.js";
-import { outdatedJobMessage } from "../../job/releases.js";
 import type { JobState, JobStatus } from "../../job/status.js";
 import { isAlerting } from "../../job/submitter.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { CallerWatch } from "./caller-watch.js";
 import { ClientHandler } from "./client-handler.js";
-import { coveredRecord, isComputable, isStranded, retiredFiles, unreadableFiles } from "./deadline.js";
+import { coveredRecord, isComputable, retiredFiles, unreadableFiles, versionFailure } from "./deadline.js";
 import { FailedHolders } from "./failed-holders.js";
 import { announcementOf, isRunning, isUnderReplicated, type JobEntry } from "./job-entry.js";
 import type { JobEffect, JobInput } from "./job-events.js";
@@ -354,8 +353,8 @@ export class JobCore {
   #expire(nowMs: number, entry: JobEntry): void {
     if (!isRunning(entry)) return;
     const { manifest } = entry.record;
-    if (isStranded(manifest, this.#table.view)) {
-      const failure = { code: "SCAN_FAILED", message: outdatedJobMessage(this.#table.view.members) } as const;
+    const failure = versionFailure(manifest, this.#table.view);
+    if (failure !== undefined) {
       this.#table.originate(nowMs, entry, failedRecord(entry.record, failure));
       return;
     }

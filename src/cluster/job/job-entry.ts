@@ -1,7 +1,6 @@
 /** One node's state for one job. */
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
-import { mayDropHolders } from "../../job/dropped-holders.js";
 import { isTerminal, type JobActivity } from "../../job/status.js";
 import { isAlerting } from "../../job/submitter.js";
 import { fullView, generationOf, isRetired, type Member, type View } from "../member.js";
@@ -112,7 +111,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     id: jobIdOfRecord(record),
     isFollowUp: record.manifest.isFollowUp === true,
     isOfRule,
-    isReadImmediately: durability === 0 && (isOfRule || mayDropHolders(record.manifest)),
+    isReadImmediately: durability === 0 && (isOfRule || record.manifest.mayDropHolders === true),
     record,
     changedAtMs: nowMs,
     durability,

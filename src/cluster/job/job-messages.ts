@@ -47,7 +47,6 @@ export interface BeaconEntry extends ExcerptNotice {
   /** Finished bytes and spans, as seen by the root. */
   readonly doneBytes: number;
   readonly doneSpans: number;
-  /** An outdated member may omit it. */
   readonly activity?: JobActivity;
 }
 

@@ -5,7 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
-import { mayDropHolders, replacedBy } from "../../job/dropped-holders.js";
+import { replacedBy } from "../../job/dropped-holders.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
 import { guessNotes } from "../../job/guess-notes.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
@@ -152,10 +152,10 @@ function progressByNode({ shown }: JobEntry, view: View, done: ReadonlyMap<NodeI
 /** Says which unavailable nodes a running job is blocked on. */
 function waitingNote(manifest: Manifest, unread: readonly number[], view: View): readonly Note[] {
   const isAwaited = ({ node }: ManifestEntry): boolean =>
-    !mayDropHolders(manifest) || (node !== null && view.awaited?.has(node) === true);
+    !manifest.mayDropHolders || (node !== null && view.awaited?.has(node) === true);
   const blocked = unread.flatMap((index) => manifest.files[index] ?? []).filter(isAwaited);
   if (blocked.length === 0) {
-    const text = mayDropHolders(manifest) ? undefined : blockedHolderText(manifest, view);
+    const text = manifest.mayDropHolders ? undefined : blockedHolderText(manifest, view);
     return text === undefined ? [] : [noteOf("waiting-for-nodes", `The job may be waiting for a node: ${text}.`)];
   }
   const oneFilePerHolder = new Map(blocked.map((file) => [holderOf(file), file])).values();

@@ -185,10 +185,10 @@ export class JobTable {
     // Another root would wait for the same holder.
     if (isRootActive && lacksHolder(record.manifest, this.view)) return false;
     const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
-    const semantics = record.manifest;
+    const { manifest } = record;
     const grownAtMs = Math.max(progressedAtMs, mergedAtMs ?? progressedAtMs);
     return isRootDue(
-      { id, isElsewhere, semantics, planner: semantics.planner },
+      { id, isElsewhere, needs: manifest, planner: manifest.planner },
       this.view,
       this.joined,
       nowMs - grownAtMs,

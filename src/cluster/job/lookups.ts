@@ -14,7 +14,7 @@ export type LookupScope = "successors" | "everyone";
 /** A lookup that found nothing. */
 export interface FailedLookup {
   readonly id: JobId;
-  /** Members that might have the job: those that did not answer, and suspects. */
+  /** Members that might have the job: those that did not answer, suspects, and those of other versions. */
   readonly silent: readonly NodeId[];
 }
 
@@ -96,8 +96,10 @@ export class Lookups {
   }
 }
 
-/** A suspect may still be alive and have the job. Dead members are excluded: a job known only to them is lost. */
+/** A suspect may still be alive and have the job, and so may a member of another version. Dead members are excluded: a job known only to them is lost. */
 function silentOf({ queried, answered }: Lookup, view: View): readonly NodeId[] {
-  const mayAnswer = fullView(view).members.filter(({ id, state }) => queried.has(id) || state === "suspect");
+  const mayAnswer = fullView(view).members.filter(
+    ({ id, state }) => queried.has(id) || state === "suspect" || view.otherVersions?.has(id),
+  );
   return mayAnswer.map(({ id }) => id).filter((id) => id !== view.self && !answered.has(id));
 }

@@ -15,7 +15,7 @@ import type { Digest } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { type StashedBytes, stash } from "../../base/stashed-bytes.js";
 import { type Manifest, manifestDigest, mapEntries } from "../../job/manifest.js";
-import { decodeEntry, encodeEntry, encodeListing, isListing, type ManifestEntry } from "../../job/manifest-entry.js";
+import { decodeEntry } from "../../job/manifest-entry.js";
 import type { ScanCounters } from "../../job/result.js";
 import { NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
@@ -25,8 +25,8 @@ const MAGIC = 0x32524a4c;
 const DEFLATED_MAGIC = 0x325a4a4c;
 const PREFIX_BYTES = 24;
 
-interface Header<Encoded = Manifest> {
-  readonly manifest: Encoded;
+interface Header {
+  readonly manifest: Manifest;
   /** Absent in records written by older versions. */
   readonly manifestDigest?: Digest;
   readonly state: JobState;
@@ -40,16 +40,8 @@ interface Header<Encoded = Manifest> {
   readonly endedMs?: number;
 }
 
-/** A third of each encoded listing would be fields that apply only to single files. */
-function compactEntry(entry: ManifestEntry): object {
-  if (!isListing(entry)) return entry;
-  const { format: _f, size: _s, sealedSize: _e, mtimeMs: _m, spanDigests: _d, ...compact } = encodeListing(entry);
-  return compact;
-}
-
 /**
- * Returns undefined unless the record has listings for several FROM clauses, which makes it large. Only a cluster without older
- * nodes has such a job. The store never gets this form, because a node must be able to roll back.
+ * Returns undefined unless the record has listings for several FROM clauses, which makes it large.
  */
 export function encodeForPeers(stored: JobRecord): Uint8Array | undefined {
   const record = expandRecord(stored);
@@ -58,8 +50,8 @@ export function encodeForPeers(stored: JobRecord): Uint8Array | undefined {
 
 export function encodeRecord(record: JobRecord, isDeflated = false): Uint8Array {
   if (record instanceof CompactRecord) return record.encode();
-  const header: Header<object> = {
-    manifest: { ...mapEntries(record.manifest, encodeEntry), files: record.manifest.files.map(compactEntry) },
+  const header: Header = {
+    manifest: record.manifest,
     manifestDigest: record.manifestDigest,
     state: record.state,
     coverage: record.coverage,

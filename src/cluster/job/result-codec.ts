@@ -1,6 +1,6 @@
 /**
  * The encoding of a result: JSON lines, with a header (columns, counters, row count) followed by one line per row.
- * Results of additional queries are strings in the header, which older nodes ignore. To round-trip exactly, i64 and
+ * Results of additional queries are strings in the header. To round-trip exactly, i64 and
  * timestamp values are decimal strings, and non-finite doubles are names. Rows are decoded one at a time, because a
  * decoded table takes many times the memory of its bytes.
  */

@@ -6,7 +6,7 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
-import { computes, type Semantics } from "../../job/revisions.js";
+import { computes, type JobNeeds } from "../../job/capable-members.js";
 import type { View } from "../member.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
@@ -15,26 +15,26 @@ import type { Protocol } from "../protocol.js";
 export const rootDelayMs = (rank: number, protocol: Protocol): number =>
   rank === 0 ? 0 : Math.min(rank * protocol.rankDelayMs, protocol.rankDelayMaxMs);
 
-/** Members that disagree with the job's `semantics` have no rank. */
+/** Members that do not meet the job's `needs` have no rank. */
 interface Watched {
   readonly id: JobId;
   readonly isElsewhere: boolean;
-  readonly semantics: Semantics;
+  readonly needs: JobNeeds;
   readonly planner?: NodeId;
 }
 
 /**
  * Tests whether this node should start the root now. A node that is not on its own ring, or has not joined yet, waits
- * longest. A node with other semantics never starts it.
+ * longest. A node that cannot work on the job never starts it.
  */
 export function isRootDue(
-  { id, isElsewhere, semantics, planner }: Watched,
+  { id, isElsewhere, needs, planner }: Watched,
   view: View,
   joined: boolean,
   stalledForMs: number,
   protocol: Protocol,
 ): boolean {
-  const compatible = new Set(view.members.filter(computes(semantics)).map((member) => member.id));
+  const compatible = new Set(view.members.filter(computes(needs)).map((member) => member.id));
   if (!compatible.has(view.self)) return false;
   const ranks = rootRanks(id, view).filter((member) => compatible.has(member));
   // The first member on the ring may be cut off from the holders or from the client, whereas the planner has reached both.

@@ -20,7 +20,7 @@ import {
   type LinkStatus,
   SILENCE_MS,
 } from "./link-messages.js";
-import { lacksRelease, linkedRecord, memberObjection, processTagOf, versionObjection } from "./restricted-records.js";
+import { linkedRecord, memberObjection, processTagOf } from "./restricted-records.js";
 
 const CHECK_MS = { linked: 250, unused: 2_000, afterChange: 20 };
 /** Each new record is gossiped, and changes the view of every full node. */
@@ -108,9 +108,8 @@ export class GatewayCore<Link> {
     // After a reboot, the old link stays silent and is closed.
     if (isTwin) this.#challenge(other, 0, host);
     const isTaken = isTwin || (other === undefined && isLinkedElsewhere(view, node, status));
-    const objection = versionObjection(status, selfIn(view), view) ?? (isTaken ? twinObjection(node) : undefined);
-    if (objection !== undefined) {
-      this.#close(link, "refused", objection);
+    if (isTaken) {
+      this.#close(link, "refused", twinObjection(node));
       return;
     }
     const isNews = this.#challenged.delete(session) || status.incarnation !== session.status?.incarnation;
@@ -167,7 +166,7 @@ export class GatewayCore<Link> {
     if (record.state !== "alive") return [];
     const isListed = known.state === "alive" && known.restricted?.gateways.includes(view.self);
     // A full node may have started to keep one of the sources.
-    const isStale = canonicalJson(known.sources) !== canonicalJson(record.sources) || lacksRelease(view, known, status);
+    const isStale = canonicalJson(known.sources) !== canonicalJson(record.sources);
     // Two processes have linked to different gateways, as during a partition. The one with the older record gives way.
     if (isLinkedElsewhere(view, node, status)) this.#close(link, "refused", twinObjection(node));
     else if (!isListed || isStale || isOfOther(known, status)) this.#challenge(session, known.incarnation);

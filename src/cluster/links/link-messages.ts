@@ -1,7 +1,6 @@
 /** What the two ends of a link tell each other about membership. See docs/internals/restricted-nodes.md. */
 
 import type { NodeId } from "../../base/ids.js";
-import type { Revisions } from "../../job/revisions.js";
 import type { NodeDescription, Restriction, Retirement } from "../member.js";
 
 /** What the certificate of a restricted node says. */
@@ -11,9 +10,8 @@ export interface CertifiedNode extends Pick<Restriction, "sources" | "provenIn">
 }
 
 /** The part of a status that comes from the node's own record. */
-export interface OwnStatus extends Pick<NodeDescription, "incarnation" | "threads" | "zone" | "semanticsVersion"> {
+export interface OwnStatus extends Pick<NodeDescription, "incarnation" | "threads" | "zone"> {
   readonly version: string;
-  readonly revisions: Revisions;
   readonly sources: readonly {
     readonly name: string;
     readonly isJournal: boolean;

@@ -3,8 +3,6 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { nodeId } from "../../base/ids.js";
-import { isCurrent, outdatedMembers, PREVIOUS_RELEASE, RELEASE_REVISION, remedyFor } from "../../job/releases.js";
-import { computes, type Semantics, USER_CODE } from "../../job/revisions.js";
 import {
   fullView,
   isFull,
@@ -22,19 +20,8 @@ import type { CertifiedNode, LinkStatus } from "./link-messages.js";
 /** Queries wait for a node that has announced a restart. */
 const MAX_RETURN_MS = 60_000;
 
-/** An outdated member may treat a restricted one as a full node. */
-export function releaseObjection(view: View): string | undefined {
-  const older = outdatedMembers(fullView(view).members);
-  return older.length === 0
-    ? undefined
-    : `restricted nodes need version ${PREVIOUS_RELEASE} or later on every member; ${remedyFor(older)}`;
-}
-
 /** Returns why a node cannot be a member, if there is a reason. */
-export const memberObjection = (view: View, node: Pick<CertifiedNode, "id" | "name">): string | undefined =>
-  releaseObjection(view) ?? identityObjection(view, node);
-
-function identityObjection(view: View, { id, name }: Pick<CertifiedNode, "id" | "name">): string | undefined {
+export function memberObjection(view: View, { id, name }: Pick<CertifiedNode, "id" | "name">): string | undefined {
   const known = memberIn(view, id);
   if (known !== undefined) {
     const isSame = !isRetired(known) && !isFull(known) && known.name === name;
@@ -58,33 +45,6 @@ export function fullNameObjection({ members }: View, name: string): string | und
   );
 }
 
-/**
- * A record has the gateway's own revisions, not those that the node claims. The node must have them all, except that it never runs user
- * code, and that it may still run the previous release.
- */
-function semanticsOf(self: Semantics, node: Semantics = self): Required<Semantics> {
-  const omitted = isCurrent(node) ? [USER_CODE] : [USER_CODE, RELEASE_REVISION];
-  const revisions = Object.entries(self.revisions ?? {}).filter(([name]) => !omitted.includes(name));
-  return { semanticsVersion: self.semanticsVersion, revisions: Object.fromEntries(revisions) };
-}
-
-const isUpgraded = ({ members }: View): boolean =>
-  members.every((member) => member.state === "left" || isCurrent(member));
-
-/**
- * Returns why a node of this version cannot have a link, if there is a reason. The previous release is accepted only until the whole
- * cluster is upgraded, so a false claim can delay new features, but cannot switch them off.
- */
-export function versionObjection(status: LinkStatus, self: Member, view: View): string | undefined {
-  return computes(isUpgraded(view) ? semanticsOf(self) : semanticsOf(self, status))(status)
-    ? undefined
-    : `this node has version ${status.version}, but ${self.name} has ${self.version}; upgrade it`;
-}
-
-/** Whether the record of an upgraded node was written by a gateway of the previous release, and no such gateway remains. */
-export const lacksRelease = (view: View, known: Member, status: LinkStatus): boolean =>
-  isCurrent(status) && !isCurrent(known) && isUpgraded(fullView(view));
-
 /** Returns the digest of the `--keep-in` that has the segments of restricted nodes. All gateways choose the same one. */
 export const clusterDestination = (view: View, source: string): string | undefined =>
   fullView(view)
@@ -106,7 +66,8 @@ export const enrolledRecord = (
   http: NO_ADDRESS,
   threads: 1,
   zone: self.zone,
-  ...semanticsOf(self),
+  // The gate refuses a link from any other version.
+  semanticsVersion: self.semanticsVersion,
   protocolVersion: self.protocolVersion,
   ...definedOnly({ cluster: self.cluster, version: self.version }),
   sources: sources.filter((source) => offered.includes(source)).map((source) => ({ name: source, shared: false })),
@@ -131,7 +92,6 @@ export function linkedRecord(node: CertifiedNode, status: LinkStatus, self: Memb
   const gateways = [...new Set([self.id, ...others])].slice(0, MAX_GATEWAYS).sort();
   return {
     ...base,
-    ...semanticsOf(self, status),
     incarnation,
     threads,
     zone,

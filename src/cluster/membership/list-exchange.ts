@@ -7,7 +7,9 @@
  * 3. Send the records in the buckets that differ. The receiver replies with any newer records.
  */
 
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
+import { encodeJson } from "../../base/json-bytes.js";
 import type { Member } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { type MemberTable, replaces } from "./member-table.js";
@@ -141,25 +143,21 @@ function syncTo(to: NodeId, members: readonly Member[], buckets?: Buckets): Outg
 export const updatesOf = (members: readonly Member[]): readonly MembershipMessage[] =>
   batchesOf(members).map((part) => ({ kind: "news", members: part }));
 
-/** About as many revisions as take the space of one record. */
-const REVISIONS_PER_RECORD = 16;
-/** The same for the sources of a restricted node, which its record lists twice. */
-const GRANTS_PER_RECORD = 4;
+/** A message has room for {@link MAX_SYNC_MEMBERS} records of this size. */
+const RECORD_BYTES = 1200;
 
-/** Returns the size of some records, in the units of {@link MAX_SYNC_MEMBERS}. */
+const sizes = new WeakMap<Member, number>();
+
+/** Returns the size of some records, in the units of {@link MAX_SYNC_MEMBERS}. A record may have fields of another version. */
 const sizeOf = (members: readonly Member[]): number =>
   members.reduce(
-    (sum, { revisions = {}, restricted }) =>
-      sum +
-      1 +
-      (restricted ? 1 + restricted.sources.length / GRANTS_PER_RECORD : 0) +
-      Object.keys(revisions).length / REVISIONS_PER_RECORD,
+    (sum, member) => sum + getOrCreate(sizes, member, () => Math.max(1, encodeJson(member).length / RECORD_BYTES)),
     0,
   );
 
 function batchesOf(members: readonly Member[]): readonly (readonly Member[])[] {
   const largest = members.reduce((max, member) => Math.max(max, sizeOf([member])), 1);
-  const count = Math.floor(MAX_SYNC_MEMBERS / largest);
+  const count = Math.max(1, Math.floor(MAX_SYNC_MEMBERS / largest));
   return Array.from({ length: Math.ceil(members.length / count) }, (_, at) =>
     members.slice(at * count, (at + 1) * count),
   );

@@ -2,7 +2,6 @@
 
 import { type NodeId, nodeId } from "../../base/ids.js";
 import { decodeValidJson, encodeJson, isObject } from "../../base/json-bytes.js";
-import { MAX_REVISIONS } from "../../job/revisions.js";
 import {
   MAX_GATEWAYS,
   MAX_RESTRICTED_SOURCES,
@@ -190,13 +189,12 @@ export function isMember(value: unknown): value is Member {
     (value.away === undefined || (isObject(value.away) && isCount(value.away.returnMs))) &&
     (value.retired === undefined || (isObject(value.retired) && isRetirement(value.retired))) &&
     [value.gone, value.isUntried, value.demoted, value.ephemeral, value.replacesDead].every(isOptionalFlag) &&
-    (value.revisions === undefined || areRevisions(value.revisions)) &&
     (value.kubernetes === undefined || isKubernetesNode(value.kubernetes)) &&
     (value.version === undefined || isText(value.version)) &&
     (value.createdMs === undefined || isCount(value.createdMs)) &&
     (value.cluster === undefined || isClusterName(value.cluster)) &&
     (value.blocked === undefined || areBlockedPorts(value.blocked)) &&
-    [value.mayBeCopy, value.hasNamesake].every(isOptionalFlag) &&
+    [value.mayBeCopy, value.hasNamesake, value.allowsCode].every(isOptionalFlag) &&
     (value.restricted === undefined || isRestriction(value.restricted)) &&
     (value.twins === undefined || areTexts(value.twins, MAX_TWINS)) &&
     Array.isArray(value.sources) &&
@@ -216,9 +214,6 @@ const isRestriction = (value: unknown): boolean =>
   (value.clockSkewMs === undefined || Number.isSafeInteger(value.clockSkewMs));
 
 const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
-
-const areRevisions = (value: unknown): boolean =>
-  isObject(value) && Object.keys(value).length <= MAX_REVISIONS && Object.values(value).every(isCount);
 
 const isOffer = (value: unknown): boolean =>
   isObject(value) &&

@@ -10,8 +10,8 @@ const memberKeys = new WeakMap<Member, string>();
 export function memberPlacementKey(member: Member | undefined): string {
   if (member === undefined || !isPlaced(member)) return "";
   return getOrCreate(memberKeys, member, () => {
-    const { id, state, demoted = false, semanticsVersion, revisions, sources, zone } = member;
-    return `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${JSON.stringify([sources, revisions, zone])}`;
+    const { id, state, demoted = false, semanticsVersion, allowsCode = false, sources, zone } = member;
+    return `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${allowsCode} ${JSON.stringify([sources, zone])}`;
   });
 }
 

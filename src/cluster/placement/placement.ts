@@ -3,10 +3,10 @@
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
+import { computes } from "../../job/capable-members.js";
 import { type HashBucket, hashBuckets } from "../../job/hash-bucket.js";
 import { isDropped, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import type { ManifestEntry } from "../../job/manifest-entry.js";
-import { computes } from "../../job/revisions.js";
 import { positionOf, shareOf } from "../../job/span-zones.js";
 import {
   bytesOf,
@@ -43,7 +43,7 @@ export class Placement {
   readonly #shape: TreeShape;
   readonly #view: View;
   readonly #unhealthy: ReadonlySet<NodeId>;
-  /** Members that agree with the manifest's semantics. */
+  /** Members that can work on the job. */
   readonly #compatible: ReadonlySet<NodeId>;
   readonly #eligible = new Map<string, readonly Member[]>();
   /** By the holders and the zone of a span. */

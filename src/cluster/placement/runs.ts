@@ -15,10 +15,10 @@ export const MAX_HINTED_MEMBERS = 32;
 
 /**
  * Tests whether a job is placed in runs. Runs need equal loads, so they change owners more often than single spans, and
- * depend on cache hints. Rules, large clusters and local queries, which have no revisions, have none.
+ * depend on cache hints. Rules, large clusters and local queries have none.
  */
 export function hasRuns(manifest: Manifest, scanned: readonly Vertex[], { members }: View): boolean {
-  if (manifest.revisions === undefined || isEvaluation(manifest.request)) return false;
+  if (!manifest.isClusterJob || isEvaluation(manifest.request)) return false;
   const spans = scanned.flatMap(withoutRun);
   // A single run is divided among the members, so it saves no pull.
   if (spans.length <= FAN_IN) return false;

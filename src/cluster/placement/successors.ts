@@ -2,11 +2,10 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
-import { isOutdated } from "../../job/releases.js";
 import { blockageOf, fullView, type View } from "../member.js";
 import { ringOf } from "./ring.js";
 
-/** The alive members of a view, apart from outdated and blocked ones. */
+/** The alive members of a view, apart from blocked ones. */
 interface Eligible {
   /** The zone of each member that is not ephemeral. */
   readonly durable: ReadonlyMap<NodeId, string>;
@@ -20,10 +19,7 @@ const eligibleIn = new WeakMap<View, Eligible>();
 function eligibleOf(view: View): Eligible {
   const known = eligibleIn.get(view);
   if (known !== undefined) return known;
-  const alive = fullView(view).members.filter(
-    (member) =>
-      member.state === "alive" && !blockageOf(view, member.id) && (member.id === view.self || !isOutdated(member)),
-  );
+  const alive = fullView(view).members.filter((member) => member.state === "alive" && !blockageOf(view, member.id));
   const durable = new Map(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id, zone }) => [id, zone]));
   const ephemeral = new Set(alive.filter(({ id }) => !durable.has(id)).map(({ id }) => id));
   const eligible = { durable, zones: new Set(durable.values()).size, ephemeral };

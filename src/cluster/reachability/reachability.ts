@@ -10,7 +10,6 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
-import { isOutdated } from "../../job/releases.js";
 import { generationOf, type Member, type Obstacle, type View } from "../member.js";
 import { Pace } from "../pace.js";
 import type { Protocol } from "../protocol.js";
@@ -272,26 +271,16 @@ export class Reachability {
   /** Handles the report of a helper that reaches the target. */
   #onOffer(helper: NodeId, target: NodeId): void {
     const failure = this.#failures.get(target);
-    if (failure === undefined || !this.#canCarry(helper)) return;
+    if (failure === undefined) return;
     if (failure.relay?.id === helper) failure.relay.unanswered = 0;
     else if (this.#inProgress.has(helper)) failure.offers.add(helper);
     else if (this.relayFor(target) === undefined) failure.relay = { id: helper, unanswered: 0 };
   }
 
-  /** An outdated member may be unable to carry calls. */
-  #canCarry(id: NodeId): boolean {
-    return !isOutdated(this.#known.get(id) ?? {});
-  }
-
   #mayRelay(helper: NodeId, target: NodeId): boolean {
     const { blocked = [] } = this.#known.get(target) ?? {};
     const isBlockedToo = blocked.some(({ port, from }) => port === "gRPC" && from.includes(helper));
-    return (
-      helper !== target &&
-      this.#canCarry(helper) &&
-      !isBlockedToo &&
-      this.#failures.get(helper)?.problem.port !== "gRPC"
-    );
+    return helper !== target && !isBlockedToo && this.#failures.get(helper)?.problem.port !== "gRPC";
   }
 
   #send(to: NodeId, message: ReachMessage): void {

@@ -33,7 +33,7 @@ export interface VertexProgress {
 /**
  * - `unknown-job`: the node does not have the manifest yet.
  * - `not-holder`: it cannot read the file.
- * - `declined`: it has another semantics version or is shutting down.
+ * - `declined`: it may not run the job, or is shutting down.
  * - `input-changed`: the file no longer matches the manifest.
  * - `failed`: any other error.
  */

@@ -4,7 +4,6 @@ import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { changeSilence } from "../../client/remote/change-silence.js";
 import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
-import { checkRuleFormats } from "../../client/remote/rule-formats.js";
 import { fieldSetsOf } from "../../engine/front/format-spec.js";
 import { masksOf, withMasks } from "../../job/masks.js";
 import { failureOf, HttpError } from "../../service/failure.js";
@@ -54,7 +53,6 @@ const saveRoute = jsonRoute({
       fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format,
       masksOf(scope.format),
     );
-    if (format !== undefined) await checkRuleFormats(nodeOf(scope));
     const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml, format));
     return { notes: [...notes, ...replicationNotes(replication)] };
   },

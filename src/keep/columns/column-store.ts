@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
 import { builtFile, packageVersion } from "../../base/package-root.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
-import { OWN_REVISIONS } from "../../planner/revisions/own-revisions.js";
 import type { ColumnPlace } from "../../ports/executor.js";
 import { UNFINISHED_SUFFIX } from "../../sources/kept/block-file.js";
 import { diskRoom, parseBlockName, storedKib } from "../../sources/kept/column-files.js";
@@ -29,7 +28,7 @@ type Block = ReturnType<typeof parseBlockName>;
 /** Identifies everything outside a format that the parser's output depends on. */
 const parserVersion = (): string =>
   digestOf(
-    JSON.stringify([packageVersion(), SEMANTICS_VERSION, OWN_REVISIONS, process.versions.tz]),
+    JSON.stringify([packageVersion(), SEMANTICS_VERSION, process.versions.tz]),
     readFileSync(builtFile("kernels.wasm")),
   ).slice(0, 16);
 

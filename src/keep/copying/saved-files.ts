@@ -1,6 +1,5 @@
-/** Converts tracked files to the positions in a footer, and back. Release 0.3 can resume from them, and so can this one from its. */
+/** Converts tracked files to the positions in a footer, and back. */
 
-import { roundedIdentity } from "../../sources/files/file-identity.js";
 import type { KeeperState, KeptFile } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -27,7 +26,7 @@ export function savedFiles(
     const isIgnored = own?.isDecoded ?? true;
     const fingerprint = (role.kind === "new" && !isIgnored && copy?.stream.fingerprint) || file.fingerprint;
     const exactIdentity = file.isListed && file.largeInode === "exact" ? file.identity : undefined;
-    const identity = file.isListed ? roundedIdentity(file.identity) : "";
+    const identity = file.isListed ? file.identity : "";
     const isImported = reader instanceof DecodingReader && !reader.hasUnread && reader.error === undefined;
     const isArchive = own instanceof DecodingReader && own.coding.compression !== undefined;
     return {

@@ -33,7 +33,7 @@ const PREPARED_MS = 1_000;
 /** Whether queries read any of its text. */
 export function isVisible({ withdrawn, rewritten, fingerprint, end }: Stream): boolean {
   if (withdrawn !== undefined) return false;
-  if (rewritten === undefined || rewritten.cause === "repeat") return true;
+  if (rewritten === undefined) return true;
   return rewritten.start > 0 || rewritten.end < (fingerprint?.offset ?? end ?? 0);
 }
 
@@ -173,9 +173,6 @@ export class StreamMatcher {
       // Its file is accounted for, and may get another text.
       if (other !== undefined && !isDoubtful && bytes >= other.keptBytes && this.orphaned.delete(stream))
         other.update({ isGone: true });
-      const { cause, end } = other?.stream.rewritten ?? { cause: "repeat", end: 0 };
-      if (other?.stream.isGone && !isDoubtful && cause === "repeat" && end < bytes)
-        other.update({ rewritten: { start: 0, end: bytes, cause } });
     }
   }
 
@@ -293,7 +290,7 @@ export class StreamMatcher {
       if (old === undefined || rewritten === undefined || (rewritten.cause === "doubt" && !isFirstLook)) continue;
       const equalBytes = repeats.find((repeat) => repeat.stream === stream.id && !repeat.isDoubtful)?.bytes ?? 0;
       // After a crash, only a part of the new version may be left.
-      const known = old.stream.rewritten?.cause === "repeat" ? undefined : old.stream.rewritten;
+      const known = old.stream.rewritten;
       const isWider =
         known === undefined ||
         rewritten.end > known.end ||

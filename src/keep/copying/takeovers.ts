@@ -146,8 +146,7 @@ export class Takeovers {
   /** Whether a draft of a log has ended as the rotated file at `path`. */
   #wasRotatedTo(draft: StreamCopy, path: string): boolean {
     const [{ table }, { log, mtimeMs }, own] = [this.#context, draft.stream, timesOf(draft)];
-    const isEdited = ({ isGone, rewritten }: Stream): boolean =>
-      isGone && rewritten !== undefined && rewritten.cause !== "repeat";
+    const isEdited = ({ isGone, rewritten }: Stream): boolean => isGone && rewritten !== undefined;
     return table
       .filter((old) => isEdited(old) && old.log !== log && old.mtimeMs <= mtimeMs && isRotationOf(old.path, path))
       .map((old) => timesOf(table.open(old)))

@@ -18,8 +18,6 @@ export interface ForgetRequest {
   readonly source: string;
   /** The ascending offsets of the records, by the ID of their stream. */
   readonly records: ReadonlyMap<string, readonly number[]>;
-  /** As in the plan of the search that found the records. It determines where they end. */
-  readonly isAdaptive: boolean;
   /** False to only count the records. */
   readonly removes: boolean;
   /** If set, the segments at the destination of all nodes that have none of these names are included. */
@@ -97,7 +95,7 @@ async function findAll(
     try {
       const format = await formatOfKept(kept, requested);
       if (!isSearchable(format)) throw new Error("its records are parts of a JSON document, or are not UTF-8");
-      for await (const { text, ranges: own } of recordRanges(kept, format, offsets, request.isAdaptive)) {
+      for await (const { text, ranges: own } of recordRanges(kept, format, offsets)) {
         records += 1;
         if (examples.length < MAX_EXAMPLES) examples.push(text.toString().trimEnd().slice(0, MAX_EXAMPLE_CHARACTERS));
         for (const range of own) bytes += range.end - range.start;

@@ -1,6 +1,6 @@
 /** Finds the bytes that the records at some offsets of a kept stream take. */
 
-import { adaptiveFormat, formatByName, recordsOf, splitLines } from "../../engine/front/formats.js";
+import { adaptiveFormat, recordsOf, splitLines } from "../../engine/front/formats.js";
 import { segmentsOf } from "../../job/format-segments.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CARRIAGE_RETURN, type LineEnd, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
@@ -20,14 +20,13 @@ const REACH_BYTES = 1024 * 1024;
 /** The offsets of the records in other encodings do not refer to the kept bytes. */
 export const isSearchable = ({ encoding }: StreamFormat): boolean => encoding === undefined || encoding === "cr";
 
-/** `isAdaptive` is as in a plan. `offsets` must ascend. Those that are no longer kept are skipped. Throws an InputError if a segment is damaged. */
+/** `offsets` must ascend. Those that are no longer kept are skipped. Throws an InputError if a segment is damaged. */
 export async function* recordRanges(
   kept: Readonly<KeptStream>,
   { format: name, encoding }: StreamFormat,
   offsets: readonly number[],
-  isAdaptive: boolean,
 ): AsyncGenerator<FoundRecord> {
-  const format = (isAdaptive ? adaptiveFormat : formatByName)(segmentsOf(name)[0]?.format ?? name);
+  const format = adaptiveFormat(segmentsOf(name)[0]?.format ?? name);
   for (let next = 0, base = offsets[0]; base !== undefined; base = offsets[next]) {
     const bytes = await linesFrom(kept, base, encoding === "cr" ? CARRIAGE_RETURN : NEWLINE);
     const records = new Map(

@@ -18,7 +18,7 @@ export interface Revision {
   revise(footer: Footer): Footer;
 }
 
-/** Up to this many holes split a frame, which release 0.3 can read too. */
+/** Up to this many holes split a frame. With more, the frame stays whole and lists them. */
 const MAX_SPLITS = 8;
 
 /** Returns the removed ranges that a frame still has. */

@@ -100,11 +100,8 @@ export interface Stream {
     | undefined;
   /** A longer file has replaced its file, and may be a job's next run instead. */
   readonly mayBeRerun?: boolean | undefined;
-  /**
-   * The part that a newer version of the file replaces. Queries skip it. With a `doubt`, that file may be a job's next run. A
-   * `repeat` is only for release 0.3, which ignores `repeats`.
-   */
-  readonly rewritten?: (ByteRange & { readonly cause?: "doubt" | "repeat" }) | undefined;
+  /** The part that a newer version of the file replaces. Queries skip it. With a `doubt`, that file may be a job's next run. */
+  readonly rewritten?: (ByteRange & { readonly cause?: "doubt" }) | undefined;
   /**
    * Its file has replaced a log, and has another stream now. All of this one is `rewritten`, and its frames are being erased. They
    * may have records that were `forgotten` in that log. `omitted` has its own forgotten ranges, which the other stream skips.
@@ -141,7 +138,7 @@ export interface Repeat {
 /** What the keeper needs to resume with a file. */
 export interface KeptFile {
   readonly position: FilePosition & { readonly stream: string };
-  /** Replaces `position.identity` if the inode number is 2^53 or more. It is rounded there, as in releases up to 0.4. */
+  /** Replaces `position.identity` if the inode number is 2^53 or more. Releases up to 0.9 round it there. */
   readonly exactIdentity?: string | undefined;
   /** The end of the stream's text in the segments. */
   readonly keptBytes: number;
@@ -324,12 +321,6 @@ export function skippableFrame(magic: number, ...content: readonly Uint8Array[])
   return frame;
 }
 
-function versionOf({ frames }: Footer): number {
-  // Release 0.4 would apply the limits of the source to these frames, and 0.3 would read holes as text.
-  if (frames.some(({ rule }) => rule !== undefined)) return FORMAT_VERSION;
-  return frames.some(({ holes }) => holes !== undefined) ? 2 : 1;
-}
-
 /** Returns the JSON that a segment stores. */
 export const footerJson = (footer: Footer): Buffer => Buffer.from(JSON.stringify(footer));
 
@@ -338,7 +329,7 @@ export function encodeFooter(footer: Footer): Buffer {
   const json = footerJson(footer);
   const stored = compressFrame(json);
   const trailer = Buffer.alloc(TRAILER_BYTES);
-  for (const [index, number] of [stored.length, json.length, crc32(stored), versionOf(footer)].entries())
+  for (const [index, number] of [stored.length, json.length, crc32(stored), FORMAT_VERSION].entries())
     trailer.writeUInt32LE(number, 4 * index);
   trailer.write(SIGNATURE, TRAILER_BYTES - SIGNATURE.length);
   return skippableFrame(SKIPPABLE_MAGIC.footer, stored, trailer);
@@ -348,6 +339,13 @@ export const hasSignature = (end: Buffer): boolean => end.subarray(-SIGNATURE.le
 
 /** Why a file with the name of a segment has no footer. */
 export type FooterProblem = "damaged" | "newer-version" | "archived";
+
+/** Releases up to 0.9 also mark a repeated range as rewritten, with a cause of its own. Queries read it. */
+function loadStream(stored: Stream): Stream {
+  const { rewritten, ...stream } = loadFormat(stored);
+  const cause: string | undefined = rewritten?.cause;
+  return rewritten === undefined || cause === "repeat" ? stream : { ...stream, rewritten };
+}
 
 /** Reads the footer of a segment of `size` bytes. Throws what `read` throws. */
 export async function readFooter(
@@ -370,7 +368,7 @@ export async function readFooter(
     const json = decompressFrame(stored, jsonBytes).toString();
     // Releases 0.5 and 0.6 store the watermark of a footer with rules under a key of its own.
     const { ruleWatermarkMs, ...footer } = JSON.parse(json) as Footer & { ruleWatermarkMs?: number };
-    return { ...footer, watermarkMs: ruleWatermarkMs ?? footer.watermarkMs, streams: footer.streams.map(loadFormat) };
+    return { ...footer, watermarkMs: ruleWatermarkMs ?? footer.watermarkMs, streams: footer.streams.map(loadStream) };
   } catch {
     return "damaged";
   }

@@ -20,8 +20,7 @@ export interface ReadStream {
   readonly offered: ByteRange | undefined;
 }
 
-const editOf = ({ rewritten }: Stream): readonly ByteRange[] =>
-  rewritten === undefined || rewritten.cause === "repeat" ? [] : [rewritten];
+const editOf = ({ rewritten }: Stream): readonly ByteRange[] => (rewritten === undefined ? [] : [rewritten]);
 
 /** The copy that expires last is read. */
 const outranks = (one: Stream, other: Stream): boolean =>

@@ -31,7 +31,7 @@ export function describeKeptGaps(
   request: DescribeRequest,
   paths: readonly string[],
 ): readonly GapSummary[] {
-  // An older planner would take evictions for gaps, which change the states of rules.
+  // Evictions do not affect the state of a rule.
   const evictions = isEvaluation(request) ? [] : losses.evictions.map((one) => ({ ...one, kind: EVICTED }));
   if (losses.gaps.length + evictions.length === 0) return [];
   const requested = new RequestedLogs(losses, request, paths);

@@ -57,6 +57,8 @@ export interface StandInOptions {
 interface Absence {
   readonly node: string;
   readonly isDead: boolean;
+  /** It counts as dead because of its version, and applies its own retention. */
+  readonly isRunning: boolean;
   /** When a query first named its latest departure, on the monotonic clock. */
   readonly leftAtMs: number | undefined;
   /** How long to wait for a listing of its segments. */
@@ -91,7 +93,7 @@ export class StandIn {
   }
 
   /** Returns the files of all nodes that did not describe their own, and their watermarks. */
-  async describe(request: DescribeRequest, { present, dead, departures }: Absences): Promise<Listing> {
+  async describe(request: DescribeRequest, { present, dead, running = [], departures }: Absences): Promise<Listing> {
     const nowMs = performance.now();
     const isAbsent = (node: string): boolean => node !== this.#options.node && !present.includes(node);
     for (const node of present) this.#markPresent(node);
@@ -115,6 +117,7 @@ export class StandIn {
       [...nodes].map((node) => ({
         node,
         isDead: dead.includes(node),
+        isRunning: running.includes(node),
         leftAtMs: isStored ? nowMs : leftAt.get(node),
         timeoutMs,
       })),
@@ -199,7 +202,10 @@ export class StandIn {
     return summary === undefined || overlaps(summary.times, extent) ? undefined : summary.columns;
   }
 
-  async #describeNode({ node, isDead, leftAtMs, timeoutMs }: Absence, given: DescribeRequest): Promise<Listing> {
+  async #describeNode(
+    { node, isDead, isRunning, leftAtMs, timeoutMs }: Absence,
+    given: DescribeRequest,
+  ): Promise<Listing> {
     const absent = this.#absentNode(node);
     const { archive, listing } = absent;
     const { set } = archive;
@@ -216,7 +222,7 @@ export class StandIn {
     const lastWatermarkMs = set.segments.at(-1)?.watermarkMs;
     const { steadyMs, filterOf } = this.#options;
     // `forget` must also find the text that awaits its deletion.
-    if ((problem ?? listing.problem) === undefined && storedGlobOf(given.glob) === undefined)
+    if (!isRunning && (problem ?? listing.problem) === undefined && storedGlobOf(given.glob) === undefined)
       await withTimeout(
         absent.expire(steadyMs(), this.#options).then(() => undefined),
         timeoutMs,

@@ -52,7 +52,7 @@ export class StreamTable {
       isChanged,
       stream: { id, rewritten },
     } of this.#copies.values()) {
-      if (!isChanged || rewritten === undefined || rewritten.cause === "repeat") continue;
+      if (!isChanged || rewritten === undefined) continue;
       if (rewritten !== this.#context.segments.streams.get(id)?.stream.rewritten) return true;
     }
     return false;

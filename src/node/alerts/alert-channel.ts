@@ -3,7 +3,8 @@
 import type { NodeId } from "../../base/ids.js";
 import type { AlertMessage } from "../../cluster/alerts/alert-events.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
-import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
+import { CONTROL_TAGS } from "../control-tags.js";
+import { SideChannel } from "../side-channel.js";
 
 /** A character takes at most three bytes, and a control message at most 64 KiB. */
 const PIECE_CHARACTERS = 20_000;
@@ -25,7 +26,7 @@ export class AlertChannel {
   #lastId = 0;
 
   constructor(network: PeerNetwork, onMessage: (from: NodeId, message: AlertMessage) => void) {
-    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.alerts, {
+    this.#channel = new SideChannel(network, CONTROL_TAGS.alerts, {
       onConnected: (peer) => this.#incomplete.delete(peer),
       onMessage: (from, { id, index, count, text }) => {
         if (typeof text !== "string" || typeof index !== "number" || index >= MAX_PIECES) return;
@@ -58,7 +59,7 @@ export class AlertChannel {
   }
 }
 
-/** Returns nothing for a malformed message, or for one that a later release introduced. */
+/** Returns nothing for a malformed message. */
 function decode(json: string): readonly AlertMessage[] {
   try {
     const message = JSON.parse(json) as AlertMessage;

@@ -10,10 +10,11 @@ import type {
   Replicated,
 } from "../../cluster/alerts/alert-events.js";
 import type { AlertTable } from "../../cluster/alerts/alert-table.js";
-import { type Entry, isEntry } from "../../cluster/alerts/entries.js";
+import { type Entry, isEntry, migrateEntry } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
 import { fullView } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
+import { workViewOf } from "../../cluster/work-view.js";
 import type { Cancel, Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { Store } from "../../ports/store.js";
@@ -21,7 +22,7 @@ import type { ClockSkew } from "../clock-skew.js";
 import type { NodeService } from "../node-service.js";
 import { AlertChannel } from "./alert-channel.js";
 
-/** Key in the store. Earlier releases ignore it. */
+/** Key in the store. */
 const ALERTS_STATE_KEY = "alerts";
 
 export type EffectOf<Kind extends AlertEffect["kind"]> = Extract<AlertEffect, { kind: Kind }>;
@@ -125,7 +126,7 @@ export class AlertDriver {
         const context = {
           nowMs: clock.nowMs(),
           ...clocks.clusterTime(),
-          view: fullView(node.view()),
+          view: fullView(workViewOf(node.view())),
           isReady: node.isReady(),
           isStrained: this.#ports.isStrained?.(),
         };
@@ -207,5 +208,5 @@ const asReplicated = <Value>(value: Value): Value => JSON.parse(JSON.stringify(v
 
 function storedEntries(bytes: Uint8Array | undefined): readonly Entry[] {
   const entries = bytes && decodeJson(bytes);
-  return Array.isArray(entries) ? entries.filter(isEntry) : [];
+  return Array.isArray(entries) ? entries.filter(isEntry).map(migrateEntry) : [];
 }

@@ -4,13 +4,11 @@ import { OverloadError, type RuleRequest, type RuleResult } from "../../analysis
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
-import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import { inMemory } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { EVIDENCE_SUBMITTER, RULES_SUBMITTER } from "../../job/submitter.js";
-import type { Clock } from "../../ports/clock.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { SmallOutcome, SmallService } from "../small/small-service.js";
 import { abortable } from "./abortable.js";
@@ -49,13 +47,11 @@ type Node = Pick<NodeService, "submit" | "result" | "cancel" | "view" | "absentM
 export class EvaluationJobs {
   readonly #node: () => Node;
   readonly #small: () => Pick<SmallService, "run">;
-  readonly #clock: Pick<Clock, "nowMs">;
   readonly #slots = new Slots(MAX_CONCURRENT_JOBS);
 
-  constructor(node: () => Node, small: () => Pick<SmallService, "run">, clock: Pick<Clock, "nowMs">) {
+  constructor(node: () => Node, small: () => Pick<SmallService, "run">) {
     this.#small = small;
     this.#node = node;
-    this.#clock = clock;
   }
 
   /** Rejects with the reason if the job is refused or fails. Nodes that run the same query for a tick share one job. */
@@ -69,7 +65,7 @@ export class EvaluationJobs {
       ...(isEvidence && { dropsHolders: true }),
       deadlineMs: Math.min(MAX_DEADLINE_MS, Math.max(MIN_DEADLINE_MS, everyMs)),
       maxResultBytes: MAX_RESULT_BYTES,
-      submitter: { name, sources: actualApplier(applier)?.sources ?? "all" },
+      submitter: { name, sources: applier?.sources ?? "all" },
     };
     const clientKey = [digestOf(canonicalJson(request)), tickMs, retry ?? []].flat().join(" ");
     const run = (): Promise<RuleQueryResult> => this.#run(clientKey, request, signal);
@@ -78,7 +74,6 @@ export class EvaluationJobs {
   }
 
   async #run(clientKey: string, request: JobRequest, signal: AbortSignal | undefined): Promise<RuleQueryResult> {
-    const startedMs = this.#clock.nowMs();
     const small = await abortable<SmallOutcome>(signal, (done) =>
       this.#small().run({ clientKey, request, maxJobs: MAX_UNFINISHED_JOBS }, done),
     );
@@ -86,7 +81,7 @@ export class EvaluationJobs {
     const { table, status }: FinishedJob = "status" in small ? small : await this.#runJob(clientKey, request, signal);
     if (table === undefined) throw evaluationError(status.error ?? `job ${status.id} has no result`, status.queryError);
     const also = (table.also ?? []).map((other) => ({ table: inMemory(other), groups: other.groups ?? 0 }));
-    const isLate = hasLateHolder(status, this.#node(), this.#clock.nowMs() - startedMs);
+    const isLate = hasLateHolder(status, this.#node());
     const stats = { groups: table.groups ?? 0 };
     return { table: inMemory(table), stats, also, status, notes: status.typedNotes, ...(isLate && { isLate }) };
   }

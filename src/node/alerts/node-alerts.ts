@@ -6,7 +6,6 @@ import { messageOf } from "../../base/message-of.js";
 import type { Replicated } from "../../cluster/alerts/alert-events.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
-import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import {
   applyRules,
@@ -30,13 +29,11 @@ import {
 import type { Protocol } from "../../cluster/protocol.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import { type Mask, masksOf, withMasks, withoutMasks } from "../../job/masks.js";
-import { outdatedMembers, remedyFor } from "../../job/releases.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/finding/source-files.js";
 import type { Log } from "../../ports/log.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { NodeService } from "../node-service.js";
-import { upgradeProblem } from "../security/enforce-masks.js";
 import { withClusterKey } from "../security/pseudonym-key.js";
 import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
@@ -79,7 +76,7 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const jobs = new EvaluationJobs(options.node, options.small, options.clock);
+    const jobs = new EvaluationJobs(options.node, options.small);
     // A rule may outlive the issuer, and with it the key for pseudonyms.
     const run: EvaluationJobs["run"] = (query, occasion) => {
       const format = withMasks(query.format, withClusterKey(masksOf(query.format) ?? {}, options.trust));
@@ -141,13 +138,6 @@ export class NodeAlerts {
     }
     const view = this.#options.node().view();
     const format = withoutMasks(request.format);
-    const older = outdatedMembers(view.members);
-    if (format !== undefined && older.length > 0) {
-      const message = `an older node would evaluate these rules without their formats; ${remedyFor(older)}`;
-      return { code: "invalid-argument", message };
-    }
-    const problem = set.rules.some(({ mask }) => mask !== undefined) ? upgradeProblem(view.members) : undefined;
-    if (problem !== undefined) return { code: "invalid-argument", message: problem };
     for (const { name } of format === undefined ? set.rules : []) {
       if (withoutMasks(table.get("rule", name)?.value?.rule.format) !== undefined)
         warnings.push(`${name} no longer uses custom formats; to keep them, apply it again with --formats`);
@@ -253,8 +243,7 @@ export class NodeAlerts {
   }
 
   /** A new issuer revokes all users, and resets their revocation counts. */
-  #revocationOf(stored: Applier | undefined): string | undefined {
-    const applier = actualApplier(stored);
+  #revocationOf(applier: Applier | undefined): string | undefined {
     const { trust } = this.#options;
     if (applier === undefined || trust === undefined) return undefined;
     const { name, count, issuer } = applier;

@@ -2,7 +2,6 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
-import { actualApplier } from "../../cluster/alerts/entries.js";
 import type { FailingReceiver, ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { failingDeliveries, inDeliveryOrder, isPending } from "../../cluster/alerts/notifications.js";
 import { withoutMasks } from "../../job/masks.js";
@@ -93,7 +92,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     ...(silences.length > 0 && { silences }),
     rule: { ...rule, ...definedOnly({ format: withoutMasks(format) }) },
     file,
-    appliedBy: actualApplier(applier)?.name ?? null,
+    appliedBy: applier?.name ?? null,
     appliedAt: iso(appliedMs),
     evaluatedAt: last === undefined ? null : iso(tickMs),
     evaluatedBy: last?.node ?? null,

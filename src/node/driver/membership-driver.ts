@@ -7,6 +7,7 @@ import { fullView } from "../../cluster/member.js";
 import { type Epoch, staying } from "../../cluster/membership/epoch.js";
 import { Membership } from "../../cluster/membership/membership.js";
 import type { MembershipEffect } from "../../cluster/membership/membership-events.js";
+import { workViewOf } from "../../cluster/work-view.js";
 import type { AbsentMember } from "../../job/absent-member.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { GateDriver } from "./gate-driver.js";
@@ -147,7 +148,7 @@ export class MembershipDriver {
         this.#onView(effect.view, effect.joined);
         return;
       case "placement-changed":
-        this.#inbox.reduction({ kind: "view", view: effect.view });
+        this.#inbox.reduction({ kind: "view", view: workViewOf(effect.view) });
         return;
       case "remember": {
         const { onDisk } = effect;

@@ -14,6 +14,7 @@ import { fullView } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import type { DescriptionChanges, LinkChanges } from "../../cluster/membership/membership-events.js";
 import { ReductionCore } from "../../cluster/reduction/reduction-core.js";
+import { workViewOf } from "../../cluster/work-view.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
 import type { JobState, JobStatus } from "../../job/status.js";
@@ -76,12 +77,13 @@ export class NodeDriver implements NodeService {
       (input) => this.#handle(input),
       () => this.#setTimer(),
     );
-    const shareView = (): void => this.#inbox.job({ kind: "view", view: this.view(), joined: !this.isJoining() });
+    const view = (): View => workViewOf(this.view());
+    const shareView = (): void => this.#inbox.job({ kind: "view", view: view(), joined: !this.isJoining() });
     this.reach = new ReachCalls(ports, config, (blocked) => this.updateDescription({ blocked }), shareView);
     this.#membership = new MembershipDriver(ports, config, this.#inbox, {
-      onView: (view, joined) => {
-        this.#inbox.job({ kind: "view", view: this.reach.withObstacles(view), joined });
-        this.reach.take({ kind: "view", view: fullView(view) });
+      onView: (changed, joined) => {
+        this.#inbox.job({ kind: "view", view: workViewOf(this.reach.withObstacles(changed)), joined });
+        this.reach.take({ kind: "view", view: fullView(changed) });
       },
       onCaughtUp: (numbers) => this.#jobEffects.caughtUp(numbers),
     });
@@ -90,7 +92,7 @@ export class NodeDriver implements NodeService {
       scanSlots: config.scanSlots,
       failFast: ports.peerNetwork === null,
       executorActivity: () => ports.executor.activity?.() ?? Math.round(ports.clock.nowMs()),
-      latestView: () => this.view(),
+      latestView: view,
       hasValue: (key) => worker.values.has(key),
       sizeOf: (key, manifest) => worker.sizeOf(key, manifest),
       finishOf: (manifest) => worker.plans.finishOf(manifest),
@@ -106,7 +108,6 @@ export class NodeDriver implements NodeService {
       compact: (record) => this.#jobEffects.compact(record),
       wallMsAt: (atMs = ports.clock.nowMs()) => ports.clock.wallMs() - (ports.clock.nowMs() - atMs),
     });
-    const view = (): View => this.view();
     this.#jobEffects = new JobEffects(ports, config, this.#inbox, {
       view,
       audience: () => this.#membership.state.audience,
@@ -130,7 +131,7 @@ export class NodeDriver implements NodeService {
       reductionEffects: this.#reductionEffects,
       small: () => this.#small,
       nextNumber: () => this.#nextNumber(),
-      members: () => view().members,
+      members: () => this.view().members,
       absentMember: (id) => this.#membership.absentMember(id),
       isRunning: () => this.#state === "running",
     };
@@ -155,7 +156,7 @@ export class NodeDriver implements NodeService {
     const membership = this.#membership;
     const small = create({
       ...{ self, protocol, clusterNotes },
-      view: () => this.view(),
+      view: () => workViewOf(this.view()),
       isRunning: () => this.#state === "running",
       hasJoined: () => membership.state.joined && !membership.state.isAwaitingPeers,
       whenCaughtUp: (done) => this.#jobEffects.whenCaughtUp(done),

@@ -3,7 +3,6 @@
 import { decodeRecord, encodeForPeers } from "../../cluster/job/record-codec.js";
 import { isFull } from "../../cluster/member.js";
 import { isPlaced } from "../../cluster/placement/ring.js";
-import { isOutdatedFor, outdatedJobMessage } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
@@ -64,13 +63,6 @@ export class PeerCalls {
       (known ?? record?.manifest)?.files.every(({ node }) => node !== this.#parts.config.self.id) === true;
     if (!this.#parts.isRunning() && isReplaceable) {
       responder.fail("declined", "the node is leaving the cluster");
-      return nothing;
-    }
-    if (known !== undefined && isOutdatedFor(known, this.#parts.config.self)) {
-      // The older node would otherwise retry until the job's deadline, and then report only a timeout.
-      const message = outdatedJobMessage(this.#parts.members());
-      this.#parts.reductionEffects.failJob(known, { code: "SCAN_FAILED", message });
-      responder.fail("declined", message);
       return nothing;
     }
     const checked = checkPull(request, known, this.#parts.config.self);

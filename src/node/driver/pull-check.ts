@@ -1,8 +1,8 @@
 /** Validates a pull request. */
 
+import { type Capabilities, computes } from "../../job/capable-members.js";
 import { forbiddenReading } from "../../job/job-sources.js";
 import type { Manifest } from "../../job/manifest.js";
-import { computes, disagreements, type Semantics } from "../../job/revisions.js";
 import { parseVertexName, type Vertex } from "../../job/tree.js";
 import { vertexKeysOf } from "../../job/vertex-key.js";
 import type { PullFailure, PullRequest } from "../../ports/exchange.js";
@@ -16,7 +16,7 @@ export type CheckedPull =
 export function checkPull(
   { jobId, manifestDigest, vertex: name, want, vertexKey }: PullRequest,
   manifest: Manifest | undefined,
-  self: Semantics,
+  self: Capabilities,
 ): CheckedPull {
   if (manifest === undefined) {
     return { failure: "unknown-job", detail: `job ${jobId} is unknown on this node with manifest ${manifestDigest}` };
@@ -29,10 +29,7 @@ export function checkPull(
   }
   const forbidden = forbiddenReading(manifest);
   if (forbidden !== undefined) return { failure: "declined", detail: forbidden };
-  if (!computes(manifest)(self)) {
-    const own = [`semantics version ${self.semanticsVersion}`, ...disagreements(manifest, self)];
-    return { failure: "declined", detail: `this node runs ${own.join(" with another ")}` };
-  }
+  if (!computes(manifest)(self)) return { failure: "declined", detail: "this node cannot run the job" };
   if (vertexKey !== undefined && vertexKey !== vertexKeysOf(manifest).keyOf(vertex)) {
     return {
       failure: "failed",

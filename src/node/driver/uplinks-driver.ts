@@ -153,12 +153,12 @@ export class UplinksDriver<Link extends UplinkEnd> {
 export function ownStatusOf(view: View, isInCluster: boolean): OwnStatus {
   const self = memberIn(view, view.self);
   assert(self !== undefined, "a view has its own node");
-  const { incarnation, zone, semanticsVersion, version = "", revisions = {}, away } = self;
+  const { incarnation, zone, version = "", away } = self;
   const threads = Math.min(self.threads, MAX_REPORTED_THREADS);
   const sources = self.sources.map(({ name, isJournal = false, keptIn }) => ({
     name,
     isJournal,
     isKeptInCluster: isInCluster && keptIn !== undefined,
   }));
-  return { incarnation, threads, zone, semanticsVersion, version, revisions, sources, returnMs: away?.returnMs };
+  return { incarnation, threads, zone, version, sources, returnMs: away?.returnMs };
 }

@@ -69,7 +69,7 @@ export class VertexFiles {
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
         ...(origin?.isRestricted && manifest.request.allowIncomplete && { mayBeSkipped: true }),
         ...(mask && { mask }),
-        ...(encoding === "parquet" && manifest.revisions && { zoneBytes: scanSize }),
+        ...(encoding === "parquet" && manifest.isClusterJob && { zoneBytes: scanSize }),
       };
     };
     this.#visit(manifest, vertex, (problem) => done(problem ?? ranges, parts), take, false);

@@ -3,7 +3,6 @@
 import type { VertexKey } from "../../base/ids.js";
 import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import type { MapPlan } from "../../engine/plan.js";
-import { mayDropHolders } from "../../job/dropped-holders.js";
 import type { Manifest } from "../../job/manifest.js";
 import { isRun, type Vertex } from "../../job/tree.js";
 import { SMALL_JOB_BYTES, urgencyOf } from "../../job/urgency.js";
@@ -135,7 +134,7 @@ export class VertexScanner {
             this.#recheck(manifest, vertex, (problem, now) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);
               // A search then starts over, and its next plan omits what is in the bucket.
-              else if (mayDropHolders(manifest) && kept.length > 0 && isBucketFailure(error))
+              else if (manifest.mayDropHolders && kept.length > 0 && isBucketFailure(error))
                 run.fail("input-changed", `access to the kept logs (${error.message})`);
               else if (now.length > kept.length || (attempt < MAX_ATTEMPTS && isMissing(error))) again();
               else if (attempt < MAX_ATTEMPTS && String(now.sort()) !== String(kept.sort())) again();

@@ -15,15 +15,7 @@ import {
   type ReachMessage,
 } from "../../cluster/reachability/reach-messages.js";
 import { type CacheHint, decodeCacheHint } from "../../cluster/reduction/cache-hints.js";
-
-const MEMBERSHIP = 1;
-const JOB = 2;
-/** Older nodes ignore these and later tags. */
-const REACH = 3;
-const HELLO = 4;
-// src/node/side-channel.ts uses 5 to 9.
-const SMALL_QUERIES = 10;
-const REDUCTION = 11;
+import { CONTROL_TAGS } from "../control-tags.js";
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }
@@ -36,17 +28,17 @@ export type ControlMessage =
 export function encodeControl(control: ControlMessage): Uint8Array {
   switch (control.core) {
     case "membership":
-      return withFirstByte(MEMBERSHIP, encodeMembershipMessage(control.message));
+      return withFirstByte(CONTROL_TAGS.membership, encodeMembershipMessage(control.message));
     case "job":
-      return withFirstByte(JOB, encodeJobMessage(control.message));
+      return withFirstByte(CONTROL_TAGS.job, encodeJobMessage(control.message));
     case "reach":
-      return withFirstByte(REACH, encodeReachMessage(control.message));
+      return withFirstByte(CONTROL_TAGS.reach, encodeReachMessage(control.message));
     case "hello":
-      return withFirstByte(HELLO, encodeHello(control.message));
+      return withFirstByte(CONTROL_TAGS.hello, encodeHello(control.message));
     case "reduction":
-      return withFirstByte(REDUCTION, encodeJson(control.message));
+      return withFirstByte(CONTROL_TAGS.reduction, encodeJson(control.message));
     case "small":
-      return withFirstByte(SMALL_QUERIES, encodeJson(control.message));
+      return withFirstByte(CONTROL_TAGS.small, encodeJson(control.message));
   }
 }
 
@@ -61,27 +53,27 @@ function withFirstByte(core: number, body: Uint8Array): Uint8Array {
 export function decodeControl(bytes: Uint8Array): ControlMessage | undefined {
   const body = bytes.subarray(1);
   switch (bytes[0]) {
-    case MEMBERSHIP: {
+    case CONTROL_TAGS.membership: {
       const message = decodeMembershipMessage(body);
       return message && { core: "membership", message };
     }
-    case JOB: {
+    case CONTROL_TAGS.job: {
       const message = decodeJobMessage(body);
       return message && { core: "job", message };
     }
-    case REACH: {
+    case CONTROL_TAGS.reach: {
       const message = decodeReachMessage(body);
       return message && { core: "reach", message };
     }
-    case HELLO: {
+    case CONTROL_TAGS.hello: {
       const message = decodeHello(body);
       return message && { core: "hello", message };
     }
-    case REDUCTION: {
+    case CONTROL_TAGS.reduction: {
       const message = decodeCacheHint(body);
       return message && { core: "reduction", message };
     }
-    case SMALL_QUERIES:
+    case CONTROL_TAGS.small:
       return orElse(() => ({ core: "small" as const, message: decodeJson(body) }), undefined);
     default:
       return undefined;

@@ -27,7 +27,6 @@ import {
 import { droppedField } from "../../job/dropped-values.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { onlyMasks } from "../../job/masks.js";
-import { isCurrent } from "../../job/releases.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
 import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex, withoutRun } from "../../job/tree.js";
@@ -189,7 +188,7 @@ function readingOf(manifest: Manifest, map: MapPlan, fileIndex: number): Reading
   const fields = fieldsIn(manifest, map, fileIndex);
   const reading = getOrCreate(readings, fields, () => {
     const { format } = fileAt(manifest, fileIndex);
-    const time = digestOf(JSON.stringify([format, timeSourceOf(fields, format), isCurrent(manifest)]));
+    const time = digestOf(JSON.stringify([format, timeSourceOf(fields, format)]));
     return { time, fields: time + JSON.stringify(fields) };
   });
   const masks = onlyMasks(manifest.request.format);

@@ -5,7 +5,6 @@ import { parseSpec } from "../../engine/front/format-spec.js";
 import type { QueryRequest, SubmitRequest } from "../../generated/logmr/v1/jobs.js";
 import type { FollowRequest } from "../../generated/logmr/v1/tail.js";
 import { joinMasks, type Mask, masksOf, maskWithout, withMasks, withoutMasks } from "../../job/masks.js";
-import { outdatedMembers, remedyFor, type VersionedMember } from "../../job/releases.js";
 import { withClusterKey } from "./pseudonym-key.js";
 import type { Trust } from "./trust.js";
 
@@ -30,7 +29,6 @@ export interface MaskRefusal {
 interface MaskContext {
   readonly enforced: Mask | undefined;
   readonly trust: Pick<Trust, "file"> | undefined;
-  readonly members: () => readonly VersionedMember[];
 }
 
 /** Any other format could probe the original text while seeking, or turn off a decoder. */
@@ -44,18 +42,8 @@ function isOnlyDetection(format: string | undefined): boolean {
   );
 }
 
-/** Returns why a cluster with these members cannot mask logs, if it cannot. */
-export function upgradeProblem(members: readonly VersionedMember[]): string | undefined {
-  const older = outdatedMembers(members);
-  return older.length === 0 ? undefined : `an older node cannot mask logs; ${remedyFor(older)}`;
-}
-
 /** Changes a decoded request of the method with this path in place, unless it is refused. */
-export function enforceMasks(
-  path: string,
-  request: object,
-  { enforced, trust, members }: MaskContext,
-): MaskRefusal | undefined {
+export function enforceMasks(path: string, request: object, { enforced, trust }: MaskContext): MaskRefusal | undefined {
   for (const part of FORMATTED_PARTS[path]?.(request as never) ?? []) {
     const given = masksOf(part?.format);
     if (part === undefined || (given ?? enforced) === undefined) continue;
@@ -66,8 +54,6 @@ export function enforceMasks(
       return { code: "forbidden", message };
     }
     if (masksOf(format) !== undefined) return { code: "invalid", message: "a format can have only one list of masks" };
-    const problem = upgradeProblem(members());
-    if (problem !== undefined) return { code: "forbidden", message: problem };
     try {
       // Masking an address twice would give it another pseudonym.
       const requested = maskWithout(joinMasks(given?.enforced, given?.requested), enforced);

@@ -22,7 +22,6 @@ import { isRestrictedName, RESTRICTED_NAME_RULE } from "../../credentials/restri
 import { enrollmentFile, hasClusterFile, readSecret } from "../../credentials/secret-files.js";
 import { decodeRestrictedToken, fingerprintOf } from "../../credentials/tokens.js";
 import type { PseudonymKey } from "../../job/masks.js";
-import { PREVIOUS_RELEASE } from "../../job/releases.js";
 import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import type { Identity } from "../../transport/libp2p/identity.js";
@@ -117,12 +116,7 @@ async function certificateFor(
   await channel.send(asked);
   const answer = await receiveMessage(channel, ["refused", "deferred", "enrolled"], MAX_FILE_BYTES).catch(
     (cause: unknown) => {
-      throw new Error(
-        `it closed the connection; it may be starting, or have a version older than ${PREVIOUS_RELEASE}`,
-        {
-          cause,
-        },
-      );
+      throw new Error("it closed the connection; it may be starting", { cause });
     },
   );
   if (answer.kind === "refused") throw new AdmissionError(`${channel.address}: ${safeText(answer.reason)}`);

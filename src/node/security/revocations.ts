@@ -6,7 +6,8 @@
 import type { NodeId } from "../../base/ids.js";
 import type { Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
-import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
+import { CONTROL_TAGS } from "../control-tags.js";
+import { SideChannel } from "../side-channel.js";
 import type { RevocationCounts } from "./revocation-list.js";
 import type { Trust } from "./trust.js";
 
@@ -36,7 +37,7 @@ export class Revocations {
   constructor(trust: Pick<Trust, "revocationList" | "users">, network: PeerNetwork, clock: Pick<Clock, "setTimer">) {
     this.#trust = trust;
     this.#clock = clock;
-    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.revocations, {
+    this.#channel = new SideChannel(network, CONTROL_TAGS.revocations, {
       onConnected: (peer) => this.#channel.send(peer, this.#message()),
       onMessage: (from, { counts, asks, name }) => {
         if (!areCounts(counts)) return;

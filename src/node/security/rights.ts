@@ -198,5 +198,8 @@ export function permitFor(caller: Caller, call: string): Permit | undefined {
   return scopes.size === 0 ? undefined : new Permit(caller, scopes);
 }
 
+/** Whether only nodes, full or restricted, make a call. */
+export const isBetweenNodes = (call: string): boolean => RIGHTS[call] === NODES || RIGHTS[call] === RESTRICTED;
+
 /** Whether a call is accepted only on the admin socket. */
 export const isLocalOnly = (call: string): boolean => RIGHTS[call] === LOCAL;

@@ -6,16 +6,15 @@
 import type { NodeId } from "../../base/ids.js";
 import {
   creatorTag,
-  type Grant,
   NOT_A_SIGN_IN_TOKEN,
   type Redeemer,
   type Redemption,
   UNKNOWN_TOKEN,
-  type UserGrant,
 } from "../../credentials/tokens.js";
 import type { Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
-import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
+import { CONTROL_TAGS } from "../control-tags.js";
+import { SideChannel } from "../side-channel.js";
 import type { Admission } from "./admission.js";
 import { reusableExpiryMs } from "./reusable-tokens.js";
 import type { Trust } from "./trust.js";
@@ -30,15 +29,7 @@ interface RelayMessage {
   readonly number: number;
   readonly redemption?: Pick<Redemption, "kind" | "secret">;
   readonly by?: Redeemer;
-  /** A node of 0.6 lacks it, and would issue a certificate without the mask. */
-  readonly canMask?: boolean;
   readonly outcome?: Outcome;
-}
-
-/** A node of 0.6 replies with the token's entry, which has `uses` but no `admits`. Its only kinds are nodes and users. */
-function grantOf(outcome: Grant | { readonly uses: number; readonly user?: UserGrant }): Grant {
-  if (!("uses" in outcome) || "admits" in outcome) return outcome as Grant;
-  return outcome.user === undefined ? { admits: "node" } : { admits: "user", user: outcome.user };
 }
 
 export class TokenRelay {
@@ -55,7 +46,7 @@ export class TokenRelay {
 
   /** Starts relaying over `network`, and returns the network for all other users. */
   attach(network: PeerNetwork): PeerNetwork {
-    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.tokens, {
+    this.#channel = new SideChannel(network, CONTROL_TAGS.tokens, {
       onConnected: () => undefined,
       onMessage: (from, message) => this.#onMessage(from, message as Partial<RelayMessage>),
     });
@@ -91,14 +82,14 @@ export class TokenRelay {
         cancelTimer();
         resolve(outcome);
       });
-      this.#channel?.send(to, { number, redemption, by, canMask: true });
+      this.#channel?.send(to, { number, redemption, by });
     }).finally(() => this.#pending.delete(number));
   }
 
-  #onMessage(from: NodeId, { number, redemption, by, outcome, canMask }: Partial<RelayMessage>): void {
+  #onMessage(from: NodeId, { number, redemption, by, outcome }: Partial<RelayMessage>): void {
     if (number === undefined) return;
-    if (outcome) this.#pending.get(number)?.(typeof outcome === "string" ? outcome : grantOf(outcome));
+    if (outcome) this.#pending.get(number)?.(outcome);
     else if (redemption && by)
-      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by, canMask === true) });
+      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by) });
   }
 }

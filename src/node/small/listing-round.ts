@@ -10,7 +10,6 @@ import type { AbsenceCause } from "../../job/holder-failure.js";
 import { compareFiles, type Manifest, type ScanHeader } from "../../job/manifest.js";
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
-import { isCurrent } from "../../job/releases.js";
 import type { FileSlots, HolderReply, NotScanned, Question, Scanned } from "../../ports/holder-requests.js";
 import type { Describe } from "../../ports/planner.js";
 import { type Forecast, fileCountIn } from "./forecasts.js";
@@ -35,8 +34,8 @@ const slotsFor = (files: number): number => files + Math.ceil(files / 4) + 16;
 export class ListingRound {
   /** Whether the planner has asked for any listing. */
   hasListed = false;
-  /** Why holders did not respond to their latest request. A relay of 0.8 reports no cause. */
-  readonly causes = new Map<NodeId, AbsenceCause | undefined>();
+  /** Why holders did not respond to their latest request. */
+  readonly causes = new Map<NodeId, AbsenceCause>();
   readonly #ask: Ask;
   readonly #guess: Guess | undefined;
   #pending: Pending[] = [];
@@ -90,11 +89,7 @@ export class ListingRound {
     const [guessed, scanned] = [this.#guess?.header, this.#scanned];
     if (guessed === undefined || scanned === undefined) return "unscanned";
     const { kinds, nowMs, parts } = scanHeaderOf(manifest);
-    const hasSamePlan =
-      isDeepStrictEqual(kinds, guessed.kinds) &&
-      nowMs === guessed.nowMs &&
-      parts === undefined &&
-      isCurrent(manifest) === isCurrent(guessed);
+    const hasSamePlan = isDeepStrictEqual(kinds, guessed.kinds) && nowMs === guessed.nowMs && parts === undefined;
     const hasSameLists =
       manifest.files.length === scanned.lists.size &&
       manifest.files.every((entry) => isListing(entry) && scanned.lists.has(entry.digest));
@@ -102,8 +97,8 @@ export class ListingRound {
   }
 }
 
-const causeIn = ({ late = [], failed = [] }: HolderReply, holder: NodeId): AbsenceCause | undefined =>
-  late.includes(holder) ? "late" : failed.find((one) => one.holder === holder)?.cause;
+const causeIn = ({ late = [], failed = [] }: HolderReply, holder: NodeId): AbsenceCause =>
+  late.includes(holder) ? "late" : (failed.find((one) => one.holder === holder)?.cause ?? "malformed");
 
 /** Numbers the files in the order of a manifest. Returns undefined if a holder would have several lists of one source. */
 function slotsOf(pending: readonly Pending[], forecast: Forecast): ReadonlyMap<Pending, FileSlots> | undefined {

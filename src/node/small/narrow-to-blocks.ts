@@ -11,7 +11,6 @@ import { excludesBefore, timeSourceOf } from "../../engine/plan-time.js";
 import { segmentsOf } from "../../job/format-segments.js";
 import { type ManifestFile, type ScanHeader, seekOffsetOf } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
-import { isCurrent } from "../../job/releases.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { BlockFile, NarrowedBlocks, SourceCatalog } from "../../ports/source-catalog.js";
 
@@ -49,7 +48,7 @@ function blockFileOf(header: ScanHeader, file: ManifestFile): BlockFile | undefi
 function sinceMicrosOf({ header, map }: BlockScan, files: readonly BlockFile[]): bigint | undefined {
   const { seek, format } = header.request;
   // Blocks have the times of this release, without computed fields.
-  if (seek?.sinceMs === undefined || !isCurrent(header) || withoutFieldSets(format) !== format) return undefined;
+  if (seek?.sinceMs === undefined || withoutFieldSets(format) !== format) return undefined;
   const sinceMicros = microsOf(Math.floor(seek.sinceMs));
   const fields = fieldsOfMap(map);
   const formats = [...new Set(files.map((file) => file.format))];

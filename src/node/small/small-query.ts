@@ -14,7 +14,6 @@ import { ordinalOf } from "../../job/listed-files.js";
 import { allFilesOf, holderOf, type Manifest, SEMANTICS_VERSION, totalCountersOf } from "../../job/manifest.js";
 import { isListing } from "../../job/manifest-entry.js";
 import { scanHeaderOf } from "../../job/manifest-parts.js";
-import { JOB_REVISIONS } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { loadNotes, storeNotes } from "../../job/stored-notes.js";
@@ -186,7 +185,7 @@ export class SmallQuery {
     if (forecast === undefined) return undefined;
     const { id: jobId, clientKey } = this.#terms;
     const own = { jobId, clientKey, request: query, planner: driver.self.id, semanticsVersion: SEMANTICS_VERSION };
-    const header = { ...own, revisions: JOB_REVISIONS, nowMs: this.#nowMs, kinds: forecast.kinds };
+    const header = { ...own, isClusterJob: true as const, nowMs: this.#nowMs, kinds: forecast.kinds };
     return JSON.stringify(header).length <= MAX_HEADER_CHARACTERS ? { header, forecast } : undefined;
   }
 

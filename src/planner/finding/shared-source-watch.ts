@@ -3,8 +3,8 @@
  */
 
 import type { SourceOffer, View } from "../../cluster/member.js";
+import { workViewOf } from "../../cluster/work-view.js";
 import type { CallFailure } from "../../job/holder-failure.js";
-import { isOutdated } from "../../job/releases.js";
 import type { Cancel, Clock } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";
 import type { Listing, SourceCatalog } from "../../ports/source-catalog.js";
@@ -78,7 +78,7 @@ async function differsFromQueried(
   catalog: Pick<SourceCatalog, "describe">,
   exchange: Pick<Exchange, "describe">,
 ): Promise<boolean> {
-  const running = offersOf(view, source).shared.filter((holder) => holder.state !== "dead" && !isOutdated(holder));
+  const running = offersOf(workViewOf(view), source).shared.filter((holder) => holder.state !== "dead");
   const queried = firstHolders(view, running, source);
   if (queried.some(({ id }) => id === view.self)) return false;
   const request = { source, glob: "**", detail: "names" } as const;

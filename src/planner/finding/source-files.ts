@@ -15,7 +15,6 @@ import type { SourceGaps } from "../../job/gap-summaries.js";
 import type { AbsenceCause, CallFailure } from "../../job/holder-failure.js";
 import type { ReplacedHolder } from "../../job/manifest.js";
 import { type Note, noteOf } from "../../job/note.js";
-import { isOutdated } from "../../job/releases.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
@@ -42,7 +41,7 @@ export interface SourceFile {
   readonly source: string;
   /** The node that holds the file, or null if the source is shared. */
   readonly node: NodeId | null;
-  /** Members that offer the source and support the job's semantics version. */
+  /** Members that offer the source. */
   readonly holders: readonly Member[];
   readonly description: FileDescription;
 }
@@ -80,16 +79,13 @@ export interface UnreachableHolder {
   readonly remembered: readonly CachedFile[] | undefined;
   /** Set if the holder may have more matching files than `remembered`, because only other globs were listed. */
   readonly mayHaveMore?: boolean;
-  /** `version` means that the running holders are outdated or have another semantics version, and would decline the job. */
-  readonly why: "silent" | "version";
-  /** Undefined if a relay of 0.8 has reported none. */
-  readonly cause: AbsenceCause | undefined;
+  /** With `version` and `no-code`, the holders are running, but have another semantics version or lack `--allow-code`. */
+  readonly why: "silent" | "version" | "no-code";
+  readonly cause: AbsenceCause;
   /** Set if the holder is running, but this node cannot call it. */
   readonly blockage?: PortProblem;
   /** The holder is new, and has never been reached. The result is incomplete without it, but is not refused. */
   readonly isUntried?: boolean;
-  /** The functions and formats on which they differ from this node. Absent if the semantics version differs. */
-  readonly disagreements?: readonly string[];
   /** Set if a stand-in has described the logs that the holder kept before this time, in Unix milliseconds. */
   readonly watermarkMs?: number;
 }
@@ -181,17 +177,8 @@ export class SourceFinder {
     this.#clock = clock;
   }
 
-  /**
-   * Finds the files of a source that match the glob, in unspecified order. Calls `done` once. Skips outdated holders,
-   * and those that `computes` rejects.
-   */
-  find(
-    view: View,
-    request: DescribeRequest,
-    done: (found: FoundFiles) => void,
-    computes: (holder: Member) => boolean = () => true,
-    small?: PlanJob["small"],
-  ): void {
+  /** Finds the files of a source that match the glob, in unspecified order. `view` is a work view. Calls `done` once. */
+  find(view: View, request: DescribeRequest, done: (found: FoundFiles) => void, small?: PlanJob["small"]): void {
     const describe = small?.describe ?? this.#describerFor(view);
     const { source, glob } = request;
     const permitted = request.submitter?.sources;
@@ -216,24 +203,21 @@ export class SourceFinder {
       );
     let waiting = listings.length;
     if (waiting === 0) finish();
-    for (const { node, holders: offering } of listings) {
-      const holders = offering.filter((holder) => computes(holder) && !isOutdated(holder));
+    for (const { node, holders } of listings) {
       const part = { source, node, permitted };
       this.#describe({ view, describe }, node, holders, request, (described) => {
         if (typeof described === "string") {
-          // After a restart of the whole cluster, an awaited member's stored record may predate its upgrade.
-          const isSeen = (holder: Member): boolean => isRunning(holder) && view.awaited?.has(holder.id) !== true;
-          const why = holders.length === 0 && offering.some(isSeen) ? "version" : "silent";
+          const isVersion = described === "not-asked" && holders.some(({ id }) => view.otherVersions?.has(id));
           const [blockage] = holders.flatMap(({ id }) => blockageOf(view, id) ?? []);
           unreachable.push({
-            members: offering,
+            members: holders,
             node,
             remembered: this.#listings.filesOf(part, glob),
             mayHaveMore: !this.#listings.includes(part, glob, request.extent),
-            why,
+            why: isVersion ? "version" : "silent",
             ...(blockage && { blockage }),
-            cause: node !== null && small?.causes.has(node) === true ? small.causes.get(node) : described,
-            ...(this.#isUntried(source, node, offering) && { isUntried: true }),
+            cause: (node === null ? undefined : small?.causes.get(node)) ?? described,
+            ...(this.#isUntried(source, node, holders) && { isUntried: true }),
           });
         } else {
           const listed = { files: described.files, lists: described.own?.listing.lists ?? [] };
@@ -265,12 +249,13 @@ export class SourceFinder {
     const extent = selections?.some(({ isJoined }) => isJoined) ? undefined : request.extent;
     const membersThatAre = (why: UnreachableHolder["why"]): readonly Member[] =>
       found.unreachable.flatMap((holder) => (holder.node !== null && holder.why === why ? holder.members : []));
-    const dead = membersThatAre("silent");
+    const running = membersThatAre("version");
+    const dead = [...membersThatAre("silent"), ...running];
     askStandIns(
       {
         present: present.map(({ holder }) => holder),
         dead,
-        alsoRunning: membersThatAre("version"),
+        running,
         left: view.members.filter(({ state }) => state === "left"),
       },
       request,

@@ -39,11 +39,11 @@ export function standInDuty({ self, members }: View): Readonly<Record<"running" 
 }
 
 /**
- * `present` are the holders that described their own logs, and `dead` those that did not respond. `alsoRunning` were not asked,
+ * `present` are the holders that described their own logs, and `dead` those that did not. Of those, `running` were not asked
  * because of their version. `left` are all members that have left. Calls `done` once, with an answer for each destination.
  */
 export function askStandIns(
-  holders: Readonly<Record<"present" | "dead" | "alsoRunning" | "left", readonly Member[]>>,
+  holders: Readonly<Record<"present" | "dead" | "running" | "left", readonly Member[]>>,
   request: DescribeRequest,
   describe: Describe,
   done: (answers: readonly HolderListing[]) => void,
@@ -56,12 +56,13 @@ export function askStandIns(
   for (const destination of destinations) {
     const isThere = (holder: Member): boolean => destinationOf(holder, source) === destination;
     const standIn = {
-      present: [...holders.present, ...holders.alsoRunning].map(keeperName),
+      present: holders.present.map(keeperName),
       // The record of a retired member has no sources.
       departures: holders.left
         .filter((member) => isRetired(member) || isThere(member))
         .map((member) => ({ node: keeperName(member), key: `${member.id} ${member.incarnation}` })),
       dead: holders.dead.filter(isThere).map(keeperName),
+      running: holders.running.map(keeperName),
     };
     const ask = ([holder, ...others]: readonly Member[]): void => {
       if (holder === undefined) return;

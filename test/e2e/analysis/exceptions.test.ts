@@ -1,4 +1,4 @@
-/** Exceptions on a cluster. `LOGMR_PREVIOUS_RELEASE` names a built checkout of the previous release. */
+/** Exceptions on a cluster. */
 
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, rmSync } from "node:fs";
@@ -6,10 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
 import { CLIENT_FILE } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
-import { freeListeners, nodeFile } from "../../support/spawn-node.js";
-import { recordedTrace } from "../../unit/engine/traces/recorded-traces.js";
 
-const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const cluster = new MixedCluster();
 afterAll(() => cluster.processes.close());
 
@@ -23,11 +20,8 @@ const LOG = Array.from({ length: 1800 }, (_, second) => {
   return `${timeOf(second)} INFO app - order ${second} placed\n`;
 }).join("");
 
-const PROXY_FAILURE = `${timeOf(0)} ERROR app - failed\n${recordedTrace("java-proxy")}\n`;
-
 beforeAll(async () => {
-  for (const name of ["full", "edge", "old"]) cluster.append(name, "app/app.log", LOG);
-  for (const name of ["full", "old"]) cluster.append(name, "app/proxy.txt", PROXY_FAILURE);
+  for (const name of ["full", "edge"]) cluster.append(name, "app/app.log", LOG);
   cluster.append("full", "kept/app.log", LOG);
   await cluster.addFull(
     "full",
@@ -102,31 +96,3 @@ test("tail follows the records of one exception", async () => {
   expect(stdout).not.toContain("ValueError");
   tail.kill();
 });
-
-test.skipIf(RELEASED === undefined)(
-  "Beside the previous release, either node reads exceptions (skipped without LOGMR_PREVIOUS_RELEASE)",
-  async () => {
-    await cluster.processes.command(process.execPath, [
-      ...[nodeFile(RELEASED), ...freeListeners(), "--name", "old", "--threads", "1", "--data-dir", cluster.path("old")],
-      ...["--logs", `app=${cluster.path("logs", "old", "app")}`, "--join", cluster.nodes.full?.listen ?? ""],
-      ...["--token", await cluster.token()],
-    ]);
-    for (const node of ["full", "old"]) {
-      await cluster.members((all) => ["full", "edge", "old"].every((name) => all[name]?.state === "alive"), node);
-      const patterns = await jsonOf(["patterns", "app:app.log"], node);
-      const traced = patterns.filter(({ signature }) => signature);
-      expect(traced.reduce((sum, { lines }) => sum + lines, 0)).toBe(3 * 68);
-      expect((await jsonOf(["why", "app:app.log"], node)).incidents).toMatchObject([{ kind: "errors" }]);
-      expect(await outputOf(["report", "app:app.log", "--output", "json"], node)).toContain(traced[0].signature);
-    }
-    // The job's ID decides which node plans it, so several queries reach both releases.
-    for (const limit of [1, 2, 3, 4, 5, 6]) {
-      const sql = `SELECT count(_exception) AS n FROM 'app:app.log' LIMIT ${limit}`;
-      expect(await jsonOf(["query", sql], "full")).toEqual([{ n: 3 * 68 }]);
-    }
-    // Both releases give the old signature, so one error does not count as two.
-    expect(
-      await jsonOf(["query", "SELECT _exception_signature AS name, count(*) AS n FROM 'app:proxy.txt' GROUP BY 1"]),
-    ).toEqual([{ name: "java.lang.RuntimeException in com.shop.$Proxy0.of", n: 2 }]);
-  },
-);

@@ -9,7 +9,6 @@ import { NodeClient } from "../../../src/client/remote/node-client.js";
 import { runningRecord } from "../../../src/cluster/job/job-record.js";
 import { encodeRecord } from "../../../src/cluster/job/record-codec.js";
 import { manifestDigest } from "../../../src/job/manifest.js";
-import { SETTLED_IN_JOBS } from "../../../src/job/releases.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { type NodeProcess, Processes, runClient, runNode } from "../../support/node-process.js";
 import { freeListeners } from "../../support/spawn-node.js";
@@ -133,7 +132,7 @@ describe("A node rejects, and survives,", () => {
     const manifest = {
       ...manifestOf([1], { key: "of the future" }),
       semanticsVersion: 99,
-      revisions: SETTLED_IN_JOBS,
+      isClusterJob: true,
     };
     const record = encodeRecord(runningRecord(manifest));
     const durable = await new Promise((resolve) => exchange.replicate(member, record, resolve));

@@ -1,10 +1,11 @@
-/** A node of the previous release and a current one share a destination, and each stands in for the other. */
+/** A node of the previous release and a current one share a destination, and each stands in for the other, which runs or has stopped. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
+import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
+import { LONGEST_WAIT_MS } from "../../support/polling.js";
 
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
 const COUNTS = "SELECT _node, count(*) AS n, count(DISTINCT n) AS different FROM 'web:' GROUP BY 1 ORDER BY 1";
@@ -35,19 +36,27 @@ test.skipIf(RELEASED === undefined).each([
       "mv rotated.log rotated.log.1; gzip rotated.log.1; sed -i s/paid/sent/ edited.log",
       "rm *",
     ]) {
-      for (const name of [reader, writer]) execFileSync("sh", ["-c", commands], { cwd: cluster.logs(name) });
-      expect(await cluster.rows(reader, COUNTS), commands).toEqual(countsOf(300));
+      for (const name of [reader, writer]) {
+        execFileSync("sh", ["-c", commands], { cwd: cluster.logs(name) });
+        await cluster.poll(name);
+      }
     }
-    // Ten holes in a frame take version 2 of the format.
-    expect(await cluster.run(writer, ["forget", "secret", "web:", "--yes"])).toMatchObject({ code: 0 });
-    expect(await cluster.rows(reader, COUNTS)).toEqual(countsOf(270));
-    cluster.node(writer).process.kill("SIGTERM");
-    await cluster.node(writer).ended;
-    expect(await cluster.rows(reader, COUNTS, ["--until", "2026-03-03"])).toEqual(countsOf(270));
-    const versions = segmentsIn(join(destination, "web", writer)).map((path) =>
-      readFileSync(path).subarray(-8).readUInt32LE(),
-    );
-    expect(versions).toContain(2);
+    const counts = () => cluster.rows(reader, COUNTS, ["--until", "2026-03-03"]).catch(String);
+    if (reader === "new") {
+      await expect.poll(counts, { timeout: LONGEST_WAIT_MS }).toEqual(countsOf(300));
+      const refused = await cluster.run(reader, ["query", COUNTS]);
+      expect(refused).toMatchObject({ code: 5, stderr: expect.stringMatching(/old .*kept up to .*another version/s) });
+      // The other version has the only right to rewrite its segments.
+      const forgotten = await cluster.run(reader, ["forget", "secret", "web:", "--yes"]);
+      expect(forgotten).toMatchObject({ code: 4, stderr: expect.stringContaining("old: runs another version") });
+    }
+    // Each version removes the records of its own nodes.
+    await cluster.run(writer, ["forget", "secret", "web:", "--yes"]);
+    await cluster.kill(writer, "SIGTERM");
+    await expect.poll(counts, { timeout: LONGEST_WAIT_MS }).toEqual([
+      { _node: "new", n: 270, different: 270 },
+      { _node: "old", n: reader === "new" ? 270 : 300, different: reader === "new" ? 270 : 300 },
+    ]);
   },
   300_000,
 );

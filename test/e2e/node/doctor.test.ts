@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 import { untilProblems } from "../../support/doctor.js";
-import { buildOutdatedRelease } from "../../support/next-release.js";
 import { freePort } from "../../support/node-process.js";
 import { LONGEST_WAIT_MS, until } from "../../support/polling.js";
 
@@ -195,16 +194,18 @@ test.concurrent("A slow node is named by the status of its job, and makes a rule
 });
 
 test.skipIf(RELEASED === undefined)(
-  "An outdated node is named, and is not healthy (skipped without LOGMR_PREVIOUS_RELEASE)",
+  "An unfinished upgrade is reported until the last node is done (skipped without LOGMR_PREVIOUS_RELEASE)",
   async (context) => {
     const { cluster, finds } = setUp(context);
-    cluster.checkout = buildOutdatedRelease(RELEASED ?? "", join(cluster.directory, "outdated"));
+    cluster.checkout = RELEASED;
     await cluster.start("a", KEEP);
-    expect((await finds("node-outdated a")).nodes).toEqual({ total: 1, healthy: 0 });
+    await finds();
     cluster.checkout = undefined;
     await cluster.start("b", KEEP);
     await cluster.converge();
-    expect((await finds("node-outdated a")).keeping).toMatchObject([{ node: "b" }]);
+    const { problems, nodes, keeping } = await finds("node-outdated a");
+    expect(problems[0].summary).toMatch(/^The upgrade is unfinished: a has version /);
+    expect([nodes, keeping.length]).toEqual([{ total: 2, healthy: 1 }, 2]);
     await cluster.kill("a", "SIGTERM");
     await cluster.start("a", KEEP);
     expect((await finds()).keeping).toHaveLength(2);

@@ -41,7 +41,7 @@ function cellsOf(set: string, index: number): typeof MATRIX {
 
 const processes = new Processes();
 const [root, scratch] = [join(processes.directory, "inputs"), join(processes.directory, "forms")];
-const isReviewed = readReviewedChanges();
+const { isReviewed, count: reviewedCount } = readReviewedChanges();
 let inputs: readonly Input[];
 let nodes: readonly string[];
 
@@ -113,6 +113,17 @@ describe.skipIf(RELEASED === undefined)("Since the previous release (needs LOGMR
     nodes = (await Promise.all(started)).map(({ grpc }) => grpc);
   });
   const inputsOf = (set: string) => inputs.filter(({ name }) => name.startsWith(`${set}/`));
+
+  test("the semantics version is higher if any answer differs", async () => {
+    const [before, now] = await Promise.all(
+      nodes.map(async (node) => {
+        const { stdout } = await runClient(["members", "--output", "json", "--node", node]);
+        return JSON.parse(stdout)[0].semanticsVersion;
+      }),
+    );
+    const advice = "reviewed-changes.txt lists different answers, so raise SEMANTICS_VERSION";
+    expect(now, advice).toBeGreaterThanOrEqual(before + Math.sign(reviewedCount));
+  });
 
   test("only reviewed values differ in the format corpus", async () => {
     const changes: string[] = [];

@@ -3,162 +3,183 @@
  * `LOGMR_PREVIOUS_RELEASE=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
  */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
-import { eventually } from "../../support/polling.js";
-import { reservedAddresses } from "../../support/ports.js";
-import { nodeFile } from "../../support/spawn-node.js";
+import { QUICKLY } from "../../support/clusters/keep-cluster.js";
+import { MixedCluster } from "../../support/clusters/mixed-cluster.js";
+import { runClient } from "../../support/node-process.js";
+import { LONGEST_WAIT_MS, until } from "../../support/polling.js";
 
 const RELEASED = process.env.LOGMR_PREVIOUS_RELEASE;
-const NAMES = ["one", "two", "three"];
-const LINES_PER_FILE = 120;
+const NAMES = ["anna", "bert", "cleo"];
+const COUNTS = "SELECT _node, count(*) AS n FROM 'web:' GROUP BY 1 ORDER BY 1";
 
-const checkout = RELEASED ?? "";
-let processes: Processes;
-let directory: string;
-let home: NodeJS.ProcessEnv;
+const cluster = new MixedCluster(RELEASED);
+/** The nodes that run this build. */
+const upgraded = new Set<string>();
+/** The lines that each node has logged. Their files are deleted, so only segments have them. */
+const written: Record<string, string[]> = Object.fromEntries(NAMES.map((name) => [name, []]));
+/** The result of each job, by its ID. */
+const results = new Map<string, unknown>();
+const notifications: { state: string; labels: Record<string, string> }[] = [];
+const webhook = createServer(async (request, response) => {
+  notifications.push(await json(request));
+  response.end();
+});
 
-const timeOf = (line: number) => new Date(Date.UTC(2026, 2, 2, 10, line)).toISOString();
-const clockOf = (line: number) => timeOf(line).slice(11, 19);
-const levelOf = (line: number) => (line % 10 === 0 ? "error" : "info");
-const wordOf = (line: number) => (line % 30 === 0 ? "needle" : "hay");
-const jsonOf = (line: number) =>
-  JSON.stringify({ time: timeOf(line), level: levelOf(line), msg: `found ${wordOf(line)}`, items: line });
-const LOGS = {
-  "access.log": (line) =>
-    `10.0.0.${line % 7} - - [02/Mar/2026:${clockOf(line)} +0000] "GET /${wordOf(line)} HTTP/1.1" ${line % 10 === 0 ? 500 : 200} ${line} "-" "curl/8"`,
-  "app.json": jsonOf,
-  "app.logfmt": (line) => `time=${timeOf(line)} level=${levelOf(line)} msg="found ${wordOf(line)}" items=${line}`,
-  "java.log": (line) =>
-    `2026-03-02 ${clockOf(line)},000 [main] ${levelOf(line).toUpperCase()} com.shop.Cart - found ${wordOf(line)}`,
-  "pod.log": (line) => `${timeOf(line)} stdout F ${jsonOf(line)}`,
-};
+const oldClient = (words: readonly string[], node: string) =>
+  runClient(words, { LOGMR_DATA_DIR: cluster.path(node) }, join(RELEASED ?? "", "dist/bin/logmr.js"));
 
-const nodes = new Map<string, NodeProcess>();
-const dataDirOf = (name: string) => join(directory, name);
-
-/** A restart reuses the node's addresses. */
-async function start(name: string, version: "released" | "this", more: readonly string[] = []) {
-  const { listen, grpc, http } = nodes.get(name) ?? (await reservedAddresses());
-  const flags = [
-    ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1"],
-    ...["--data-dir", dataDirOf(name), "--logs", `web=${join(directory, `logs-${name}`)}`, ...more],
-  ];
-  const released = [nodeFile(checkout), ...flags];
-  nodes.set(
-    name,
-    await (version === "this" ? processes.nodeWith(flags) : processes.command(process.execPath, released)),
-  );
+async function jsonOf(words: readonly string[], node: string, client = cluster.run.bind(cluster)) {
+  const { code, stdout, stderr } = await client([...words, "--output", "json"], node);
+  expect(code, `${words.join(" ")}: ${stderr}`).toBe(0);
+  return JSON.parse(stdout);
 }
 
-async function restart(name: string, version: "released" | "this") {
-  const old = nodes.get(name);
-  old.process.kill("SIGTERM");
-  await old.ended;
-  await start(name, version);
-  expect(nodes.get(name).id).toBe(old.id);
-  await untilComplete();
-}
+const sideOf = (node: string): string[] => NAMES.filter((name) => upgraded.has(name) === upgraded.has(node));
+const countsOf = (names: readonly string[]) => names.map((_node) => ({ _node, n: written[_node].length }));
 
-const newClient = (flags: readonly string[]) => runClient(flags, home);
-const oldClient = (flags: readonly string[]) => runClient(flags, home, join(checkout, "dist/bin/logmr.js"));
-
-async function untilComplete() {
-  for (const { grpc } of nodes.values()) {
-    await eventually(async () => {
-      const seen = await oldClient(["query", "SELECT count(*) AS n FROM 'web:access.log'", "--node", grpc]);
-      return seen.stdout.includes(`:${NAMES.length * LINES_PER_FILE}}`) ? { found: true, seen } : { seen };
-    });
+/** Logs a line on every node, and deletes its file once it is kept. The line of `failing` is an error. */
+async function log(step: string, failing?: string): Promise<void> {
+  for (const name of NAMES) {
+    const line = JSON.stringify({ time: new Date(), level: name === failing ? "error" : "info", step, on: name });
+    written[name].push(line);
+    cluster.append(name, `web/${step}.log`, `${line}\n`);
+    // A query makes the node's keeper copy the file.
+    await cluster.run(["sources"], name);
+    rmSync(cluster.path("logs", name, "web", `${step}.log`));
   }
 }
 
-/** Checks each kind of command against the counts that the logs were written with. */
-async function expectAnswers(client: typeof newClient, through: string) {
-  const run = async (...flags: string[]) => {
-    const { code, stdout, stderr } = await client([...flags, "--node", nodes.get(through).grpc]);
-    expect(code, `${flags.join(" ")}: ${stderr}`).toBe(0);
-    return stdout;
-  };
-  const json = async (...flags: string[]) => JSON.parse(await run(...flags, "--output", "json"));
-  const found = async (...flags: string[]) =>
-    (await run("search", ...flags, "--output", "ndjson")).split("\n").length - 1;
-  const files = Object.keys(LOGS);
-
-  const levels = "SELECT _file, count(*) AS n, count_if(_level = 'error') AS errors FROM 'web:*' GROUP BY 1 ORDER BY 1";
-  expect(await json("query", levels)).toEqual(files.map((file) => ({ _file: `web:${file}`, n: 360, errors: 36 })));
-  expect(await json("query", "SELECT sum(items) AS items FROM 'web:app.*'")).toEqual([{ items: 6 * 7140 }]);
-  expect(await found("needle", "web:")).toBe(files.length * 12);
-  expect(await found("level:error", "web:", "--since", "2026-03-02T11:00:00Z")).toBe(files.length * 18);
-  expect(await found("items:>=110", "web:app.json", "-B", "1")).toBe(3 * 11);
-  expect((await json("patterns", "web:app.json")).reduce((sum, { lines }) => sum + lines, 0)).toBe(360);
-  expect((await json("why", "web:app.json")).onset).toBeNull();
-  expect((await json("report", "web:access.log")).summary.requests).toBe(360);
+async function restart(node: string, build: "previous" | "this"): Promise<void> {
+  await cluster.restartFrom(node, build === "this" ? undefined : RELEASED);
+  if (build === "this") upgraded.add(node);
+  else upgraded.delete(node);
+  for (const observer of NAMES) {
+    const isOnSide = (all, name) => all[name].semanticsVersion === all[observer].semanticsVersion;
+    const isKnown = (all, name) =>
+      all[name]?.state === "alive" && isOnSide(all, name) === sideOf(observer).includes(name);
+    await cluster.members((all) => all[observer] !== undefined && NAMES.every((name) => isKnown(all, name)), observer);
+  }
 }
 
-describe.skipIf(RELEASED === undefined)(
-  "During a rolling upgrade from the previous release (skipped without LOGMR_PREVIOUS_RELEASE)",
-  () => {
-    let job: string;
+/** Runs a job through a node, and remembers its result, which has exactly the logs of that node's side. */
+async function submit(node: string): Promise<string> {
+  const id = (await cluster.run(["submit", COUNTS, "--allow-incomplete"], node)).stdout.trim();
+  const { stdout, stderr } = await cluster.run(["result", id, "--output", "json"], node);
+  expect(stdout === "" ? stderr : JSON.parse(stdout)).toEqual(countsOf(sideOf(node)));
+  results.set(id, JSON.parse(stdout));
+  return id;
+}
 
-    afterAll(() => processes.close());
-    beforeAll(async () => {
-      processes = new Processes();
-      directory = processes.directory;
-      home = { XDG_CONFIG_HOME: join(directory, "config") };
-      const token = async (...flags: string[]) =>
-        (await oldClient(["cluster", "token", "--data-dir", dataDirOf("one"), ...flags])).stdout.trim();
-      for (const name of NAMES) {
-        mkdirSync(join(directory, `logs-${name}`));
-        for (const [file, lineOf] of Object.entries(LOGS)) {
-          const lines = Array.from({ length: LINES_PER_FILE }, (_, line) => `${lineOf(line)}\n`);
-          writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
-        }
-        // With so many files, upgraded holders keep their lists.
-        for (let file = 0; file < 12; file += 1)
-          writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
-        const seed = nodes.get("one");
-        await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
-      }
-      const { listen, grpc } = nodes.get("one");
-      const login = await oldClient(["login", listen, "--token", await token("--user", "operator")]);
-      expect(login.code, login.stderr).toBe(0);
-      await untilComplete();
-      job = (await oldClient(["submit", "SELECT count(*) AS n FROM 'web:app.json'", "--node", grpc])).stdout.trim();
-      expect((await oldClient(["result", job, "--node", grpc])).code).toBe(0);
-      await restart("three", "this");
-    });
+async function expectExactOrNamed(node: string): Promise<void> {
+  const others = NAMES.filter((name) => !sideOf(node).includes(name));
+  const search = await cluster.run(["search", "step", "web:", "--output", "ndjson"], node);
+  const lines = search.stdout.split("\n").flatMap((line) => (line === "" ? [] : JSON.parse(line).raw));
+  const expected = sideOf(node).flatMap((name) => written[name]);
+  expect([search.code, lines.toSorted()], search.stderr).toEqual([others.length === 0 ? 0 : 4, expected.toSorted()]);
+  const query = await cluster.run(["query", COUNTS, "--output", "json"], node);
+  if (others.length === 0) expect(JSON.parse(query.stdout)).toEqual(countsOf(NAMES));
+  else expect(query).toMatchObject({ code: 5, stdout: "", stderr: expect.stringMatching(/ (another|other) version/) });
+  for (const { stderr } of [search, query]) expect(NAMES.filter((name) => stderr.includes(name))).toEqual(others);
+}
 
-    test("a new client gets exact answers through a new node", () => expectAnswers(newClient, "three"));
-    test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
-    test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
+/** Checks a cluster whose nodes have both versions. */
+async function expectTwoSides(): Promise<void> {
+  const older = NAMES.filter((name) => !upgraded.has(name));
+  for (const node of upgraded) await expectExactOrNamed(node);
+  const entries = [[...upgraded][0], older[0]];
+  const jobs = [await submit(entries[0]), await submit(entries[1])];
+  for (const [side, node] of entries.entries()) {
+    const known = (await jsonOf(["jobs"], node)).map(({ id }) => id);
+    expect(jobs.filter((id) => known.includes(id))).toEqual([jobs[side]]);
+  }
+  const { problems } = JSON.parse((await cluster.run(["doctor", "--output", "json"], entries[0])).stdout);
+  expect(problems.flatMap(({ code, node }) => (code === "node-outdated" ? node : []))).toEqual(older);
+}
 
-    test("afterwards, the nodes have their identities, credentials and jobs", async () => {
-      await restart("one", "this");
-      await restart("two", "this");
-      const { stdout, stderr } = await newClient(["result", job, "--node", nodes.get("two").grpc]);
-      expect(stdout, stderr).toBe('{"n":360}\n');
-      await expectAnswers(newClient, "two");
-    });
+/** Checks a cluster whose nodes have one version. `steps` are those that have logged an error. */
+async function expectNothingLost(...steps: string[]): Promise<void> {
+  for (const node of NAMES) {
+    await expectExactOrNamed(node);
+    const dashboards = () => jsonOf(["dashboards", "list"], node);
+    await expect.poll(dashboards, { timeout: LONGEST_WAIT_MS }).toHaveLength(steps.length + 1);
+    expect(await jsonOf(["alerts", "list"], node)).toMatchObject([{ name: "errors" }]);
+  }
+  for (const [id, rows] of results) {
+    const { stdout, stderr } = await cluster.run(["result", id, "--output", "json"], "bert");
+    expect(stdout === "" ? stderr : JSON.parse(stdout)).toEqual(rows);
+  }
+  const fired = () => new Set(notifications.flatMap(({ state, labels }) => (state === "firing" ? labels.step : [])));
+  await until(() => fired().size >= steps.length, fired);
+  expect([...fired()]).toEqual(steps);
+}
 
-    test("a rollback keeps the identities, credentials and jobs, also with a dashboard in the store", async () => {
-      const through = ["--node", nodes.get("one").grpc];
-      const sql = "SELECT count(*) AS n FROM 'web:*.logfmt'";
-      const file = join(directory, "dashboards.yaml");
-      const panels = [{ title: "Needles", search: "needle" }];
-      writeFileSync(file, JSON.stringify({ dashboards: [{ name: "web", sources: ["web"], panels }] }));
-      const applied = await newClient(["dashboards", "apply", file, ...through]);
-      expect(applied.code, applied.stderr).toBe(0);
-      const newJob = (await newClient(["submit", sql, ...through])).stdout.trim();
-      expect((await newClient(["result", newJob, ...through])).code).toBe(0);
+async function apply(kind: "alerts" | "dashboards", content: object, node: string): Promise<void> {
+  writeFileSync(cluster.path("applied.yaml"), JSON.stringify(content));
+  const { code, stderr } = await cluster.run([kind, "apply", cluster.path("applied.yaml")], node);
+  expect(code, stderr).toBe(0);
+}
 
-      for (const name of NAMES) await restart(name, "released");
-      for (const id of [job, newJob]) {
-        const { stdout, stderr } = await oldClient(["result", id, ...through]);
-        expect(stdout, stderr).toBe('{"n":360}\n');
-      }
-      await expectAnswers(oldClient, "one");
-    });
-  },
-);
+const addDashboard = (name: string, node: string) =>
+  apply("dashboards", { dashboards: [{ name, sources: ["web"], panels: [{ title: "All", search: "step" }] }] }, node);
+
+afterAll(() => {
+  webhook.close();
+  return cluster.processes.close();
+});
+
+describe.skipIf(RELEASED === undefined)("Node by node (skipped without LOGMR_PREVIOUS_RELEASE)", () => {
+  beforeAll(async () => {
+    for (const name of NAMES) await cluster.addFull(name, ["web"], ["--keep", "web=7d", ...QUICKLY]);
+    for (const name of NAMES) await cluster.members(undefined, name);
+    await log("start");
+    await once(webhook.listen(0, "127.0.0.1"), "listening");
+    // Unlike a count above a threshold, this cannot fire while logs are missing.
+    const sql = "SELECT step, count(*) AS n WHERE level = 'error' GROUP BY 1";
+    const rule = { name: "errors", sources: ["web"], sql, every: "3s", window: "6s", notify: ["hook"] };
+    const receivers = [{ name: "hook", webhook: `http://127.0.0.1:${webhook.address().port}/` }];
+    await apply("alerts", { receivers, rules: [rule] }, "anna");
+    await addDashboard("start", "anna");
+    await submit("anna");
+  });
+
+  test("each answer of an unfinished upgrade is exact or names what it lacks, and no job crosses versions", async () => {
+    await restart("cleo", "this");
+    await log("upgrade", "anna");
+    await addDashboard("upgrade", "cleo");
+    await expectTwoSides();
+    await restart("anna", "this");
+    await expectTwoSides();
+  });
+
+  test("after the upgrade, nothing is lost, and the missed ticks are evaluated", async () => {
+    await restart("bert", "this");
+    await log("upgraded");
+    await submit("bert");
+    await expectNothingLost("upgrade");
+  });
+
+  test("the client of the previous release works with the upgraded nodes", async () => {
+    for (const flags of [[], ["--mask", "secrets"], ["--wait", "5s"]])
+      expect(await jsonOf(["query", COUNTS, ...flags], "anna", oldClient)).toEqual(countsOf(NAMES));
+    expect((await oldClient(["search", "-c", "step", "web:"], "anna")).stdout).toBe("9\n");
+    const { nodes } = JSON.parse((await oldClient(["doctor", "--output", "json"], "anna")).stdout);
+    expect(nodes).toEqual({ total: 3, healthy: 3 });
+  });
+
+  test("the same holds for a rollback", async () => {
+    await restart("anna", "previous");
+    await log("rollback", "cleo");
+    await addDashboard("rollback", "bert");
+    await expectTwoSides();
+    await restart("cleo", "previous");
+    await expectTwoSides();
+    await restart("bert", "previous");
+    await expectNothingLost("upgrade", "rollback");
+  });
+});

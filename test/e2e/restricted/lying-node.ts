@@ -8,11 +8,7 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { ForgetResponse, NodeHealth } from "../../../src/generated/logmr/v1/cluster.js";
 import { FeedBatch } from "../../../src/generated/logmr/v1/tail.js";
-import { SEMANTICS_VERSION } from "../../../src/job/manifest.js";
-import { SETTLED_IN_MEMBERS } from "../../../src/job/releases.js";
-import { INDEX_REVISIONS } from "../../../src/job/revisions.js";
 import { Uplink } from "../../../src/node/adapters/links/restricted/uplink.js";
-import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import { type Identity, temporaryIdentity } from "../../../src/transport/libp2p/identity.js";
 import { request } from "../../../src/transport/libp2p/redeem-token.js";
 import { FORMAT, fileDescription, LOG, listDescription } from "../../support/clusters/link-replies.js";
@@ -87,10 +83,6 @@ export class LyingNode {
         version: "0.7.0",
         gateways: [],
         twins: [],
-      },
-      ...{
-        semanticsVersion: SEMANTICS_VERSION,
-        revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS, ...SETTLED_IN_MEMBERS },
       },
       sources: [{ name: "app", isJournal: false, isKeptInCluster: true }],
     };

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { beginPartial, finishPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";
-import { RELEASE_REVISION } from "../../../src/job/releases.js";
 import { NO_COUNTERS } from "../../../src/job/result.js";
 import {
   FORMAT,
@@ -230,10 +229,6 @@ test.each([
 test("A status describes only the liar, and cannot prevent its retirement", async () => {
   for (const field of [...Object.keys(liar.status), "returnMs"])
     expect(await liar.attach({ [field]: -1 })).toContain(`status.${field} is invalid`);
-  expect(await liar.attach({ revisions: {} })).toContain("upgrade it");
-  // The previous release would switch off features for everyone.
-  const { [RELEASE_REVISION]: _, ...previous } = liar.status.revisions;
-  expect(await liar.attach({ revisions: previous })).toContain("upgrade it");
   const { a } = await cluster.members();
   const sources = ["app", "vault"].map((name) => ({ name, shared: true, isJournal: true, isKeptInCluster: true }));
   const claims = { id: a.id, name: "a", grpc: a.grpc, restricted: null, replacesDead: true, sources, threads: 1_024 };

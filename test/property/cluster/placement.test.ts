@@ -7,7 +7,6 @@ import { LOAD_BOUND, Placement, placementOf } from "../../../src/cluster/placeme
 import { buildRing } from "../../../src/cluster/placement/ring.js";
 import { rootRanks, successorsOf } from "../../../src/cluster/placement/successors.js";
 import { type Manifest, SEMANTICS_VERSION, treeShapeOf } from "../../../src/job/manifest.js";
-import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { DEFAULT_MAX_RESULT_BYTES, jobIdOf } from "../../../src/job/request.js";
 import { bytesOf, childrenOf, LEAF_BYTES, rootOf, spansOf, type Vertex, vertexName } from "../../../src/job/tree.js";
 import { toyManifest } from "../../sim/toy-engine.js";
@@ -24,7 +23,6 @@ const member = (id: string, threads = 2, sources = ["web"], state: Member["state
   sources: sources.map((name) => ({ name, shared: true })),
   protocolVersion: 1,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: { [PREVIOUS_REVISION]: 1 },
   state,
 });
 

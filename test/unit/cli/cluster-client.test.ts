@@ -101,12 +101,13 @@ describe("A job that is withdrawn", () => {
 
 describe("A query whose job fails", () => {
   it.each([
-    ["starts over twice if its input changed", "a.log changed while the job was reading it", {}, 3],
-    ["is not repeated if it has a key", "a.log changed while the job was reading it", { clientKey: "key" }, 1],
-    ["is not repeated for another reason", "the deadline passed", {}, 1],
-  ])("%s", async (_, message, options, jobs) => {
+    ["starts over twice if its input changed", { cause: "INPUT_CHANGED" }, {}, 3],
+    ["is not repeated if it has a key", { cause: "INPUT_CHANGED" }, { clientKey: "key" }, 1],
+    ["is not repeated for another reason", {}, {}, 1],
+  ])("%s", async (_, metadata, options, jobs) => {
     const keys: string[] = [];
-    const refused = refusal(status.FAILED_PRECONDITION, message, { reason: "NO_RESULT" });
+    const message = "the job has no result";
+    const refused = refusal(status.FAILED_PRECONDITION, message, { reason: "NO_RESULT", metadata });
     const client = clientOf({
       members: async () => [],
       submit: async (key) => ({ jobId: String(keys.push(key)), copies: 1 }),

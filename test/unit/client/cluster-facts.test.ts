@@ -1,7 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { clusterFacts } from "../../../src/client/doctor/cluster-facts.js";
 import { ProbeOutcome } from "../../../src/generated/logmr/v1/cluster.js";
-import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 
 test.each([
   ["waits for a node that has just started", 500, undefined],
@@ -9,7 +8,7 @@ test.each([
 ])("doctor %s", async (_, uptimeMs, joining) => {
   const joined = { self: "a", members: [], usage: { uptimeMs } };
   const cluster = vi.fn(async () => joined).mockResolvedValueOnce({ ...joined, isJoining: true });
-  expect((await clusterFacts({ cluster })).joining).toBe(joining);
+  expect((await clusterFacts({ cluster, service: async () => ({ nodes: [] }) })).joining).toBe(joining);
 });
 
 test.each([
@@ -18,7 +17,7 @@ test.each([
 ])("doctor waits for the return of %s", async (_, earlier) => {
   const listed = (states) => ({
     self: "0",
-    members: states.split(" ").map((state, id) => ({ id: `${id}`, state, sources: [], revisions: OWN_REVISIONS })),
+    members: states.split(" ").map((state, id) => ({ id: `${id}`, state, sources: [] })),
   });
   const cluster = vi.fn(async () => listed("alive alive alive"));
   for (const states of earlier) cluster.mockResolvedValueOnce(listed(states));

@@ -24,16 +24,15 @@ const diagnosis = diagnose({
       ...Member.decode(EMPTY),
       id,
       name: id,
-      version: "1.0.0",
+      version: index >= 20 && index < 30 ? "0.9.0" : "1.0.0",
       state: index < 10 ? MemberState.DEAD : MemberState.ALIVE,
     }),
   ),
-  outdated: ids.slice(20, 30),
-  nodes: ids.slice(30).map((id, index) => {
+  nodes: ids.slice(20).map((id, index) => {
     const quota = { glob: "", ageMs: 7 * DAY_MS, capacityBytes: 1000, dailyBytes: id === "web-77" ? 500 : 10 };
     const keeper = {
       ...KeeperHealth.decode(EMPTY),
-      ...{ source: "pods", pause: index < 100 ? "disk-full" : "" },
+      ...{ source: "pods", pause: index >= 10 && index < 110 ? "disk-full" : "" },
       quotas: [{ ...quota, isEvicting: false, isUnmatched: false }],
       largest: [
         { name: id, storedBytes: 9 },
@@ -56,9 +55,9 @@ test("The findings on 500 nodes fit on a screen, worst first, and only those tha
 
 test("The days that fit are those of the fullest node, and sizes are summed over all nodes", () => {
   expect(diagnosis.sources[0]?.retention).toEqual([
-    { glob: null, days: 7, bytesPerDay: 5190, daysThatFit: 2, node: "web-77" },
+    { glob: null, days: 7, bytesPerDay: 5290, daysThatFit: 2, node: "web-77" },
   ]);
-  expect(diagnosis.sources[0]?.largest[0]).toEqual({ name: "shop/api", storedBytes: 470 });
+  expect(diagnosis.sources[0]?.largest[0]).toEqual({ name: "shop/api", storedBytes: 480 });
 });
 
 test("Blocks that are reserved for root are neither free nor used", () => {

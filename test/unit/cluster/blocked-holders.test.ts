@@ -4,9 +4,8 @@ import { FailedHolders } from "../../../src/cluster/job/failed-holders.js";
 import type { JobEntry } from "../../../src/cluster/job/job-entry.js";
 import type { Obstacle, View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
-import { DROPPED_HOLDERS } from "../../../src/job/revisions.js";
 
-const SEMANTICS = { semanticsVersion: 1, revisions: { [DROPPED_HOLDERS]: 1 } };
+const SEMANTICS = { semanticsVersion: 1, mayDropHolders: true, request: {} };
 const BLOCKED: Obstacle = {
   problem: { port: "gRPC", address: "", why: "timeout" },
   relay: undefined,

@@ -3,7 +3,6 @@
 import { nodeId } from "../../../src/base/ids.js";
 import type { Member, MemberState, View } from "../../../src/cluster/member.js";
 import { type Manifest, SEMANTICS_VERSION } from "../../../src/job/manifest.js";
-import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../../src/job/request.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { toyManifest } from "../../sim/toy-engine.js";
@@ -20,7 +19,6 @@ export const memberOf = (id: string, state: MemberState = "alive", incarnation =
   sources: [{ name: "web", shared: true }],
   protocolVersion: 1,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: { [PREVIOUS_REVISION]: 1 },
   state,
 });
 

@@ -92,14 +92,15 @@ describe("The outcome of a job", () => {
     expect(node.record().failure?.message).toContain("60 s passed while no member could read web:f0");
   });
 
-  it("is set at the deadline on every node if none runs the version that planned it", () => {
+  it("is set at the deadline on every node if none may run its code", () => {
     const node = coreOf(viewOf("a", "a b"));
-    const record = runningRecord({ ...manifestOf([2]), semanticsVersion: 0 });
+    const manifest = manifestOf([2]);
+    const record = runningRecord({ ...manifest, request: { ...manifest.request, code: {} } });
     node.step({ kind: "loaded", records: [record], memory: undefined });
     node.at(59_999);
     expect(node.record().state).toBe("RUNNING");
     node.at(60_000);
-    expect(node.record().failure?.message).toContain("and no member runs the version that planned the job");
+    expect(node.record().failure?.message).toContain("and no member can run the job");
   });
 
   it("is not set at the deadline while the job makes progress", () => {

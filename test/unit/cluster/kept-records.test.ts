@@ -8,7 +8,6 @@ import { ReplicaOffers } from "../../../src/cluster/job/replica-offers.js";
 import { INCARNATIONS_PER_GENERATION, type View } from "../../../src/cluster/member.js";
 import { type Protocol, protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
-import { DROPPED_HOLDERS } from "../../../src/job/revisions.js";
 import { RULES_SUBMITTER } from "../../../src/job/submitter.js";
 import { manifestOf, memberOf, viewOf } from "./cluster-cores.js";
 import { PROTOCOL } from "./job-node.js";
@@ -65,7 +64,7 @@ function sentBetween(node, fromMs: number, toMs: number): number {
 }
 
 describe.each([
-  ["a search", { revisions: { [DROPPED_HOLDERS]: 1 } }],
+  ["a search", { mayDropHolders: true }],
   ["a rule", { request: { ...manifestOf([2]).request, submitter: { name: RULES_SUBMITTER, sources: "all" } } }],
 ])("The job of %s", (_, changes) => {
   function nodeThatReceived(record: JobRecord) {

@@ -2,7 +2,6 @@ import { describe, expect, it, vi } from "vitest";
 import { jobId, nodeId } from "../../../src/base/ids.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../../src/job/manifest.js";
-import { SETTLED_IN_JOBS } from "../../../src/job/releases.js";
 import { DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../../src/job/request.js";
 import { LEAF_BYTES, wholeJobSpan } from "../../../src/job/tree.js";
 import { NodeDriver } from "../../../src/node/driver/node-driver.js";
@@ -97,7 +96,7 @@ function local(files: readonly ToyFile[] = FILES) {
         sources: [],
         protocolVersion: 1,
         semanticsVersion: SEMANTICS_VERSION,
-        revisions: SETTLED_IN_JOBS,
+        isClusterJob: true,
       },
       seeds: [],
       protocol: protocolWith(),

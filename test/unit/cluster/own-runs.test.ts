@@ -18,7 +18,7 @@ function manifestWith(leaves = 80.25, spanLevel: SpanLevel = { kind: "range", le
   const sizeBytes = leaves * LEAF_BYTES;
   const files = [0, 1, 2, 3].map((file) => ({ source: "web", path: `f${file}`, node: null, sizeBytes }));
   const job = { jobId: JOB, clientKey: "job", request: requestOf(), planner: nodeId("a") };
-  return { ...toyManifest(files, job, spanLevel, 0), revisions: {} };
+  return { ...toyManifest(files, job, spanLevel, 0), isClusterJob: true };
 }
 
 function scanIn(effects: readonly ReductionEffect[]): Effect<"scan"> {

@@ -4,7 +4,6 @@ import { blockedPortsOf, type Member, type Obstacle, type View } from "../../../
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { BlockedPort, PortProblem } from "../../../src/cluster/reachability/blocked-port.js";
 import { Reachability, type ReachInput } from "../../../src/cluster/reachability/reachability.js";
-import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { RandomStream } from "../../support/random-stream.js";
 
 const TICK_MS = 250;
@@ -22,7 +21,6 @@ const memberOf = (id: NodeId): Member => ({
   protocolVersion: 3,
   semanticsVersion: 1,
   state: "alive",
-  revisions: { [PREVIOUS_REVISION]: 1 },
 });
 
 /** Nodes whose checks and messages are instantaneous. */
@@ -143,7 +141,6 @@ test("A member that fails a call is checked at once, and a relay to it is found 
 
 describe("A relay", () => {
   const [target, current] = [memberOf(nodeId("target")), memberOf(nodeId("current"))];
-  const older = { ...memberOf(nodeId("older")), revisions: {} };
   const problem = { port: "gRPC", address: target.grpc, why: "timeout" } as const;
   const relayed = (calls: Obstacle["calls"]) => [
     { kind: "obstacles", obstacles: new Map([[target.id, { problem, relay: current, calls }]]) },
@@ -151,7 +148,7 @@ describe("A relay", () => {
 
   function blockedNode() {
     const core = new Reachability(N0, protocolWith());
-    core.step(0, 0.5, { kind: "view", view: { self: N0, members: [memberOf(N0), target, older, current] } });
+    core.step(0, 0.5, { kind: "view", view: { self: N0, members: [memberOf(N0), target, current] } });
     return {
       fail: (isConnected: boolean) => core.step(0, 0.5, { kind: "checked", member: target.id, problem, isConnected }),
       /** This node reaches the member, which then reports that it reaches the target. */
@@ -180,15 +177,6 @@ describe("A relay", () => {
     expect(listed("blocked", { ...target, blocked })).toEqual(blocked);
     expect(listed("failing", target)).toEqual([]);
     expect(listed("blocked", { ...target, state: "suspect" })).toEqual([]);
-  });
-
-  test("is found although an outdated member replies first", () => {
-    const { fail, hear } = blockedNode();
-    fail(false);
-    expect(hear(older)).toEqual([]);
-    expect(fail(false)).toContainEqual({ kind: "send", to: current.id, message: { kind: "try", target: target.id } });
-    expect(hear(current)).toEqual(relayed("failing"));
-    expect(hear(older)).toEqual([]);
   });
 });
 

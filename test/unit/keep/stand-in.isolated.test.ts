@@ -226,6 +226,17 @@ test("The first query of a former node omits its expired lines", async () => {
   expect(await described(["first"])).toEqual([]);
 });
 
+test("The segments of a member that runs another version are read, and left to its own retention", async () => {
+  await upload(1);
+  vi.spyOn(Date, "now").mockReturnValue(Date.now() + 2e9);
+  const pathsWith = async (running: readonly string[]) => {
+    const { files } = await standIn.describe(REQUEST, { present: ["a"], dead: ["b"], running, departures: [] });
+    return files.map(({ path }) => path);
+  };
+  expect(await pathsWith(["b"])).toEqual(["1.log"]);
+  expect(await pathsWith([])).toEqual([]);
+});
+
 test.each([
   ["node", `edge@12D3KooW${"a".repeat(44)}`],
   ["pod", "edge"],

@@ -48,7 +48,6 @@ function setUp(other: Partial<Member> = {}) {
   const jobs = new EvaluationJobs(
     () => node as unknown as NodeService,
     () => ({ run }),
-    clock,
   );
   return { time, clock, node, asked, jobs };
 }
@@ -64,7 +63,7 @@ const withoutB = (more: Partial<JobStatus> = {}): SmallOutcome => ({
     state: "INCOMPLETE",
     missing: ["web:**"],
     absentHolders: ["b"],
-    absences: [absenceOfB(undefined)],
+    absences: [absenceOfB("timed-out")],
     holdersTotal: 2,
     submitted: null,
     ended: null,
@@ -76,16 +75,14 @@ const withoutB = (more: Partial<JobStatus> = {}): SmallOutcome => ({
 
 describe("A rule with allow-missing", () => {
   const FIRING: Observation = { tickMs: minute(4), value: 9, breaches: [{ labels: {}, value: 9 }] };
-  const LONG_JOB = { submitted: "2026-03-10T12:05:02Z", ended: "2026-03-10T12:06:02Z" };
 
   test.each<[string, Partial<Member>, number, SmallOutcome, boolean]>([
     ["a dead node", { state: "dead" }, 20_000, withoutB(), true],
-    ["a node that has just crashed, according to 0.8", {}, 10, withoutB(), true],
     ["a node that refuses slowly", {}, 5_000, because("unreachable"), true],
     ["a node that times out at once", {}, 10, because("timed-out"), false],
     ["a node that was declared dead", { state: "dead" }, 20_000, because("declared-dead"), true],
     ["a node that has refuted its death", {}, 20_000, because("declared-dead"), false],
-    ["an outdated node", { revisions: {} }, 20_000, withoutB(), true],
+    ["a node of another version", { semanticsVersion: 1, demoted: true }, 10, because("not-asked"), true],
     ["a lagging node that was just declared dead", { state: "dead", demoted: true }, 10, withoutB(), false],
     ["a lagging node that has stayed dead", { state: "dead", demoted: true }, 20_000, withoutB(), true],
     ["a live node that missed the deadline", {}, 60_000, withoutB(), false],
@@ -97,7 +94,6 @@ describe("A rule with allow-missing", () => {
       withoutB({ absentHolders: ["b or c"], absences: [{ source: "web", node: null, cause: "stalled" }] }),
       false,
     ],
-    ["a slow node, in the job of another owner", {}, 10, withoutB(LONG_JOB), false],
     ["any result, after a refusal", {}, 10, { kind: "refused", refusal: { code: "full", message: "busy" } }, false],
   ])("without %s", async (_, other, elapsedMs, outcome, changes) => {
     const { time, asked, jobs } = setUp(other);

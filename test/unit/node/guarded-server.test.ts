@@ -16,11 +16,9 @@ type Handler = ExchangeServer["pullMany"];
 
 const MESSAGE = {
   number: 1,
-  takesEnd: false,
   pull: undefined,
   response: undefined,
   end: undefined,
-  takesHeartbeat: false,
   heartbeat: [],
 };
 const nothing = (): void => undefined;

@@ -102,15 +102,6 @@ describe("A client that was given one node", () => {
     expect(client.address).toBe("b:1");
   });
 
-  test("fails over to the member that its node names as able to reach a holder", async () => {
-    const nodes = new Nodes(ALL);
-    nodes.leaving.add("a:1");
-    nodes.refusal = { reason: "REACHED_ELSEWHERE", metadata: { elsewhere: "c:1" } };
-    const client = nodes.client();
-    expect(await client.submit("key", {} as never)).toEqual({ jobId: "job", copies: 2 });
-    expect(client.address).toBe("c:1");
-  });
-
   test("tries every member that was alive, and the first ones again, before it gives up", async () => {
     const nodes = new Nodes(ALL);
     const client = nodes.client();

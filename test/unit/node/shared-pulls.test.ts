@@ -3,11 +3,12 @@ import { expect, test } from "vitest";
 import { ExchangeClient, type PullManyResponse } from "../../../src/generated/logmr/v1/exchange.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { pullToWire } from "../../../src/node/adapters/grpc/peers/pull-client.js";
+import { SAME_VERSION } from "../../../src/node/adapters/grpc/peers/same-version.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { refuseAll, SLICE_REQUEST } from "../../support/exchange-pair.js";
 
 /** The messages that a node sends for one small partial. */
-async function messagesFor(takesEnd: boolean): Promise<readonly PullManyResponse[]> {
+async function messagesFor(): Promise<readonly PullManyResponse[]> {
   const exchange = new GrpcExchange();
   exchange.start({
     ...refuseAll,
@@ -17,9 +18,9 @@ async function messagesFor(takesEnd: boolean): Promise<readonly PullManyResponse
     },
   });
   const server = await openGrpcServer("127.0.0.1:0", exchange.server);
-  const client = new ExchangeClient(server.address, credentials.createInsecure());
+  const client = new ExchangeClient(server.address, credentials.createInsecure(), SAME_VERSION);
   const call = client.pullMany();
-  call.write({ number: 1, pull: pullToWire(SLICE_REQUEST), takesEnd, takesHeartbeat: false });
+  call.write({ number: 1, pull: pullToWire(SLICE_REQUEST) });
   call.end();
   const messages: PullManyResponse[] = [];
   for await (const message of call) messages.push(message as PullManyResponse);
@@ -28,47 +29,34 @@ async function messagesFor(takesEnd: boolean): Promise<readonly PullManyResponse
   return messages;
 }
 
-test.each([
-  [true, [[1, 2, 3]]],
-  [false, [[], [], []]],
-])(
-  "the progress of three pulls shares a message if the caller takes heartbeats: %s",
-  async (takesHeartbeat, expected) => {
-    const responders = [];
-    const exchange = new GrpcExchange();
-    exchange.start({
-      ...refuseAll,
-      onPull: (_request, responder) => {
-        if (responders.push(responder) < 3) return () => undefined;
-        for (const each of responders) {
-          each.progress({ doneBytes: 0, queuedBytes: 9, isWaiting: true, activity: 1 });
-          setImmediate(() => each.fail("declined", ""));
-        }
-        return () => undefined;
-      },
-    });
-    const server = await openGrpcServer("127.0.0.1:0", exchange.server);
-    const client = new ExchangeClient(server.address, credentials.createInsecure());
-    const call = client.pullMany();
-    for (const number of [1, 2, 3])
-      call.write({ number, pull: pullToWire(SLICE_REQUEST), takesEnd: true, takesHeartbeat });
-    call.end();
-    const reports = (await call.toArray()).filter(({ response }) => response?.event?.$case !== "failure");
-    client.close();
-    await server.stop(0);
-    expect(reports.map(({ heartbeat }) => heartbeat.map(({ number }) => number))).toEqual(expected);
-  },
-);
+test("the progress of three pulls shares a message", async () => {
+  const responders = [];
+  const exchange = new GrpcExchange();
+  exchange.start({
+    ...refuseAll,
+    onPull: (_request, responder) => {
+      if (responders.push(responder) < 3) return () => undefined;
+      for (const each of responders) {
+        each.progress({ doneBytes: 0, queuedBytes: 9, isWaiting: true, activity: 1 });
+        setImmediate(() => each.fail("declined", ""));
+      }
+      return () => undefined;
+    },
+  });
+  const server = await openGrpcServer("127.0.0.1:0", exchange.server);
+  const client = new ExchangeClient(server.address, credentials.createInsecure(), SAME_VERSION);
+  const call = client.pullMany();
+  for (const number of [1, 2, 3]) call.write({ number, pull: pullToWire(SLICE_REQUEST) });
+  call.end();
+  const reports = (await call.toArray()).filter(({ response }) => response?.event?.$case !== "failure");
+  client.close();
+  await server.stop(0);
+  expect(reports.map(({ heartbeat }) => heartbeat.map(({ number }) => number))).toEqual([[1, 2, 3]]);
+});
 
 test("the end of a partial comes with its last chunk", async () => {
-  const [message, ...others] = await messagesFor(true);
+  const [message, ...others] = await messagesFor();
   expect(others).toEqual([]);
   expect(message?.response?.event?.$case).toBe("chunk");
   expect(message?.end?.length).toBe(2000n);
-});
-
-test("an older caller gets the end as a separate message", async () => {
-  const messages = await messagesFor(false);
-  expect(messages.map(({ response }) => response?.event?.$case)).toEqual(["chunk", "end"]);
-  expect(messages.map(({ end }) => end)).toEqual([undefined, undefined]);
 });

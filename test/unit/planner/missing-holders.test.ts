@@ -119,7 +119,7 @@ describe("a plan with a missing holder", () => {
     expect(await plan(COUNT)).toMatchObject({
       code: "holders-missing",
       message:
-        `two (two:7401, semantics version ${SEMANTICS_VERSION + 1}) does not support semantics version ${SEMANTICS_VERSION}, ` +
+        `two (two:7401, version 9.9.9, semantics ${SEMANTICS_VERSION + 1}) runs another version of logmr, ` +
         'so its "web" logs are unavailable. Run the same version of logmr on all nodes or pass --allow-incomplete',
     });
     const manifest = expectManifest(await plan(COUNT, { allowIncomplete: true }));

@@ -4,14 +4,13 @@ import { digestOf } from "../../../src/base/digest.js";
 import type { Digest, JobId, NodeId } from "../../../src/base/ids.js";
 import type { PlanRefusal } from "../../../src/cluster/job/job-events.js";
 import type { Member, MemberState, View } from "../../../src/cluster/member.js";
+import { workViewOf } from "../../../src/cluster/work-view.js";
 import { type Manifest, SEMANTICS_VERSION } from "../../../src/job/manifest.js";
 import type { JobRequest } from "../../../src/job/request.js";
-import type { Revisions } from "../../../src/job/revisions.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import { SourceFinder } from "../../../src/planner/finding/source-files.js";
 import { SourcePlanner } from "../../../src/planner/planner.js";
-import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import type { PlanJob } from "../../../src/ports/planner.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../../src/ports/source-catalog.js";
 
@@ -28,8 +27,7 @@ export interface FakeNode {
   readonly restricted?: Member["restricted"];
   /** Defaults to the current version. */
   readonly semantics?: number;
-  /** The revisions in which it differs from this build. */
-  readonly revisions?: Revisions;
+  readonly allowsCode?: boolean;
   readonly shared?: readonly string[];
   readonly own?: readonly string[];
   readonly files?: Readonly<Record<string, readonly FileDescription[]>>;
@@ -65,8 +63,8 @@ export function memberOf(node: FakeNode): Member {
     ],
     protocolVersion: 1,
     semanticsVersion: node.semantics ?? SEMANTICS_VERSION,
-    revisions: { ...OWN_REVISIONS, ...node.revisions },
     version: "9.9.9",
+    ...(node.allowsCode && { allowsCode: true }),
     state: node.state ?? "alive",
     ...(node.blocked === undefined ? {} : { blocked: node.blocked }),
     ...(node.isUntried === undefined ? {} : { isUntried: node.isUntried }),
@@ -105,7 +103,7 @@ export function clusterOf(nodes: readonly FakeNode[]) {
   const catalog = { describe: describeAt(self), standIn, open: unexpectedCall };
   const finder = new SourceFinder(catalog, exchanges.at(`${self.name}:7401`), clock);
   const planner = new SourcePlanner(self.name as NodeId, finder, { wallMs: () => NOW_MS });
-  const view: View = { self: self.name as NodeId, members: nodes.map(memberOf) };
+  const view: View = workViewOf({ self: self.name as NodeId, members: nodes.map(memberOf) });
   const plan = (sql: string, request: Partial<JobRequest> = {}, more: Partial<PlanJob> = {}) =>
     new Promise<Manifest | PlanRefusal>((resolve) => {
       const full = { sql, allowIncomplete: false, deadlineMs: 1_000, maxResultBytes: 1_000, ...request };

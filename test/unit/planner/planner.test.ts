@@ -23,11 +23,10 @@ describe("a plan over a shared source", () => {
     const sql = "SELECT max(bytes) FROM 'web:*.log' WHERE time < now()";
     const manifest = expectManifest(await plan(sql, {}, { earlier }));
     expect(asked).toEqual([]);
-    const { request, planDigest, revisions, ...frozen } = manifest;
-    const { request: _, planDigest: otherDigest, revisions: _revisions, ...expected } = earlier;
+    const { request, planDigest, ...frozen } = manifest;
+    const { request: _, planDigest: otherDigest, ...expected } = earlier;
     expect(frozen).toEqual({ ...expected, submittedMs: NOW_MS });
     expect(request.sql).toBe(sql);
-    expect(Object.keys(revisions ?? {})).toEqual(expect.arrayContaining(["format:combined", "function:max"]));
     expect(planDigest).not.toBe(otherDigest);
   });
 

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
 import { member } from "../cluster/membership-node.js";
@@ -23,7 +22,6 @@ test.each([
   const members = Array.from({ length }, (_, index) => ({
     ...member(`n${index}`),
     sources,
-    revisions: { [PREVIOUS_REVISION]: 1 },
   }));
   const ports = {
     view: () => ({ self: members[0].id, members }),

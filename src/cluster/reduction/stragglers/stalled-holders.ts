@@ -4,7 +4,6 @@
  */
 
 import type { NodeId } from "../../../base/ids.js";
-import { mayDropHolders } from "../../../job/dropped-holders.js";
 import { isListing } from "../../../job/manifest-entry.js";
 import type { Protocol } from "../../protocol.js";
 import type { AttemptContext } from "../fetching/attempt.js";
@@ -24,7 +23,7 @@ export function stalledHolders(
 }
 
 function stalledBelow(fetch: VertexFetch, { nowMs, protocol }: AttemptContext): readonly NodeId[] {
-  if (fetch.isDone || !mayDropHolders(fetch.context.manifest)) return [];
+  if (fetch.isDone || !fetch.context.manifest.mayDropHolders) return [];
   const holder = fetch.file?.node;
   // A holder that has scanned its listed files reports no progress while it merges their partials.
   if (isListing(fetch.file) && fetch.bytes > 0 && fetch.doneBytes >= fetch.bytes && isReporting(fetch, nowMs, protocol))

@@ -1499,10 +1499,7 @@ export const AlertsService = {
     responseSerialize: (value: SilenceRuleResponse): Buffer => Buffer.from(SilenceRuleResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SilenceRuleResponse => SilenceRuleResponse.decode(value),
   },
-  /**
-   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
-   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
-   */
+  /** Adds a silence for the alerts with some labels, or for a later time. RESOURCE_EXHAUSTED: the rule has too many silences. */
   addSilence: {
     path: "/logmr.v1.Alerts/AddSilence" as const,
     requestStream: false as const,
@@ -1560,10 +1557,7 @@ export interface AlertsServer extends UntypedServiceImplementation {
   deleteReceiver: handleUnaryCall<DeleteReceiverRequest, DeleteReceiverResponse>;
   /** Holds back a rule's notifications. The rule is still evaluated. */
   silenceRule: handleUnaryCall<SilenceRuleRequest, SilenceRuleResponse>;
-  /**
-   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
-   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
-   */
+  /** Adds a silence for the alerts with some labels, or for a later time. RESOURCE_EXHAUSTED: the rule has too many silences. */
   addSilence: handleUnaryCall<AddSilenceRequest, AddSilenceResponse>;
   /** Ends or cancels a silence that AddSilence created. */
   endSilence: handleUnaryCall<EndSilenceRequest, EndSilenceResponse>;
@@ -1648,10 +1642,7 @@ export interface AlertsClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SilenceRuleResponse) => void,
   ): ClientUnaryCall;
-  /**
-   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
-   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
-   */
+  /** Adds a silence for the alerts with some labels, or for a later time. RESOURCE_EXHAUSTED: the rule has too many silences. */
   addSilence(
     request: AddSilenceRequest,
     callback: (error: ServiceError | null, response: AddSilenceResponse) => void,

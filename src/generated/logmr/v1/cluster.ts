@@ -90,7 +90,7 @@ export interface SourceRights {
 export interface GetHealthResponse {
   /** The members that have responded. */
   nodes: NodeHealth[];
-  /** Ids of the members whose version lacks this call. */
+  /** Always empty. */
   outdated: string[];
   /** The Unix time on the responding node, in milliseconds. */
   nowMs: number;
@@ -239,7 +239,7 @@ export interface ForgetRequest {
 
 export interface ForgetSelection {
   streams: SelectedRecords[];
-  /** Whether the search read the lines of a crash as one record, which it does once all nodes are upgraded. */
+  /** Ignored. */
   joinsCrashes: boolean;
 }
 
@@ -365,6 +365,7 @@ export interface Member {
   incarnation: bigint;
   sources: SourceOffer[];
   protocolVersion: number;
+  /** Members share work only if this is equal. */
   semanticsVersion: number;
   /** The member shut down gracefully and is expected back. Its state is DEAD until then. */
   away: boolean;
@@ -385,10 +386,7 @@ export interface Member {
   version: string;
   /** The member is a stateless worker, which is no longer listed once it stops or dies. */
   ephemeral: boolean;
-  /**
-   * The functions and formats that the member has added or changed since its semantics version, such as "function:lower".
-   * Empty if the node that lists it has release 0.2 or older.
-   */
+  /** The same for every member. Compare semantics_version instead. */
   revisions: { [key: string]: number };
   /** The gRPC addresses of other machines that have used the member's identity. Queries lack their logs. */
   twins: string[];

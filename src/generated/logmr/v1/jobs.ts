@@ -182,21 +182,21 @@ export interface JobRequest {
     | undefined;
   /**
    * With allow_incomplete, continue without a holder that fails during the job, instead of waiting until the deadline. An
-   * announced restart is still awaited. Has no effect while a node of version 0.3 or older is a member.
+   * announced restart is still awaited.
    */
   dropsHolders?:
     | boolean
     | undefined;
   /**
    * The job belongs to a search or a page. It is canceled once no client has waited for it for 30 s, in GetResult or
-   * WatchStatus on any node. Has no effect while a node of version 0.8 is a member.
+   * WatchStatus on any node.
    */
   endsWithCaller?:
     | boolean
     | undefined;
   /**
    * With continues, the ID of the first job of the series, which takes the place of a lost one. A large result of the new job
-   * is retained only briefly. A node of version 0.6 may not replicate it, so the client must resubmit it if it is lost.
+   * is retained only briefly.
    */
   series?:
     | string
@@ -205,10 +205,7 @@ export interface JobRequest {
   rangeLacksZone?:
     | boolean
     | undefined;
-  /**
-   * Add notes on the records that the WHERE clause rejects, although they were probably meant. Has no effect while a node of
-   * version 0.8 is a member.
-   */
+  /** Add notes on the records that the WHERE clause rejects, although they were probably meant. */
   countsNearMisses?:
     | boolean
     | undefined;
@@ -334,7 +331,7 @@ export interface SnapshotRequest {
   state: Buffer;
   /** Without a query, the node may describe an earlier snapshot of the same inputs instead of listing the files. */
   mayGuess: boolean;
-  /** Its queries will be submitted as jobs, even if they are small. A node of version 0.6 ignores this. */
+  /** Its queries will be submitted as jobs, even if they are small. */
   isForJobs: boolean;
 }
 
@@ -4001,7 +3998,6 @@ export const ListResponse: MessageFns<ListResponse> = {
  * Errors carry a google.rpc.ErrorInfo in the trailer grpc-status-details-bin (a google.rpc.Status, which most gRPC
  * libraries decode). Its domain is "logmr", and its reason is one of:
  *   INVALID_QUERY, INVALID_ARGUMENT, SOURCE_UNKNOWN, NO_FILES, HOLDERS_MISSING, KEY_CONFLICT, NOT_JOINED, LEAVING, FULL,
- *   REACHED_ELSEWHERE (metadata: elsewhere, the HOST:PORT of a node that can reach a holder that this node cannot),
  *   TOO_FEW_COPIES (metadata: job_id, copies), JOB_UNKNOWN (job_id), JOB_UNANSWERED (job_id, silent, retry_ms),
  *   NO_RESULT (job_id, state), QUERY_TOO_LONG
  * Secured nodes add FORBIDDEN (PERMISSION_DENIED), CERTIFICATE_ENDED (UNAUTHENTICATED) and TOO_MANY_JOBS.
@@ -4013,7 +4009,7 @@ export const ListResponse: MessageFns<ListResponse> = {
  * suggestion (a similar name), operand (the column or string that does not fit) and lacks_time ("true" if the request
  * has a time range, but the logs have no timestamps).
  *
- * Retry NOT_JOINED, LEAVING, REACHED_ELSEWHERE, TOO_FEW_COPIES and JOB_UNANSWERED immediately on another node. Retry
+ * Retry NOT_JOINED, LEAVING, TOO_FEW_COPIES and JOB_UNANSWERED immediately on another node. Retry
  * FULL, TOO_MANY_JOBS and HOLDERS_MISSING later.
  */
 export type JobsService = typeof JobsService;

@@ -38,7 +38,7 @@ export interface TailQuery {
   /** The number of context records of the same file on each side of a match. */
   before: number;
   after: number;
-  /** The columns to return in TailRecord.values. Nodes of 0.2 ignore them. */
+  /** The columns to return in TailRecord.values. */
   columns?: TailColumns | undefined;
 }
 

@@ -12,8 +12,9 @@ import type { UserGrant } from "../../../credentials/tokens.js";
 import type { SsoSettings } from "../../../generated/logmr/v1/admin.js";
 import type { PeerNetwork } from "../../../ports/peer-network.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
+import { CONTROL_TAGS } from "../../control-tags.js";
 import type { AuditEntry } from "../../data-dir/audit-log.js";
-import { SIDE_CHANNEL_TAGS, SideChannel } from "../../side-channel.js";
+import { SideChannel } from "../../side-channel.js";
 import type { Trust } from "../trust.js";
 import { BACKDATED_SECONDS, CLOCK_TOLERANCE_SECONDS, IdTokens, MAX_AGE_SECONDS, SignInError } from "./id-tokens.js";
 import { grantFor, hasAllClaims, nameOf } from "./map-claims.js";
@@ -73,7 +74,7 @@ export class SingleSignOn {
 
   /** Starts replicating over `network`, and returns the network for all other users. */
   attach(network: PeerNetwork): PeerNetwork {
-    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.sso, {
+    this.#channel = new SideChannel(network, CONTROL_TAGS.sso, {
       onConnected: (peer) => this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state }),
       onMessage: (_from, { state, used }) => {
         if (typeof used === "string") this.#markUsed(used);

@@ -15,7 +15,7 @@ export interface Place {
 }
 
 /** Parses lines such as `corpus/cri-*  *  {query,why}  rows  # A crash on stderr is one record.` Throws if one lacks its reason. */
-export function readReviewedChanges(): (place: Place) => boolean {
+export function readReviewedChanges(): { readonly count: number; isReviewed(place: Place): boolean } {
   const lines = readFileSync(LIST, "utf8").split("\n");
   const entries = lines.flatMap((line) => {
     if (line.trim() === "" || line.startsWith("#")) return [];
@@ -23,6 +23,9 @@ export function readReviewedChanges(): (place: Place) => boolean {
     if (globs.length === 0) throw new Error(`expected SET/INPUT KIND COMMAND ASPECT # REASON in ${LIST}: ${line}`);
     return [globs.map((glob) => compileGlob(glob))];
   });
-  return ({ input, kind, command, aspect }) =>
-    entries.some((globs) => [input, kind, command, aspect].every((word, index) => globs[index].matches(word)));
+  return {
+    count: entries.length,
+    isReviewed: ({ input, kind, command, aspect }) =>
+      entries.some((globs) => [input, kind, command, aspect].every((word, index) => globs[index].matches(word))),
+  };
 }

@@ -26,7 +26,7 @@ it.each([
 });
 
 test("nodes of one semantics version have the same countries", () => {
-  // A different table changes query results: increment the revisions of the functions that use it.
+  // A different table changes query results: raise SEMANTICS_VERSION.
   const digest = digestOf(readFileSync(builtFile("countries.bin")));
-  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 11, digest: "d7571287063a53b64047fd703cb53f6d" });
+  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 12, digest: "d7571287063a53b64047fd703cb53f6d" });
 });

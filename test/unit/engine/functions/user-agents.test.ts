@@ -40,10 +40,10 @@ describe("is_bot", () => {
   ])("treats %s as a browser", (agent) => expect(isBot(agent)).toBe(false));
 
   it("uses the same patterns on all nodes of one semantics version", () => {
-    // Another version of isbot can change answers: increment the revisions of the functions that use it.
+    // Another version of isbot can change answers: raise SEMANTICS_VERSION.
     const digest = digestOf(Buffer.from(String(getPattern())));
     expect({ SEMANTICS_VERSION, digest }).toEqual({
-      SEMANTICS_VERSION: 11,
+      SEMANTICS_VERSION: 12,
       digest: "72031a7097d1c566988684690637bf29",
     });
   });

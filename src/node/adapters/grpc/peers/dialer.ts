@@ -1,6 +1,12 @@
 /** Opens every gRPC connection that carries this node's calls to a member: directly, or through a relay if the member is blocked. */
 
-import { type ChannelCredentials, type ChannelOptions, type Client, connectivityState } from "@grpc/grpc-js";
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  type Client,
+  type ClientOptions,
+  connectivityState,
+} from "@grpc/grpc-js";
 import { assert } from "../../../../base/assert.js";
 import type { NodeId } from "../../../../base/ids.js";
 import { blockageOf, type Member, type Obstacle } from "../../../../cluster/member.js";
@@ -18,9 +24,10 @@ import type { Cancel } from "../../../../ports/clock.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import type { Trust } from "../../../security/trust.js";
+import { SAME_VERSION } from "./same-version.js";
 import { Tunnel } from "./tunnel.js";
 
-type ClientClass<Service> = new (address: string, credentials: ChannelCredentials, options: ChannelOptions) => Service;
+type ClientClass<Service> = new (address: string, credentials: ChannelCredentials, options: ClientOptions) => Service;
 
 /** A shared connection might be waiting in the kernel's backoff. */
 const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
@@ -85,7 +92,12 @@ export class Dialer {
   /** Returns a client that connects on its first call, and verifies the member's ID. The caller closes it. */
   open<Service>(Service: ClientClass<Service>, member: Member, extra?: ChannelOptions): Service {
     const { credentials, options } = channelSecurity(this.#trust?.credential, member.id);
-    return new Service(this.addressOf(member), credentials, { ...OWN_CONNECTION, ...extra, ...options });
+    return new Service(this.addressOf(member), credentials, {
+      ...OWN_CONNECTION,
+      ...SAME_VERSION,
+      ...extra,
+      ...options,
+    });
   }
 }
 

@@ -12,15 +12,13 @@ import type {
 } from "../../../../generated/logmr/v1/exchange.js";
 import type { ExchangeHandlers } from "../../../../ports/exchange.js";
 import type { HolderReply } from "../../../../ports/holder-requests.js";
-import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
+import type { Listing } from "../../../../ports/source-catalog.js";
 import { Admission, type AdmissionLimits } from "../../../../runtime/admission/admission.js";
 import { monotonicMs, processClock } from "../../../../runtime/clock.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
-import { allMessagesOf } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyToBytes, holderRequestFromBytes } from "../../../../wire/holder-messages.js";
-import { extentFromWire } from "../../../../wire/wire-extent.js";
-import { submitterFromWire } from "../../../../wire/wire-submitter.js";
+import { listingRequestFromBytes, listingToBytes } from "../../../../wire/listing-messages.js";
 import { PROCESS_START } from "./process-start.js";
 import { servePull, servePulls } from "./serve-pulls.js";
 import { serveCarry } from "./tunnel.js";
@@ -29,6 +27,7 @@ import { serveCarry } from "./tunnel.js";
 const RECORD_TIMEOUT_MS = 60_000;
 
 const NOT_STARTED = { code: status.UNAVAILABLE, details: "the node is starting or shutting down" };
+const MALFORMED = { code: status.INVALID_ARGUMENT, details: "the request is malformed" };
 
 /** The listings for jobs. That of a bucket can take minutes, so there are many slots. */
 const LISTING_LIMITS: AdmissionLimits = { slots: 32, maxWaiting: 512, maxWaitMs: Number.POSITIVE_INFINITY };
@@ -128,7 +127,12 @@ function serveListing(
   listings: Admission,
   call: ServerWritableStream<DescribeRequest, DescribeResponse>,
 ): void {
-  const [request, slot] = [describeRequestOf(call.request), new Lifetime()];
+  const request = listingRequestFromBytes(call.request.request);
+  if (request === undefined) {
+    call.emit("error", MALFORMED);
+    return;
+  }
+  const slot = new Lifetime();
   let hasStarted = false;
   const onAdmitted = (): void => {
     hasStarted = true;
@@ -149,7 +153,7 @@ function serveListing(
 function serveHolderRequest(serving: ExchangeHandlers, call: ServerWritableStream<AskRequest, AskResponse>): void {
   const request = holderRequestFromBytes(call.request.request);
   if (request === undefined) {
-    call.emit("error", { code: status.INVALID_ARGUMENT, details: "the request is malformed" });
+    call.emit("error", MALFORMED);
     return;
   }
   const reply = (outcome: HolderReply): void =>
@@ -165,25 +169,6 @@ function serveHolderRequest(serving: ExchangeHandlers, call: ServerWritableStrea
     call.on("cancelled", serving.onAsk(request, { heartbeat: guarded(call, heartbeat), reply: guarded(call, reply) }));
 }
 
-function describeRequestOf(wire: DescribeRequest): CatalogRequest {
-  const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn, needles } = wire;
-  const sampling = {
-    ...(format !== "" && { format }),
-    ...(samplesKeys && { samplesKeys }),
-    ...(wire.bundlesLogs && { bundlesLogs: true }),
-    ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
-    ...extentFromWire(wire),
-    ...(wire.keptGenerations.length > 0 && { keptGenerations: wire.keptGenerations }),
-    ...(standIn && { standIn }),
-    ...(wire.summary && { summary: wire.summary }),
-    ...(wire.selections.length > 0 && { selections: wire.selections }),
-    ...(wire.listing !== "" && { listing: wire.listing }),
-    ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
-  };
-  const submitter = submitterFromWire(wire.submitter);
-  return { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter };
-}
-
 function sendFiles(
   call: ServerWritableStream<DescribeRequest, DescribeResponse>,
   source: string,
@@ -195,8 +180,8 @@ function sendFiles(
   }
   writeAll(
     call,
-    allMessagesOf(listing),
-    (file) => ({ file }),
+    framesOf(listingToBytes(listing)),
+    (data) => ({ data }),
     () => !call.cancelled,
     () => call.end(),
   );

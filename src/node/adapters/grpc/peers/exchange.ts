@@ -9,19 +9,15 @@ import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import type { CallFailure } from "../../../../job/holder-failure.js";
-import { isCurrent } from "../../../../job/releases.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
-import type { CatalogRequest, Listing, PruneRequest, StandInRequest } from "../../../../ports/source-catalog.js";
+import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
-import { DescriptionJoiner } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
-import { isWellFormedListing } from "../../../../wire/listing-shapes.js";
-import { extentToWire } from "../../../../wire/wire-extent.js";
-import { submitterToWire } from "../../../../wire/wire-submitter.js";
+import { listingFromBytes, listingRequestToBytes } from "../../../../wire/listing-messages.js";
 import type { Trust } from "../../../security/trust.js";
 import { watchCall } from "./call-watch.js";
 import { cancelUnlessConnected, Dialer, isConnected } from "./dialer.js";
@@ -31,7 +27,7 @@ import { SharedPulls } from "./shared-pulls.js";
 
 /** A backstop. Callers try another node long before this timeout. */
 const CALL_TIMEOUT_MS = 60_000;
-/** A holder limits its own task, and allows a long first listing. One of 0.8 lets a task wait for a slot indefinitely. */
+/** A holder limits its own task, and allows a long first listing. */
 const ASK_TIMEOUT_MS = 600_000;
 
 /** A frozen machine accepts connections but never responds, and gRPC would wait 20 s for it. */
@@ -132,42 +128,18 @@ export class GrpcExchange implements Exchange {
   }
 
   describe(from: Member, request: CatalogRequest, done: (listing: Listing | CallFailure) => void): void {
-    const { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter, summary } = request;
-    const { needles, keptGenerations = [], listing = "" }: Partial<PruneRequest> = request;
-    const { standIn }: Partial<StandInRequest> = request;
-    const joiner = new DescriptionJoiner(keptGenerations.length > 0 || listing !== "");
-    const describeRequest = {
-      source,
-      glob,
-      format,
-      samplesKeys,
-      bundlesLogs: request.bundlesLogs === true,
-      seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
-      ...extentToWire(extent),
-      needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
-      keptGenerations: [...keptGenerations],
-      summary,
-      selections: [...(request.selections ?? [])],
-      listing,
-      namesOnly: detail === "names",
-      standIn: standIn && {
-        present: [...standIn.present],
-        dead: [...standIn.dead],
-        departures: [...standIn.departures],
-      },
-      submitter: submitterToWire(submitter),
-    };
+    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(from);
-    const call = client.describe(describeRequest, withTimeout());
+    const call = client.describe({ request: listingRequestToBytes(request) }, withTimeout());
     const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     readStream(
       call,
-      ({ file }) => {
-        if (!joiner.push(file)) call.cancel();
+      ({ data }) => {
+        if (!joiner.push(data)) call.cancel();
       },
       (error) => {
-        const [failure, { listing }] = [causeOf(error), joiner];
-        done(error === null && isWellFormedListing(listing) ? listing : failure);
+        const failure = causeOf(error);
+        done((error === null ? listingFromBytes(joiner.join()) : undefined) ?? failure);
       },
     );
   }
@@ -175,8 +147,7 @@ export class GrpcExchange implements Exchange {
   ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel {
     const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(holder);
-    const timeout = withTimeout(isCurrent(holder) ? ASK_TIMEOUT_MS : CALL_TIMEOUT_MS);
-    const call = client.ask({ request: holderRequestToBytes(request) }, timeout);
+    const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout(ASK_TIMEOUT_MS));
     const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     let isOver = false;
     readStream(

@@ -12,7 +12,7 @@ const WHO_TIMEOUT_MS = 10_000;
 /** Prevents grpc-js from reusing an open connection. */
 const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
-/** Returns undefined if there is no response, or if the node is too old to support the call. */
+/** Returns undefined if there is no response. */
 export function identityAt(
   address: string,
   credential: Credential | undefined,

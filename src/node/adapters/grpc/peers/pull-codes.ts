@@ -15,7 +15,7 @@ const CODES = {
 
 export const pullFailureCode = (failure: PullFailure): PullFailureCode => CODES[failure];
 
-/** Maps unknown codes from newer versions to `failed`. */
+/** Maps unknown codes to `failed`. */
 export function pullFailureOf(code: PullFailureCode): PullFailure {
   const names = Object.keys(CODES) as PullFailure[];
   return names.find((name) => CODES[name] === code) ?? "failed";

@@ -87,8 +87,6 @@ class MultiplexedPulls {
   readonly #open = new Map<number, Cancel>();
   #isStarting = false;
   #isClientDone = false;
-  #takesEnd = false;
-  #takesHeartbeat = false;
   /** The progress events of the current turn of the event loop. */
   readonly #unsent: PullManyResponse["heartbeat"] = [];
 
@@ -97,13 +95,11 @@ class MultiplexedPulls {
     this.#call = call;
   }
 
-  handle({ number, pull, takesEnd, takesHeartbeat }: PullManyRequest): void {
+  handle({ number, pull }: PullManyRequest): void {
     if (pull === undefined) {
       this.#withdraw(number);
       return;
     }
-    this.#takesEnd = takesEnd;
-    this.#takesHeartbeat = takesHeartbeat;
     this.#waiting.set(number, pull);
     if (this.#isStarting) return;
     this.#isStarting = true;
@@ -164,15 +160,13 @@ class MultiplexedPulls {
 
   #write(number: number, answer: Answer, onWritten?: () => void): boolean {
     const { event } = answer.response;
-    if (this.#takesHeartbeat && event?.$case === "progress") {
+    if (event?.$case === "progress") {
       if (this.#unsent.length === 0) queueMicrotask(guarded(this.#call, () => this.#sendHeartbeat()));
       this.#unsent.push({ number, progress: event.value });
       return true;
     }
     this.#sendHeartbeat();
-    const write = (response: PullResponse, done?: () => void, end?: Answer["end"]): boolean =>
-      this.#call.write({ number, response, end, heartbeat: [] }, done);
-    return this.#takesEnd ? write(answer.response, onWritten, answer.end) : writeSeparately(answer, onWritten, write);
+    return this.#call.write({ number, response: answer.response, end: answer.end, heartbeat: [] }, onWritten);
   }
 
   #sendHeartbeat(): void {

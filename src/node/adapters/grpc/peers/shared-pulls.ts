@@ -43,7 +43,7 @@ export class SharedPulls {
     this.#nextNumber += 1;
     const pull = new Pull(request, events);
     call.pulls.set(number, pull);
-    call.stream.write({ number, pull: pullToWire(request), takesEnd: true, takesHeartbeat: true });
+    call.stream.write({ number, pull: pullToWire(request) });
     return () => {
       if (!call.pulls.has(number)) return;
       pull.withdraw();
@@ -83,7 +83,7 @@ export class SharedPulls {
 
   /** Withdraws a pull on the server. */
   #withdraw(call: SharedCall, number: number): void {
-    call.stream.write({ number, pull: undefined, takesEnd: true, takesHeartbeat: true });
+    call.stream.write({ number, pull: undefined });
     call.pulls.delete(number);
   }
 

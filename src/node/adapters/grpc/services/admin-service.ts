@@ -3,7 +3,6 @@
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../../base/message-of.js";
 import { nameList } from "../../../../base/name-list.js";
-import { releaseObjection } from "../../../../cluster/links/restricted-records.js";
 import type { View } from "../../../../cluster/member.js";
 import { memberIn } from "../../../../cluster/member.js";
 import { renewCluster } from "../../../../credentials/cluster-file.js";
@@ -94,8 +93,7 @@ export function adminService(
       const token = { uses, redeemMs: Number(redeemMs ?? REDEEM_MS) };
       if (request.restrictedSources.length > 0) {
         if (user !== undefined) throw new Error("a sign-in token cannot be restricted");
-        const [sources, problem] = [restrictedSourcesOf(request.restrictedSources), releaseObjection(view())];
-        if (problem !== undefined) throw new Error(problem);
+        const sources = restrictedSourcesOf(request.restrictedSources);
         const text = request.reusable
           ? reusableToken(file, Date.now() + token.redeemMs, sources)
           : tokens.make(file.issuer, { ...token, grant: { admits: "restricted", sources } });

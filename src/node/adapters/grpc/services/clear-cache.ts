@@ -70,7 +70,7 @@ function forward(member: Member, request: ClearCacheRequest, dialer: Dialer): Pr
   return new Promise((resolve, reject) => {
     client.clearCache({ ...request, thisNodeOnly: true }, new Metadata(), timeout, (error, response) => {
       client.close();
-      if (error?.code === status.UNIMPLEMENTED) reject(new Error("is starting, or runs an older version of logmr"));
+      if (error?.code === status.UNIMPLEMENTED) reject(new Error("is starting"));
       else if (error !== null) reject(new Error(`not responding at ${member.grpc}`));
       else if (response.cleared.includes(member.name)) resolve();
       else reject(new Error(response.uncleared[0]?.reason ?? `another node is listening at ${member.grpc}`));

@@ -4,6 +4,7 @@ import { status } from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
 import { type DiskSpace, freeShareOf } from "../../../../base/disk-space.js";
 import { blockedPortsOf, fullView, isRetired, type Member } from "../../../../cluster/member.js";
+import { workViewOf } from "../../../../cluster/work-view.js";
 import { isUserName } from "../../../../credentials/certificates.js";
 import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
@@ -131,7 +132,7 @@ function sourcesHandler(
 ): ClusterServer["listSources"] {
   const pages = new SourcePages();
   return (call, callback) => {
-    const view = node.view();
+    const view = workViewOf(node.view());
     const permit = gate.permit(call);
     const { submitter } = permit;
     if (call.request.pageToken !== "") {

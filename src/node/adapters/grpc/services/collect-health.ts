@@ -12,7 +12,6 @@ import {
   type NodeHealth,
   ProbeOutcome,
 } from "../../../../generated/logmr/v1/cluster.js";
-import { isOutdated } from "../../../../job/releases.js";
 import { isWithinRights } from "../../../../job/source-rights.js";
 import type { Sources } from "../../../../job/submitter.js";
 import { dropsLargePackets } from "../../../../transport/libp2p/probe-peer-port.js";
@@ -55,15 +54,13 @@ export const healthCollector =
       .filter(({ id, state }) => (thisNodeOnly ? requested.has(id) : state === "dead" && !awaited?.has(id)))
       .slice(0, MAX_PROBED_MEMBERS);
     const probing = absent.map((member) => probeOf(member, parts));
-    const forwarded = others
-      .filter((member) => !isOutdated(member))
-      .map((member, index) => {
-        const ids = (index + 1) * absent.length <= MAX_FORWARDED_PROBES ? absent.map(({ id }) => id) : [];
-        const turn = sleep(isFull(member) ? index * CALL_SPACING_MS : 0);
-        const report = turn.then(() => forward(member, rights, ids, dialer));
-        if (isFull(member)) probing.push(turn.then(() => probeRunning(member, report, parts)));
-        return report;
-      });
+    const forwarded = others.map((member, index) => {
+      const ids = (index + 1) * absent.length <= MAX_FORWARDED_PROBES ? absent.map(({ id }) => id) : [];
+      const turn = sleep(isFull(member) ? index * CALL_SPACING_MS : 0);
+      const report = turn.then(() => forward(member, rights, ids, dialer));
+      if (isFull(member)) probing.push(turn.then(() => probeRunning(member, report, parts)));
+      return report;
+    });
     const own = ownHealth(parts, rights).then(async (health) => ({
       ...health,
       probes: (await Promise.all(probing)).flat(),
@@ -78,7 +75,7 @@ export const healthCollector =
           ...node,
           certificates: Object.fromEntries(Object.entries(node.certificates).filter(isShown)),
         })),
-      outdated: others.filter(isOutdated).map(({ id }) => id),
+      outdated: [],
       nowMs: Date.now(),
     };
   };

@@ -6,6 +6,7 @@ import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
 import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
 import type { Member, View } from "../../../../cluster/member.js";
 import { isFull, keeperName } from "../../../../cluster/member.js";
+import { otherVersionText, workViewOf } from "../../../../cluster/work-view.js";
 import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
 import {
   ClusterClient,
@@ -16,7 +17,6 @@ import {
   type ForgetSelection,
 } from "../../../../generated/logmr/v1/cluster.js";
 import { type Extent, extentOf } from "../../../../job/extent.js";
-import { isOutdated, TOO_OLD } from "../../../../job/releases.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/finding/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
@@ -61,11 +61,10 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     throw new Error("the search is empty, so it would match every record");
   const search = parseSearch(query.search);
   checkSearch(search);
-  const view = parts.node.view();
+  const view = workViewOf(parts.node.view());
   const globs = globsOf(query, view);
   if (request.thisNodeOnly) {
-    // An outdated member may send only the search, which would match other records here than it does there.
-    if (request.selection === undefined) throw new Error(`the node that forwarded the request ${TOO_OLD}`);
+    if (request.selection === undefined) throw new Error("a request with this_node_only needs a selection");
     return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
   }
   const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
@@ -79,17 +78,14 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     holders.map(async (holder): Promise<Outcome> => {
       const own = {
         query,
-        selection: { ...selectionFor(holder, streams), joinsCrashes: true },
+        selection: selectionFor(holder, streams),
         thisNodeOnly: true,
         members: members.map(keeperName),
-        standsInFor: standInSources(
-          holder,
-          holders.filter((other) => !isOutdated(other) && isFull(other)),
-        ),
+        standsInFor: standInSources(holder, holders.filter(isFull)),
       };
       try {
+        if (view.otherVersions?.has(holder.id)) throw new Error(otherVersionText(holder));
         if (holder.state === "dead") throw new Error("is down; start it or retire it");
-        if (isOutdated(holder)) throw new Error(TOO_OLD);
         return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.dialer));
       } catch (error) {
         return { logs: [], failures: [{ name: holder.name, reason: messageOf(error) }] };
@@ -120,7 +116,8 @@ function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly So
 }
 
 /** A stream without a holder was read by a stand-in. Its node may have returned since. A restricted node learns only of its own. */
-const selectionFor = (member: Member, streams: readonly SelectedStream[]): Pick<ForgetSelection, "streams"> => ({
+const selectionFor = (member: Member, streams: readonly SelectedStream[]): ForgetSelection => ({
+  joinsCrashes: true,
   streams: streams
     .filter(({ holder, keeper }) =>
       holder === undefined ? isFull(member) || keeper === keeperName(member) : holder === member.id,
@@ -172,7 +169,6 @@ async function forgetOwn(
     const { source } = glob;
     const forgotten = await catalog.forget({
       records,
-      isAdaptive: selection?.joinsCrashes === true,
       removes,
       source,
       members: standsInFor.includes(source) ? members : undefined,

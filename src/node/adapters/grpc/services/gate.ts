@@ -1,7 +1,7 @@
 /**
  * The one place where gRPC calls are authorized. It is an interceptor, so it runs before any handler, cache or shortcut. When a call
  * starts, and again for each of its requests, the caller needs a valid certificate and a role in `rights.ts`. Each request must then
- * pass `request-rules.ts`.
+ * pass `request-rules.ts`. A node must also have the same semantics version.
  */
 
 import {
@@ -28,6 +28,7 @@ import { enforceMasks } from "../../../security/enforce-masks.js";
 import { type Access, accessesOf } from "../../../security/request-rules.js";
 import { type Caller, isLocalOnly, type Permit, permitFor } from "../../../security/rights.js";
 import type { Trust } from "../../../security/trust.js";
+import { refuseOtherVersions } from "../peers/same-version.js";
 import { type Audit, auditing } from "./audit-calls.js";
 import { isJobId, notFound, sqlRefusal, submitRefusal } from "./job-refusals.js";
 
@@ -58,6 +59,7 @@ export class Gate {
     this.interceptors = [
       ...(audit === undefined ? [] : [auditing(audit, this.#callers, isLocal)]),
       (method, call) => this.#intercept(method.path, call),
+      refuseOtherVersions,
     ];
     trust?.revocationList.onRevoked((name) => this.#abort(name, REVOKED_TEXT));
     trust?.onRenewed(() => {
@@ -169,11 +171,7 @@ export class Gate {
   }
 
   #applyMasks(path: string, request: object, { mask: enforced }: Permit): Refusal | undefined {
-    const refused = enforceMasks(path, request, {
-      enforced,
-      trust: this.#trust,
-      members: () => this.#node?.view().members ?? [],
-    });
+    const refused = enforceMasks(path, request, { enforced, trust: this.#trust });
     if (refused === undefined) return undefined;
     return refused.code === "invalid"
       ? refusal(status.INVALID_ARGUMENT, refused.message, { reason: "INVALID_ARGUMENT" })

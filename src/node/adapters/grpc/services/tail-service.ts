@@ -5,6 +5,7 @@ import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { Member } from "../../../../cluster/member.js";
 import { isFull } from "../../../../cluster/member.js";
+import { workViewOf } from "../../../../cluster/work-view.js";
 import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
 import {
   type FeedBatch,
@@ -145,7 +146,7 @@ async function serveTail(
   const refused = checkRequest(request, node, submitter);
   if (refused !== undefined) return refused;
   const tail = new ClusterTail(request, {
-    view: () => node.view(),
+    view: () => workViewOf(node.view()),
     allowsSource: (source) => permit.allowsSource(source),
     send: secret === undefined ? send : (response) => send(hidePositions(response, secret)),
     follow: (holder, feed, stop) =>

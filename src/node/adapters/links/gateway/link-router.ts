@@ -9,6 +9,7 @@ import { LinkClient, type LinkFrame } from "../../../../generated/logmr/v1/link.
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { framesOf } from "../../../../wire/frames.js";
 import { cancelUnlessConnected, isConnected } from "../../grpc/peers/dialer.js";
+import { SAME_VERSION } from "../../grpc/peers/same-version.js";
 import type { Gateway } from "./gateway.js";
 import { Link } from "./link.js";
 
@@ -55,7 +56,10 @@ export class LinkRouter {
 
   async *#relay(gateway: Member, member: NodeId, call: Buffer, signal: AbortSignal): AsyncGenerator<LinkFrame, void> {
     // The channel has its own address and credentials.
-    const client = new LinkClient("", credentials.createInsecure(), { channelOverride: this.#channelTo(gateway) });
+    const client = new LinkClient("", credentials.createInsecure(), {
+      ...SAME_VERSION,
+      channelOverride: this.#channelTo(gateway),
+    });
     const stream = client.relay().on("error", () => undefined);
     const [cancel, stopTimer] = [
       (): void => stream.cancel(),

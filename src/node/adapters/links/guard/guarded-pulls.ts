@@ -8,7 +8,6 @@ import { messageOf } from "../../../../base/message-of.js";
 import type { Member } from "../../../../cluster/member.js";
 import type { VertexProgress } from "../../../../cluster/reduction/reduction-events.js";
 import { emptyPartial, wholeChecksumOf } from "../../../../engine/front/partials.js";
-import { mayDropHolders } from "../../../../job/dropped-holders.js";
 import { ordinalOf } from "../../../../job/listed-files.js";
 import { treeShapeOf } from "../../../../job/manifest.js";
 import { fileCountOf, isFile } from "../../../../job/manifest-entry.js";
@@ -109,7 +108,7 @@ export class GuardedPulls {
       else this.#giveUp(pull, problem);
     });
     lifetime.own(() => abort.abort(null));
-    if (mayDropHolders(guarded.manifest)) {
+    if (guarded.manifest.mayDropHolders) {
       const late = `did not finish its scan within ${INTERACTIVE_TIMEOUT_MS / 60_000} minutes`;
       lifetime.own(processClock.setTimer(INTERACTIVE_TIMEOUT_MS, () => fail(new Undelivered(late))));
     }

@@ -32,7 +32,7 @@ const REQUEST: Disclosure<JobRequest> = {
 };
 
 const MANIFEST: Disclosure<Manifest> = {
-  ...{ jobId: true, planner: true, semanticsVersion: true, revisions: true, nowMs: true },
+  ...{ jobId: true, planner: true, semanticsVersion: true, isClusterJob: true, nowMs: true },
   ...{ spanLevel: true, planDigest: true, seek: true, extent: true, readsStoredView: true },
   // These are replaced.
   ...{
@@ -47,6 +47,7 @@ const MANIFEST: Disclosure<Manifest> = {
   ...{ zones: false, inputs: false, indexed: false, lacking: false, unneeded: false, dropped: false, gaps: false },
   ...{ notes: false, typedNotes: false, omitsHolders: false, hasInferredTypes: false, expandedFrom: false },
   replaced: false,
+  mayDropHolders: false,
   submittedMs: false,
   isFollowUp: false,
   endsWithCaller: false,

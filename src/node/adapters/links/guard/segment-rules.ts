@@ -68,7 +68,7 @@ const stream = object<stored.Stream>({
     list(object<stored.Repeat>({ stream: id, bytes: size, isDoubtful: flag, mayBeReplica: flag }), MAX_ITEMS),
   ),
   mergedInto: optional(object<OfStream<"mergedInto">>({ ...range, stream: id, bytes: size, isPartial: flag })),
-  rewritten: optional(object<OfStream<"rewritten">>({ ...range, cause: rule.oneOf([undefined, "doubt", "repeat"]) })),
+  rewritten: optional(object<OfStream<"rewritten">>({ ...range, cause: rule.oneOf([undefined, "doubt"]) })),
   erasedCopy: optional(object({ path, atMs: time })),
 });
 

@@ -5,7 +5,6 @@ import { orElse } from "../../../../base/or-else.js";
 import { type LinkStatus, MAX_REPORTED_THREADS } from "../../../../cluster/links/link-messages.js";
 import { MAX_GATEWAYS, MAX_RESTRICTED_SOURCES } from "../../../../cluster/member.js";
 import { DESCRIPTION_LIMITS } from "../../../../job/description-limits.js";
-import { MAX_REVISIONS } from "../../../../job/revisions.js";
 import * as rule from "./rules.js";
 
 const MAX_STATUS_BYTES = 32 * 1024;
@@ -14,10 +13,8 @@ const statusRule = rule.object<LinkStatus>({
   incarnation: rule.count(2 ** 52, 1),
   threads: rule.count(MAX_REPORTED_THREADS, 1),
   zone: rule.zone,
-  semanticsVersion: rule.count(2 ** 31),
   process: rule.text(64),
   version: rule.matching(/^[\w.+-]{1,32}$/),
-  revisions: rule.dictionary(rule.count(2 ** 31), MAX_REVISIONS),
   gateways: rule.list(rule.matching(/^\w{1,64}$/), MAX_GATEWAYS),
   sources: rule.list(
     rule.object({ name: rule.text(64), isJournal: rule.flag, isKeptInCluster: rule.flag }),

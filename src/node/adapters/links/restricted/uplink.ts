@@ -17,6 +17,7 @@ import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
+import { SAME_VERSION } from "../../grpc/peers/same-version.js";
 import { CALL_HEADER, type GatewayEvent, linkFramesOf } from "../link-protocol.js";
 import type { Replying } from "./answer-call.js";
 
@@ -47,7 +48,7 @@ export class Uplink {
 
   constructor(address: string, credential: Credential, events: UplinkEvents) {
     const { credentials, options } = channelSecurity(credential);
-    this.client = new LinkClient(address, credentials, { ...OPTIONS, ...options });
+    this.client = new LinkClient(address, credentials, { ...OPTIONS, ...SAME_VERSION, ...options });
     this.#stream = this.client.attach();
     this.#lifetime.own(cancelUnlessConnected(this.client, this.#stream, CONNECT_TIMEOUT_MS));
     this.#lifetime.own(() => {
