@@ -1,6 +1,6 @@
 /** `-o FILE`. The file is replaced atomically, so readers never see partial output. */
 
-import { accessSync, constants, realpathSync, renameSync, type Stats, statSync } from "node:fs";
+import { accessSync, chmodSync, chownSync, constants, realpathSync, renameSync, rmSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "../../base/message-of.js";
 import { orElse } from "../../base/or-else.js";
@@ -8,6 +8,8 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { removingAfterward } from "../../runtime/remove-on-exit.js";
 
 const FILE_MODE = 0o644;
+const OWNER_BITS = 0o700;
+const GROUP_BITS = 0o070;
 
 export const isParquetName = (path: string | undefined): boolean => /\.parquet$/i.test(path ?? "");
 
@@ -54,12 +56,25 @@ export async function writeOutputFile(
     const target = realPathOf(path);
     const temporary = `${target}.${process.pid}.new`;
     await removingAfterward(temporary, async () => {
-      await writeFile(temporary, render(false), { mode: FILE_MODE, flush: true });
+      // A file that a crash has left would keep its mode.
+      rmSync(temporary, { force: true });
+      const mode = existing === undefined ? FILE_MODE : existing.mode & OWNER_BITS;
+      await writeFile(temporary, render(false), { mode, flag: "wx", flush: true });
+      if (existing !== undefined) copyPermissions(existing, temporary);
       renameSync(temporary, target);
     });
   } catch (error) {
     throw error instanceof Error && "syscall" in error ? cannotWrite(path, error) : error;
   }
+}
+
+/** Gives a file the owner, group and mode of the one that it replaces, as far as this user and the file system can. */
+function copyPermissions({ uid, gid, mode }: Stats, path: string): void {
+  orElse(() => chownSync(path, -1, gid), undefined);
+  // Another group must not get the rights of the original one.
+  const bits = statSync(path).gid === gid ? 0o777 : 0o777 & ~GROUP_BITS;
+  orElse(() => chmodSync(path, mode & bits), undefined);
+  orElse(() => chownSync(path, uid, -1), undefined);
 }
 
 function cannotWrite(path: string, cause: unknown): CommandError {

@@ -20,6 +20,7 @@ export type Table = Database<Uint8Array, string>;
  * that on a full disk kills the process.
  */
 const LOCK_FILE_BYTES = 16 * 1024;
+const OWNER_ONLY = 0o600;
 
 /**
  * Address space to reserve for a file. A file that outgrows its map gets a new one, but lmdb keeps the old maps, so the
@@ -87,7 +88,7 @@ export async function clearDamaged(path: string, tables: readonly string[]): Pro
 /** Creates the lock file for the LMDB file at `path` if there is none. Throws on I/O errors. */
 export function createLockFile(path: string): void {
   const lockFile = `${path}-lock`;
-  if (!existsSync(lockFile)) replaceFile(lockFile, new Uint8Array(LOCK_FILE_BYTES), 0o664);
+  if (!existsSync(lockFile)) replaceFile(lockFile, new Uint8Array(LOCK_FILE_BYTES), OWNER_ONLY);
 }
 
 /**
@@ -100,6 +101,8 @@ export function openEnvironment(path: string, isCache: boolean): Environment {
     noSubdir: true,
     encoding: "binary",
     maxDbs: 8,
+    // The library's types omit this option.
+    ...{ permissionsMode: OWNER_ONLY },
     ...(process.platform === "linux" && { mapSize: mapBytes() }),
     // With overlapping sync, the flush continues after the commit resolves, and its errors are lost.
     overlappingSync: false,

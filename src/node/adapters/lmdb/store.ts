@@ -67,6 +67,8 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
   const records = join(dataDir, RECORDS_FILE);
   const vertices = join(dataDir, VERTICES_FILE);
   try {
+    const isStoreFile = (name: string): boolean => name.startsWith(RECORDS_FILE) || name.startsWith(VERTICES_DIRECTORY);
+    for (const name of readdirSync(dataDir).filter(isStoreFile)) hideFromOthers(join(dataDir, name));
     const erases = isErasureRequested(dataDir);
     if (erases) rmSync(vertices, { force: true });
     const damaged = await Promise.all([
@@ -77,7 +79,6 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
     const movedAside = damaged[0]?.movedTo;
     const { durable: found, wasConverted } = await openRecords(dataDir, keys, movedAside);
     const durable = erases ? await withoutFreePages(dataDir, records, found, keys.key) : found;
-    hideFromOthers(records);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
@@ -126,10 +127,10 @@ async function openRecords(
   return { durable: durable ?? openEnvironment(path, false), wasConverted: durable === undefined && !isNew };
 }
 
-/** The records file has the URLs of alert receivers, and an existing data directory may be world-readable. */
+/** The stores have log text and the URLs of alert receivers. Earlier releases let others read them, as the data directory may allow. */
 function hideFromOthers(path: string): void {
   try {
-    chmodSync(path, statSync(path).mode & 0o770);
+    chmodSync(path, statSync(path).mode & 0o700);
   } catch {
     // Only the file's owner can change its mode, and some file systems have no modes.
   }

@@ -36,7 +36,7 @@ export class VertexFiles {
   /** Creates the directory if necessary. Throws on I/O errors. */
   constructor(directory: string) {
     this.#directory = directory;
-    mkdirSync(directory, { recursive: true });
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
     for (const name of readdirSync(directory)) {
       const bytes = sealedFileBytes(statSync(join(directory, name)).size);
       if (name.endsWith(DRAFT) || bytes < 0) rmSync(join(directory, name), { force: true });
