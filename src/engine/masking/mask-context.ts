@@ -38,7 +38,7 @@ function lineStart(read: ReadRange, offset: number): number {
 }
 
 /** Whether a line that starts with this byte may be inside a table or a block: it is empty, indented, a ruler, a row or a list item. */
-const CONTINUES = new Set(Buffer.from(" \t\r\n|+-"));
+const CONTINUES = new Set([...Buffer.from(" \t\r\n|+-"), Buffer.from("│")[0]]);
 
 /**
  * If every line in [offset, end) continues a table or a block, moves `offset` back to the line that starts it. Such a header decides

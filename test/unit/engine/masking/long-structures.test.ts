@@ -9,6 +9,7 @@ const ROWS = 30_000;
 test.each([
   ["a table of psql", " id | api_key\n----+--------\n", "  7 | hidden-value \n", "(rows)"],
   ["a table of mysql", "+---+---+\n| id | password |\n+---+---+\n", "| 7 | hidden-value |\n", "+---+---+"],
+  ["a table of DuckDB", "┌───┬───┐\n│ id │ password │\n├───┼───┤\n", "│7│hidden-value│\n", "└───┴───┘"],
   ["a block of YAML", "secret_key: |\n", "    the hidden-value\n", "port: 1"],
   ["an object", '{"credentials": {\n', '  "a": "hidden-value",\n', "}}"],
 ])("%s of 600 KB is masked to its end", (_, header, row, footer) => {

@@ -81,6 +81,19 @@ test.each([
   // Terminal codes and delimiters
   "\x1b[1mpassword\x1b[0m\x1b[K=«a» token\x1b(B\x1b[m=«a» #033[36msecret#033[0m=«a» pass\x1b[?25lword=«a»",
   "7|ann|token=«a»|200\n7;ann;token=«a»;200\n[token=«a»][200] <![CDATA[token=«a»]]> <![LOG[token=«a»]LOG]!>",
+  // Tables with box-drawing characters, as console.table, DuckDB, Rich, Polars and psql print them
+  "┌─────────┬───────┬──────────┐\n│ (index) │ user  │ password │\n├─────────┼───────┼──────────┤\n│ 0       │ 'ann' │ «'a b'»    │\n└─────────┴───────┴──────────┘\n│ a │ b │ c │",
+  "┌──────────┬────────┐\n│ (index)  │ Values │\n├──────────┼────────┤\n│ user     │ 'ann'  │\n│ password │ «'abc'»  │\n└──────────┴────────┘",
+  "┌─────────┬─────────┐\n│  user   │ api_key │\n│ varchar │ «varchar» │\n├─────────┼─────────┤\n│ ann     │ «äbc»     │\n│ bob     │ NULL    │\n└─────────┴─────────┘",
+  "┏━━━━━━┳━━━━━━━━━━┓\r\n┃ User ┃ Password ┃\r\n┡━━━━━━╇━━━━━━━━━━┩\r\n│ ann  │ «abc»      │\r\n└──────┴──────────┘",
+  "│ secret ┆ n │\n╞════════╪═══╡\n│ «abc»    ┆ 1 │",
+  " id │ password\n────┼──────────\n  1 │ «abc»\n(1 row)\n 2 │ shown",
+  "10:00:01 INFO │ user │ token │\n10:00:01 INFO ├──────┼───────┤\n10:00:01 INFO │ ann  │ «abc»   │",
+  String.raw`{"msg":"\u2502 id \u2502 secret \u2502\n\u2502 1 \u2502 «abc» \u2502","n":"a │ b │ c"}`,
+  // Passphrases
+  "INFO unlocking with passphrase: «correct horse battery staple»\nINFO next",
+  "INFO key_passphrase=«correct horse» user=ann",
+  String.raw`{"msg":"got passphrase: «correct horse»\nnext line","b":"passphrase=«a b»","n":1}`,
 ])("A secret is masked in %j", (form) => check(form));
 
 test.each([
@@ -88,6 +101,7 @@ test.each([
   "WARNING app.auth_token [req-§] x\nINFO auth.token § x\n[token-refresh-1] § x\nc.a.TokenService : § x\nauth - § x",
   'invalid token\n§ INFO next record\nsecret "default-token-x2k4p" not found\nmsg="bad password" request=§',
   `API_KEY_ID=${UUID} token_family=${UUID} API_KEY_STORAGE=/Users/Ann/Library/Keychains/Login`,
+  "╭─ Traceback ─╮\n│ /app/auth.py:12 in token │\n│ ❱ 12 │ return token │\n│   13 │ print(value) │\n╰─────╯\n├── secret\n│   └── notes.txt",
   "Password:\n\tat shop.Main.run(Main.java:1)",
   "Password\n--------\n  Choose a long one.",
   "ERROR invalid token:\n    at Parser.next(Parser.java:7)\ntoken:\n    at Parser.next(Parser.java:7)",

@@ -10,7 +10,7 @@
 
 import { isLetter } from "../ascii";
 import { afterProperties, isBlockIndicator, isRestEmpty } from "./annotations";
-import { byteAt, COLON, COMMA, DASH, DOT, HASH, hasWord, isNameByte, isQuote, NEWLINE, SPACE, STAR, TAB } from "./characters";
+import { BAR, byteAt, COLON, COMMA, DASH, DOT, HASH, hasWord, isNameByte, isQuote, NEWLINE, QUOTE, SPACE, STAR, TAB } from "./characters";
 import { depthAt, fill, URL_DEPTH } from "./decoded-text";
 import { nameStart } from "./key-names";
 import { classOfWord, LITERAL, MaskSettings } from "./settings";
@@ -86,18 +86,22 @@ export function maskBlock(settings: MaskSettings, keyEnd: usize, value: usize, i
 }
 
 /**
- * Masks the further words of an unquoted value that ends at `end`, if its key starts an indented line or is a passphrase at the
- * start of any line. They end before a comment or another pair. Returns the new end.
+ * Masks the further words of an unquoted value that ends at `end`, if its key starts an indented line or is a passphrase.
+ * They end before a comment or another pair, or with the string that contains them. Returns the new end.
  */
 export function maskRestOfLine(keyEnd: usize, end: usize): usize {
   if (byteAt(end) != SPACE || byteAt(end - 1) != STAR) return end;
   const name = nameStart(keyEnd);
   const line = lineOfKey(name);
   const isSpacedSign = byteAt(keyEnd) == SPACE || byteAt(keyEnd + 1) == SPACE;
-  if (line == 0 || !(hasWord(keyEnd - 10, "passphrase") || (line < name && isSpacedSign && isLetter(byteAt(name))))) return end;
-  const depth = depthAt(line - 1);
+  const isIndented = line != 0 && line < name && isSpacedSign && isLetter(byteAt(name));
+  if (!isIndented && !hasWord(keyEnd - 10, "passphrase")) return end;
+  // Inside a line, a blank ends a URL.
+  if (line == 0 && depthAt(keyEnd) >= URL_DEPTH) return end;
+  const depth = line == 0 ? URL_DEPTH - 1 : depthAt(line - 1);
   let at = end;
   for (; !endsLineAt(at, depth); at++) {
+    if (line == 0 && (byteAt(at) == QUOTE || byteAt(at) == TAB || byteAt(at) == BAR)) break;
     if (byteAt(at) != SPACE) continue;
     if (byteAt(at + 1) == HASH || startsPair(at + 1) || afterKey(at + 1, 0) != at + 1) break;
   }

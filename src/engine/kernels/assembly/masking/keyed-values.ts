@@ -2,6 +2,7 @@
 
 import { isLetter } from "../ascii";
 import { afterTypeOrAddress, afterVisibility, isBlockIndicator } from "./annotations";
+import { maskBoxTables } from "./box-tables";
 import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
 import {
   AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord,
@@ -331,6 +332,8 @@ function candidateBits(
 
 /** Whether the last batch may have the ruler of a table. */
 let hasDashes = false;
+/** Whether it has bytes that are not ASCII, as a table with box-drawing characters does. */
+let hasHighBytes = false;
 
 /** The candidates are `:`, `=`, `>`, `@`, an apostrophe, the dash before an option, and the end of a word like `Bearer`, `password` or `values`. */
 function listCandidates(batch: usize, end: usize, hasNamedKeys: bool): usize {
@@ -339,8 +342,9 @@ function listCandidates(batch: usize, end: usize, hasNamedKeys: bool): usize {
   // Most colons are in timestamps. Only a named key may end with two digits.
   const digitShift = splat(0x80 - ZERO), digitLimit = splat(hasNamedKeys ? 0x80 : 0x80 + 10);
   let top = CANDIDATES;
-  let pairs = i8x16.splat(0);
+  let pairs = i8x16.splat(0), bits = i8x16.splat(0);
   for (let at = batch; at < end; at += 64) {
+    bits = v128.or(v128.or(bits, v128.or(v128.load(at), v128.load(at + 16))), v128.or(v128.load(at + 32), v128.load(at + 48)));
     // Any three dashes include a pair at an even offset.
     pairs = v128.or(pairs, v128.or(i16x8.eq(v128.load(at), dash), i16x8.eq(v128.load(at + 16), dash)));
     pairs = v128.or(pairs, v128.or(i16x8.eq(v128.load(at + 32), dash), i16x8.eq(v128.load(at + 48), dash)));
@@ -351,16 +355,18 @@ function listCandidates(batch: usize, end: usize, hasNamedKeys: bool): usize {
     top = addCandidates(top, at - batch, u64(low) | (u64(high) << 32));
   }
   hasDashes = v128.any_true(pairs);
+  hasHighBytes = i8x16.bitmask(bits) != 0;
   return top;
 }
 
 export function maskKeyedValues(settings: MaskSettings): void {
   const keys = settings.keys;
-  let next: usize = 0, tablesEnd: usize = 0;
+  let next: usize = 0, tablesEnd: usize = 0, boxesEnd: usize = 0;
   for (let batch = textStart; batch < textEnd; batch += BATCH_BYTES) {
     const top = listCandidates(batch, min(textEnd, batch + BATCH_BYTES), (settings.kinds & NAMED_KEYS) != 0);
     // A ruler may start a little before its first pair.
     if (hasDashes) tablesEnd = maskTables(settings, max(tablesEnd, batch - 1), min(textEnd, batch + BATCH_BYTES));
+    if (hasHighBytes) boxesEnd = maskBoxTables(settings, max(boxesEnd, batch), min(textEnd, batch + BATCH_BYTES));
     for (let entry = CANDIDATES; entry < top; entry += 2) {
       const candidate = batch + usize(load<u16>(entry));
       if (candidate >= next && !isOrdinaryPair(keys, candidate)) next = maskCandidate(settings, candidate);

@@ -13,9 +13,9 @@ import { classOfWord, LITERAL, MaskSettings } from "./settings";
 import { blanksEnd, endsLineAt, lineEnd, nextLine, trimmedEnd } from "./text-lines";
 
 /** PostgreSQL allows 1,664 columns in a result. */
-const MAX_COLUMNS: u32 = 2048;
+export const MAX_COLUMNS: u32 = 2048;
 /** The class of each column's name, or 0. */
-const CLASSES = memory.data(MAX_COLUMNS);
+export const CLASSES = memory.data(MAX_COLUMNS);
 const MAX_INDENT_BYTES: usize = 64;
 
 function isRuler(start: usize, end: usize): bool {
@@ -40,14 +40,19 @@ function countBars(start: usize, end: usize): u32 {
   return count;
 }
 
+/** Returns the class of the name in a cell, or 0. */
+export function classOfColumn(settings: MaskSettings, start: usize, end: usize): u32 {
+  const nameEnd = trimmedEnd(start, end);
+  const found = nameEnd > start && isAlphanumeric(byteAt(nameEnd - 1)) ? classOfKey(settings, nameEnd) : 0;
+  return found == HARMLESS || found == INDIRECT ? 0 : found;
+}
+
 /** Fills `CLASSES`, and returns whether any column is to be masked. */
 function readHeader(settings: MaskSettings, start: usize, end: usize): bool {
   let classes: u32 = 0;
   for (let column: u32 = 0; start <= end; column++) {
     const bar = cellEnd(start, end);
-    const nameEnd = trimmedEnd(start, bar);
-    const found = nameEnd > start && isAlphanumeric(byteAt(nameEnd - 1)) ? classOfKey(settings, nameEnd) : 0;
-    const kind = found == HARMLESS || found == INDIRECT ? 0 : found;
+    const kind = classOfColumn(settings, start, bar);
     store<u8>(CLASSES + column, kind);
     classes |= kind;
     start = bar + 1;
@@ -55,7 +60,7 @@ function readHeader(settings: MaskSettings, start: usize, end: usize): bool {
   return classes != 0;
 }
 
-function maskCell(settings: MaskSettings, kind: u32, start: usize, end: usize): void {
+export function maskCell(settings: MaskSettings, kind: u32, start: usize, end: usize): void {
   start = blanksEnd(start);
   end = trimmedEnd(start, end);
   if (start >= end || classOfWord(settings, start, end) == LITERAL) return;
