@@ -26,6 +26,7 @@ import { useCountriesOf } from "./local/own-countries.js";
 import { logPatterns } from "./log-patterns.js";
 import { openClient } from "./open-client.js";
 import type { ClientOptions, QueryResult, TimeRange } from "./query-client.js";
+import { requireComplete } from "./require-complete.js";
 import { parseCursor } from "./search/cursor.js";
 import { searchLogs } from "./search/search-logs.js";
 import { MAX_CONTEXT, MAX_LIMIT } from "./search/search-request.js";
@@ -51,8 +52,8 @@ const COMMON_OPTIONS = [
   "threads",
   "memory",
   "countries",
+  "allowIncomplete",
 ] as const;
-const QUERY_OPTIONS: readonly (keyof Options)[] = [...COMMON_OPTIONS, "allowIncomplete"];
 const SEARCH_OPTIONS: readonly (keyof SearchMessage["options"])[] = [
   ...COMMON_OPTIONS,
   "limit",
@@ -87,7 +88,7 @@ function failure(error: unknown): Reply {
 }
 
 async function runQuery(message: QueryMessage): Promise<Summary> {
-  const { settings, times } = settingsOf(message.options, QUERY_OPTIONS);
+  const { settings, times } = settingsOf(message.options, COMMON_OPTIONS);
   if (message.kind === "run") {
     const { client, request } = await (await import("./run/run-job.js")).openJob(message.path, settings);
     return await client.query({ ...request, ...times }, deliver);
@@ -105,6 +106,7 @@ async function runSearch({ text, options }: SearchMessage): Promise<SearchSummar
   const position = cursor === undefined ? undefined : parseCursor(cursor);
   const request = { ...times, search: parseSearch(text), limit, before, after, seeks: seek, cursor: position };
   const { status, lines: _, notes, ...summary } = await searchLogs(settings, request, { onRecords: sendRecords });
+  requireComplete({ status, notes }, options.allowIncomplete);
   return {
     ...summary,
     notes: noteTexts(notes),
@@ -117,6 +119,7 @@ async function runPatterns({ options }: PatternsMessage): Promise<Reply> {
   const { settings, times } = settingsOf(options, [...COMMON_OPTIONS, "search", "seek"]);
   const search = options.search === undefined ? undefined : parseSearch(options.search);
   const { value, status, notes } = await logPatterns(settings, { ...times, search, seeks: options.seek });
+  requireComplete({ status, notes }, options.allowIncomplete);
   const { patterns, lines, timeline = null } = value;
   const coverage = {
     missing: status.missing,
@@ -127,7 +130,7 @@ async function runPatterns({ options }: PatternsMessage): Promise<Reply> {
 }
 
 async function runTail({ text, options }: TailMessage): Promise<never> {
-  const names = SEARCH_OPTIONS.filter((name) => name !== "until" && name !== "cursor");
+  const names = SEARCH_OPTIONS.filter((name) => !["until", "cursor", "allowIncomplete"].includes(name));
   const { settings, times } = settingsOf(options, names);
   checkCounts(options);
   if (settings.inputs.includes("-")) throw usage("the library cannot follow standard input; name the files");
@@ -162,6 +165,7 @@ async function runWhy({ options }: WhyMessage): Promise<WhyAnswer<null>> {
     seeks,
     searchesEarlier: true,
   });
+  requireComplete(analyzed, options.allowIncomplete);
   return { ...whyJson(analyzed), notes: noteTexts(analyzed.notes) };
 }
 

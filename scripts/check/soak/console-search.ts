@@ -46,7 +46,7 @@ export async function searchConsole(consoleUrl: string, { id, node, since }: Nee
   const startMs = clockMs();
   const ended = (outcome: Outcome): Search => ({ startMs, endMs: clockMs(), outcome });
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const answer = await post(consoleUrl, "search", { text: id, since, limit: 50 }, signal)
+  const answer = await post(consoleUrl, "search", { text: id, since, limit: 50, allowIncomplete: true }, signal)
     .then(async (response) => ({ response, text: await response.text() }))
     .catch(String);
   if (typeof answer === "string") return signal.aborted ? ended("timed out") : { ...ended("failed"), problem: answer };

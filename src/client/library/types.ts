@@ -68,7 +68,7 @@ export interface Answer extends AsyncIterable<Row> {
   readonly summary: Summary | undefined;
 }
 
-export interface SearchOptions extends Omit<QueryOptions, "files" | "allowIncomplete"> {
+export interface SearchOptions extends Omit<QueryOptions, "files"> {
   /** Files, globs, directories or cluster sources. The default is every source that the user may read. */
   readonly files?: string | readonly string[];
   /** Returns only this many of the newest matches, up to 1,000,000. The default is all matches. */
@@ -142,7 +142,7 @@ export interface PatternResult extends Pick<SearchSummary, "missing" | "missingN
   readonly timeline: { readonly startMs: number; readonly bucketMs: number; readonly buckets: number } | null;
 }
 
-export interface TailOptions extends Omit<SearchOptions, "until" | "cursor" | "limit"> {
+export interface TailOptions extends Omit<SearchOptions, "until" | "cursor" | "limit" | "allowIncomplete"> {
   /** How many of the newest earlier matches to return first. The default is 0, or all of them if `since` is given. */
   readonly limit?: number;
   /** Called when following has begun, before the first item. Every line written after that is delivered. */

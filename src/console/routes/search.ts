@@ -1,3 +1,4 @@
+import { requireComplete } from "../../client/require-complete.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import { searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, MAX_LIMIT } from "../../client/search/search-request.js";
@@ -24,7 +25,7 @@ export const searchRoute = route({
   name: "search",
   summary:
     "Stream the newest matching records, oldest first. The header Logmr-Cursor is set if there are older ones, " +
-    "and Logmr-Missing if some input was unavailable.",
+    "and Logmr-Missing if an incomplete result was allowed.",
   body: {
     text: required(text("The search, such as `timeout level:error`. An empty search matches every record.")),
     ...SELECTION,
@@ -33,12 +34,12 @@ export const searchRoute = route({
     before: integer("The number of context records before each match.", 0, MAX_CONTEXT),
     after: integer("The number of context records after each match.", 0, MAX_CONTEXT),
     seek: flag("Assume that each file is in time order, and skip its old parts. The default is true."),
+    allowIncomplete: flag("Return a partial result if some input is unavailable."),
     output: OUTPUT,
   },
   outputs: OUTPUTS,
   isLight: ({ limit = 0, before = 0, after = 0 }) =>
     Number(limit || DEFAULT_LIMIT) * (1 + Number(before) + Number(after)) <= MAX_LIGHT_RECORDS,
-  omitsLateNodes: true,
   async run(body, scope, reply) {
     const { limit = DEFAULT_LIMIT, before, after, seek: seeks } = body;
     const cursor = body.cursor === undefined ? undefined : parseCursor(body.cursor);
@@ -51,7 +52,10 @@ export const searchRoute = route({
         rows.push([time, level, message, raw, node, file, BigInt(offset), match]);
       }
     };
-    const summary = await searchLogs(await optionsOf(scope, body.inputs), request, { onRecords });
+    // Without a late node, the search would only fail.
+    const caller = scope.caller && { ...scope.caller, omitsLateNodes: body.allowIncomplete };
+    const summary = await searchLogs(await optionsOf({ ...scope, caller }, body.inputs), request, { onRecords });
+    requireComplete(summary, body.allowIncomplete);
     const table = { columns: COLUMNS, rows, counters: NO_COUNTERS };
     await sendTable(reply, body.output ?? "json", { ...summary, table }, summary.cursor);
   },

@@ -36,7 +36,7 @@ beforeAll(async () => {
 const workers = () => readFileSync(`/proc/${ui.pid}/task/${ui.pid}/children`, "utf8").trim().split(" ");
 
 async function search(text: string, more = {}, init = {}) {
-  const response = await ui.call("search", { text, output: "json", ...more }, init);
+  const response = await ui.call("search", { text, output: "json", allowIncomplete: true, ...more }, init);
   const { status, headers } = response;
   const body = await response.json();
   return { status, missing: headers.get("Logmr-Missing"), retryAfter: headers.get("Retry-After"), body };
