@@ -1,13 +1,15 @@
 /** Replays alert rules over local files or a cluster's sources, for `logmr alerts test` and the console. */
 
 import { type Backtest, backtestRules } from "../analysis/rules/backtest.js";
+import { evaluationFormatOf } from "../analysis/rules/rule-format.js";
 import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
 import { searchScopeOf } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
 import { groupBy } from "../base/group-by.js";
 import { parseSearch, type SearchScope } from "../engine/front/search.js";
 import type { AlertRule } from "../job/alert-rule.js";
-import { joinMasks, masksOf, withMasks } from "../job/masks.js";
+import { chosenMask } from "../job/default-mask.js";
+import { joinMasks, type Mask, masksOf, withMasks } from "../job/masks.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { inMemory } from "../job/result.js";
@@ -39,7 +41,13 @@ export async function backtestLogs(
 ): Promise<LogsBacktest> {
   const parts: LogsBacktest[] = [];
   const byRule = new Map<AlertRule | undefined, Backtest>();
-  for (const [mask, group] of groupBy(rules, (rule) => joinMasks(masksOf(options.format)?.requested, rule.mask))) {
+  const maskOf = (rule: AlertRule): Mask => {
+    const format = withMasks(undefined, {
+      requested: joinMasks(masksOf(options.format)?.requested, chosenMask(rule.mask)),
+    });
+    return masksOf(evaluationFormatOf({ ...rule, ...definedOnly({ format }) }))?.requested ?? "";
+  };
+  for (const [mask, group] of groupBy(rules, maskOf)) {
     const part = await replayRules(
       { ...options, format: withMasks(options.format, { requested: mask }) },
       group,
@@ -73,7 +81,7 @@ async function replayRules(
     const sinceMs =
       range.sinceMs ?? (scope.hasNodes && untilMs !== undefined ? untilMs - CLUSTER_PERIOD_MS : undefined);
     const bound = options.inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: options.inputs }));
-    const run: RunRuleQuery = async ({ inputs, ...request }) => {
+    const run: RunRuleQuery = async ({ inputs, format: _, ...request }) => {
       const result = await queryOf(inputs)({ ...request, countsNearMisses: true });
       // A rule has a note of its own on records without a level.
       notes.push(...result.notes.filter(({ code }) => code !== "unleveled-records"));

@@ -5,7 +5,8 @@ import { messageOf } from "../base/message-of.js";
 import { requestInZone } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, recordJson } from "../engine/front/search.js";
 import { isoTimestamp } from "../engine/front/time.js";
-import { parseMask, withMasks } from "../job/masks.js";
+import { chosenMask, parseMaskChoice } from "../job/default-mask.js";
+import { withMasks } from "../job/masks.js";
 import { noteTexts } from "../job/note.js";
 import type { Value as EngineValue, ResultColumn } from "../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../runtime/memory-size.js";
@@ -196,7 +197,7 @@ function settingsOf(
 
 function withMaskOption(format: string | undefined, mask: string | undefined): string | undefined {
   try {
-    return mask === undefined ? format : withMasks(format, { requested: parseMask(String(mask)) });
+    return mask === undefined ? format : withMasks(format, { requested: chosenMask(parseMaskChoice(String(mask))) });
   } catch (error) {
     throw new CommandError(EXIT.usage, messageOf(error));
   }

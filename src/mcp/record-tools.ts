@@ -1,13 +1,13 @@
 /** The tools that return records: `search` and `context`. */
 
 import { parseCursor } from "../client/search/cursor.js";
-import { searchLogs } from "../client/search/search-logs.js";
 import { timesOf } from "../client/time-range.js";
 import { type LogRecord, parseSearch } from "../engine/front/search.js";
 import { isoTimestamp } from "../engine/front/time.js";
 import { readContext } from "../service/operations/read-context.js";
 import { choice, integer, required, text } from "../service/parameters.js";
 import { optionsOf } from "../service/scope.js";
+import { findAndMaskRecords, findRecords } from "./masked-search.js";
 import { SEARCH_TEXT, SELECTION } from "./selection.js";
 import { type Shorten, tool } from "./tool.js";
 
@@ -43,14 +43,8 @@ export const searchTool = tool({
       cursor: cursor === undefined ? undefined : parseCursor(cursor),
       countsAll: true,
     };
-    const records: LogRecord[] = [];
-    let matches = 0;
-    const summary = await searchLogs(await optionsOf(scope, inputs), request, {
-      onRecords: (found) => void records.push(...found),
-      onCounts(counts) {
-        matches = counts.reduce((sum, [, count]) => sum + count, 0);
-      },
-    });
+    const find = scope.hasOnlyDefaultMask === true ? findAndMaskRecords : findRecords;
+    const { records, total: matches, summary } = await find(await optionsOf(scope, inputs), request);
     return {
       ...summary,
       items: records.length,

@@ -15,6 +15,8 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly command: Confinement["command"];
   /** The command's arguments. Empty for a whole cluster. */
   readonly inputs: readonly string[];
+  /** Whether the user has chosen no mask, and `format` has the default one. Whole lines may then be masked after a search. */
+  readonly hasOnlyDefaultMask?: boolean;
   /** The path of the user's country database. */
   readonly countries: string | undefined;
   /** The file with the dashboards and views. By default, a cluster stores them, or the user's configuration directory. */

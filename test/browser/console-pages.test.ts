@@ -294,9 +294,9 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     expect((await cellsOf(result())).map(([node]) => node)).toEqual(["web-2", "web-3"]);
     expect(await ui.run(await copied(page, "Copy command"))).toMatchObject({ code: 4 });
     await checkLooks(page, "incomplete");
-    expect((await ui.call("search", { text: "", limit: 1, allowIncomplete: true })).headers.get("Logmr-Missing")).toMatch(
-      /on web-1(, which may include web:\*\*)?$/,
-    );
+    expect(
+      (await ui.call("search", { text: "", limit: 1, allowIncomplete: true })).headers.get("Logmr-Missing"),
+    ).toMatch(/on web-1(, which may include web:\*\*)?$/);
   });
 
   it.each(["one_input", "two_inputs"] as const)("repeats the waiting job %s with its files and times", async (name) => {

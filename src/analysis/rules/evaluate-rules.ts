@@ -9,6 +9,7 @@ import { type Absences, allowingMissing, namingAbsent } from "./allow-missing.js
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { mayShareScan, observeSql } from "./observe-sql.js";
+import { evaluationFormatOf } from "./rule-format.js";
 import { inFormat, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 import { sharingScans } from "./shared-scans.js";
 import { collectingGaps, withGaps } from "./window-gaps.js";
@@ -44,11 +45,12 @@ export async function observeRules(
   const gapsByRule = new Map<AlertRule, readonly LogGap[]>();
   const absentByRule = new Map<AlertRule, Absences>();
   const runFor = (some: readonly AlertRule[]): RunRuleQuery => {
+    const format = some[0] && evaluationFormatOf(some[0]);
     const gaps: LogGap[] = [];
     for (const rule of some) gapsByRule.set(rule, gaps);
     const absent: Absences = new Map();
     for (const rule of some) absentByRule.set(rule, absent);
-    return collectingGaps(allowingMissing(inFormat(run, some[0]?.format), some[0]?.allowMissing, absent), gaps);
+    return collectingGaps(allowingMissing(inFormat(run, format), some[0]?.allowMissing, absent), gaps);
   };
   for (const rule of rules) {
     const { condition } = rule;

@@ -18,6 +18,7 @@ import {
 import type { AlertRule, Labels, SqlCondition } from "../../job/alert-rule.js";
 import { alertKeyOf, type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { valueMaskOf } from "./rule-format.js";
 import {
   type Caveats,
   caveatsOf,
@@ -60,8 +61,7 @@ export function mayShareScan({ condition }: AlertRule): boolean {
   }
 }
 
-const labelsOf = (labeled: readonly (ResultColumn & { readonly index: number })[], row: Row): Labels =>
-  Object.fromEntries(labeled.map(({ name, index, type }) => [name, labelValue(plainText(row[index] ?? null, type))]));
+type PlacedColumn = ResultColumn & { readonly index: number };
 
 class SqlRule {
   readonly #rule: AlertRule;
@@ -70,6 +70,7 @@ class SqlRule {
   readonly #sql: string;
   readonly #inputs: readonly string[];
   readonly #isMeasurement: (column: string) => boolean;
+  readonly #masked: ReturnType<typeof valueMaskOf>;
   /** Set if a group that disappears raises an alert. */
   #groups: KnownGroups | undefined;
 
@@ -80,6 +81,15 @@ class SqlRule {
     this.#sql = withoutSource(condition.sql);
     this.#inputs = sourcesOfRuleSql(this.#sql).length === 0 ? rule.sources : [];
     this.#isMeasurement = measurementTest(this.#sql);
+    this.#masked = valueMaskOf(rule);
+  }
+
+  #textOf({ name, index, type }: PlacedColumn, row: Row): string {
+    return this.#masked(name, plainText(row[index] ?? null, type));
+  }
+
+  #labelsOf(labeled: readonly PlacedColumn[], row: Row): Labels {
+    return Object.fromEntries(labeled.map((column) => [column.name, labelValue(this.#textOf(column, row))]));
   }
 
   /** Finds the groups to expect, if a group without records meets the condition. */
@@ -195,7 +205,7 @@ class SqlRule {
       ...caveatsOf(groups.result, this.#sql),
       ...caveats,
     });
-    const present = new Set(rows.map((row) => alertKeyOf({ labels: labelsOf(labeled, row) })));
+    const present = new Set(rows.map((row) => alertKeyOf({ labels: this.#labelsOf(labeled, row) })));
     const expiresMs = tickMs - this.#rule.windowMs + SILENT_GROUP_MS;
     const breaches = observed.breaches.map((breach) =>
       present.delete(alertKeyOf(breach)) ? breach : { ...breach, expiresMs },
@@ -218,9 +228,8 @@ class SqlRule {
     const breaches = rows.flatMap((row): Breach[] => {
       const value = valueIn(row);
       if (isBounded && (value === null || !exceeds(value, this.#condition))) return [];
-      const textOf = ({ index, type }: (typeof measured)[number]): string => plainText(row[index] ?? null, type);
-      const labels = labelsOf(labeled, row);
-      const detail = labelValue(measured.map((column) => `${column.name}=${textOf(column)}`).join(", "));
+      const labels = this.#labelsOf(labeled, row);
+      const detail = labelValue(measured.map((column) => `${column.name}=${this.#textOf(column, row)}`).join(", "));
       return [{ labels, value, ...(detail !== "" && { detail }) }];
     });
     return {

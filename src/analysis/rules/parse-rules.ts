@@ -8,7 +8,7 @@ import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { usesCurrentTime, withExplicitJoins } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
-import { parseMask } from "../../job/masks.js";
+import { parseMaskChoice } from "../../job/default-mask.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
 import { parseAllowance } from "./allow-missing.js";
 import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
@@ -177,7 +177,7 @@ function maskOf(rule: Mapping): Pick<AlertRule, "mask"> {
   if (rule.get("mask") === undefined) return {};
   const kinds = rule.list("mask").map((node) => rule.yaml.text(node));
   try {
-    return { mask: parseMask(kinds.join()) };
+    return { mask: parseMaskChoice(kinds.join()) };
   } catch (error) {
     throw rule.mistake("mask", messageOf(error));
   }

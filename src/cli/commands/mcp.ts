@@ -2,6 +2,8 @@
 
 import { Command } from "commander";
 import { EXIT } from "../../client/exit-codes.js";
+import { type MaskChoice, withDefaultMask } from "../../job/default-mask.js";
+import type { Scope } from "../../service/scope.js";
 import { openScope, type ScopeFlags } from "../console/open-scope.js";
 import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
@@ -16,8 +18,10 @@ export function mcpCommand(): Command {
   return addResourceOptions(addFormatOptions(command)).addOption(nodeOption());
 }
 
-async function runMcp(inputs: readonly string[], flags: ScopeFlags): Promise<void> {
-  const scope = await openScope("mcp", inputs, flags);
+async function runMcp(inputs: readonly string[], flags: ScopeFlags & { readonly mask?: MaskChoice }): Promise<void> {
+  const given = await openScope("mcp", inputs, flags);
+  const format = withDefaultMask(flags.format, flags.mask);
+  const scope = (): Scope => ({ ...given(), format, hasOnlyDefaultMask: flags.mask === undefined });
   if (process.stdin.isTTY)
     printNotes(["waiting for an MCP client; add this command to your assistant's configuration"]);
   const { serveTools } = await import("../../mcp/server.js");

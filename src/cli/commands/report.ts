@@ -1,11 +1,13 @@
 /** `logmr report`: summarizes logs for a terminal, as a web page, or as data. */
 
 import { Command, Option } from "commander";
+import { definedOnly } from "../../base/defined-only.js";
 import { safeDocument, safeText } from "../../base/safe-text.js";
 import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import { checkCondition } from "../../engine/front/sql.js";
+import { type MaskChoice, withDefaultMask } from "../../job/default-mask.js";
 import { nodeOption } from "../options/listing.js";
 import { noteLocalFlags } from "../options/local-flags.js";
 import { GROUP } from "../options/option-groups.js";
@@ -28,6 +30,7 @@ import { type ReportSettings, reportText } from "../report/report-text.js";
 interface ReportFlags extends Omit<ReportSettings, "form" | "panels"> {
   readonly output?: ReportFormat;
   readonly panels?: string;
+  readonly mask?: MaskChoice;
 }
 
 const MAX_TOP = 10_000;
@@ -62,7 +65,15 @@ async function runReport(named: readonly string[], flags: ReportFlags): Promise<
   const { inputs, node } = await withDefaultInputs(clientOptionsOf(await inputsOrPipe(named, flags), flags));
   if (where !== undefined) checkCondition(where);
   const form = flags.output ?? (o === undefined ? undefined : reportFormatOfFile(o)) ?? "terminal";
-  const settings = { ...flags, inputs, form, panels: await readPanels(flags), quiet: flags.quiet || live };
+  const format = form === "html" ? withDefaultMask(flags.format, flags.mask) : flags.format;
+  const settings = {
+    ...flags,
+    ...definedOnly({ format }),
+    inputs,
+    form,
+    panels: await readPanels(flags),
+    quiet: flags.quiet || live,
+  };
   const client = await openClient({ ...clientOptionsOf(inputs, settings), node, accessLogsOnly: true });
   // The observer of a live report is quiet.
   if (live && client.node !== undefined) noteLocalFlags(flags);

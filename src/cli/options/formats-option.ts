@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { chosenMask } from "../../job/default-mask.js";
 import { withMasks } from "../../job/masks.js";
 import { printMessage } from "../output/print-message.js";
 import type { NamedFormat } from "./formats-file.js";
@@ -17,7 +18,10 @@ export interface CustomFormatFlags {
 
 export function withCustomFormats(command: Command): Command {
   command.optionsGroup(GROUP.input);
-  if (command.name() !== "formats") command.addOption(maskOption("hide these values before anything reads them"));
+  // Rules have the key `mask` for turning off their default.
+  const hasDefault = !["apply", "test"].includes(command.name());
+  if (command.name() !== "formats")
+    command.addOption(maskOption("hide these values before anything reads them", hasDefault));
   return command
     .option(
       "--log-tz <zone>",
@@ -51,7 +55,7 @@ export function withCustomFormats(command: Command): Command {
     })
     .hook("preAction", (_program, action) => {
       const { format, mask } = action.opts<{ format?: string; mask?: string }>();
-      if (mask !== undefined) action.setOptionValue("format", withMasks(format, { requested: mask }));
+      if (mask !== undefined) action.setOptionValue("format", withMasks(format, { requested: chosenMask(mask) }));
     });
 }
 

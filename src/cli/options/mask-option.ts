@@ -2,17 +2,18 @@
 
 import { InvalidArgumentError, type Option } from "commander";
 import { messageOf } from "../../base/message-of.js";
-import { joinMasks, type Mask, parseMask } from "../../job/masks.js";
+import { joinMaskChoices, type MaskChoice, parseMaskChoice } from "../../job/default-mask.js";
+import { parseMask } from "../../job/masks.js";
 import { RepeatableOption } from "./repeatable-option.js";
 
-/** Repeating the option adds kinds. */
-export const maskOption = (action: string): Option =>
+/** Repeating the option adds kinds. With `hasDefault`, it also accepts `none`. */
+export const maskOption = (action: string, hasDefault = false): Option =>
   new RepeatableOption(
     "--mask <kinds>",
-    `${action}: secrets, cards, emails, ips, key:NAME or all`,
-    (text: string, earlier: Mask | undefined): Mask => {
+    `${action}: secrets, cards, emails, ips, key:NAME or all${hasDefault ? "; none shows secrets in mcp and HTML reports" : ""}`,
+    (text: string, earlier: MaskChoice | undefined): MaskChoice => {
       try {
-        return joinMasks(earlier, parseMask(text));
+        return joinMaskChoices(earlier, hasDefault ? parseMaskChoice(text) : parseMask(text));
       } catch (error) {
         throw new InvalidArgumentError(`${messageOf(error)}.`);
       }

@@ -1,6 +1,16 @@
 /** `-o FILE`. The file is replaced atomically, so readers never see partial output. */
 
-import { accessSync, chmodSync, chownSync, constants, realpathSync, renameSync, rmSync, type Stats, statSync } from "node:fs";
+import {
+  accessSync,
+  chmodSync,
+  chownSync,
+  constants,
+  realpathSync,
+  renameSync,
+  rmSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "../../base/message-of.js";
 import { orElse } from "../../base/or-else.js";

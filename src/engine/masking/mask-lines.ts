@@ -1,7 +1,7 @@
 /** Masks the lines of a log as its parser sees them: joined, decoded, and divided into columns. */
 
 import { segmentsOf } from "../../job/format-segments.js";
-import type { ScanMask } from "../../job/masks.js";
+import type { Mask, ScanMask } from "../../job/masks.js";
 import { type DirectiveLine, directiveOf, segmentsFrom } from "../formats/definitions/changing-format.js";
 import { isMaskable, runMasker } from "../kernels/masking/masker.js";
 import { ColumnCuts } from "./column-cuts.js";
@@ -86,6 +86,10 @@ export function maskedView(lines: Uint8Array, mask: ScanMask, format?: string): 
 /** Like {@link maskedView}, but returns a copy. */
 export const maskBytes = (lines: Uint8Array, mask: ScanMask, format?: string): Buffer =>
   Buffer.from(maskedView(lines, mask, format));
+
+/** Masks text that is not part of a log, such as a message that quotes one. Addresses get placeholders instead of pseudonyms. */
+export const maskText = (text: string, mask: Mask): string =>
+  maskedView(Buffer.from(text), { layers: [mask] }).toString();
 
 /** Returns the format at an offset of a file whose format may change. */
 export const formatAt = (format: string, offset: number): string =>

@@ -3,7 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { definedOnly } from "../../base/defined-only.js";
 import type { AlertRule } from "../../job/alert-rule.js";
-import { hasPseudonyms, joinMasks, masksOf, maskWithout, withMasks } from "../../job/masks.js";
+import { chosenMask, joinMaskChoices } from "../../job/default-mask.js";
+import { hasPseudonyms, masksOf, maskWithout, withMasks } from "../../job/masks.js";
 
 /**
  * `format` is that of the request, and `before` is the rule that is replaced. On a cluster without credentials, a rule has a pseudonym
@@ -16,8 +17,8 @@ export function withRequestFormat(
   isSecured: boolean,
 ): AlertRule {
   const { enforced, requested } = masksOf(format) ?? {};
-  const mask = joinMasks(enforced, requested, rule.mask) || undefined;
-  const masks = { enforced, requested: maskWithout(mask, enforced) };
+  const mask = joinMaskChoices(enforced, requested, rule.mask) || undefined;
+  const masks = { enforced, requested: maskWithout(chosenMask(mask), enforced) };
   const key =
     isSecured || !hasPseudonyms(masks) ? undefined : (masksOf(before?.format)?.key ?? randomBytes(16).toString("hex"));
   return { ...rule, ...definedOnly({ mask, format: withMasks(format, { ...masks, key }) }) };

@@ -1,6 +1,7 @@
 /** Collects the evidence for each firing alert once, within a deadline, so that slow queries cannot delay a notification. */
 
 import { collectEvidence, type Evidence } from "../../../analysis/rules/alert-evidence.js";
+import { evidenceFormatOf } from "../../../analysis/rules/rule-format.js";
 import { inFormat, type RunRuleQuery } from "../../../analysis/rules/rule-query.js";
 import { Cache } from "../../../base/cache.js";
 import { CACHES } from "../../../base/cache-limits.js";
@@ -50,7 +51,7 @@ export class EvidenceCache {
       for await (const more of collectEvidence(
         rule,
         event,
-        inFormat(Object.assign(runInTime, { scope: run.scope }), rule.format),
+        inFormat(Object.assign(runInTime, { scope: run.scope }), evidenceFormatOf(rule)),
       ))
         evidence = { ...evidence, ...more };
     };
