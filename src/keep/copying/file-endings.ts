@@ -2,7 +2,8 @@
 
 import { dirname } from "node:path";
 import { messageOf } from "../../base/message-of.js";
-import { uncompressedPath } from "../../base/rotated-names.js";
+import { uncompressedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { DAY_MS } from "../../base/time-units.js";
 import type { Gap } from "../../job/gaps.js";
 import { GRACE_MS, LINGER_MS } from "../../sources/follow/open-files.js";
 import { isNamedAfter } from "../sameness/evidence.js";
@@ -18,6 +19,8 @@ import type { TrackedFile } from "./tracked-file.js";
 const GAP_MARGIN_MS = 1_000;
 /** A rotated file that has been idle this long gets no more lines. */
 const SETTLED_MS = 2_000;
+/** The longest that an idle, removed file occupies the disk for a writer that is only suspected. */
+const SUSPECTED_WRITER_MS = DAY_MS;
 
 export const decodingErrorOf = ({ reader }: TrackedFile): unknown =>
   reader instanceof DecodingReader && !reader.isShorter ? reader.error : undefined;
@@ -53,8 +56,28 @@ export class FileEndings {
   }
 
   /** Whether no more text is expected, so that an unterminated last line is final. */
-  hasEnded({ changedAtMs, missingSinceMs = Number.POSITIVE_INFINITY }: TrackedFile): boolean {
-    return this.#context.clock.nowMs() - Math.max(changedAtMs, missingSinceMs) >= LINGER_MS;
+  hasEnded(file: TrackedFile): boolean {
+    return (
+      this.#idleMsOf(file) >= LINGER_MS && (file.role.kind === "omitted" || this.#tracker.writerOf(file) !== "open")
+    );
+  }
+
+  /** How long a file has been both missing and unchanged. */
+  #idleMsOf({ changedAtMs, missingSinceMs = Number.POSITIVE_INFINITY }: TrackedFile): number {
+    return this.#context.clock.nowMs() - Math.max(changedAtMs, missingSinceMs);
+  }
+
+  /**
+   * Whether a program that this process cannot see has probably not reopened its log: the new log is still empty, or there
+   * is none and the program has written since the removal.
+   */
+  #hasSuspectedWriter(file: TrackedFile): boolean {
+    if (file.role.kind === "omitted" || this.#idleMsOf(file) > SUSPECTED_WRITER_MS) return false;
+    if (this.#tracker.writerOf(file) !== "unknown") return false;
+    const log = unrotatedPath(file.log);
+    const successor = [...this.#tracker.files].find(({ isListed, path }) => isListed && path === log);
+    if (successor === undefined) return file.changedAtMs > (file.missingSinceMs ?? Number.POSITIVE_INFINITY);
+    return successor.stat.size === 0;
   }
 
   /** Closes a file that can no longer be read. `path` is where it was truncated. */
@@ -149,7 +172,8 @@ export class FileEndings {
       this.#finished.set(file, reader.offset);
     }
     // Removed files must not occupy a disk that is nearly full.
-    if (file.text !== undefined && !isPaused && !(isRead && this.hasEnded(file))) return;
+    if (file.text !== undefined && !isPaused && (!isRead || !this.hasEnded(file) || this.#hasSuspectedWriter(file)))
+      return;
     file.isSettled ||= file.text !== undefined && isRead && decodingErrorOf(file) === undefined;
     this.lose(file, "removed");
   }

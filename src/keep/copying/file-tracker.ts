@@ -8,6 +8,7 @@ import { fingerprintAt } from "../../sources/files/fingerprint.js";
 import type { OpenText } from "../../sources/follow/file-text.js";
 import { LastingProblems } from "../../sources/follow/lasting-problems.js";
 import { keepOpen } from "../../sources/follow/open-files.js";
+import type { Writer } from "../../sources/follow/open-writers.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
 import { QuickPolls } from "./quick-polls.js";
@@ -128,6 +129,11 @@ export class FileTracker {
     file.text = this.#openAs(path, file.identity);
     if (file.text !== undefined) keepOpen(this.#open, file, MAX_OPEN_FILES);
     return file.text !== undefined;
+  }
+
+  /** Whether a program can still write to a removed file. */
+  writerOf({ identity, text }: TrackedFile): Writer {
+    return text === undefined ? "none" : (this.#source.writerOf?.(identity) ?? "none");
   }
 
   /** Logs a problem once, if it recurs after each poll. */

@@ -7,6 +7,7 @@ import { identityOf } from "../../sources/files/file-identity.js";
 import { snapshotOf } from "../../sources/files/snapshot.js";
 import { FileText } from "../../sources/follow/file-text.js";
 import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
+import { writerOf } from "../../sources/follow/open-writers.js";
 import { QuietPaths } from "../../sources/follow/quiet-paths.js";
 import { changedDirectories, lastChangeMs, watchOnce } from "../../sources/follow/source-watch.js";
 import type { Snapshot } from "../../sources/model/file-state.js";
@@ -49,6 +50,7 @@ export function keptFiles(scope: SourceScope): SourceFiles {
       const descriptor = place.open(path);
       return descriptor === undefined ? undefined : new FileText(descriptor);
     },
+    writerOf,
     lastChangeMs: () => lastChangeMs(directory, excluded),
     changedDirectories: (sinceMs) => changedDirectories(directory, excluded, sinceMs),
     watch: (onChange) => watchOnce(directory, excluded, onChange),

@@ -3,6 +3,7 @@
 import type { Clock } from "../../ports/clock.js";
 import type { ReadAt } from "../../sources/files/read-at.js";
 import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
+import type { Writer } from "../../sources/follow/open-writers.js";
 import type { ChangedDirectory } from "../../sources/follow/source-watch.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 
@@ -36,6 +37,8 @@ export interface SourceFiles {
   readonly changes?: SourceChanges;
   /** Returns undefined if the file is gone. Throws if it cannot be read. */
   open(path: string): OpenText | undefined;
+  /** Whether a program can still write to a removed file. Without it, none can. */
+  readonly writerOf?: (identity: string) => Writer;
   /** Returns when a file was last created, renamed or removed, in Unix milliseconds. */
   lastChangeMs(): number;
   /** Returns the directories in which that has happened since a Unix time, or undefined if they are not known. */

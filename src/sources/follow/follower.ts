@@ -18,6 +18,7 @@ import { LastingProblems } from "./lasting-problems.js";
 import { type ListedFile, type LogPlace, listLogs, parentOfRemovedDirectory } from "./log-place.js";
 import { NewFiles } from "./new-files.js";
 import { GRACE_MS, LINGER_MS } from "./open-files.js";
+import { writerOf } from "./open-writers.js";
 
 export interface FollowerStart {
   /** Positions to resume from. Without them, existing files are followed from their end. */
@@ -172,7 +173,7 @@ export class Follower {
 
   /** Closes a removed file once it has been read to its end. */
   #linger(file: FollowedFile): void {
-    file.isFinal ||= file.idleMs >= LINGER_MS;
+    file.isFinal ||= file.idleMs >= LINGER_MS && writerOf(file.position.identity, file.missing?.sinceMs) !== "open";
     if (!file.position.isIgnored && !(file.isFinal && file.unreadBytes === 0)) return;
     file.close();
     file.missing &&= { ...file.missing, sinceMs: performance.now() };

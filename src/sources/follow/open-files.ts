@@ -1,6 +1,6 @@
 /** Only an open file can be read to its end after it has been removed. Files beyond a limit are opened when they change. */
 
-/** A removed file stays open until it has been idle this long, because its writer may not have reopened the log yet. */
+/** A removed file stays open at least until it has been idle this long, because its writer may not have reopened the log yet. */
 export const LINGER_MS = 5_000;
 /** How long a lost file's text may take to appear elsewhere. */
 export const GRACE_MS = 1_000;

@@ -60,7 +60,10 @@ test.each(["its data directory", "--keep-in"])("Logs that are kept in %s follow 
   mkdirSync(keeper.at("bucket"));
   const flags = place === "--keep-in" ? ["--keep-in", keeper.at("bucket")] : [];
   await keeper.run([...flags, "--name", "web-1"]);
-  await until(() => segmentsIn(keeper.at(place === "--keep-in" ? "bucket" : "data")).length > 0);
+  await until(
+    () => segmentsIn(keeper.at(place === "--keep-in" ? "bucket" : "data")).length > 0,
+    () => "no segment",
+  );
   await keeper.run([...flags, "--new-cluster"]);
 
   const other = keeper.at("other");

@@ -56,7 +56,7 @@ test.skipIf(isWindows)("In an open data directory, others can read only the node
   expect(await cluster.run("a", ["submit", "SELECT _raw, count(*) FROM 'web:' GROUP BY 1", "--wait"])).toMatchObject({
     code: 0,
   });
-  await until(() => segmentsIn(dataDir).length > 0);
+  await until(() => segmentsIn(dataDir).length > 0, cluster.node("a").log);
   await cluster.kill("a", "SIGTERM");
   const withContent = (): readonly string[] => exposedFiles(dataDir).filter((path) => readFileSync(path).length > 0);
   expect(withContent()).toEqual(expected);
