@@ -10,6 +10,7 @@ import type { KeepingOperations } from "../keep/thread-protocol.js";
 import { returnGarbage } from "../runtime/return-memory.js";
 import { serveCalls } from "../runtime/service-thread.js";
 import type { TableStart } from "../sources/catalog/table-thread.js";
+import { saveRootsIn } from "../sources/files/known-roots.js";
 import type { TableEvent } from "../sources/table/file-rows.js";
 import { tableOperations } from "../sources/table/table-operations.js";
 import type { FeedOperations } from "../tail/thread-feeds.js";
@@ -38,5 +39,6 @@ const loadLatestTimeOf = lazy(async () => (await import("../executor/record-time
 
 returnGarbage();
 const { dataDir, eventCounts } = workerData as TableStart;
+saveRootsIn(dataDir);
 const onEvent = (event: TableEvent): void => void Atomics.add(eventCounts[event], 0, 1);
 serveCalls({ ...tableOperations(dataDir, loadLatestTimeOf, onEvent), ...keeping, ...feeds });

@@ -35,6 +35,7 @@ import {
   missingInputOf,
   unreachedNotes,
   versionNotes,
+  withUnmatchedNames,
 } from "./missing-files.js";
 import { withRestrictions } from "./restricted-scans.js";
 import { noFilesIn } from "./source-glob.js";
@@ -90,7 +91,11 @@ export function draftManifest(
   });
   const reading = { spanLevel, formats, tables, seek: request.seek, dividesTails, nowMs: header.nowMs };
   const files = withClauses(manifestFiles(found, reading), isListed ? filesByFrom : undefined);
-  const [lacking, zones] = [missingInputOf(inputs, request), jobZonesOf(found, job.view)];
+  const unmatched = inputs.filter((input) => isUnmatchedGlob(input, job));
+  const [lacking, zones] = [
+    withUnmatchedNames(missingInputOf(inputs, request), inputs, unmatched),
+    jobZonesOf(found, job.view),
+  ];
   const frozen: ManifestDraft = {
     ...header,
     spanLevel,
@@ -108,7 +113,7 @@ export function draftManifest(
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([
-    ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
+    ...unmatched.map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
     ...inputs.flatMap(unreachedNotes),

@@ -68,6 +68,20 @@ export function versionNotes(inputs: readonly Pick<FoundInput, "found">[]): read
   return names.size === 0 ? [] : [noteOf("node-skipped", text)];
 }
 
+/** Adds the inputs that name one file, of those that match none. A glob may match nothing. */
+export function withUnmatchedNames(
+  missing: MissingInput | undefined,
+  inputs: readonly FoundInput[],
+  unmatched: readonly FoundInput[],
+): MissingInput | undefined {
+  const parts = unmatched
+    .filter(({ glob }) => !/[*?[{]/.test(glob))
+    .map(({ source, glob }): MissingFileSet => ({ source, node: null, holder: null, paths: [glob], bytes: null }));
+  if (parts.length === 0) return missing;
+  const holders = missing?.holders ?? inputs.reduce((sum, { found }) => sum + found.holders, 0);
+  return { holders, parts: [...(missing?.parts ?? []), ...parts] };
+}
+
 /** A firewall may block hundreds of holders. */
 const MAX_UNREACHED_NOTES = 5;
 

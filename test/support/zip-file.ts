@@ -36,6 +36,8 @@ export function zipOf(entries: readonly ZipEntry[]): Buffer {
     offset += file.length;
   }
   const listing = Buffer.concat(directory);
-  const end = numbers([4, 0], [2, entries.length], [2, entries.length], [4, listing.length], [4, offset], [2, 0]);
+  // Like the Archive Utility of macOS, it lets the count wrap.
+  const count = entries.length % 2 ** 16;
+  const end = numbers([4, 0], [2, count], [2, count], [4, listing.length], [4, offset], [2, 0]);
   return Buffer.concat([...files, listing, Buffer.from("PK\x05\x06"), end]);
 }

@@ -171,7 +171,10 @@ export class Tail {
       );
       this.#options.observer?.onNotes?.(notes.filter(({ code }) => code !== "no-match"));
       this.#hasSearched = true;
-      const { missing, absentHolders = [] } = status;
+      const { absentHolders = [] } = status;
+      // A tail waits for a file that does not exist yet.
+      const awaited = notes.flatMap(({ code, parameters }) => (code === "no-match" ? (parameters.input ?? []) : []));
+      const missing = status.missing.filter((name) => !awaited.includes(name));
       const cause = absentHolders.length === 0 ? "" : ` (unavailable: ${nameList(absentHolders)})`;
       if (missing.length > 0) problem = `cannot read ${nameList(missing)}${cause}`;
     } catch (error) {

@@ -153,8 +153,9 @@ export function exactMatches(
   glob: string,
   { files, lists }: Pick<FoundFiles, "files" | "lists">,
 ): Pick<FoundFiles, "files" | "lists"> {
-  const isExact = ({ description: { path, keptNode = "" }, holders }: SourceFile): boolean =>
-    path === glob && holders.every(isFull) && nameOfKeeper(keptNode) === keptNode;
+  // A directory that cannot be listed is described under the glob itself.
+  const isExact = ({ description: { path, keptNode = "", problem }, holders }: SourceFile): boolean =>
+    path === glob && problem === undefined && holders.every(isFull) && nameOfKeeper(keptNode) === keptNode;
   if (!/[*?[{]/.test(glob) || !files.some(isExact)) return { files, lists };
   return { files: preferExactMatch(glob, files, ({ description }) => description.path), lists: [] };
 }

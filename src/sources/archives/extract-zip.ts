@@ -14,7 +14,7 @@ import { messageOf } from "../../base/message-of.js";
 import { ExpansionError, ExpansionGuard } from "../decoding/expansion-guard.js";
 import { partsFrom } from "../decoding/parts.js";
 import { type ArchiveMember, uniqueName } from "../decoding/tar.js";
-import type { ReadAt } from "../files/read-at.js";
+import { type ReadAt, readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import type { OpenFile } from "../reading/encodings.js";
 
@@ -25,6 +25,9 @@ const SYMLINK = 0o120000;
 const FIRST_RECORDED_MS = Date.UTC(1980, 0, 3);
 /** The members that mark the documents of Microsoft Office and of OpenDocument. */
 const DOCUMENT_MARKERS = ["[Content_Types].xml", "mimetype"];
+
+/** Starts each entry of the central directory. */
+const ENTRY_SIGNATURE = Buffer.from("PK\x01\x02", "latin1");
 
 class ArchiveReader extends RandomAccessReader {
   readonly #readAt: ReadAt;
@@ -45,12 +48,21 @@ const nameOf = ({ fileNameRaw, generalPurposeBitFlag, extraFields }: Entry): str
     ? fileNameRaw.toString().replaceAll("\\", "/")
     : getFileNameLowLevel(generalPurposeBitFlag, fileNameRaw, extraFields, false);
 
+/** Without ZIP64, the count of entries has 16 bits. The Archive Utility of macOS lets it wrap, and yauzl would stop there. */
+function unwrapEntryCount(zip: ZipFile, read: ReadAt): void {
+  if (zip.entriesRead < zip.entryCount) return;
+  const next = readRange(read, Number(zip.readEntryCursor), ENTRY_SIGNATURE.length);
+  if (next.equals(ENTRY_SIGNATURE)) zip.entryCount += 2 ** 16;
+}
+
 /** Returns the regular files. Throws an {@link InputError} if any cannot be extracted. */
-async function filesOf(zip: ZipFile, { path, size }: OpenFile): Promise<readonly Entry[]> {
+async function filesOf(zip: ZipFile, { path, size, read }: OpenFile): Promise<readonly Entry[]> {
   const refusal = (problem: string): InputError => new InputError("unsupported", path, `"${path}" ${problem}.`);
   const files: Entry[] = [];
   let storedBytes = 0;
+  unwrapEntryCount(zip, read);
   for await (const entry of zip.eachEntry()) {
+    unwrapEntryCount(zip, read);
     const name = nameOf(entry);
     if (name.endsWith("/") || ((entry.externalFileAttributes >>> 16) & TYPE_BITS) === SYMLINK) continue;
     if (DOCUMENT_MARKERS.includes(name)) throw refusal("is a spreadsheet or another document. Save it as CSV");

@@ -14,7 +14,8 @@ import { platform } from "../../runtime/platform.js";
 import type { ExactStats } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import type { Listing } from "../model/source.js";
-import { exactFstat } from "./file-identity.js";
+import { exactFstat, exactStat, identityOf } from "./file-identity.js";
+import { isReplacedByEmpty } from "./known-roots.js";
 import { currentWalk } from "./known-walks.js";
 import { linkChain } from "./link-chain.js";
 import { snapshotOf } from "./snapshot.js";
@@ -55,6 +56,8 @@ export interface ConfinedFile {
   readonly linkedSource: string | undefined;
 }
 
+const failed = (problem?: InputError): Listing => ({ files: new Map(), problems: problem ? [problem] : [] });
+
 export class ConfinedDirectory {
   readonly #root: string;
   readonly #linkTargets: readonly (LinkTarget & { readonly files: Glob })[];
@@ -78,13 +81,20 @@ export class ConfinedDirectory {
   }
 
   async list(glob: string): Promise<Listing> {
-    const failed = (problem?: InputError): Listing => ({ files: new Map(), problems: problem ? [problem] : [] });
+    let identity: string;
     try {
-      statSync(this.#root);
+      identity = identityOf(exactStat(this.#root));
     } catch (error) {
       // A missing root is probably an unmounted file system, not an empty source.
       return failed(unreadable(glob, `cannot open ${this.#root}: ${codeOf(error)}`));
     }
+    const listing = await this.#listBelowRoot(glob);
+    if (!isReplacedByEmpty(this.#declaredRoot, identity, listing.files.size > 0)) return listing;
+    const problem = `${this.#root} is empty, and is not the directory that had the logs`;
+    return failed(unreadable(glob, `${problem}; mount its file system, or create any file there`));
+  }
+
+  async #listBelowRoot(glob: string): Promise<Listing> {
     const { directory, below } = splitGlob(glob);
     const start = directory === "" ? this.#root : this.#resolve(directory.slice(0, -1), "directory");
     if (typeof start !== "string") return failed(start);

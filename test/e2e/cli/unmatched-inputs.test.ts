@@ -22,13 +22,13 @@ beforeAll(async () => {
 });
 
 test.each([
-  ["search", "web:acess.log"],
-  ["search", "empty:"],
-  ["patterns", "web:*.gz"],
-  ["why", "web:acess.log"],
-])("%s names %s", async (command, input) => {
+  ["search", "web:acess.log", 4],
+  ["search", "empty:", 0],
+  ["patterns", "web:*.gz", 0],
+  ["why", "web:acess.log", 4],
+])("%s names %s, and exits with %i", async (command, input, exitCode) => {
   const { code, stderr } = await runClient([command, "payment", input, "sys:", "--node", node]);
-  expect(code).toBe(0);
+  expect(code).toBe(exitCode);
   expect(stderr.split(`"${input}" matches no file`)).toHaveLength(2);
 });
 

@@ -26,6 +26,18 @@ test.each([
   ]);
 });
 
+test("all members are read if their count has wrapped", async () => {
+  const directories = Array.from({ length: 2 ** 16 - 1 }, () => ({ name: "d/", content: "", method: 0 }));
+  const bytes = zipOf([{ name: "first.log", content: LOG }, ...directories, { name: "last.log", content: LOG }]);
+  expect(await rowsOf("SELECT count(*)", write("wrapped.zip", bytes))).toEqual(["2"]);
+});
+
+test("an archive whose count of members is too low for another reason is refused", async () => {
+  const bytes = zipOf(["a.log", "b.log"].map((name) => ({ name, content: LOG })));
+  bytes.writeUInt16LE(1, bytes.length - 12);
+  await expect(rowsOf("SELECT count(*)", write("short.zip", bytes))).rejects.toThrow("cannot be read as a ZIP archive");
+});
+
 const STORED = zipOf([{ name: "a.log", content: LOG, method: 0 }]);
 
 test.each([
