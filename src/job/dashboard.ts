@@ -7,6 +7,8 @@ export const PANEL_SCALES = ["linear", "log"] as const;
 /** A panel has `text`, `sql`, or `search` with an optional `by`. */
 export interface Panel {
   readonly title: string;
+  /** Identifies the panel across edits. The default is its title. */
+  readonly id?: string;
   /** Plain text, in which web addresses are links. */
   readonly text?: string;
   /** `$time` is a time bucket that fits the range. */

@@ -79,5 +79,6 @@ describeInChromium("Alerts in the page", ({ visit }) => {
     await button("Delete").click();
     await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
     await page.getByText("There are no alert rules yet.").waitFor();
+    await expect.poll(() => page.url()).not.toContain("delete=");
   });
 });

@@ -108,14 +108,13 @@ describeInChromium("The Dashboards page", ({ visit }) => {
     await expectLayout("Tenants 4,Broken 6");
   });
 
-  it("keeps an edit when someone else saved first, and applies it to their version", async () => {
+  it("keeps an edit through a reload, and applies it to the version that someone else saved", async () => {
     await choose("Broken", "Edit…");
     await page.getByLabel("Title").fill("Fixed");
     await page.getByLabel(/^SQL/).fill("SELECT $time, avg(duration_ms) GROUP BY ALL");
     await saveElsewhere({ title: "Theirs" });
-    await press("Save");
-    await page.getByText("Not saved: this dashboard was changed").waitFor();
-    expect(await layout()).toBe("Tenants 4,Broken 6");
+    await page.reload();
+    expect(await page.getByLabel("Title").inputValue()).toBe("Fixed");
     await checkLooks(page, "panel-dialog");
     await press("Save");
     await panel("Fixed").locator("canvas").waitFor();
@@ -136,7 +135,9 @@ describeInChromium("The Dashboards page", ({ visit }) => {
     await editor.fill(yaml.replace("Theirs", "Mine"));
     await saveElsewhere({ title: "Again" });
     await press("Save");
-    await press("Overwrite their version");
+    await page.getByRole("alert").getByText("Again").waitFor();
+    await checkLooks(page, "dashboard-conflict");
+    await press("Keep mine");
     await page.getByRole("heading", { name: "Mine" }).waitFor();
   });
 

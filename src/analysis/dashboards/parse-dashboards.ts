@@ -42,7 +42,7 @@ const GRID_COLUMNS = 12;
 
 const DASHBOARD_KEYS = ["name", "panels", "title", "sources", "since", "variables", "markers"];
 const QUERY_KEYS = ["search", "by", "sql", "sources", "chart", "top", "unit", "thresholds", "per", "scale"];
-const PANEL_KEYS = ["title", ...QUERY_KEYS, "text", "width"];
+const PANEL_KEYS = ["title", ...QUERY_KEYS, "text", "width", "id"];
 const VIEW_KEYS = ["name", "search", "title", "sources", "since", "until", "columns", "sort"];
 const SOURCE = /^[A-Za-z0-9][\w.-]{0,63}(?::.*)?$/;
 /** The forms of `--since` other than an age or a date. */
@@ -108,7 +108,7 @@ function parseDashboard(dashboard: Mapping, options: ParseOptions): Dashboard {
 
 function parsePanel(panel: Mapping, options: ParseOptions): Panel {
   const title = panel.required("title");
-  const size = definedOnly({ width: integerOf(panel, "width", GRID_COLUMNS) });
+  const size = definedOnly({ width: integerOf(panel, "width", GRID_COLUMNS), id: optionalText(panel, "id") });
   if (panel.get("text") !== undefined) {
     const surplus = QUERY_KEYS.find((key) => panel.get(key) !== undefined);
     if (surplus !== undefined) throw panel.mistake(surplus, `a panel with "text" has no query; remove "${surplus}"`);

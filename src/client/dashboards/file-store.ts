@@ -22,6 +22,7 @@ import {
 } from "../../job/saved-changes.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
+import { patchedNode } from "./patch-yaml.js";
 import type { SavedStore } from "./saved-store.js";
 
 /** A change holds the lock for a moment, so an older lock is from a process that crashed. */
@@ -41,6 +42,12 @@ function refuse(refusal: SavedRefusal | undefined): void {
 export function readText(path: string | number): string {
   const bytes = readFileSync(path);
   return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8");
+}
+
+/** Without `old`, the item is new. Without `item`, the old one is deleted. */
+interface Replacement {
+  readonly old: Saved | undefined;
+  readonly item?: Item;
 }
 
 export class FileStore implements SavedStore {
@@ -64,15 +71,30 @@ export class FileStore implements SavedStore {
         action: actionOf(findItem(stored, nameOfItem(item)), item),
       }));
       const changed = items.filter((_, index) => changes[index]?.action !== "unchanged");
-      if (changed.length > 0) this.#write(text, stored, changed, []);
+      if (changed.length > 0)
+        this.#write(
+          text,
+          stored,
+          changed.map((item) => ({ old: findItem(stored, nameOfItem(item)), item })),
+        );
       return { changes, notes };
+    });
+  }
+
+  async rename(from: DeleteRequest, item: Item): Promise<Saved> {
+    return await this.#locked((text, stored) => {
+      refuse(deleteRefusal(stored, from) ?? applyRefusal(stored, [item], ""));
+      const old = findItem(stored, from);
+      const isTaken = findItem(stored, nameOfItem(item)) !== undefined;
+      this.#write(text, stored, isTaken ? [{ old }] : [{ old, item }]);
+      return savedOf(item);
     });
   }
 
   async delete(request: DeleteRequest): ReturnType<SavedStore["delete"]> {
     return await this.#locked((text, stored) => {
       refuse(deleteRefusal(stored, request));
-      this.#write(text, stored, [], [request]);
+      this.#write(text, stored, [{ old: findItem(stored, request) }]);
       return { notes: [] };
     });
   }
@@ -90,15 +112,18 @@ export class FileStore implements SavedStore {
     return existsSync(this.file) ? realpathSync(this.file) : this.file;
   }
 
-  #write(text: string, stored: readonly Saved[], changed: readonly Item[], deleted: readonly ItemName[]): void {
-    const removed = deleted.map((name) => findItem(stored, name));
-    const kept = stored.flatMap((old) => (removed.includes(old) ? [] : (findItem(changed, nameOfItem(old)) ?? old)));
-    const whole = dashboardsYaml([...kept, ...changed.filter((item) => !kept.includes(item))]);
+  #write(text: string, stored: readonly Saved[], replacements: readonly Replacement[]): void {
+    const kept = stored.flatMap((saved) => {
+      const replacement = replacements.find(({ old }) => old === saved);
+      return replacement === undefined ? saved : (replacement.item ?? []);
+    });
+    const added = replacements.flatMap(({ old, item }) => (old === undefined && item) || []);
+    const whole = dashboardsYaml([...kept, ...added]);
     // This refuses a file that has grown too large.
     const expected = canonicalJson(this.#parse(whole));
     let content = whole;
     try {
-      const patched = editedInPlace(text, changed, deleted);
+      const patched = editedInPlace(text, replacements);
       if (canonicalJson(this.#parse(patched)) === expected) content = patched;
     } catch {
       // Another item refers to an anchor in a changed one, so the file is written without its comments.
@@ -137,8 +162,8 @@ export class FileStore implements SavedStore {
   }
 }
 
-/** Returns the file with the comments and the layout of its other items. */
-function editedInPlace(text: string, changed: readonly Item[], deleted: readonly ItemName[]): string {
+/** Returns the file with its comments and its layout. */
+function editedInPlace(text: string, replacements: readonly Replacement[]): string {
   const document = parseDocument(text);
   const placeOf = ({ kind, name }: ItemName): readonly [string, number] => {
     if (!isSeq(document.get(`${kind}s`))) document.set(`${kind}s`, document.createNode([]));
@@ -147,12 +172,12 @@ function editedInPlace(text: string, changed: readonly Item[], deleted: readonly
     const index = nodes.findIndex((node) => isMap(node) && String(node.get("name")) === name);
     return [`${kind}s`, index < 0 ? nodes.length : index];
   };
-  for (const item of changed) {
-    const place = placeOf(nameOfItem(item));
-    const [before, after] = [document.getIn(place), document.createNode(item.definition, YAML_STYLE)];
-    if (isMap(before)) Object.assign(after, { commentBefore: before.commentBefore, spaceBefore: before.spaceBefore });
-    document.setIn(place, after);
+  for (const { old, item } of replacements) {
+    const named = old ?? item;
+    if (named === undefined) continue;
+    const place = placeOf(nameOfItem(named));
+    if (item === undefined) document.deleteIn(place);
+    else document.setIn(place, patchedNode(document, document.getIn(place), old?.definition, item.definition));
   }
-  for (const name of deleted) document.deleteIn(placeOf(name));
   return document.toString(YAML_STYLE);
 }

@@ -1,6 +1,6 @@
 /** Where dashboards and saved views are kept: in a local file, or on a cluster. */
 
-import type { Saved } from "../../job/dashboard.js";
+import type { Item, Saved } from "../../job/dashboard.js";
 import type { ApplyRequest, DeleteRequest, SavedChange } from "../../job/saved-changes.js";
 
 export interface Changed {
@@ -16,5 +16,7 @@ export interface SavedStore {
   list(): Promise<readonly Saved[]>;
   /** Creates or replaces the items of a file, all or none. */
   apply(request: ApplyRequest): Promise<Changed & { readonly changes: readonly SavedChange[] }>;
+  /** Replaces an item with one of another name, in its place. A store without it has no places or comments to keep. */
+  rename?(from: DeleteRequest, item: Item): Promise<Saved>;
   delete(request: DeleteRequest): Promise<Changed>;
 }

@@ -5,6 +5,7 @@
  * |---|---|---|
  * | `dashboards` | none | {@link SavedList} |
  * | `dashboards/save`, `views/save` | {@link SaveRequest} | {@link SaveResponse} |
+ * | `dashboards/edit` | {@link EditRequest} | {@link EditResponse} |
  * | `dashboards/delete`, `views/delete` | {@link DeleteRequest} | `{ notes }` |
  * | `dashboards/automatic` | `{ source }` | {@link AutomaticDashboard} |
  * | `dashboards/panels` | {@link PanelsRequest} | one {@link PanelsEvent} per line |
@@ -13,6 +14,7 @@
  * mistake. For YAML, the message begins with the line.
  */
 
+import type { Conflict, Side } from "../../base/three-way-merge.js";
 import type { ChartShape, ChartTable } from "../../charts/chart-model.js";
 import type { Dashboard, Definitions, Saved, SavedKind } from "../../job/dashboard.js";
 import type { Coverage, Interval } from "../explore/model.js";
@@ -20,6 +22,8 @@ import type { Coverage, Interval } from "../explore/model.js";
 export interface SavedItem<Kind extends SavedKind = SavedKind> extends Saved<Kind> {
   /** A whole file that `logmr dashboards apply` accepts. */
   readonly yaml: string;
+  /** For a view of local files, its sources as this console spells them. */
+  readonly inputs?: readonly string[];
 }
 
 /** What the user may see, sorted by name. */
@@ -47,6 +51,31 @@ export interface SaveResponse<Kind extends SavedKind = SavedKind> extends SavedI
   /** Warnings, such as a node that does not have the change yet. */
   readonly notes: readonly string[];
 }
+
+/** The side that wins the conflicts with one stored version. */
+export interface Choice {
+  readonly side: Side;
+  readonly version: string;
+}
+
+/** Has either `definition` or `yaml`, which is `base` as the user has changed it. */
+export interface EditRequest extends Omit<SaveRequest<"dashboard">, "version">, Partial<Choice> {
+  readonly base: Dashboard;
+}
+
+/** Nothing was saved, because someone else has changed the same things. */
+export interface EditConflict {
+  readonly kind: "conflict";
+  readonly conflicts: readonly Conflict[];
+  /** That of the stored dashboard, or empty if it was deleted. */
+  readonly version: string;
+  readonly changedBy?: string | undefined;
+}
+
+export type EditResponse =
+  /** `item` is null if the user has accepted a deletion. */
+  | { readonly kind: "saved"; readonly item: SavedItem<"dashboard"> | null; readonly notes: readonly string[] }
+  | EditConflict;
 
 /** @public */
 export interface DeleteRequest {

@@ -1,10 +1,29 @@
 /** A form in a modal dialog. It stays open, with what was typed, until the change succeeds. */
 
-import type { ComponentChildren, JSX, TargetedSubmitEvent } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
+import type { Conflict, Side } from "../../base/three-way-merge.js";
 import { messageOf } from "./api.js";
+import { ConflictChoice } from "./conflict-choice.js";
 import { visible } from "./format.js";
 import { Problem } from "./parts.js";
+
+/** What someone else has changed too. `version` identifies their version. */
+export interface Conflicts {
+  readonly conflicts: readonly Conflict[];
+  readonly version: string;
+  readonly changedBy?: string | undefined;
+}
+
+/** Makes a form show conflicts instead of a message. */
+export class ConflictError extends Error {
+  readonly found: Conflicts;
+
+  constructor(found: Conflicts) {
+    super("someone else changed the same thing in the meantime");
+    this.found = found;
+  }
+}
 
 interface ModalFormProps {
   readonly title: string;
@@ -14,8 +33,9 @@ interface ModalFormProps {
   /** Further buttons. */
   readonly buttons?: ComponentChildren;
   readonly children?: ComponentChildren;
-  /** The message of a rejection is shown in the form. */
-  onSubmit(data: FormData): Promise<void>;
+  /** The form shows a rejection. Once the user has settled a {@link ConflictError}, it submits again with `choice`. */
+  onSubmit(data: FormData, choice?: { readonly side: Side; readonly version: string }): Promise<unknown>;
+  onInput?(data: FormData): void;
   onClose(): void;
 }
 
@@ -26,6 +46,7 @@ export function ModalForm({
   buttons,
   children,
   onSubmit,
+  onInput,
   onClose,
 }: ModalFormProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -33,14 +54,21 @@ export function ModalForm({
   const [isBusy, setBusy] = useState(false);
   const titleId = useId();
   useEffect(() => dialog.current?.showModal(), []);
-  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
-    event.preventDefault();
-    if (isBusy || action === undefined) return;
+  const form = useRef<HTMLFormElement>(null);
+  const [conflicts, setConflicts] = useState<Conflicts>();
+  const submit = async (side?: Side): Promise<void> => {
+    if (isBusy || action === undefined || form.current === null) return;
     setBusy(true);
-    await onSubmit(new FormData(event.currentTarget)).then(
-      () => dialog.current?.close(),
-      (error: unknown) => setProblem(visible(messageOf(error))),
-    );
+    setProblem(undefined);
+    try {
+      await onSubmit(new FormData(form.current), side && conflicts && { side, version: conflicts.version });
+      // The change may have removed the dialog, which then has no close event.
+      if (dialog.current?.isConnected) dialog.current.close();
+      else onClose();
+    } catch (error) {
+      setConflicts(error instanceof ConflictError ? error.found : undefined);
+      if (!(error instanceof ConflictError)) setProblem(visible(messageOf(error)));
+    }
     setBusy(false);
   };
   return (
@@ -50,10 +78,19 @@ export function ModalForm({
       onClose={onClose}
       aria-labelledby={titleId}
     >
-      <form onSubmit={submit} aria-busy={isBusy}>
+      <form
+        ref={form}
+        aria-busy={isBusy}
+        onInput={({ currentTarget }) => onInput?.(new FormData(currentTarget))}
+        onSubmit={(event) => {
+          event.preventDefault();
+          void submit();
+        }}
+      >
         <h2 id={titleId}>{title}</h2>
         {children}
         <Problem text={problem} />
+        {conflicts && <ConflictChoice {...conflicts} onChoose={(side) => void submit(side)} />}
         <footer>
           <button type="button" class="btn quiet" onClick={() => dialog.current?.close()}>
             {action === undefined ? "Close" : "Cancel"}

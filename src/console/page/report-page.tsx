@@ -12,10 +12,10 @@ import {
   selectionWords,
   withGapsHint,
 } from "./parts.js";
-import { useEvents } from "./requests.js";
 import { save } from "./save.js";
 import { commandLine, status } from "./status.js";
 import { copy } from "./toast.js";
+import { useEvents } from "./use-stream.js";
 
 export function ReportPage(): JSX.Element {
   const selected = selection();

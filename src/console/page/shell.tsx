@@ -10,6 +10,7 @@ import { visible } from "./format.js";
 import { href, pageName } from "./location.js";
 import { Logo } from "./logo.js";
 import { nameOf, PAGES, type Page } from "./pages.js";
+import { QueryRunner } from "./query/query-runner.js";
 import { saved, viewLink, watchSaved } from "./saved.js";
 import { Account, isFinishing, SignIn } from "./sign-in.js";
 import { connection, hasStatus, status, watchStatus } from "./status.js";
@@ -66,7 +67,11 @@ function Frame(): JSX.Element {
       <main>
         <Band />
         <BusyBand />
-        {hasStatus.value && page !== undefined && <page.component />}
+        {hasStatus.value && page !== undefined && (
+          <QueryRunner>
+            <page.component />
+          </QueryRunner>
+        )}
         <Toast />
       </main>
     </div>
@@ -125,7 +130,7 @@ function SavedLinks(): JSX.Element | null {
       link: href("dashboards", { name: definition.name }),
       icon: "M2.5 2.5h4v6h-4ZM9.5 2.5h4v3h-4ZM2.5 11.5h4v2h-4ZM9.5 8.5h4v5h-4Z",
     })),
-    ...views.map(({ definition }) => ({ ...definition, link: viewLink(definition), icon: "M4 2.5h8v11l-4-3-4 3Z" })),
+    ...views.map((view) => ({ ...view.definition, link: viewLink(view), icon: "M4 2.5h8v11l-4-3-4 3Z" })),
   ];
   if (links.length === 0) return null;
   return (

@@ -5,6 +5,7 @@ import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { SignInMethods } from "../sign-in/model.js";
 import { endReason, messageOf, post, setToken, token } from "./api.js";
+import { clearDrafts } from "./drafts.js";
 import { Logo } from "./logo.js";
 import { clearHistory } from "./query/history.js";
 import { status } from "./status.js";
@@ -54,6 +55,7 @@ async function signOut(): Promise<void> {
   await post("sso/sign-out", {}).catch(() => undefined);
   setToken(null);
   clearHistory();
+  clearDrafts();
   history.replaceState(null, "", "#/explore");
   location.reload();
 }

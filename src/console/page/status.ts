@@ -19,6 +19,13 @@ export const isReachable = computed(
   () => connection.value === "connected" && status.value.cluster?.problem === undefined,
 );
 
+/** Changes whenever a request may have another outcome: the connection, or a node or one of its sources, comes or goes. */
+export const clusterState = computed(() => {
+  const alive = status.value.cluster?.members.filter(({ state, ephemeral }) => state === "alive" && !ephemeral) ?? [];
+  const offers = alive.map(({ id, sources }) => [id, ...sources.map(({ name }) => name)].join());
+  return isReachable.value ? offers.sort().join(" ") : "unreachable";
+});
+
 export function watchStatus(abort: AbortSignal): void {
   void poll<ConsoleStatus>(
     "status",

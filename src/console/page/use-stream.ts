@@ -1,9 +1,8 @@
-/** Runs a request of the HTTP API for as long as a component needs it. */
+/** Runs a request of the HTTP API for as long as a component needs it, and repeats it when the cluster has changed. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { messageOf, stream } from "./api.js";
-import { membersOfView } from "./explore/view.js";
-import { isReachable } from "./status.js";
+import { isOutage, messageOf, stream } from "./api.js";
+import { isShort, type Outcome, useRecovery } from "./recovery.js";
 
 export interface Request {
   readonly phase: "running" | "done" | "stopped" | "failed";
@@ -13,18 +12,26 @@ export interface Request {
   repeat(): void;
 }
 
-/**
- * Sends `body` whenever it changes, and cancels the previous request. Without a body, nothing is sent. A failed request is
- * repeated when a lost connection returns.
- */
+interface StreamOptions {
+  /** A change of it sends the request again. */
+  readonly key?: unknown;
+  /** Whether a complete result is repeated too, so that a view of the present shows at once which logs it lacks. */
+  readonly isCurrentView?: boolean;
+}
+
+/** Sends `body` whenever it changes, and cancels the previous request. Without a body, nothing is sent. */
 export function useStream<Event extends { readonly type: string }>(
   route: string,
   body: object | undefined,
   onEvent: (event: Event) => void,
-): Request {
+  options: StreamOptions = {},
+): Request & { readonly round: number } {
   const [round, setRound] = useState(0);
-  const key = `${round} ${JSON.stringify(body)}`;
-  const [end, setEnd] = useState<Pick<Request, "phase" | "error"> & { readonly key: string }>();
+  const subject = JSON.stringify([route, body, options.key]);
+  const key = `${round} ${subject}`;
+  const [end, setEnd] = useState<
+    Pick<Request, "phase" | "error"> & { readonly key: string; readonly outcome?: Outcome }
+  >();
   const running = useRef<AbortController>(undefined);
   useEffect(() => {
     if (body === undefined) return undefined;
@@ -32,43 +39,35 @@ export function useStream<Event extends { readonly type: string }>(
     running.current = controller;
     setEnd(undefined);
     const run = async (): Promise<void> => {
+      const shortByType = new Map<string, boolean>();
       try {
         for await (const event of stream<Event>(route, body, controller.signal)) {
+          shortByType.set(event.type, isShort(event));
           if (!controller.signal.aborted) onEvent(event);
         }
-        if (!controller.signal.aborted) setEnd({ key, phase: "done" });
+        const outcome = [...shortByType.values()].includes(true) ? "short" : "complete";
+        if (!controller.signal.aborted) setEnd({ key, phase: "done", outcome });
       } catch (error) {
-        if (!controller.signal.aborted) setEnd({ key, phase: "failed", error: messageOf(error) });
+        const outcome = isOutage(error) ? "short" : "failed";
+        if (!controller.signal.aborted) setEnd({ key, phase: "failed", error: messageOf(error), outcome });
       }
     };
     void run();
     return () => controller.abort();
-  }, [route, key]);
-  useEffect(() => {
-    if (isReachable.value && end?.phase === "failed") setRound((previous) => previous + 1);
-  }, [isReachable.value]);
+  }, [key]);
+  const ended = end?.key === key ? end : undefined;
+  const repeat = (): void => setRound((previous) => previous + 1);
+  useRecovery({ subject, round, outcome: ended?.outcome, isCurrentView: options.isCurrentView, repeat });
   return {
-    phase: end?.key === key ? end.phase : "running",
-    error: end?.key === key ? end.error : undefined,
+    phase: ended?.phase ?? "running",
+    error: ended?.error,
+    round,
     stop() {
       running.current?.abort();
       setEnd({ key, phase: "stopped" });
     },
-    repeat: () => setRound((previous) => previous + 1),
+    repeat,
   };
-}
-
-/** A result lacks the nodes that were down, so its request is repeated when a node returns or fails. */
-export function useRepeatOnNodeChange({ repeat }: Request): void {
-  const alive = membersOfView()
-    .flatMap(({ id, state, ephemeral }) => (state === "alive" && !ephemeral ? id : []))
-    .sort()
-    .join();
-  const lastAlive = useRef(alive);
-  useEffect(() => {
-    if (lastAlive.current !== alive) repeat();
-    lastAlive.current = alive;
-  }, [alive]);
 }
 
 /** For a route that sends one event. `answer` is undefined until that of the current body has arrived. */
@@ -78,7 +77,36 @@ export function useAnswer<Event extends { readonly type: string }>(
 ): Request & { readonly answer: Event | undefined } {
   const key = JSON.stringify(body);
   const [last, setLast] = useState<{ readonly key: string; readonly event: Event }>();
-  const request = useStream<Event>(route, body, (event) => setLast({ key, event }));
-  useRepeatOnNodeChange(request);
+  const request = useStream<Event>(route, body, (event) => setLast({ key, event }), { isCurrentView: true });
   return { ...request, answer: last?.key === key ? last?.event : undefined };
+}
+
+export interface Streamed<Event extends { readonly type: string }> {
+  /** The last event of each type. */
+  readonly events: { readonly [Type in Event["type"]]?: Extract<Event, { readonly type: Type }> };
+  readonly isRunning: boolean;
+  readonly elapsedMs: number;
+  readonly error?: string | undefined;
+}
+
+/** For a route that sends several types of events. Those of an earlier attempt stay until they are replaced. */
+export function useEvents<Event extends { readonly type: string }>(
+  route: string,
+  body: object | undefined,
+  key?: unknown,
+): Streamed<Event> {
+  type State = Pick<Streamed<Event>, "events" | "elapsedMs"> & { readonly id: string };
+  const id = JSON.stringify([route, body, key]);
+  const initial: State = { id, events: {}, elapsedMs: 0 };
+  const [state, setState] = useState(initial);
+  const startedMs = performance.now();
+  const onEvent = (event: Event): void =>
+    setState((before) => ({
+      id,
+      events: { ...(before.id === id && before.events), [event.type]: event },
+      elapsedMs: performance.now() - startedMs,
+    }));
+  const { phase, error } = useStream<Event>(route, body, onEvent, { key });
+  const { events, elapsedMs } = state.id === id && phase !== "failed" ? state : initial;
+  return { events, elapsedMs, error, isRunning: body !== undefined && phase === "running" };
 }

@@ -167,6 +167,13 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
     [{ dashboard: { name: "all", sources: ["pods"], variables: ["namespace"], panels: PANELS } }, /shop_cart/],
   ],
   "dashboards/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
+  "dashboards/edit": [
+    [{ base: { name: "ledger" }, definition: { name: "ledger", sources: ["pods"] } }, /"theirs":"deleted"/],
+    [
+      { base: { name: "ledger" }, definition: { name: "ledger", sources: ["pods"] }, side: "mine" },
+      /belongs to another user/,
+    ],
+  ],
   "dashboards/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],
   "views/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
   "views/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest";
 import { downloadRoute, durationsRoute, linesRoute } from "../../../src/console/explore/line-routes.js";
 import type { DurationsEvent, LinesEvent } from "../../../src/console/explore/model.js";
 import type { Route } from "../../../src/service/route.js";
-import type { Scope } from "../../../src/service/scope.js";
+import { callRoute } from "../../support/call-route.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("lines");
@@ -29,12 +29,8 @@ writeFileSync(file, `${lines.join("\n")}\n`);
 const range = { since: timeOf(10), until: timeOf(70) };
 const inRange = records.slice(10, 70);
 
-async function call({ handle }: Route, body: object): Promise<string> {
-  const parts: string[] = [];
-  const scope: Scope = { command: "ui", inputs: [file], threads: 1, countries: undefined, cluster: undefined };
-  await handle({ ...range, ...body }, scope, { start() {}, write: async (text) => void parts.push(text) });
-  return parts.join("");
-}
+const call = (route: Route, body: object): Promise<string> =>
+  callRoute(route, { ...range, ...body }, { inputs: [file] });
 
 test("The pages of a sorted search have every match once, and the download has the same order", async () => {
   const raws: string[] = [];

@@ -1,7 +1,7 @@
 /** Opens the dialog that the URL asks for, so that other pages can link to a new alert. */
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { request } from "../api.js";
 import { params, setParams } from "../location.js";
@@ -17,8 +17,17 @@ const DIALOG_PARAMS = ["new", "sql", "in", "edit", "silence", "delete"];
 const onClose = (): void =>
   setParams(Object.fromEntries(DIALOG_PARAMS.map((name) => [name, undefined])), { replace: true });
 
-export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] }): JSX.Element | null {
-  const named = (param: string): ListedRule | undefined => rules.find(({ name }) => name === params.value.get(param));
+/** `rules` is undefined until they have loaded. */
+export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] | undefined }): JSX.Element | null {
+  // An open dialog keeps its rule, even if someone else deletes that.
+  const opened = useRef<ListedRule>(undefined);
+  const wanted = params.value.get("edit") ?? params.value.get("silence") ?? params.value.get("delete");
+  if (opened.current?.name !== wanted) opened.current = rules?.find(({ name }) => name === wanted);
+  const isStale = wanted !== null && rules !== undefined && opened.current === undefined;
+  useEffect(() => {
+    if (isStale) onClose();
+  }, [isStale]);
+  const named = (param: string): ListedRule | undefined => (params.value.has(param) ? opened.current : undefined);
   const [edited, silenced, deleted] = [named("edit"), named("silence"), named("delete")];
   if (params.value.has("new")) return <NewRule />;
   if (edited !== undefined)

@@ -64,7 +64,7 @@ export function AlertsPage(): JSX.Element {
           </p>
         </div>
       )}
-      <AlertDialogs rules={sorted} />
+      <AlertDialogs rules={value} />
     </div>
   );
 }

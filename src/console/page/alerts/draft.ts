@@ -1,6 +1,8 @@
 /** A rule as its form holds it, and the rules file that it stands for. */
 
+import type { Merge, Versions } from "../../../base/three-way-merge.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
+import { nameFor } from "../names.js";
 
 export const TESTS = {
   above: "is above",
@@ -21,13 +23,13 @@ export interface Draft {
   readonly limit: string;
   /** Durations such as `5m`. An empty one is the default. */
   readonly window: string;
+  readonly every: string;
   readonly for: string;
   readonly keepFiringFor: string;
   readonly notify: readonly string[];
   readonly description: string;
   /** What the form does not show of a rule that is edited. */
   readonly rest?: {
-    readonly every: string;
     readonly below?: number | undefined;
     readonly labels: Labels;
     readonly allowMissing?: AlertRule["allowMissing"];
@@ -35,18 +37,11 @@ export interface Draft {
   };
 }
 
-export const slugOf = (text: string, fallback = "my-alert"): string =>
-  text
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, "-")
-    .slice(0, 40)
-    .replace(/^-|-$/g, "") || fallback;
-
 const sourceOf = (input: string): string => input.replace(/:(?:\*\*)?$/, "");
 
 export const newDraft = (text: string, isSql: boolean, inputs: readonly string[]): Draft => ({
-  ...{ name: isSql ? "my-alert" : slugOf(text), sources: inputs.map(sourceOf), isSql, text },
-  ...{ test: "above", limit: "", window: "5m", for: "2m", keepFiringFor: "0", notify: [], description: "" },
+  ...{ name: isSql ? "my-alert" : nameFor(text, "my-alert"), sources: inputs.map(sourceOf), isSql, text },
+  ...{ test: "above", limit: "", window: "5m", every: "", for: "2m", keepFiringFor: "0", notify: [], description: "" },
 });
 
 function durationText(ms: number): string {
@@ -78,14 +73,38 @@ export function draftOf(rule: AlertRule): Draft {
     window: isSql && condition.ignoresWindow === true ? "" : durationText(rule.windowMs),
     for: durationText(rule.forMs),
     keepFiringFor: durationText(rule.keepFiringMs ?? 0),
+    every: durationText(rule.everyMs),
     rest: {
-      every: durationText(rule.everyMs),
       below: above === undefined ? undefined : below,
       labels,
       allowMissing: rule.allowMissing,
       mask: rule.mask,
     },
   };
+}
+
+const PARTS = {
+  Name: ["name"],
+  Sources: ["sources"],
+  Query: ["isSql", "text"],
+  Condition: ["test", "limit"],
+  Window: ["window"],
+  Every: ["every"],
+  For: ["for"],
+  "Keep firing for": ["keepFiringFor"],
+  Notify: ["notify"],
+  Description: ["description"],
+  "Other settings": ["rest"],
+} as const;
+
+/** `theirs` is undefined if the rule was deleted. So is the result, if that deletion wins. */
+export function mergeDrafts(
+  merge: Merge,
+  { base, mine }: Omit<Versions<Draft>, "theirs">,
+  theirs: Draft | undefined,
+): Draft | undefined {
+  if (theirs !== undefined) return merge.record({ base, mine, theirs }, PARTS);
+  return merge.value("The rule", { base: "", mine: "changed", theirs: "deleted" }) === "changed" ? mine : undefined;
 }
 
 /** JSON is YAML too, once the characters that YAML forbids are escaped. */
@@ -104,7 +123,7 @@ export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
     `name: ${yamlOf(draft.name.trim())}`,
     `${draft.isSql ? "sql" : "search"}: ${yamlOf(draft.text)}`,
     sources.length > 0 && `sources: ${yamlOf(sources)}`,
-    rest !== undefined && `every: ${rest.every}`,
+    draft.every !== "" && `every: ${draft.every}`,
     draft.window !== "" && `window: ${draft.window}`,
     test !== "rows" && `${test}: ${test === "above" || test === "below" ? limit : true}`,
     test === "above" && rest?.below !== undefined && `below: ${rest.below}`,

@@ -8,9 +8,9 @@ import type { BacktestEvent } from "../../routes/alerts.js";
 import { count, counted } from "../format.js";
 import { href, setParams } from "../location.js";
 import { Button, Dot } from "../parts.js";
-import { useEvents } from "../requests.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
+import { useEvents } from "../use-stream.js";
 import { BacktestBars } from "./backtest-bars.js";
 import { STATES } from "./rules.js";
 

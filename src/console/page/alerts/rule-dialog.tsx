@@ -5,17 +5,19 @@ import { useEffect, useState } from "preact/hooks";
 import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
+import { useDraft } from "../drafts.js";
 import { counted, numberOf, visible } from "../format.js";
 import { ModalForm } from "../modal-form.js";
+import { nameFor } from "../names.js";
 import { Button } from "../parts.js";
 import { commandLine, status } from "../status.js";
 import { clockOf, dayOf, isoOf } from "../times.js";
 import { copy } from "../toast.js";
 import { useAnswer } from "../use-stream.js";
 import { BacktestBars } from "./backtest-bars.js";
-import { type Draft, rulesFileOf, slugOf } from "./draft.js";
+import { type Draft, rulesFileOf } from "./draft.js";
 import { ConditionFields, NotifyFields } from "./rule-fields.js";
-import { changeRule } from "./rules.js";
+import { saveRule } from "./save-rule.js";
 
 const USUAL_FACTOR = 4;
 const MIN_THRESHOLD = 5;
@@ -64,14 +66,28 @@ interface RuleDialogProps {
   onClose(): void;
 }
 
-export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...props }: RuleDialogProps): JSX.Element {
-  const [draft, setDraft] = useState(initial);
+/** A form's input, with the version of the rule from which it began. */
+interface Editing {
+  readonly draft: Draft;
+  readonly base: Draft;
+  readonly appliedAt: string | undefined;
+}
+
+export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Element {
   // These stay as they were, although the page behind the dialog moves on.
-  const [{ until, appliedAt, sources }] = useState({
+  const [{ until, key, opened }] = useState({
     until: props.until ?? isoOf(Date.now()),
-    appliedAt: given,
-    sources: initial.sources,
+    key: `rule ${props.appliedAt === undefined ? `new ${props.initial.text}` : props.initial.name}`,
+    opened: { draft: props.initial, base: props.initial, appliedAt: props.appliedAt },
   });
+  const [editing = opened, setEditing] = useDraft<Editing>(key);
+  const { draft, base, appliedAt } = editing;
+  const { sources } = base;
+  const setDraft = (next: Draft): void => setEditing({ ...editing, draft: next });
+  const onClose = (): void => {
+    setEditing(undefined);
+    props.onClose();
+  };
   const [showsYaml, setShowsYaml] = useState(false);
   const { isLocal } = status.value;
   const inputs = isLocal ? files : draft.sources.map((source) => (source.includes(":") ? source : `${source}:`));
@@ -79,16 +95,17 @@ export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...
   const body = { inputs, rules: replayed, since: isoOf(Date.parse(until) - DAY_MS), until };
   const { answer, error } = useAnswer<BacktestEvent>("explore/backtest", body);
   const [backtest] = answer?.backtests ?? [];
-  const [isProposed, setProposed] = useState(initial.limit !== "" || appliedAt !== undefined);
+  const [isProposed, setProposed] = useState(draft.limit !== "" || appliedAt !== undefined);
   useEffect(() => {
     if (backtest === undefined || isProposed) return;
     setProposed(true);
     const limit = String(
       Number(Math.max(draft.isSql ? 0 : MIN_THRESHOLD, USUAL_FACTOR * usualOf(backtest)).toPrecision(3)),
     );
-    setDraft((before) => ({ ...before, limit: before.limit || limit }));
+    setDraft({ ...draft, limit: draft.limit || limit });
   }, [backtest]);
-  const rules = rulesFileOf(draft, isLocal ? undefined : location.href.split(/[?#]/)[0]);
+  const consoleUrl = isLocal ? undefined : location.href.split(/[?#]/)[0];
+  const rules = rulesFileOf(draft, consoleUrl);
   const isCurrent =
     isProposed && replayed === rulesFileOf({ ...draft, name: "draft", sources: [], notify: [], description: "" });
   const shown = isCurrent ? backtest : undefined;
@@ -107,7 +124,7 @@ export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...
           </Button>
         </>
       }
-      onSubmit={() => changeRule("save", { rules, appliedAt }, `${draft.name} is saved.`)}
+      onSubmit={(_, choice) => saveRule({ mine: draft, base, appliedAt, consoleUrl }, choice)}
       onClose={onClose}
     >
       <ConditionFields {...fields} isNew={appliedAt === undefined} sources={sources} />
@@ -129,7 +146,7 @@ export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...
       {isLocal ? (
         <p class="muted">
           Rules run on a cluster. To test this one here, save it and run{" "}
-          <code>{commandLine(["alerts", "test", `${slugOf(draft.name)}.yaml`], files)}</code>
+          <code>{commandLine(["alerts", "test", `${nameFor(draft.name, "my-alert")}.yaml`], files)}</code>
         </p>
       ) : (
         <NotifyFields {...fields} />

@@ -2,8 +2,8 @@
 
 import type { JSX, TargetedEvent } from "preact";
 import type { ListedReceiver } from "../../../generated/logmr/v1/alerts.js";
-import { usePolled } from "../requests.js";
 import { status } from "../status.js";
+import { usePolled } from "../use-polled.js";
 import { type Draft, TESTS } from "./draft.js";
 
 const RECEIVERS_POLL_MS = 30_000;
@@ -13,7 +13,7 @@ interface FieldsProps {
   onChange(changes: Partial<Draft>): void;
 }
 
-type TextKey = "name" | "text" | "test" | "limit" | "window" | "for" | "keepFiringFor" | "description";
+type TextKey = "name" | "text" | "test" | "limit" | "window" | "every" | "for" | "keepFiringFor" | "description";
 
 const bind = ({ draft, onChange }: FieldsProps, key: TextKey) => ({
   class: "field",
@@ -31,7 +31,7 @@ function Duration(
       <select {...bind(props, props.of)}>
         {[...new Set([...props.usual, props.draft[props.of]])].map((value) => (
           <option key={value} value={value}>
-            {value || "as in the SQL"}
+            {value || (props.of === "every" ? "automatic" : "as in the SQL")}
           </option>
         ))}
       </select>
@@ -106,6 +106,7 @@ export function ConditionFields(
           </label>
         )}
         <Duration {...props} of="window" label="In" usual={["1m", "5m", "15m", "1h"]} />
+        <Duration {...props} of="every" label="Check every" usual={["", "30s", "1m", "5m", "15m"]} />
         <Duration {...props} of="for" label="For" usual={["0", "2m", "5m", "15m"]} />
         <Duration {...props} of="keepFiringFor" label="Keep firing for" usual={["0", "5m", "15m", "1h"]} />
       </div>

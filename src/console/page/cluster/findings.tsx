@@ -5,8 +5,9 @@ import type { Diagnosis, Problem } from "../../../client/doctor/diagnosis.js";
 import { foldProblems, retentionText, storageText, verdictText } from "../../../client/doctor/findings-text.js";
 import { bytes } from "../format.js";
 import { Card, Meter, type Tone, Verdict } from "../parts.js";
-import { type Polled, usePolled } from "../requests.js";
+import type { Polled } from "../requests.js";
 import { status } from "../status.js";
+import { usePolled } from "../use-polled.js";
 import { health } from "./health.js";
 
 /** Each check calls every member. */

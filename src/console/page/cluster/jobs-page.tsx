@@ -9,11 +9,12 @@ import { messageOf, request, stream } from "../api.js";
 import { bytes, count, duration, listed } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
-import { type Polled, usePolled } from "../requests.js";
+import type { Polled } from "../requests.js";
 import { ResultTable } from "../result-table.js";
 import { clusterCommand, status } from "../status.js";
 import { clock } from "../times.js";
 import { toast } from "../toast.js";
+import { usePolled } from "../use-polled.js";
 
 const POLL_MS = 1_500;
 const JOBS_PER_PAGE = 20;

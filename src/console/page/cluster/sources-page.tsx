@@ -7,8 +7,9 @@ import type { ListedFile, SourceListing } from "../../../service/operations/sour
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";
-import { type Polled, usePolled } from "../requests.js";
+import type { Polled } from "../requests.js";
 import { status } from "../status.js";
+import { usePolled } from "../use-polled.js";
 import { health } from "./health.js";
 
 /** Listing samples every file, so it is repeated only rarely, or when a node comes or goes. */

@@ -1,6 +1,6 @@
 import { useMemo, useRef } from "preact/hooks";
 import type { NodeUsage } from "../../routes/usage.js";
-import { usePolled } from "../requests.js";
+import { usePolled } from "../use-polled.js";
 
 const PAUSE_MS = 3_000;
 

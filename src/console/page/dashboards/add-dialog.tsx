@@ -2,16 +2,18 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { identified } from "../../../analysis/dashboards/panel-ids.js";
 import { definedOnly } from "../../../base/defined-only.js";
 import type { Dashboard, Panel } from "../../../job/dashboard.js";
-import type { SavedList } from "../../dashboards/model.js";
-import { messageOf } from "../api.js";
+import type { Choice } from "../../dashboards/model.js";
 import { visible } from "../format.js";
 import { params } from "../location.js";
+import { nameFor } from "../names.js";
 import { Button } from "../parts.js";
+import { loadSaved, saved, savedError } from "../saved.js";
 import { toast } from "../toast.js";
 import { Field, FormDialog, type FormValues } from "./form-dialog.js";
-import { fetchList, nameFor, type Outcome, type Stored, saveDashboard, titleOf } from "./saving.js";
+import { createDashboard, editDashboard, titleOf } from "./saving.js";
 import { dashboardLink } from "./use-dashboard.js";
 
 interface AddProps {
@@ -34,38 +36,41 @@ export function AddButton(props: Omit<AddProps, "onClose">): JSX.Element {
 }
 
 function AddDialog({ panel, inputs, onClose }: AddProps): JSX.Element | null {
-  const [list, setList] = useState<SavedList>();
   const [chosen, setChosen] = useState<string>();
+  // The choices must not move while the form is open.
+  const [list, setList] = useState<typeof saved.value>();
   useEffect(() => {
-    fetchList().then(setList, (error) => {
-      toast(messageOf(error));
+    void loadSaved().then(() => {
+      if (savedError.value === undefined) return setList(saved.value);
+      toast(savedError.value);
       onClose();
     });
   }, []);
   if (list === undefined) return null;
   const name = chosen ?? list.dashboards[0]?.definition.name ?? "";
-  const base = list.dashboards.find(({ definition }) => definition.name === name);
+  const base = list.dashboards.find(({ definition }) => definition.name === name)?.definition;
   const sources = inputs.length === 0 ? undefined : inputs.map((input) => input.replace(/^([\w.-]+):$/, "$1"));
-  const submit = async (value: FormValues, known: Stored | undefined): Promise<Outcome> => {
+  const submit = async (value: FormValues, choice: Choice | undefined): Promise<void> => {
     const since = params.value.has("until") ? undefined : params.value.get("since")?.match(/^\d+[mhd]$/)?.[0];
     const title = value("dashboard");
-    const before: Dashboard = known?.definition ?? {
-      name: nameFor(title ?? ""),
+    const before: Dashboard = base ?? {
+      name: nameFor(title ?? "", "dashboard"),
       ...definedOnly({ title, sources, since }),
       panels: [],
     };
     const own = String(before.sources) === String(sources) ? undefined : sources;
     const added = { ...panel, title: value("title") ?? "", ...definedOnly({ sources: own }) };
-    const outcome = await saveDashboard({ definition: { ...before, panels: [...before.panels, added] } }, known);
-    if (outcome.kind === "done") location.hash = dashboardLink({ name: before.name });
-    return outcome;
+    const definition = { ...before, panels: [...(base ? identified(base.panels) : []), added] };
+    const item = await (base ? editDashboard({ base, definition }, choice) : createDashboard(definition));
+    if (item !== null) location.hash = dashboardLink({ name: item.definition.name });
   };
   return (
     <FormDialog
       title="Add to dashboard"
       intro="The panel follows the dashboard’s time range, filter and variables."
       action="Add panel"
-      {...{ base, onClose }}
+      draftKey={`panel ${panel.sql}`}
+      onClose={onClose}
       onSubmit={submit}
     >
       <Field label="Title" name="title" value={panel.title} isRequired />

@@ -2,34 +2,33 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { identified } from "../../../analysis/dashboards/panel-ids.js";
 import { definedOnly } from "../../../base/defined-only.js";
 import { type Dashboard, PANEL_CHARTS, PANEL_SCALES, PANEL_UNITS, type Panel } from "../../../job/dashboard.js";
+import type { Choice as ConflictChoice } from "../../dashboards/model.js";
 import { KIND_NAMES } from "../charts/chart-context.js";
+import { useDraft } from "../drafts.js";
 import { Choice } from "../explore/parts.js";
-import { Field, FormDialog, type FormValues, listOf } from "./form-dialog.js";
-import { nameFor, type Outcome, type Stored, saveDashboard } from "./saving.js";
+import { nameFor } from "../names.js";
+import { Field, FormDialog, type FormValues, listOf, useInitial } from "./form-dialog.js";
+import { createDashboard, editDashboard } from "./saving.js";
+import { dashboardLink } from "./use-dashboard.js";
 
 interface DialogProps {
-  onOutcome(outcome: Outcome): void;
   onClose(): void;
 }
-
-const reported = async (saving: Promise<Outcome>, onOutcome: DialogProps["onOutcome"]): Promise<Outcome> => {
-  onOutcome(await saving);
-  return await saving;
-};
 
 interface SettingsProps extends DialogProps {
   readonly heading: string;
   readonly initial: Omit<Dashboard, "name">;
   /** Undefined to create a dashboard. */
-  readonly base?: Stored | undefined;
+  readonly base?: Dashboard | undefined;
 }
 
-export function SettingsDialog({ heading, initial, base, onOutcome, onClose }: SettingsProps): JSX.Element {
-  const submit = (value: FormValues, known: Stored | undefined): Promise<Outcome> => {
+export function SettingsDialog({ heading, initial, base, onClose }: SettingsProps): JSX.Element {
+  const submit = async (value: FormValues, choice: ConflictChoice | undefined): Promise<void> => {
     const definition = {
-      name: known?.definition.name ?? value("name") ?? nameFor(value("title") ?? ""),
+      name: base?.name ?? value("name") ?? nameFor(value("title") ?? "", "dashboard"),
       ...definedOnly({
         title: value("title"),
         sources: listOf(value("sources")),
@@ -37,12 +36,13 @@ export function SettingsDialog({ heading, initial, base, onOutcome, onClose }: S
         variables: listOf(value("variables")),
         markers: value("markers"),
       }),
-      panels: (known?.definition ?? initial).panels,
+      panels: initial.panels,
     };
-    return reported(saveDashboard({ definition }, known), onOutcome);
+    if (base !== undefined) await editDashboard({ base, definition }, choice);
+    else location.hash = dashboardLink({ name: (await createDashboard(definition)).definition.name });
   };
   return (
-    <FormDialog title={heading} action="Save" base={base} onSubmit={submit} onClose={onClose}>
+    <FormDialog title={heading} action="Save" draftKey="dashboard" onSubmit={submit} onClose={onClose}>
       <Field label="Title" name="title" value={initial.title} isRequired={base === undefined} />
       {base === undefined && <Field label="Name in links and files" name="name" placeholder="from the title" />}
       <Field label="Sources" name="sources" value={initial.sources?.join(", ")} placeholder="all" />
@@ -89,24 +89,13 @@ function panelOf(value: FormValues, kind: keyof typeof QUERY_KINDS): Panel {
   };
 }
 
-/** Replaces `original`, which someone else may have moved or changed. If it is gone, `panel` is added. */
-function withPanel({ panels }: Dashboard, original: Panel | undefined, panel: Panel): readonly Panel[] {
-  const tests = [
-    (other: Panel) => other === original,
-    (other: Panel) => JSON.stringify(other) === JSON.stringify(original),
-    (other: Panel) => other.title === original?.title,
-  ];
-  const index = tests.map((test) => panels.findIndex(test)).find((found) => found >= 0);
-  return index === undefined ? [...panels, panel] : panels.with(index, panel);
-}
-
 const Select = (props: {
   label: string;
   name: string;
   value: string | undefined;
   options: readonly (readonly [string, string])[];
 }): JSX.Element => {
-  const [value, setValue] = useState(props.value ?? "");
+  const [value, setValue] = useState(useInitial(props.name, props.value));
   return (
     <label>
       {props.label}
@@ -121,24 +110,62 @@ const Select = (props: {
   );
 };
 
-interface PanelDialogProps extends DialogProps {
-  readonly base: Stored;
-  /** Undefined to add a panel. */
+function LongFields({
+  panel,
+  kind,
+}: {
   readonly panel: Panel | undefined;
+  readonly kind: keyof typeof QUERY_KINDS;
+}): JSX.Element {
+  const [sql, text] = [useInitial("sql", panel?.sql), useInitial("text", panel?.text)];
+  return (
+    <>
+      <label class="is-wide" hidden={kind !== "sql"}>
+        SQL, with $time for an interval that fits the range
+        <textarea
+          class="field mono"
+          name="sql"
+          defaultValue={sql}
+          placeholder={EXAMPLE_SQL}
+          required={kind === "sql"}
+          spellcheck={false}
+        />
+      </label>
+      <label class="is-wide" hidden={kind !== "text"}>
+        Text, in which web addresses become links
+        <textarea class="field" name="text" defaultValue={text} required={kind === "text"} />
+      </label>
+    </>
+  );
 }
 
-export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProps): JSX.Element {
-  const [kind, setKind] = useState<keyof typeof QUERY_KINDS>(panel?.text ? "text" : panel?.sql ? "sql" : "search");
-  const submit = (value: FormValues, known: Stored = base): Promise<Outcome> => {
-    const panels = withPanel(known.definition, panel, panelOf(value, kind));
-    return reported(saveDashboard({ definition: { ...known.definition, panels } }, known), onOutcome);
+interface PanelDialogProps extends DialogProps {
+  readonly base: Dashboard;
+  /** Undefined to add a panel. */
+  readonly panelId: string | undefined;
+}
+
+export function PanelDialog({ base, panelId, onClose: close }: PanelDialogProps): JSX.Element {
+  const before = identified(base.panels);
+  const panel = before.find(({ id }) => id === panelId);
+  const [chosenKind, setKind] = useDraft<keyof typeof QUERY_KINDS>("panel kind");
+  const kind = chosenKind ?? (panel?.text ? "text" : panel?.sql ? "sql" : "search");
+  const onClose = (): void => {
+    setKind(undefined);
+    close();
+  };
+  const submit = async (value: FormValues, choice: ConflictChoice | undefined): Promise<void> => {
+    const edited = panelOf(value, kind);
+    const panels = panel ? before.map((old) => (old === panel ? { ...edited, id: old.id } : old)) : [...before, edited];
+    await editDashboard({ base, definition: { ...base, panels } }, choice);
   };
   return (
     <FormDialog
       title={panel === undefined ? "Add panel" : "Edit panel"}
       intro="The panel follows the dashboard’s time range, filter and variables."
       action="Save"
-      {...{ base, onClose }}
+      draftKey="dashboard"
+      onClose={onClose}
       onSubmit={submit}
     >
       <Field label="Title" name="title" value={panel?.title} isRequired />
@@ -149,21 +176,7 @@ export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProp
         <Field label="Search" name="search" value={panel?.search} placeholder="level:error, or empty for all lines" />
         <Field label="Group by" name="by" value={panel?.by} placeholder="a field, node, level or pattern" />
       </div>
-      <label class="is-wide" hidden={kind !== "sql"}>
-        SQL, with $time for an interval that fits the range
-        <textarea
-          class="field mono"
-          name="sql"
-          defaultValue={panel?.sql ?? ""}
-          placeholder={EXAMPLE_SQL}
-          required={kind === "sql"}
-          spellcheck={false}
-        />
-      </label>
-      <label class="is-wide" hidden={kind !== "text"}>
-        Text, in which web addresses become links
-        <textarea class="field" name="text" defaultValue={panel?.text ?? ""} required={kind === "text"} />
-      </label>
+      <LongFields panel={panel} kind={kind} />
       <div class="is-group" hidden={kind === "text"}>
         <Field label="Sources" name="sources" value={panel?.sources?.join(", ")} placeholder="those of the dashboard" />
         <Select label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />

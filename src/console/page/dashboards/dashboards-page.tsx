@@ -1,14 +1,15 @@
 /** The Dashboards page. The URL holds the dashboard, the time range, the filter and the variables. See docs/dashboards.md. */
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import type { Panel } from "../../../job/dashboard.js";
+import { useRef, useState } from "preact/hooks";
+import { readDraft, useDraft, writeDraft } from "../drafts.js";
 import { Choice } from "../explore/parts.js";
 import { visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Button, Problem } from "../parts.js";
 import { Popover } from "../popover.js";
 import { save } from "../save.js";
+import { saved } from "../saved.js";
 import { rangeParams } from "../time-range.js";
 import { copy } from "../toast.js";
 import { DashboardBar } from "./dashboard-bar.js";
@@ -17,19 +18,24 @@ import { DashboardList, Freshness } from "./dashboard-head.js";
 import { FormDialog } from "./form-dialog.js";
 import { MenuItem } from "./panel-card.js";
 import { type Editing, PanelGrid } from "./panel-grid.js";
-import { deleteDashboard, type Outcome, type Stored, saveDashboard, titleOf } from "./saving.js";
-import { dashboardLink, type Selected, type Shown, useDashboard } from "./use-dashboard.js";
+import { deleteDashboard, titleOf } from "./saving.js";
+import { type Selected, type Shown, useDashboard, yamlDraftKey } from "./use-dashboard.js";
+import { useLayout } from "./use-layout.js";
 import { type Panels, usePanels } from "./use-panels.js";
 import { YamlView } from "./yaml-view.js";
 
 type Dialog =
   | { readonly kind: "new" | "copy" | "settings" | "delete" }
-  | { readonly kind: "panel"; readonly panel: Panel | undefined };
+  | { readonly kind: "panel"; readonly panelId: string | undefined };
+
+/** A dialog keeps the version that it was opened for, even if someone else changes or deletes the dashboard. */
+type OpenDialog = Dialog & { readonly shown: Shown | undefined };
 
 export function DashboardsPage(): JSX.Element {
   const selected = useDashboard();
   const { list, shown, problem } = selected;
-  const [dialog, setDialog] = useState<Dialog>();
+  const [dialog, setOpen] = useDraft<OpenDialog>("dashboard dialog");
+  const setDialog = (opened: Dialog): void => setOpen({ ...opened, shown });
   const menu = (title: string): JSX.Element => (
     <DashboardList title={title} list={list} onNew={() => setDialog({ kind: "new" })} />
   );
@@ -51,36 +57,9 @@ export function DashboardsPage(): JSX.Element {
           onDialog={setDialog}
         />
       )}
-      {dialog !== undefined && <Dialogs {...{ dialog, selected }} onClose={() => setDialog(undefined)} />}
+      {dialog !== undefined && <Dialogs dialog={dialog} onClose={() => setOpen(undefined)} />}
     </div>
   );
-}
-
-interface Notice {
-  readonly text: string;
-  /** The panels to restore. Without them, the notice reports a failure. */
-  readonly undo?: readonly Panel[];
-}
-
-/** Saves each change of the layout at once. A change is shown while it is saved, and no other starts until then. */
-function useLayout(stored: Stored | undefined, { accept }: Selected) {
-  const [pending, setPending] = useState<readonly Panel[]>();
-  const [notice, setNotice] = useState<Notice & { readonly version?: string }>();
-  const change = async (panels: readonly Panel[], undoable?: string): Promise<void> => {
-    if (stored === undefined) return;
-    if (pending !== undefined) return setNotice({ text: "Not saved: the previous change is still being saved." });
-    setPending(panels);
-    setNotice(undefined);
-    const outcome = await saveDashboard({ definition: { ...stored.definition, panels } }, stored);
-    accept(outcome);
-    setPending(undefined);
-    if (outcome.kind !== "done") {
-      const isShown = outcome.kind === "conflict" && outcome.newer !== undefined;
-      setNotice({ text: `${outcome.message}${isShown ? " The page now shows that version." : ""}` });
-    } else if (undoable) setNotice({ text: undoable, undo: stored.definition.panels, version: outcome.item.version });
-  };
-  // Undo would also discard any later change.
-  return { pending, change, notice: notice?.undo && notice.version !== stored?.version ? undefined : notice };
 }
 
 interface BoardProps {
@@ -92,12 +71,13 @@ interface BoardProps {
 
 function Board({ shown, selected, menu, onDialog }: BoardProps): JSX.Element {
   const { stored } = shown;
-  const { pending, change, notice } = useLayout(stored, selected);
-  const dashboard = { ...shown.definition, panels: pending ?? shown.definition.panels };
+  const { panels, isSaving, change, notice } = useLayout(shown.definition);
+  const dashboard = { ...shown.definition, panels };
   const [onScreen, setOnScreen] = useState<ReadonlySet<string>>(new Set());
   const loaded = usePanels(dashboard, onScreen);
-  const editing: Editing | undefined = stored && { change, edit: (panel) => onDialog({ kind: "panel", panel }) };
-  const showsYaml = stored !== undefined && params.value.has("yaml");
+  const editing: Editing | undefined = stored && { change, edit: ({ id }) => onDialog({ kind: "panel", panelId: id }) };
+  const showsYaml = stored !== undefined && (params.value.has("yaml") || selected.isDeleted);
+  const hasDraft = stored !== undefined && readDraft(yamlDraftKey(dashboard.name)) !== undefined;
   return (
     <>
       <div class="headline">
@@ -107,16 +87,22 @@ function Board({ shown, selected, menu, onDialog }: BoardProps): JSX.Element {
       </div>
       <Actions {...{ shown, loaded, onDialog }} />
       <DashboardBar dashboard={dashboard} loaded={loaded} />
-      <div class="dashboard-body" aria-busy={pending !== undefined}>
+      <div class="dashboard-body" aria-busy={isSaving}>
         <Problem text={loaded.error ?? selected.list?.problem ?? undefined} />
-        {notice !== undefined && (
-          <p class={notice.undo ? "card dashboard-notice" : "page-problem"} role="alert">
-            {visible(notice.text)}
-            {notice.undo && <Button onClick={() => void change(notice.undo ?? [])}>Undo</Button>}
+        {notice}
+        {selected.isDeleted && (
+          <p class="card dashboard-notice" role="alert">
+            Someone has deleted this dashboard. Your unsaved YAML is still here.
+          </p>
+        )}
+        {hasDraft && !showsYaml && (
+          <p class="card dashboard-notice">
+            You have unsaved changes to the YAML.
+            <Button onClick={() => setParams({ yaml: "1" })}>Continue editing</Button>
           </p>
         )}
         {showsYaml ? (
-          <YamlView stored={stored} file={selected.list?.file ?? null} onOutcome={selected.accept} />
+          <YamlView stored={stored} file={selected.list?.file ?? null} />
         ) : (
           <PanelGrid panels={dashboard.panels} loaded={loaded} editing={editing} onVisible={setOnScreen} />
         )}
@@ -160,56 +146,44 @@ function Actions({
           </>
         )}
       </Popover>
-      <Button kind="" onClick={() => onDialog(stored ? { kind: "panel", panel: undefined } : { kind: "copy" })}>
+      <Button kind="" onClick={() => onDialog(stored ? { kind: "panel", panelId: undefined } : { kind: "copy" })}>
         {stored ? "Add panel" : "Save a copy"}
       </Button>
     </div>
   );
 }
 
-function Dialogs({
-  dialog,
-  selected,
-  onClose,
-}: {
-  readonly dialog: Dialog;
-  readonly selected: Selected;
-  onClose(): void;
-}): JSX.Element | null {
-  // The form keeps what was typed even if someone else deletes the dashboard.
-  const [shown] = useState(selected.shown);
-  const base = shown?.stored;
-  const props = { onOutcome: selected.accept, onClose };
-  const open = (outcome: Outcome): void => {
-    selected.accept(outcome);
-    if (outcome.kind === "done") location.hash = dashboardLink({ name: outcome.item.definition.name });
-  };
+function Dialogs({ dialog, onClose }: { readonly dialog: OpenDialog; onClose(): void }): JSX.Element | null {
+  const { shown } = dialog;
+  const isRefused = useRef(false);
+  const base = shown?.stored?.definition;
   if (dialog.kind === "new")
-    return <SettingsDialog heading="New dashboard" initial={{ panels: [] }} {...props} onOutcome={open} />;
+    return <SettingsDialog heading="New dashboard" initial={{ panels: [] }} onClose={onClose} />;
   if (shown === undefined) return null;
   const title = titleOf(shown.definition);
   if (dialog.kind === "copy") {
     const initial = { ...shown.definition, title: base === undefined ? title : `${title} (copy)` };
-    return <SettingsDialog heading="Save a copy" initial={initial} {...props} onOutcome={open} />;
+    return <SettingsDialog heading="Save a copy" initial={initial} onClose={onClose} />;
   }
   if (base === undefined) return null;
-  if (dialog.kind === "panel") return <PanelDialog base={base} panel={dialog.panel} {...props} />;
+  if (dialog.kind === "panel") return <PanelDialog base={base} panelId={dialog.panelId} onClose={onClose} />;
   if (dialog.kind === "settings")
-    return <SettingsDialog heading="Settings" initial={base.definition} base={base} {...props} />;
-  const remove = async (_: unknown, known: Stored = base): Promise<Outcome> => {
-    const outcome = await deleteDashboard(known);
-    if (outcome.kind === "done") {
-      selected.forget(known.definition.name);
-      setParams({ name: undefined, yaml: undefined }, { replace: true });
-    } else selected.accept(outcome);
-    return outcome;
+    return <SettingsDialog heading="Settings" initial={base} base={base} onClose={onClose} />;
+  const remove = async (): Promise<void> => {
+    const current = saved.value?.dashboards.find(({ definition }) => definition.name === base.name);
+    // After a refusal, the page behind the dialog shows the newer version, and a second press deletes that.
+    const seen = isRefused.current ? current : shown.stored;
+    isRefused.current = true;
+    if (seen !== undefined) await deleteDashboard(seen);
+    writeDraft(yamlDraftKey(base.name), undefined);
+    setParams({ name: undefined, yaml: undefined }, { replace: true });
   };
   return (
     <FormDialog
       title={`Delete ${visible(title)}?`}
       intro="It is deleted for everyone. To keep a copy, download its YAML first."
       action="Delete"
-      base={base}
+      draftKey="dashboard"
       onSubmit={remove}
       onClose={onClose}
     />

@@ -1,9 +1,10 @@
-/** A modal form that saves a dashboard. It stays open, with what was typed, until a save succeeds. */
+/** A modal form that saves a dashboard. What was typed stays until a save succeeds, also after a reload. */
 
-import type { ComponentChildren, JSX } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { type ComponentChildren, createContext, type JSX } from "preact";
+import { useContext, useState } from "preact/hooks";
+import type { Choice } from "../../dashboards/model.js";
+import { readDraft, writeDraft } from "../drafts.js";
 import { ModalForm } from "../modal-form.js";
-import type { Outcome, Stored } from "./saving.js";
 
 /** Returns the trimmed text of a field, or undefined if it is empty. */
 export type FormValues = (name: string) => string | undefined;
@@ -17,32 +18,40 @@ interface FormDialogProps {
   readonly intro?: string;
   /** The label of the button that submits. */
   readonly action: string;
-  /** The version that the form shows. Undefined for a new dashboard. */
-  readonly base?: Stored | undefined;
+  /** Identifies the draft of the form. */
+  readonly draftKey: string;
   readonly children?: ComponentChildren;
-  /** After a conflict, `base` is the version that someone else saved. */
-  onSubmit(values: FormValues, base: Stored | undefined): Promise<Outcome>;
+  onSubmit(values: FormValues, choice: Choice | undefined): Promise<unknown>;
   onClose(): void;
 }
 
-export function FormDialog({ title, intro, action, base, children, onSubmit, onClose }: FormDialogProps): JSX.Element {
-  const name = base?.definition.name;
-  // The list may be refreshed while the form is open, which must not hide a conflict.
-  const known = useRef(base);
-  if (known.current?.definition.name !== name) known.current = base;
-  const submit = async (data: FormData): Promise<void> => {
-    const outcome = await onSubmit((field) => String(data.get(field) ?? "").trim() || undefined, known.current);
-    if (outcome.kind === "done") return;
-    const newer = outcome.kind === "conflict" ? outcome.newer : undefined;
-    known.current = newer ?? known.current;
-    throw new Error(
-      newer ? `${outcome.message} Press “${action}” again to apply your change to that version.` : outcome.message,
-    );
-  };
+/** The texts of the fields by name, as they were before a reload. */
+const Typed = createContext<Readonly<Record<string, string>>>({});
+
+/** Returns the text with which a field starts. */
+export function useInitial(name: string, value: string | number | undefined): string {
+  const typed = useContext(Typed);
+  return useState(typed[name] ?? String(value ?? ""))[0];
+}
+
+export function FormDialog({ title, intro, action, draftKey, children, ...on }: FormDialogProps): JSX.Element {
+  const key = `form ${draftKey}`;
+  const [typed] = useState(() => readDraft<Record<string, string>>(key) ?? {});
   return (
-    <ModalForm {...{ title, action, onClose }} isNarrow onSubmit={submit}>
+    <ModalForm
+      {...{ title, action }}
+      isNarrow
+      onInput={(data) => writeDraft(key, Object.fromEntries(data))}
+      onSubmit={(data, choice) => on.onSubmit((field) => String(data.get(field) ?? "").trim() || undefined, choice)}
+      onClose={() => {
+        writeDraft(key, undefined);
+        on.onClose();
+      }}
+    >
       {intro && <p class="muted">{intro}</p>}
-      <div class="form-fields">{children}</div>
+      <div class="form-fields">
+        <Typed.Provider value={typed}>{children}</Typed.Provider>
+      </div>
     </ModalForm>
   );
 }
@@ -59,8 +68,8 @@ interface FieldProps {
   readonly max?: number;
 }
 
-export function Field({ label, name, value = "", placeholder, isRequired, isNarrow, max }: FieldProps): JSX.Element {
-  const [initial] = useState(String(value));
+export function Field({ label, name, value, placeholder, isRequired, isNarrow, max }: FieldProps): JSX.Element {
+  const initial = useInitial(name, value);
   const common = {
     class: "field",
     name,

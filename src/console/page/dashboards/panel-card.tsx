@@ -14,13 +14,13 @@ import { type ChartContext, linesLink } from "../charts/chart-context.js";
 import { gapOf } from "../explore/verdict.js";
 import { count, listed, visible } from "../format.js";
 import { href } from "../location.js";
+import { nameFor } from "../names.js";
 import { closePopover, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
 import { zoneOption } from "../times.js";
 import { toast } from "../toast.js";
 import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
-import { nameFor } from "./saving.js";
 import type { PanelResult } from "./use-panels.js";
 
 const DEFAULT_ROWS = 100;
@@ -82,7 +82,7 @@ function noteOf(panel: Panel, chart: Chart | undefined, { event, frame }: PanelR
 
 async function download(title: string, { sql, inputs, range }: PanelEvent): Promise<void> {
   const body = { sql, inputs, ...rangeParams(range), tz: zoneOption(), allowIncomplete: true, output: "csv" };
-  await save(`${nameFor(title)}.csv`, await (await request("query", body)).blob());
+  await save(`${nameFor(title, "panel")}.csv`, await (await request("query", body)).blob());
 }
 
 interface PanelCardProps {

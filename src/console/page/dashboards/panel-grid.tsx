@@ -2,7 +2,7 @@
 
 import type { JSX, TargetedPointerEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Panel } from "../../../job/dashboard.js";
+import type { IdentifiedPanel as Panel } from "../../../analysis/dashboards/panel-ids.js";
 import { visible } from "../format.js";
 import { MenuItem, PanelCard } from "./panel-card.js";
 import { type Panels, queryKey } from "./use-panels.js";
@@ -27,7 +27,7 @@ interface GridProps {
   onVisible(keys: ReadonlySet<string>): void;
 }
 
-function useVisibility(keys: readonly string[], onVisible: GridProps["onVisible"]) {
+function useVisibility(keys: readonly string[], ids: string, onVisible: GridProps["onVisible"]) {
   const grid = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const cards = [...(grid.current?.children ?? [])];
@@ -41,7 +41,7 @@ function useVisibility(keys: readonly string[], onVisible: GridProps["onVisible"
       observer.disconnect();
       onVisible(new Set());
     };
-  }, [keys.join()]);
+  }, [keys.join(), ids]);
   return grid;
 }
 
@@ -112,14 +112,14 @@ function Handle({
 
 export function PanelGrid({ panels, loaded, editing, onVisible }: GridProps): JSX.Element {
   const keys = panels.map(queryKey);
-  const grid = useVisibility(keys, onVisible);
-  const [resized, setResized] = useState<{ readonly panel: Panel; readonly width: number }>();
+  const grid = useVisibility(keys, panels.map(({ id }) => id).join(), onVisible);
+  const [resized, setResized] = useState<{ readonly id: string; readonly width: number }>();
   const [drag, setDrag] = useState<{ readonly from: number; readonly to: number }>();
   const cards = panels.map((panel, index) => {
     const key = keys[index] ?? "";
     const result = loaded.results.get(key);
     const isCurrent = panel.text !== undefined || result?.selection === loaded.selection;
-    const width = resized?.panel === panel ? resized.width : widthOf(panel);
+    const width = resized?.id === panel.id ? resized.width : widthOf(panel);
     const endResize = (keeps: boolean): void => {
       if (keeps && width !== widthOf(panel)) editing?.change(panels.with(index, { ...panel, width }));
       setResized(undefined);
@@ -135,7 +135,7 @@ export function PanelGrid({ panels, loaded, editing, onVisible }: GridProps): JS
     const isTarget = drag?.to === index && drag.from !== index;
     return (
       <section
-        key={key + keys.slice(0, index).filter((other) => other === key).length}
+        key={panel.id}
         class={`card panel is-${panel.chart ?? "chart"}${isTarget ? " is-target" : ""}`}
         style={{ "--width": width }}
         aria-label={visible(panel.title)}
@@ -150,7 +150,9 @@ export function PanelGrid({ panels, loaded, editing, onVisible }: GridProps): JS
           onDragStart={editing && (() => setDrag({ from: index, to: index }))}
           onRetry={loaded.refresh}
         />
-        {editing && <Handle width={width} onResize={(to) => setResized({ panel, width: to })} onEnd={endResize} />}
+        {editing && (
+          <Handle width={width} onResize={(to) => setResized({ id: panel.id, width: to })} onEnd={endResize} />
+        )}
       </section>
     );
   });

@@ -1,13 +1,22 @@
 /** The list of dashboards, and the one that the URL selects: `name` is a stored one, and `auto` the source of an automatic one. */
 
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Dashboard } from "../../../job/dashboard.js";
 import type { AutomaticDashboard, SavedList } from "../../dashboards/model.js";
 import { messageOf, request } from "../api.js";
+import { readDraft } from "../drafts.js";
 import { href, params, setParams } from "../location.js";
-import { fetchList, type Outcome, type Stored } from "./saving.js";
+import { loadSaved, saved, savedError } from "../saved.js";
+import { clusterState } from "../status.js";
+import type { Stored } from "./saving.js";
 
-const LIST_REFRESH_MS = 60_000;
+/** Unsaved YAML, with the version that it started from. */
+export interface YamlDraft {
+  readonly text: string;
+  readonly base: Stored;
+}
+
+export const yamlDraftKey = (name: string): string => `yaml ${name}`;
 
 export interface Shown {
   readonly definition: Dashboard;
@@ -22,37 +31,12 @@ export function dashboardLink(selector: { readonly name?: string; readonly auto?
   return href("dashboards", { ...selector, since, until });
 }
 
-function useList() {
-  const [state, setState] = useState<{ readonly list?: SavedList; readonly error?: string }>({});
-  // A response that was requested before a change must not undo it.
-  const changes = useRef(0);
-  const load = async (): Promise<void> => {
-    const before = changes.current;
-    const next = await fetchList().then(
-      (list) => ({ list, error: undefined }),
-      (error) => ({ error: messageOf(error) }),
-    );
-    if (before === changes.current) setState((previous) => ({ ...previous, ...next }) as typeof state);
-  };
-  useEffect(() => {
-    void load();
-    const timer = setInterval(() => document.hidden || void load(), LIST_REFRESH_MS);
-    return () => clearInterval(timer);
-  }, []);
-  const replace = (name: string, item: Stored | undefined): void => {
-    changes.current += 1;
-    setState(({ list }) => {
-      const others = list?.dashboards.filter(({ definition }) => definition.name !== name) ?? [];
-      const dashboards = [...others, ...(item ? [item] : [])];
-      dashboards.sort((left, right) => left.definition.name.localeCompare(right.definition.name));
-      return list === undefined ? {} : { list: { ...list, dashboards } };
-    });
-  };
-  return { ...state, replace };
-}
-
 function useAutomatic(source: string | undefined): { readonly built?: AutomaticDashboard; readonly error?: string } {
   const [state, setState] = useState<{ source?: string; built?: AutomaticDashboard; error?: string }>({});
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    if (state.error !== undefined) setAttempt(attempt + 1);
+  }, [clusterState.value]);
   useEffect(() => {
     const controller = new AbortController();
     if (source !== undefined) {
@@ -61,7 +45,7 @@ function useAutomatic(source: string | undefined): { readonly built?: AutomaticD
         .catch((error) => controller.signal.aborted || setState({ source, error: messageOf(error) }));
     }
     return () => controller.abort();
-  }, [source]);
+  }, [source, attempt]);
   return state.source === source ? state : {};
 }
 
@@ -70,13 +54,13 @@ export interface Selected {
   /** Undefined while it loads, and if there is a `problem`. */
   readonly shown: Shown | undefined;
   readonly problem: string | undefined;
-  /** Shows the version that a save has stored or found. */
-  accept(outcome: Outcome): void;
-  forget(name: string): void;
+  /** Set if someone has deleted the dashboard, which is still shown for its unsaved YAML. */
+  readonly isDeleted: boolean;
 }
 
 export function useDashboard(): Selected {
-  const { list, error, replace } = useList();
+  const [list, error] = [saved.value, savedError.value];
+  useEffect(() => void loadSaved(), []);
   const [name, auto] = ["name", "auto"].map((key) => params.value.get(key) ?? undefined);
   useEffect(() => {
     if (list === undefined || (name ?? auto) !== undefined) return;
@@ -84,7 +68,8 @@ export function useDashboard(): Selected {
     setParams(first === undefined ? { auto: list.automatic[0] } : { name: first }, { replace: true });
   }, [list, name, auto]);
   const automatic = useAutomatic(name === undefined ? auto : undefined);
-  const stored = list?.dashboards.find(({ definition }) => definition.name === name);
+  const listed = list?.dashboards.find(({ definition }) => definition.name === name);
+  const stored = listed ?? (list && readDraft<YamlDraft>(yamlDraftKey(name ?? ""))?.base);
   const content = stored ?? automatic.built;
   const absent =
     name === undefined
@@ -96,10 +81,6 @@ export function useDashboard(): Selected {
     list,
     shown: content && { definition: content.definition, yaml: content.yaml, stored },
     problem: automatic.error ?? (list === undefined ? error : undefined) ?? (absent || undefined),
-    accept(outcome) {
-      const item = outcome.kind === "done" ? outcome.item : outcome.kind === "conflict" ? outcome.newer : undefined;
-      if (item !== undefined) replace(item.definition.name, item);
-    },
-    forget: (deleted) => replace(deleted, undefined),
+    isDeleted: stored !== listed,
   };
 }

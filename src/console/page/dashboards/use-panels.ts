@@ -6,6 +6,7 @@ import type { MarkersEvent, PanelEvent, PanelsEvent, RangeEvent, ValuesEvent } f
 import { messageOf, stream } from "../api.js";
 import { comparedShift } from "../charts/time-controls.js";
 import { params } from "../location.js";
+import { isShort, useRecovery } from "../recovery.js";
 import { timeRange } from "../time-range.js";
 import { zoneOption } from "../times.js";
 
@@ -140,6 +141,18 @@ export function usePanels(dashboard: Dashboard, visible: ReadonlySet<string>): P
         }
         change(() => ({ error }));
       });
+  });
+  const shown = [...visible].flatMap((key) => loaded.results.get(key) ?? []);
+  const isSettled =
+    shown.length > 0 && shown.every((result) => result.selection === selection && result.round === round);
+  const hasFailed = loaded.error !== undefined || shown.some(({ error }) => error !== undefined);
+  const outcome = shown.some(({ event }) => event && isShort(event)) ? "short" : hasFailed ? "failed" : "complete";
+  useRecovery({
+    subject: selection,
+    round,
+    outcome: isSettled ? outcome : undefined,
+    isCurrentView: true,
+    repeat: refresh,
   });
   return { ...loaded, selection, isSliding, refresh };
 }

@@ -3,19 +3,23 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { shellWord } from "../../../base/shell-word.js";
+import type { Choice } from "../../dashboards/model.js";
+import { messageOf } from "../api.js";
+import { ConflictChoice } from "../conflict-choice.js";
+import { readDraft, useDraft } from "../drafts.js";
 import { visible } from "../format.js";
+import { setParams } from "../location.js";
+import { ConflictError } from "../modal-form.js";
 import { Button, Problem } from "../parts.js";
 import { save } from "../save.js";
-import { changeText, type Outcome, type Stored, saveDashboard } from "./saving.js";
-
-/** Unsaved text by the dashboard's name, with the version that it started from. It survives a visit to another page. */
-const drafts = new Map<string, { readonly text: string; readonly base: Stored }>();
+import { saved } from "../saved.js";
+import { changeText, editDashboard, type Stored } from "./saving.js";
+import { type YamlDraft, yamlDraftKey } from "./use-dashboard.js";
 
 interface YamlViewProps {
   readonly stored: Stored;
   /** The local file that holds the dashboards. Null on a cluster. */
   readonly file: string | null;
-  onOutcome(outcome: Outcome): void;
 }
 
 /** The colored and numbered copy of the text that lies under the transparent text box. */
@@ -34,27 +38,29 @@ const Ink = ({ text }: { readonly text: string }): JSX.Element => (
   </div>
 );
 
-export function YamlView({ stored, file, onOutcome }: YamlViewProps): JSX.Element {
+export function YamlView({ stored, file }: YamlViewProps): JSX.Element {
   const { name } = stored.definition;
-  const [draft, setState] = useState(drafts.get(name));
-  const [failure, setFailure] = useState<Exclude<Outcome, { kind: "done" }>>();
+  const [draft, setDraft] = useDraft<YamlDraft>(yamlDraftKey(name));
+  const [failure, setFailure] = useState<unknown>();
   const { text, base } = draft ?? { text: stored.yaml, base: stored };
-  const setDraft = (next: typeof draft): void => {
-    if (next === undefined) drafts.delete(name);
-    else drafts.set(name, next);
-    setState(next);
-  };
   const discard = (): void => {
     setDraft(undefined);
     setFailure(undefined);
+    // A deleted dashboard was shown only for its draft.
+    saved.value = saved.value && { ...saved.value };
   };
-  const submit = async (over: Stored | undefined): Promise<void> => {
-    const outcome = await saveDashboard({ yaml: text }, over);
-    onOutcome(outcome);
-    if (outcome.kind !== "done") return setFailure(outcome);
-    discard();
+  const submit = async (choice?: Choice): Promise<void> => {
+    try {
+      const item = await editDashboard({ base: base.definition, yaml: text }, choice);
+      // Text that was typed during the save is a further edit.
+      const typed = readDraft<YamlDraft>(yamlDraftKey(name))?.text ?? text;
+      if (typed === text || item?.definition.name !== name) discard();
+      setParams({ name: item?.definition.name }, { replace: true });
+    } catch (error) {
+      setFailure(error);
+    }
   };
-  const conflict = failure?.kind === "conflict" ? failure : undefined;
+  const found = failure instanceof ConflictError ? failure.found : undefined;
   return (
     <div class="yaml-view">
       <div class="card yaml-editor">
@@ -74,10 +80,14 @@ export function YamlView({ stored, file, onOutcome }: YamlViewProps): JSX.Elemen
           Git, download it and apply the file:
         </p>
         <pre class="code">logmr dashboards apply {shellWord(`${name}.yaml`)}</pre>
-        <Problem text={failure?.message} />
+        {found === undefined ? (
+          <Problem text={failure === undefined ? undefined : visible(messageOf(failure))} />
+        ) : (
+          <ConflictChoice {...found} onChoose={(side) => void submit({ side, version: found.version })} />
+        )}
         <div class="actions">
-          <Button kind="primary" onClick={() => void submit(conflict === undefined ? base : conflict.newer)}>
-            {conflict?.newer === undefined ? "Save" : "Overwrite their version"}
+          <Button kind="primary" onClick={() => void submit()}>
+            Save
           </Button>
           <Button kind="" onClick={() => void save(`${name}.yaml`, new Blob([text]))}>
             Download

@@ -13,8 +13,8 @@ import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
 import { visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Caveats, Problem } from "../parts.js";
-import { useEvents } from "../requests.js";
 import { zoneOption } from "../times.js";
+import { useEvents } from "../use-stream.js";
 import { Pending } from "./parts.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
 

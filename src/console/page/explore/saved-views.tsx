@@ -4,11 +4,11 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { View } from "../../../job/dashboard.js";
 import type { SavedItem } from "../../dashboards/model.js";
-import { slugOf } from "../alerts/draft.js";
 import { messageOf } from "../api.js";
 import { visible } from "../format.js";
 import { params } from "../location.js";
 import { ModalForm } from "../modal-form.js";
+import { nameFor } from "../names.js";
 import { closePopover, Popover } from "../popover.js";
 import { changeSaved, saved, viewLink } from "../saved.js";
 import { status } from "../status.js";
@@ -23,7 +23,7 @@ import { view } from "./view.js";
 const titleOf = ({ definition }: SavedItem<"view">): string => definition.title ?? definition.name;
 
 function unusedName(title: string, views: readonly SavedItem<"view">[]): string {
-  const [slug, used] = [slugOf(title, "view"), new Set(views.map(({ definition }) => definition.name))];
+  const [slug, used] = [nameFor(title, "view"), new Set(views.map(({ definition }) => definition.name))];
   let name = slug;
   for (let number = 2; used.has(name); number++) name = `${slug}-${number}`;
   return name;
@@ -115,7 +115,7 @@ function ViewItem({ item }: { readonly item: SavedItem<"view"> }): JSX.Element {
   };
   return (
     <li>
-      <a class="clip grow" href={viewLink(definition)} onClick={({ currentTarget }) => closePopover(currentTarget)}>
+      <a class="clip grow" href={viewLink(item)} onClick={({ currentTarget }) => closePopover(currentTarget)}>
         {title}
       </a>
       <small>{visible(changedBy ?? "")}</small>

@@ -5,7 +5,7 @@ import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } f
 import { params } from "../location.js";
 import { rangeParams } from "../time-range.js";
 import { zoneName } from "../times.js";
-import { type Request, useRepeatOnNodeChange, useStream } from "../use-stream.js";
+import { type Request, useStream } from "../use-stream.js";
 import { view } from "./view.js";
 
 export const FIRST_PAGE_LINES = 200;
@@ -65,14 +65,15 @@ export function useSearch(): SearchResult {
     if (isLive && before.counts?.key === key && event.counts.partialSinceMs !== undefined) return before;
     return { ...before, counts: { ...event, key, elapsedMs: performance.now() - startedMs } };
   };
-  const request = useStream<SearchEvent>("explore/search", body, (event) => setReceived((old) => next(old, event)));
+  const request = useStream<SearchEvent>("explore/search", body, (event) => setReceived((old) => next(old, event)), {
+    isCurrentView: true,
+  });
   const { counts } = received;
   useEffect(() => {
     if (!isLive || request.phase === "running") return undefined;
     const timer = setTimeout(request.repeat, Math.max(REFRESH_MS, IDLE_FACTOR * (counts?.elapsedMs ?? 0)));
     return () => clearTimeout(timer);
   }, [isLive, request.phase]);
-  useRepeatOnNodeChange(request);
   const isCounted = counts?.key === key && counts.counts.partialSinceMs === undefined;
   const isCurrent = received.key === key;
   const isAbandoned = !isCurrent && request.phase === "stopped";

@@ -1,37 +1,43 @@
 /** Runs SQL. The URL holds the query that was last run, so a link and Back run it again. */
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent, QueryEvent } from "../../../service/operations/query.js";
 import { JobRows } from "../cluster/jobs-page.js";
+import { readDraft, writeDraft } from "../drafts.js";
 import { params, setParams } from "../location.js";
 import { Button, Meter, Problem, ProgressText, SelectionControls, selection, withGapsHint } from "../parts.js";
-import { type Streamed, useEvents } from "../requests.js";
+import { type Streamed, useEvents } from "../use-stream.js";
 import { remember } from "./history.js";
 import { EXAMPLES, QueryHelpers } from "./query-helpers.js";
 import { QueryResult, ShareQuery } from "./query-result.js";
+import { useQueryRun } from "./query-runner.js";
 import type { SqlEditor } from "./sql-editor.js";
 
-/** The editor's text while another page is shown, and the query in the URL at that time. */
-let draft: { readonly sql: string | null; readonly text: string } = { sql: null, text: EXAMPLES[0].sql };
+/** The editor's text, and the query in the URL when it was typed. */
+interface Draft {
+  readonly sql: string | null;
+  readonly text: string;
+}
+
+/** A link to another query replaces the draft. */
+function initialText(sql: string | null): string {
+  const draft = readDraft<Draft>("sql");
+  return (sql !== draft?.sql && sql) || (draft?.text ?? EXAMPLES[0].sql);
+}
 
 export function QueryPage(): JSX.Element {
   const sql = params.value.get("sql");
   const selected = selection();
-  const [runs, setRuns] = useState(0);
-  const [canceled, setCanceled] = useState<URLSearchParams>();
-  const isCanceled = canceled === params.value;
-  const body = sql && !isCanceled ? { sql, ...selected, chart: true } : undefined;
-  const query = useEvents<QueryEvent>("query/events", body, runs);
+  const query = useQueryRun();
   const { fields } = useEvents<FieldsEvent>("fields", { inputs: selected.inputs }).events;
   const run = (text = editor.current?.text() ?? ""): void => {
     if (text.trim() === "") return;
     remember(text);
     if (text !== editor.current?.text()) editor.current?.replace(text);
     setParams({ sql: text });
-    setCanceled(undefined);
-    setRuns((previous) => previous + 1);
+    query.restart();
   };
   const { parent, editor } = useEditor(sql, fields, run);
   const outcome = sql === null ? undefined : query.events.result;
@@ -55,7 +61,7 @@ export function QueryPage(): JSX.Element {
       <QueryHelpers fields={fields} onInsert={(text) => editor.current?.insert(text)} onChoose={run} />
       <div class="query-output">
         <Problem text={withGapsHint(query.error)} />
-        {isCanceled && <p class="page-empty">The query was canceled.</p>}
+        {query.isCanceled && <p class="page-empty">The query was canceled.</p>}
         {sql !== null && outcome !== undefined ? (
           <QueryResult
             sql={outcome.sql ?? sql}
@@ -64,7 +70,7 @@ export function QueryPage(): JSX.Element {
             elapsedMs={query.elapsedMs}
           />
         ) : (
-          query.isRunning && <Running query={query} onCancel={() => setCanceled(params.value)} />
+          query.isRunning && <Running query={query} onCancel={query.cancel} />
         )}
       </div>
     </div>
@@ -81,7 +87,8 @@ function useEditor(sql: string | null, fields: FieldsEvent | undefined, onRun: (
       if (parent.current === null) return;
       editor.current = createEditor({
         parent: parent.current,
-        text: (latest.current.sql !== draft.sql && latest.current.sql) || draft.text,
+        text: initialText(latest.current.sql),
+        onChange: (text) => writeDraft("sql", { sql: params.peek().get("sql"), text }),
         onRun: () => latest.current.onRun(),
         completions: () => [
           ...(latest.current.fields?.fields ?? []).map((name) => ({
@@ -97,10 +104,7 @@ function useEditor(sql: string | null, fields: FieldsEvent | undefined, onRun: (
         ],
       });
     });
-    return () => {
-      if (editor.current !== undefined) draft = { sql: latest.current.sql, text: editor.current.text() };
-      editor.current?.destroy();
-    };
+    return () => editor.current?.destroy();
   }, []);
   useEffect(() => {
     if (sql !== null && sql !== editor.current?.text()) editor.current?.replace(sql);

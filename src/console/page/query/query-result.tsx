@@ -17,12 +17,12 @@ import { Choice, Mark } from "../explore/parts.js";
 import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Button, Caveats, selection, selectionWords } from "../parts.js";
-import { useEvents } from "../requests.js";
 import { ResultTable } from "../result-table.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
 import { isoOf } from "../times.js";
 import { copy, toast } from "../toast.js";
+import { useEvents } from "../use-stream.js";
 
 const MAX_BARS = 30;
 const MAX_MARKER_BYTES = 2 ** 30;

@@ -30,6 +30,7 @@ export interface EditorSettings {
   readonly parent: Element;
   readonly text: string;
   completions(): readonly Completion[];
+  onChange(text: string): void;
   onRun(): void;
 }
 
@@ -49,7 +50,7 @@ function replaceSelection(event: InputEvent, view: EditorView): boolean {
   return true;
 }
 
-export function createEditor({ parent, text, completions, onRun }: EditorSettings): SqlEditor {
+export function createEditor({ parent, text, completions, onChange, onRun }: EditorSettings): SqlEditor {
   const keywords = KEYWORDS.split(" ").map((word) => ({ label: word.toUpperCase(), boost: -1 }));
   const run = (): boolean => {
     onRun();
@@ -68,6 +69,7 @@ export function createEditor({ parent, text, completions, onRun }: EditorSetting
         icons: false,
         override: [(context) => completeFromList([...completions(), ...keywords])(context)],
       }),
+      EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       EditorView.lineWrapping,
       EditorView.domEventHandlers({ beforeinput: replaceSelection }),
       EditorView.contentAttributes.of({ "aria-label": "SQL" }),

@@ -1,0 +1,40 @@
+/** Shows both sides of each conflict, and lets the user choose. */
+
+import type { JSX } from "preact";
+import type { Conflict, Side } from "../../base/three-way-merge.js";
+import { visible } from "./format.js";
+import { Button } from "./parts.js";
+
+interface ConflictProps {
+  readonly conflicts: readonly Conflict[];
+  readonly changedBy?: string | undefined;
+  onChoose(side: Side): void;
+}
+
+export const ConflictChoice = ({ conflicts, changedBy, onChoose }: ConflictProps): JSX.Element => (
+  <div class="conflicts" role="alert">
+    <p>
+      <b>Not saved.</b> {visible(changedBy ?? "Someone else")} changed the same thing in the meantime. All other changes
+      of both versions are kept.
+    </p>
+    {conflicts.map(({ subject, mine, theirs }) => (
+      <div key={subject}>
+        <b>{visible(subject)}</b>
+        <dl>
+          <dt>Yours</dt>
+          <dd>{visible(mine)}</dd>
+          <dt>Theirs</dt>
+          <dd>{visible(theirs)}</dd>
+        </dl>
+      </div>
+    ))}
+    <p class="conflict-buttons">
+      <Button kind="" onClick={() => onChoose("mine")}>
+        Keep mine
+      </Button>
+      <Button kind="" onClick={() => onChoose("theirs")}>
+        Keep theirs
+      </Button>
+    </p>
+  </div>
+);
