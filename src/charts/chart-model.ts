@@ -26,11 +26,25 @@ export interface Span {
   readonly untilMs: number;
 }
 
-/** The terms of a search for the lines behind a value. */
+/** Selects the lines behind a value, both as a search and in SQL. */
 export interface LineFilter {
   readonly terms: readonly string[];
   /** False if a condition has no equivalent term, so that the search may find more lines. */
   readonly isExact: boolean;
+  /** What the lines satisfy, in addition to the WHERE clause of {@link RowSource}. */
+  readonly conditions?: readonly string[];
+}
+
+/** The parts of a query for the rows from which a result was computed. */
+export interface RowSource {
+  /** Everything before the WHERE clause. */
+  readonly head: string;
+  /** Empty if there is no condition. */
+  readonly where: string;
+  /** The ORDER BY clause, or empty. */
+  readonly tail: string;
+  /** The expression of each column that is a key. For a list, each element is a key. */
+  readonly keys: readonly ({ readonly sql: string; readonly isList: boolean } | null)[];
 }
 
 export type BucketWidth = { readonly ms: number } | { readonly months: number };
@@ -69,6 +83,9 @@ export interface ChartShape {
   readonly measurements: readonly Measurement[];
   /** The WHERE clause. */
   readonly filter: LineFilter;
+  readonly rows: RowSource;
+  /** Whether a group that has records may be missing from the result. */
+  readonly dropsRows: boolean;
   /** The inputs that FROM names. */
   readonly sources: readonly string[];
   /** Whether the query has ORDER BY. */
@@ -155,6 +172,7 @@ export const isTimeChart = (chart: Chart): chart is TimeChart => chart.kind === 
 export const allOf = (...filters: readonly LineFilter[]): LineFilter => ({
   terms: [...new Set(filters.flatMap(({ terms }) => terms))],
   isExact: filters.every(({ isExact }) => isExact),
+  conditions: filters.flatMap(({ conditions = [] }) => conditions),
 });
 
 /** Stands for a condition that no search can express. */

@@ -13,7 +13,8 @@ import {
   UNKNOWN_FILTER,
 } from "./chart-model.js";
 import { fieldIn, meaningOfColumn } from "./column-meaning.js";
-import { filterOf, selectsErrors } from "./condition-search.js";
+import { type Expression, filterOf, selectsErrors } from "./condition-search.js";
+import { rowSourceOf, sqlOf } from "./row-source.js";
 import { unitOfAlias } from "./units.js";
 
 const LOG_TIME = /^(?:[_@]?time|@?timestamp|ts)$/i;
@@ -60,6 +61,15 @@ export function chartShape(
   const keys = columns.filter(({ isMeasured }) => !isMeasured);
   const time = keys.find(({ type }) => type === "timestamp");
   const { call, of = "", width = null } = time?.bucket ?? {};
+  const rows = rowSourceOf(
+    sql,
+    query,
+    columns.map(({ name }) => name),
+  );
+  // The aggregates of a subquery have already applied their conditions to its rows.
+  const list = query.kind === "select" && query.stars.length === 0 ? query.places?.list : undefined;
+  const own = (expressions: readonly Expression[] = []): readonly string[] =>
+    expressions.flatMap((one) => (list && one.start >= list.start && one.end <= list.end ? sqlOf(sql, one) : []));
   const measurements = columns
     .filter(({ isMeasured, type }) => isMeasured && isNumeric(type))
     .map((column): Measurement => {
@@ -72,7 +82,13 @@ export function chartShape(
         unit: unit === "count" ? unit : (unitOfAlias(name) ?? unit ?? "number"),
         isAdditive: column.isAdditive === true,
         isZeroIfMissing: column.isZeroIfEmpty === true && !restriction.dropsRows,
-        filter: column.filter ?? allOf(),
+        filter: {
+          ...(column.filter ?? allOf()),
+          conditions: [
+            ...own(column.counted?.conditions).map((condition) => `(${condition})`),
+            ...own(column.counted?.present).map((value) => `(${value}) IS NOT NULL`),
+          ],
+        },
         selectsErrors: column.selectsErrors === true || restriction.selectsErrors,
       };
     });
@@ -82,6 +98,8 @@ export function chartShape(
     labels: keys.filter((key) => key !== time).map(({ index, field = null }) => ({ index, field })),
     measurements,
     filter: restriction.filter,
+    rows,
+    dropsRows: restriction.dropsRows,
     sources: [...new Set(logs.flatMap(({ from }) => from ?? []))],
     isOrdered: query.orderBy.length > 0,
   };

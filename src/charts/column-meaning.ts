@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "../base/time-units.js";
 import { AGGREGATE_NAMES, SYNONYMS, type SyntaxQuery, type SyntaxSource } from "../engine/front/sql.js";
 import { parseInterval } from "../engine/front/time.js";
 import { allOf, type BucketWidth, type LineFilter, UNKNOWN_FILTER, type Unit } from "./chart-model.js";
-import { type Expression, filterOf, selectsErrors } from "./condition-search.js";
+import { type Expression, filterOf, presentFilter, selectsErrors } from "./condition-search.js";
 import { unitOfField } from "./units.js";
 
 type Select = Extract<SyntaxQuery, { readonly kind: "select" }>;
@@ -23,6 +23,8 @@ export interface Meaning {
   /** For example, `p95 of duration_ms`. */
   readonly title?: string | undefined;
   readonly filter?: LineFilter;
+  /** What the records that an aggregate counts satisfy. `present` are the expressions that are not NULL for them. */
+  readonly counted?: Readonly<Record<"conditions" | "present", readonly Expression[]>> | undefined;
   readonly selectsErrors?: boolean;
   readonly bucket?: { readonly width: BucketWidth; readonly of: string | undefined; readonly call: Expression };
 }
@@ -62,8 +64,9 @@ export function meaningOfColumn(query: SyntaxQuery, index: number, name: string)
   const starred = select.stars.length > 0 ? meaningIn(select.source, name) : undefined;
   const meaning = item === undefined ? (starred ?? {}) : meaningOf(item.expression, select);
   if (query.kind === "select") return meaning;
+  const textOf = (one: Meaning): string => JSON.stringify({ ...one, counted: undefined });
   const others = query.arms.slice(1).map((arm) => meaningOfColumn(arm, item ? select.items.indexOf(item) : -1, name));
-  const isAlike = others.every((other) => JSON.stringify(other) === JSON.stringify(meaning));
+  const isAlike = others.every((other) => textOf(other) === textOf(meaning));
   return isAlike ? meaning : { isMeasured: meaning.isMeasured === true, filter: UNKNOWN_FILTER };
 }
 
@@ -104,8 +107,8 @@ function findMeaning(expression: Expression, select: Select): Meaning {
   if (expression.kind !== "binary" || !isMeasured) return { isMeasured };
   const { left, operator, right } = expression;
   if (isPercentage(expression, select)) {
-    const { selectsErrors = false, filter = allOf() } = meaningOf(numeratorOf(expression), select);
-    return { isMeasured, unit: "percent", selectsErrors, filter };
+    const { selectsErrors = false, filter = allOf(), counted } = meaningOf(numeratorOf(expression), select);
+    return { isMeasured, unit: "percent", selectsErrors, filter, counted };
   }
   const isScaled = (operator === "*" || operator === "/") && right.kind === "number";
   const scaled = isScaled ? left : operator === "*" && left.kind === "number" ? right : undefined;
@@ -113,7 +116,7 @@ function findMeaning(expression: Expression, select: Select): Meaning {
 }
 
 /** Returns the expressions directly within an expression. */
-function operandsOf(node: object): readonly Expression[] {
+export function operandsOf(node: object): readonly Expression[] {
   return Object.entries(node).flatMap(([key, value]) => {
     if (typeof value !== "object" || value === null || key === "query") return [];
     return "kind" in value && "start" in value ? [value] : operandsOf(value);
@@ -153,6 +156,8 @@ function meaningOfCall(expression: Expression, call: Call, select: Select): Mean
     const conditions = [call.filter, name === "count_if" ? (first ?? null) : null];
     const isDistinct = call.distinct || name === "approx_count_distinct";
     const subject = call.arguments.length === 1 && call.filter === null ? argument.field : undefined;
+    const present = name === "count" && first !== undefined && first.kind !== "number" ? [first] : [];
+    const hasValue = present.length === 0 ? allOf() : presentFilter(argument.field);
     const title = subject && (isDistinct && isCount ? `distinct ${subject}` : `${name} of ${subject}`);
     return {
       isMeasured: true,
@@ -160,7 +165,8 @@ function meaningOfCall(expression: Expression, call: Call, select: Select): Mean
       isZeroIfEmpty: isCount || name === "sum",
       unit: isCount ? "count" : unit,
       title: call.star && call.filter === null ? "lines" : title,
-      filter: allOf(...conditions.map((condition) => filterOf(condition, fieldIn(select)))),
+      counted: { conditions: conditions.flatMap((condition) => condition ?? []), present },
+      filter: allOf(hasValue, ...conditions.map((condition) => filterOf(condition, fieldIn(select)))),
       selectsErrors: conditions.some((condition) => selectsErrors(condition, fieldIn(select))),
     };
   }

@@ -50,12 +50,23 @@ function comparisonOf(condition: Expression, fieldOf: FieldOf): Comparison | und
 
 const exactly = (...terms: readonly string[]): LineFilter => ({ terms, isExact: true });
 
+/** Selects the records that have a field. */
+export const presentFilter = (field: string | undefined): LineFilter =>
+  field === undefined ? UNKNOWN_FILTER : exactly(`${fieldPrefix(field)}*`);
+
+/** SQL compares text exactly, whereas a term without a capital also matches other spellings. Levels have only one. */
+export const mayHaveCaseTwins = (field: string, value: string): boolean =>
+  field !== "_level" &&
+  value === value.toLowerCase() &&
+  value !== value.toUpperCase() &&
+  !/^(?:true|false)$/.test(value);
+
 /** In SQL, a negated test is still false for NULL. */
 const negated = (field: string, term: string): LineFilter => exactly(`${fieldPrefix(field)}*`, `-${term}`);
 
 function comparisonFilter({ field, operator, values }: Comparison, isNegated: boolean): LineFilter {
   const prefix = fieldPrefix(field);
-  const texts = values.map((value) => fieldTerm(field, value).slice(prefix.length));
+  const texts = values.map((value) => fieldTerm(field, value, mayHaveCaseTwins(field, value)).slice(prefix.length));
   if (operator === "=" || operator === "<>") {
     const term = prefix + (texts.length === 1 ? texts.join() : `(${texts.join(" OR ")})`);
     return isNegated === (operator === "=") ? negated(field, term) : exactly(term);

@@ -1,5 +1,6 @@
 /** Splits the rows of a result by their labels, and names and colors the groups. */
 
+import { sqlString, sqlTime } from "../base/sql-text.js";
 import { fieldTerm } from "../engine/front/search.js";
 import {
   allOf,
@@ -10,7 +11,7 @@ import {
   type SeriesColor,
   UNKNOWN_FILTER,
 } from "./chart-model.js";
-import { fieldPrefix, toneOfLevel } from "./condition-search.js";
+import { fieldPrefix, mayHaveCaseTwins, toneOfLevel } from "./condition-search.js";
 
 export type Row = readonly Cell[];
 
@@ -39,6 +40,14 @@ export function numberIn(row: Row | undefined, index: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
+/** Control characters become calls of `chr`, so that a copied command keeps them. */
+function literalOf(cell: NonNullable<Cell>, type: ChartTable["columns"][number]["type"] | undefined): string {
+  if (typeof cell === "number" && type === "timestamp") return sqlTime(cell);
+  if (typeof cell !== "string" || type === "i64") return String(cell);
+  const literal = sqlString(cell).replace(/\p{Cc}/gu, (found) => `' || chr(${found.codePointAt(0)}) || '`);
+  return literal === sqlString(cell) ? literal : `(${literal})`;
+}
+
 export interface Labeler {
   nameOf(labels: Row): string;
   filterOf(labels: Row): LineFilter;
@@ -55,11 +64,22 @@ export function labelerOf(shape: ChartShape, { columns }: ChartTable, groups: re
     const texts = [...new Set(groups.map(({ labels }) => String(labels[place])))];
     return new Set(texts.map((text) => text.toLowerCase())).size < texts.length;
   });
+  const conditionAt = (cell: Cell, place: number): readonly string[] => {
+    const index = shape.labels[place]?.index ?? 0;
+    const key = shape.rows.keys[index];
+    if (!key) return [];
+    if (cell === null) return [`(${key.sql}) IS NULL`];
+    const value = literalOf(cell, columns[index]?.type);
+    return [key.isList ? `list_contains(${key.sql}, ${value})` : `(${key.sql}) = ${value}`];
+  };
   const filterAt = (cell: Cell, place: number): LineFilter => {
-    const field = shape.labels[place]?.field ?? null;
-    if (field === null) return UNKNOWN_FILTER;
-    const term = cell === null ? `-${fieldPrefix(field)}*` : fieldTerm(field, textOf(cell, place), hasCaseTwins[place]);
-    return { terms: [term], isExact: true };
+    const [field, conditions] = [shape.labels[place]?.field ?? null, conditionAt(cell, place)];
+    if (field === null) return { ...UNKNOWN_FILTER, conditions };
+    const text = textOf(cell, place);
+    // The result does not show the spellings of the groups that it has dropped.
+    const matchesCase = hasCaseTwins[place] || (shape.dropsRows && mayHaveCaseTwins(field, text));
+    const term = cell === null ? `-${fieldPrefix(field)}*` : fieldTerm(field, text, matchesCase);
+    return { terms: [term], isExact: true, conditions };
   };
   return {
     nameOf: (labels) => labels.map((cell, place) => textOf(cell, place) || '""').join(", "),

@@ -99,11 +99,12 @@ function byChange(candidates: readonly Candidate[], intervals: number): readonly
 
 /** Selects the lines of all groups but `shown`. */
 function restFilter(shown: readonly LineFilter[]): LineFilter {
-  if (!shown.every(({ isExact }) => isExact)) return UNKNOWN_FILTER;
+  const conditions = shown.map((filter) => `(${filter.conditions?.join(" AND ") || "true"}) IS NOT TRUE`);
+  if (!shown.every(({ isExact }) => isExact)) return { ...UNKNOWN_FILTER, conditions };
   const excluded = shown
     .map(({ terms }) => terms.join(" "))
     .map((text) => (/^-| /.test(text) ? `-(${text})` : `-${text}`));
-  return { terms: excluded, isExact: true };
+  return { terms: excluded, isExact: true, conditions };
 }
 
 export interface TimeChartOptions {

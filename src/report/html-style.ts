@@ -77,6 +77,11 @@ tbody th { width: 70%; text-align: left; white-space: normal; overflow-wrap: any
 details { margin-top: 2px; color: var(--muted); font-size: 11.5px; }
 details table { color: var(--text); }
 summary { cursor: pointer; }
+button.lines { min-height: 24px; margin: -4px 0 -4px 8px; padding: 0; border: 0; background: none; color: var(--muted); font: inherit;
+  font-size: 11.5px; text-decoration: underline; cursor: pointer; }
+button.lines::after { content: "copy command"; }
+button.lines.copied::after { content: "copied"; }
+[data-embedded] button.lines::after { content: "show lines"; }
 pre { margin: 4px 0; overflow-x: auto; font-size: 12px; white-space: pre-wrap; }
 mark { background: none; color: var(--text); font-weight: bold; }
 .hours { display: flex; gap: 1px; }
@@ -92,5 +97,5 @@ mark { background: none; color: var(--text); font-weight: bold; }
 @media (max-width: 900px) { .hero { grid-template-columns: minmax(0, 1fr); } .panels { columns: 1; } }
 @media (max-width: 640px) { main { padding: 0 12px 24px; } .graph, .trend { display: none; } .filters input { margin: 0; }
   th, td { padding: 4px; } #new-messages td:nth-child(4) { white-space: normal; } }
-@media print { .filters, .hero button { display: none; } body { background: none; } i, b, rect { print-color-adjust: exact; } }
+@media print { .filters, .hero button, button.lines { display: none; } body { background: none; } i, b, rect { print-color-adjust: exact; } }
 `;

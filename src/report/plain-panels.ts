@@ -20,11 +20,16 @@ export function summaryList(summary: Report["summary"]): string {
 /** The counts over time of the rows that have them. */
 export type Trends = ReadonlyMap<PanelRow, readonly number[]>;
 
-/** Returns a `<section>` with a table, plus a chart for a timeline panel. */
-export function panelSection(panel: Panel, summary: Report["summary"], trends?: Trends): string {
+/** Returns a `<section>` with a table, plus a chart for a timeline panel. `actionOf` returns HTML to follow the name of a row. */
+export function panelSection(
+  panel: Panel,
+  summary: Report["summary"],
+  trends?: Trends,
+  actionOf?: (row: PanelRow) => string,
+): string {
   const remark = subtitleOf(panel, summary);
   const isDrawn = panel.id === "requests" || panel.id === "levels";
-  const rows = table(panel, summary, trends);
+  const rows = table(panel, summary, trends, actionOf);
   return `<section id="${panel.id}">
 <h2>${panel.title}${remark === "" ? "" : ` <small>${remark}</small>`}</h2>
 ${isDrawn ? `${timelineChart(columnsOf(panel.rows)).text}\n<details><summary>Data table</summary>${rows}</details>` : rows}
@@ -40,7 +45,12 @@ const columnsOf = (rows: readonly PanelRow[]): readonly ChartColumn[] =>
 
 const hourText = (hour: number): string => `${String(hour).padStart(2, "0")}:00`;
 
-function table(panel: Panel, summary: Report["summary"], trends: Trends | undefined): string {
+function table(
+  panel: Panel,
+  summary: Report["summary"],
+  trends: Trends | undefined,
+  actionOf?: (row: PanelRow) => string,
+): string {
   const columns = figureColumns(panel, summary);
   const isHourly = panel.rows.some(({ hours }) => hours !== undefined);
   const graph = isHourly ? "graph" : "bar";
@@ -50,7 +60,7 @@ function table(panel: Panel, summary: Report["summary"], trends: Trends | undefi
     const tone = panel.id === "status" ? statusTone(row.label) : row.level && LEVEL_TONES[row.level];
     const figures = columns.map(({ text }) => text(row));
     const trend = trends?.get(row);
-    return `<tr${tone ? ` class="${tone}"` : ""}><th scope="row">${escaped(labelText(row))}${example(row)}</th>${trend ? `<td class="trend">${trendChart(trend).text}</td>` : ""}${figures
+    return `<tr${tone ? ` class="${tone}"` : ""}><th scope="row">${escaped(labelText(row))}${actionOf?.(row) ?? ""}${example(row)}</th>${trend ? `<td class="trend">${trendChart(trend).text}</td>` : ""}${figures
       .map((figure) => `<td>${escaped(figure)}</td>`)
       .join("")}<td class="${graph}">${drawn}</td></tr>`;
   });

@@ -24,6 +24,11 @@ export interface ClusterView {
   readonly lostNode?: string | undefined;
   /** Why no node responds. `members` is then out of date. */
   readonly problem?: string | undefined;
+  /**
+   * Set with `problem`. `refused`: the nodes no longer accept the user. `own-node`: the console can use only `node`, so the
+   * others may be up. `all-nodes`: it has tried every node.
+   */
+  readonly cause?: "refused" | "own-node" | "all-nodes" | undefined;
 }
 
 interface MemberChange {
@@ -79,11 +84,17 @@ export class ClusterWatch {
         const cause = error instanceof Error ? error.cause : undefined;
         const isRefused = cause instanceof Error && "reason" in cause && cause.reason === "CERTIFICATE_ENDED";
         this.refusal = isRefused ? cause.message : undefined;
-        this.view = { ...this.view, problem: failureOf(error).message };
+        this.view = { ...this.view, problem: failureOf(error).message, cause: this.#causeOf(isRefused, error) };
         if (!goesOn()) return;
         await setTimeout(POLL_INTERVAL_MS);
       }
     }
+  }
+
+  /** The user of an admin socket may have no certificate for the other nodes. */
+  #causeOf(isRefused: boolean, error: unknown): ClusterView["cause"] {
+    if (isRefused || failureOf(error).code === "forbidden") return "refused";
+    return isSocketAddress(this.view.addresses[0] ?? "") || this.view.addresses.length === 1 ? "own-node" : "all-nodes";
   }
 
   #update({ self, members }: ListedCluster, address: string): void {

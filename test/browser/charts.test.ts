@@ -86,14 +86,14 @@ describeInChromium("A chart", ({ visit }) => {
     await page.getByText("1,260 rows").waitFor();
   });
 
-  it("becomes a panel whose interval follows the dashboard's range", async () => {
+  it("becomes a panel that keeps its interval", async () => {
     await open();
     await page.getByRole("button", { name: "Add to dashboard" }).click();
-    await page.getByText("SELECT $time AS t, route").waitFor();
+    await page.getByRole("dialog").getByText(SQL).waitFor();
     await page.getByLabel("Name").fill("Shop API");
     await page.getByRole("button", { name: "Add panel" }).click();
     await page.getByRole("region", { name: "N by route" }).getByRole("slider").press("Home");
-    await expect.poll(async () => (await readings())[0]).toBe(linesOf(119, 0));
+    await expect.poll(async () => (await readings())[0]).toBe(linesOf(0, 0));
   });
 
   it("is drawn in a terminal, where a result without one is a table", async () => {

@@ -143,7 +143,7 @@ describeInChromium("Explore", ({ visit }) => {
     test("the time range and the zone follow to another page", async () => {
       const { page } = await visit(ui.url, { timezoneId: "Asia/Tokyo" });
       await page.locator(".time-range").click();
-      await button(page, "Use local time").click();
+      await page.getByText("Times are in Asia/Tokyo. Use UTC").waitFor();
       await page.getByLabel("From", { exact: true }).fill("2026-03-10 22:00");
       await page.getByLabel("To", { exact: true }).fill("2026-03-10 22:30");
       await button(page, "Apply").click();
@@ -201,7 +201,7 @@ describeInChromium("Explore", ({ visit }) => {
         .getByText(/[\d,]+ lines skipped, with [\d,]+ errors/)
         .first()
         .waitFor();
-      expect(await copied(page, "Copy command")).toBe(`logmr tail -e marker ${logs}`);
+      expect(await copied(page, "Copy command")).toBe(`logmr tail -e marker --tz UTC ${logs}`);
       await button(page, "Show them").click();
       await page.locator(".total", { hasText: "3,000 lines" }).waitFor();
     });

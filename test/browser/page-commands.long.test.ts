@@ -105,9 +105,7 @@ async function checkLines(page: Page, id: string, saved: readonly Row[]): Promis
   if (rows.length === 0 || requests === undefined) return;
   await page.locator(`[data-open='${rows[0]}']`).dispatchEvent("click");
   const [command = ""] = await attributes(page.locator(`#panel-${id} .detail [data-copy]`), "data-copy");
-  expect
-    .soft(resultOf(command.replace(" LIMIT 50", "").replace("SELECT _raw", "SELECT 1")).length, command)
-    .toBe(requests);
+  expect.soft(resultOf(command.replace("SELECT _raw", "SELECT 1")).length, command).toBe(requests);
   await page.locator(`[data-open='${rows[0]}']`).dispatchEvent("click");
 }
 

@@ -120,7 +120,7 @@ export interface PanelEvent {
   readonly type: "panel";
   readonly index: number;
   readonly table: ChartTable;
-  /** The role of each column in a chart. Its filter does not repeat `search`. */
+  /** The role of each column in a chart. Its filter does not repeat `search`, but its `rows` do. */
   readonly shape: ChartShape;
   /** The result for the earlier range, with its own times. For a stat without `compare`, that is a day earlier. */
   readonly earlier?: { readonly shiftMs: number; readonly table: ChartTable };
@@ -131,6 +131,8 @@ export interface PanelEvent {
   readonly inputs: readonly string[];
   /** For a link to Explore: the panel's search, the filter and the variables, without the ignored terms. */
   readonly search: string;
+  /** Whether the query skipped lines that do not parse. */
+  readonly skipsLines: boolean;
   /** The fields of the filter and the variables that the panel's logs lack. Their terms are ignored. */
   readonly ignoredFields: readonly string[];
   /** The panel is partial if `missing` or `absentNodes` is not empty. */

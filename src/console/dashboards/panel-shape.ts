@@ -19,8 +19,8 @@ export function panelShape(
   stepMs: number,
   byColumn: string,
 ): ChartShape {
-  if (panel.sql !== undefined) return chartShape(expandPanelSql(panel.sql, stepMs), table);
   const shape = chartShape(sql, table);
+  if (panel.sql !== undefined) return { ...chartShape(expandPanelSql(panel.sql, stepMs), table), rows: shape.rows };
   const selectsErrors = search.terms.some(({ text }) => ERROR_TERM.test(text));
   return {
     ...shape,

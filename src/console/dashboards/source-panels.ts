@@ -174,6 +174,7 @@ class SourcePanels {
       range: frame.read,
       inputs: snapshot.names,
       search: terms.reduce((text, term) => withTerm(parseSearch(text), term), search.text),
+      skipsLines: panel.sql !== undefined && table.counters.unparsed > 0,
       ignoredFields,
       coverage: coverageOf({ status, notes: allNotes, skippedBytes, bytes: table.counters.bytes }),
     };

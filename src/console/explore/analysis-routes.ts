@@ -2,7 +2,6 @@
 
 import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
 import type { Backtest } from "../../analysis/rules/backtest.js";
-import { parseRules } from "../../analysis/rules/parse-rules.js";
 import type { WhyResult } from "../../analysis/series/why-model.js";
 import type { Analyzed } from "../../client/analyze-logs.js";
 import { backtestLogs } from "../../client/backtest-logs.js";
@@ -12,6 +11,7 @@ import { whyLogs, windowOf } from "../../client/why-logs.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { choice, required, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute } from "../../service/route.js";
+import { parseFormRules } from "../routes/parse-form-rules.js";
 import { coverageOf } from "./lines.js";
 import type { Coverage } from "./model.js";
 import { SEARCH } from "./search-route.js";
@@ -72,7 +72,7 @@ export const backtestRoute = eventRoute({
   summary: "Replay alert rules over the inputs, as logmr alerts test does.",
   body: { ...SELECTION, rules: required(text("The rules, in YAML.")) },
   async run({ rules: yaml, ...times }, { options }, emit: Emit<BacktestEvent>) {
-    const { rules } = parseRules("rules", yaml, { hasInputs: true });
+    const { rules } = parseFormRules(yaml, { hasInputs: true });
     const { backtests } = await backtestLogs(options, rules, timesOf(times, undefined, ""));
     await emit({ type: "result", backtests });
   },

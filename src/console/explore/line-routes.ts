@@ -4,15 +4,17 @@ import { IS_ERROR } from "../../analysis/error-conditions.js";
 import { allOf, rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/series/fields.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
+import { msOf } from "../../base/time-units.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import { MatchQuery } from "../../client/search/match-query.js";
 import { searchLabel, withReachableLogs } from "../../client/search/search-logs.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
-import { parseSearch } from "../../engine/front/search.js";
+import { parseSearch, type RecordPosition } from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";
 import type { Value } from "../../job/result.js";
+import { movedFile } from "../../service/operations/moved-record.js";
 import { sendTable } from "../../service/operations/tables.js";
 import { choice, flag, required, text, texts } from "../../service/parameters.js";
 import { type Emit, eventRoute, LIGHT_PAGE, route } from "../../service/route.js";
@@ -20,7 +22,7 @@ import { optionsOf } from "../../service/scope.js";
 import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { DurationsEvent, LinesEvent, Percentiles } from "./model.js";
 import { DEFAULT_LIMIT, LIMIT, SEARCH, WITH_FIELDS } from "./search-route.js";
-import { allMatches, columnsOfLogs, NEWEST_FIRST, orderBy, sortedPage } from "./sorted-lines.js";
+import { allMatches, columnsOfLogs, NEWEST_FIRST, orderBy, sortedPage, sqlOfMatches } from "./sorted-lines.js";
 import { gridOf } from "./time-grid.js";
 
 const SORT = text("A column, after - for descending order. The default is -_time.");
@@ -45,6 +47,19 @@ function queryOf(
   return new MatchQuery(snapshot, { search: parseSearch(text), ...range, ...more });
 }
 
+/** After a rotation, the cursor's record has another file name, so `page` may repeat the lines of that time. */
+async function rotatedCursor(
+  snapshot: Snapshot,
+  cursor: RecordPosition,
+  page: LinesEvent,
+): Promise<RecordPosition | undefined> {
+  const [first] = page.lines;
+  const timeMs = cursor.time === null ? null : msOf(cursor.time);
+  if (first === undefined || first.timeMs !== timeMs || timeMs === null) return undefined;
+  const file = await movedFile(snapshot, { ...cursor, timeMs });
+  return file === undefined ? undefined : { ...cursor, file };
+}
+
 export const linesRoute = eventRoute({
   ...LIGHT_PAGE,
   name: "explore/lines",
@@ -63,17 +78,23 @@ export const linesRoute = eventRoute({
       const [limit, columns] = [body.limit || DEFAULT_LIMIT, body.withFields ? tableFields(snapshot) : undefined];
       const query = queryOf(snapshot, text, body, { columns });
       if (sort !== NEWEST_FIRST) return await emit(await sortedPage(query, sort, limit, cursor));
-      const request = { columns, cursor: cursor === undefined ? undefined : parseCursor(cursor) };
-      const pageSince = (since: string | undefined): Promise<LinesEvent> =>
-        pageOfLines(queryOf(query.snapshot, text, { ...body, since }, request), limit);
-      const nearest = near === undefined ? undefined : await pageSince(near);
-      const page = nearest?.cursor ? nearest : await pageSince(body.since);
+      const pageAfter = async (position: RecordPosition | undefined): Promise<LinesEvent> => {
+        const pageSince = (since: string | undefined): Promise<LinesEvent> =>
+          pageOfLines(queryOf(snapshot, text, { ...body, since }, { columns, cursor: position }), limit);
+        const nearest = near === undefined ? undefined : await pageSince(near);
+        return nearest?.cursor ? nearest : await pageSince(body.since);
+      };
+      const position = cursor === undefined ? undefined : parseCursor(cursor);
+      const first = await pageAfter(position);
+      const rotated = position && (await rotatedCursor(snapshot, position, first));
+      const page = rotated === undefined ? first : await pageAfter(rotated);
       if (!body.withTotal) return await emit(page);
-      const { total } = await allMatches(query);
+      const { total, condition } = await allMatches(query);
       const { missing, absentNodes, keptUntil } = coverageOf(query.coverage);
       await emit({
         ...page,
         total,
+        sql: await sqlOfMatches(query, condition, sort),
         coverage: { ...page.coverage, missing, absentNodes, ...(keptUntil && { keptUntil }) },
       });
     }),

@@ -110,6 +110,8 @@ export interface LinesEvent {
   readonly coverage: Coverage;
   /** The number of all matches, if it was requested. */
   readonly total?: number;
+  /** With `total`: the SQL of the search alone, that of the search within its time range, and the ORDER BY clause. */
+  readonly sql?: Readonly<Record<"condition" | "where" | "orderBy", string>>;
 }
 
 /** The 95th percentile in milliseconds for each bucket of the histogram. It is null without a timed request. */
@@ -183,6 +185,8 @@ export interface RecordEvent {
   readonly patternTerm: string | null;
   /** The ID of the record's trace or request. */
   readonly traceId: string | null;
+  /** The field that has this ID, unless it was found in the text. */
+  readonly traceField: string | null;
 }
 
 /** A break in a live tail. `skipped` is the time of lines that were too many to show. */

@@ -84,7 +84,14 @@ export const recordRoute = eventRoute({
         signature === null ? "_pattern" : EXCEPTION_COLUMNS.signature,
         String(signature ?? pattern),
       );
-      await emit({ type: "record", raw: record.raw, fields, patternTerm, traceId });
+      await emit({
+        type: "record",
+        raw: record.raw,
+        fields,
+        patternTerm,
+        traceId,
+        traceField: traced?.value ? traced.name : null,
+      });
     }),
 });
 

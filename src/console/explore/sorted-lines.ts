@@ -1,6 +1,6 @@
 /** Reads all matches of a search in the order of a column. */
 
-import { hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
+import { allOf, hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
 import { columnsOf, durationsOf, type Field } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { fileCondition, sqlName, sqlString } from "../../base/sql-text.js";
@@ -57,6 +57,17 @@ export async function orderBy(snapshot: Snapshot, sort: string): Promise<string>
   return `ORDER BY ${key} ${direction} NULLS LAST, ${position("DESC")}`;
 }
 
+/** Returns the SQL with which a query finds the same matches in the same order. */
+export const sqlOfMatches = async (
+  query: MatchQuery,
+  inRange: string,
+  sort: string,
+): Promise<NonNullable<LinesEvent["sql"]>> => ({
+  condition: query.predicate,
+  where: allOf(query.predicate, inRange),
+  orderBy: await orderBy(query.snapshot, sort),
+});
+
 /** The cursor is the number of preceding lines. Throws a {@link CommandError} for any other. */
 export async function sortedPage(query: MatchQuery, sort: string, limit: number, cursor = "0"): Promise<LinesEvent> {
   if (!/^\d{1,9}$/.test(cursor)) {
@@ -66,7 +77,8 @@ export async function sortedPage(query: MatchQuery, sort: string, limit: number,
     );
   }
   const { total, ...selection } = await allMatches(query);
-  const clauses = `${await orderBy(query.snapshot, sort)} LIMIT ${limit} OFFSET ${cursor}`;
+  const sql = await sqlOfMatches(query, selection.condition, sort);
+  const clauses = `${sql.orderBy} LIMIT ${limit} OFFSET ${cursor}`;
   const records = await query.records({ ...selection, clauses });
   const lineOf = lineMaker(query.request.search, query.request.columns);
   const end = Number(cursor) + limit;
@@ -76,5 +88,6 @@ export async function sortedPage(query: MatchQuery, sort: string, limit: number,
     cursor: end < total ? String(end) : null,
     coverage: coverageOf(query.coverage),
     total,
+    sql,
   };
 }

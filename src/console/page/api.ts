@@ -58,7 +58,7 @@ export async function post(path: string, body: object, abort?: AbortSignal): Pro
 
 /** Whether a request failed because a node or the console did not respond. */
 export const isOutage = (error: unknown): boolean =>
-  error instanceof ApiError && ["offline", "unreachable", "unavailable", "incomplete"].includes(error.code);
+  error instanceof ApiError && ["offline", "unreachable", "unavailable", "precondition"].includes(error.code);
 
 const isBusy = (error: unknown): boolean => error instanceof ApiError && error.code === "busy";
 

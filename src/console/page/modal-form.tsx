@@ -5,6 +5,7 @@ import { useEffect, useId, useRef, useState } from "preact/hooks";
 import type { Conflict, Side } from "../../base/three-way-merge.js";
 import { messageOf } from "./api.js";
 import { ConflictChoice } from "./conflict-choice.js";
+import { inFormWords, type Labels } from "./form-words.js";
 import { visible } from "./format.js";
 import { Problem } from "./parts.js";
 
@@ -30,6 +31,8 @@ interface ModalFormProps {
   readonly isNarrow?: boolean;
   /** The label of the button that submits. Without it, the form changes nothing. */
   readonly action: string | undefined;
+  /** An error calls the fields by these. */
+  readonly labels?: Labels;
   /** Further buttons. */
   readonly buttons?: ComponentChildren;
   readonly children?: ComponentChildren;
@@ -43,6 +46,7 @@ export function ModalForm({
   title,
   isNarrow,
   action,
+  labels,
   buttons,
   children,
   onSubmit,
@@ -67,7 +71,7 @@ export function ModalForm({
       else onClose();
     } catch (error) {
       setConflicts(error instanceof ConflictError ? error.found : undefined);
-      if (!(error instanceof ConflictError)) setProblem(visible(messageOf(error)));
+      if (!(error instanceof ConflictError)) setProblem(visible(inFormWords(messageOf(error), labels)));
     }
     setBusy(false);
   };

@@ -4,8 +4,10 @@ import type { ComponentChildren, JSX } from "preact";
 import type { NoteLines } from "../../job/note.js";
 import { bytes, duration, percent } from "./format.js";
 import { params, setParams } from "./location.js";
+import { flagsOf } from "./selection-links.js";
 import { status } from "./status.js";
 import { TimeRange, timeOptions } from "./time-range.js";
+import { zoneName } from "./times.js";
 import { copy } from "./toast.js";
 
 export type Tone = "good" | "warn" | "bad";
@@ -159,11 +161,13 @@ export const selection = ({ value } = params): Selection => ({
   allowIncomplete: value.has("gaps"),
 });
 
-export const selectionWords = ({ since, until, tz, allowIncomplete }: Omit<Selection, "inputs">): readonly string[] => [
-  ...(since === undefined ? [] : ["--since", since]),
-  ...(until === undefined ? [] : ["--until", until]),
-  ...(tz === undefined ? [] : ["--tz", tz]),
-  ...(allowIncomplete ? ["--allow-incomplete"] : []),
+/** The zone is always named, because a command would otherwise use that of its machine. */
+export const selectionWords = (
+  options: Omit<Selection, "inputs"> & { readonly accessLogs?: boolean | undefined },
+): readonly string[] => [
+  ...flagsOf({ since: options.since, until: options.until, tz: zoneName() }),
+  ...(options.accessLogs ? ["--access-logs"] : []),
+  ...(options.allowIncomplete ? ["--allow-incomplete"] : []),
 ];
 
 /** A link can select several inputs. Such a selection appears as one more option. */
@@ -172,7 +176,12 @@ export function SelectionControls(): JSX.Element {
   const chosen = inputs.join(", ");
   return (
     <>
-      <select class="field" aria-label="Logs" value={chosen} onChange={(e) => setParams({ in: e.currentTarget.value })}>
+      <select
+        class="field"
+        aria-label="Logs"
+        value={chosen}
+        onChange={(e) => setParams({ in: e.currentTarget.value, access: undefined })}
+      >
         {[...new Set(["", ...status.value.inputs, chosen])].map((input) => (
           <option key={input} value={input}>
             {input || "All logs"}
@@ -191,7 +200,3 @@ export function SelectionControls(): JSX.Element {
     </>
   );
 }
-
-/** Explains an error in the words of the page. */
-export const withGapsHint = (error: string | undefined): string | undefined =>
-  error?.replace(/(?:pass|use|with) --allow-incomplete/gi, 'check "Allow gaps"');

@@ -1,30 +1,38 @@
 /** Shows the page that `logmr report` writes, in a sandboxed frame. */
 
 import type { JSX, TargetedEvent } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { ReportMessage } from "../../base/report-message.js";
 import type { ReportEvent } from "../../service/operations/report.js";
-import {
-  Button,
-  Caveats,
-  Problem,
-  ProgressText,
-  SelectionControls,
-  selection,
-  selectionWords,
-  withGapsHint,
-} from "./parts.js";
+import { params, setParams } from "./location.js";
+import { Button, Caveats, Problem, ProgressText, SelectionControls, selection, selectionWords } from "./parts.js";
 import { save } from "./save.js";
+import { linkOf } from "./selection-links.js";
 import { commandLine, status } from "./status.js";
+import { zoneName } from "./times.js";
 import { copy } from "./toast.js";
 import { useEvents } from "./use-stream.js";
 
 export function ReportPage(): JSX.Element {
-  const selected = selection();
+  // Without a zone, a report would use the log's own offset.
+  const selected = { ...selection(), tz: zoneName() };
+  // The filters refer to the time slots of one report.
+  const [key, shownKey] = [JSON.stringify(selected), useRef<string>(undefined)];
+  useEffect(() => {
+    if (shownKey.current !== undefined) setParams({ filters: undefined }, { replace: true });
+    shownKey.current = key;
+  }, [key]);
   const { events, isRunning, elapsedMs, error } = useEvents<ReportEvent>("report", selected);
   const html = events.report?.html;
   const { doneBytes = 0, totalBytes = 0 } = events.progress ?? {};
   const inputs = selected.inputs.length > 0 ? selected.inputs : status.value.inputs;
   const command = (): string =>
     commandLine(["report", ...selectionWords({ ...selected, since: events.report?.since ?? selected.since })], inputs);
+  const openLines = (sql: string): void => {
+    const { since, until } = events.report ?? {};
+    const gaps = selected.allowIncomplete ? "1" : undefined;
+    location.hash = linkOf({ sql, inputs: selected.inputs, since, until }, { access: "1", gaps });
+  };
   return (
     <div class="report-page">
       <div class="page-tools">
@@ -33,7 +41,7 @@ export function ReportPage(): JSX.Element {
         {html !== undefined && <Button onClick={() => void save("report.html", new Blob([html]))}>Save</Button>}
         <Button onClick={() => copy(command(), "Command")}>Copy command</Button>
       </div>
-      <Problem text={withGapsHint(error)} />
+      <Problem text={error} />
       <Caveats {...events.caveats} />
       {isRunning && html === undefined && (
         <p class="page-empty" role="status">
@@ -45,12 +53,23 @@ export function ReportPage(): JSX.Element {
           )}
         </p>
       )}
-      {html !== undefined && <Frame key={html} html={html} />}
+      {html !== undefined && <Frame key={html} html={html} onLines={openLines} />}
     </div>
   );
 }
 
-function Frame({ html }: { readonly html: string }): JSX.Element {
+function Frame({ html, onLines }: { readonly html: string; onLines(sql: string): void }): JSX.Element {
+  const element = useRef<HTMLIFrameElement>(null);
+  const [filters] = useState(params.peek().get("filters") ?? "");
+  useEffect(() => {
+    const onMessage = ({ source, data }: MessageEvent<ReportMessage>): void => {
+      if (source !== element.current?.contentWindow) return;
+      if (data.kind === "lines") onLines(String(data.sql));
+      else setParams({ filters: String(data.filters) }, { replace: true });
+    };
+    addEventListener("message", onMessage);
+    return () => removeEventListener("message", onMessage);
+  }, [onLines]);
   const send = ({ currentTarget: frame }: TargetedEvent<HTMLIFrameElement>): void => {
     // The console has its own logo, and follows the system's theme.
     const embedded = html.replace("<html", "<html data-embedded");
@@ -58,5 +77,7 @@ function Frame({ html }: { readonly html: string }): JSX.Element {
     if (frame.dataset["sent"] === undefined) frame.contentWindow?.postMessage(embedded, "*");
     frame.dataset["sent"] = "";
   };
-  return <iframe title="Report" src="report-frame" allow="clipboard-write *" onLoad={send} />;
+  return (
+    <iframe title="Report" ref={element} src={`report-frame#${filters}`} allow="clipboard-write *" onLoad={send} />
+  );
 }

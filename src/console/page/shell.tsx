@@ -1,5 +1,6 @@
 /** The frame around every page: the navigation and the warning bands. */
 
+import { effect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { isPaging, rules, watchRules } from "./alerts/rules.js";
@@ -7,7 +8,7 @@ import { token } from "./api.js";
 import { refusedRequests } from "./back-off.js";
 import { health } from "./cluster/health.js";
 import { visible } from "./format.js";
-import { href, pageName } from "./location.js";
+import { href, pageName, params } from "./location.js";
 import { Logo } from "./logo.js";
 import { nameOf, PAGES, type Page } from "./pages.js";
 import { QueryRunner } from "./query/query-runner.js";
@@ -19,11 +20,8 @@ import { zoneName } from "./times.js";
 import { Toast } from "./toast.js";
 
 /** The last parameters of each page, so that switching pages loses neither a search nor a query. */
-const lastVisited = new Map<string, string | undefined>();
-addEventListener("hashchange", ({ oldURL }) => {
-  const [, name, query] = /#\/([^?]+)(.*)/s.exec(oldURL) ?? [];
-  if (name !== undefined) lastVisited.set(name, query);
-});
+const lastVisited = new Map<string, URLSearchParams>();
+effect(() => void lastVisited.set(pageName.value, params.value));
 
 /** Returns the link to a page as it was left, but with the current time range and zone. */
 function linkTo(page: Page): string {
@@ -31,7 +29,7 @@ function linkTo(page: Page): string {
   const range = page.hasTimeRange ? lastRange.value : undefined;
   const isSame =
     range === undefined || (range.since === left.get("since") && range.until === (left.get("until") ?? undefined));
-  const inOldRange = { out: undefined, select: undefined, incident: undefined, live: undefined };
+  const inOldRange = { out: undefined, select: undefined, incident: undefined, live: undefined, filters: undefined };
   return href(nameOf(page), { tz: undefined, ...(!isSame && { ...inOldRange, ...range }) }, left);
 }
 

@@ -51,8 +51,10 @@ function startSignIn(): void {
 
 /** Reloads the page, so that nothing of this person remains in it. */
 async function signOut(): Promise<void> {
-  localStorage.setItem(OTHER_KEY, "");
-  await post("sso/sign-out", {}).catch(() => undefined);
+  if (status.peek().person !== undefined) {
+    localStorage.setItem(OTHER_KEY, "");
+    await post("sso/sign-out", {}).catch(() => undefined);
+  }
   setToken(null);
   clearHistory();
   clearDrafts();
@@ -129,14 +131,14 @@ function TokenForm(props: { readonly isRefused: boolean; readonly isPrimary: boo
   );
 }
 
-/** Shows who is signed in with single sign-on, and their rights. */
+/** Offers to sign out. With single sign-on, it also shows who is signed in, and their rights. */
 export function Account(): JSX.Element | null {
   const { person } = status.value;
-  if (person === undefined || token.value === null) return null;
+  if (token.value === null) return null;
   return (
-    <p class="rail-foot account" title={`Signed in until ${stampOf(person.expiresMs)}`}>
-      <b>{person.name}</b>
-      <span>{person.rights}</span>
+    <p class="rail-foot account" title={person && `Signed in until ${stampOf(person.expiresMs)}`}>
+      {person && <b>{person.name}</b>}
+      {person && <span>{person.rights}</span>}
       <button type="button" onClick={signOut}>
         Sign out
       </button>

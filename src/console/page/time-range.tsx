@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import type { Interval } from "../explore/model.js";
 import { params, setParams } from "./location.js";
 import { closePopover, Popover } from "./popover.js";
+import { zonelessBound } from "./switch-zone.js";
 import { dayOf, isLocalTime, isLong, isoOf, spanOf, stampOf, zoneName, zoneOption } from "./times.js";
 
 const RANGES: ReadonlyMap<string, string> = new Map([
@@ -67,10 +68,12 @@ const pinned = (text: string): string => (Number.isNaN(instantOf(text)) ? text :
 
 /** Switches between UTC and the browser's zone. A typed time such as `21:32` is replaced by its instant in `range`. */
 export function switchZone(range?: Interval | null): void {
-  const { since, until } = timeRange("");
-  const typed = range ? rangeParams(range) : { since: pinned(since), until: until && pinned(until) };
-  const isTyped = until !== undefined || since.includes(":");
-  setParams({ tz: isLocalTime.value ? "UTC" : "local", ...(isTyped && typed) }, { replace: true });
+  const [since, until] = ["since", "until"].map((name) => params.value.get(name) ?? undefined);
+  const bounds = {
+    since: zonelessBound(since, instantOf(since) || (range?.sinceMs ?? Number.NaN)),
+    until: zonelessBound(until, instantOf(until) || (range?.untilMs ?? Number.NaN)),
+  };
+  setParams({ tz: isLocalTime.value ? "UTC" : "local", ...bounds }, { replace: true });
 }
 
 interface TimeRangeProps {

@@ -16,15 +16,16 @@ effect(() => {
   localStorage.setItem(ZONE_KEY, zone);
 });
 
-export const isLocalTime = computed(() => (params.value.get("tz") ?? lastZone.value) === "local");
+/** The browser's zone is the default. */
+export const isLocalTime = computed(() => (params.value.get("tz") ?? lastZone.value) !== "UTC");
 
 const DAY = new Intl.DateTimeFormat("en-US", { month: "short", day: "numeric", timeZone: "UTC" });
 
 /** The name of the zone, as `--tz` takes it. */
 export const zoneName = (): string => (isLocalTime.value ? Intl.DateTimeFormat().resolvedOptions().timeZone : "UTC");
 
-/** The `tz` of a request, or `--tz` of a command. UTC is their default. */
-export const zoneOption = (): string | undefined => (isLocalTime.value ? zoneName() : undefined);
+/** The `tz` of a request, whose default is UTC. */
+export const zoneOption = (): string | undefined => (zoneName() === "UTC" ? undefined : zoneName());
 
 export const isoOf = (ms: number): string => new Date(ms).toISOString().replace(".000", "");
 

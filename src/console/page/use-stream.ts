@@ -2,6 +2,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isOutage, messageOf, stream } from "./api.js";
+import { inFormWords } from "./form-words.js";
 import { isShort, type Outcome, useRecovery } from "./recovery.js";
 
 export interface Request {
@@ -49,7 +50,7 @@ export function useStream<Event extends { readonly type: string }>(
         if (!controller.signal.aborted) setEnd({ key, phase: "done", outcome });
       } catch (error) {
         const outcome = isOutage(error) ? "short" : "failed";
-        if (!controller.signal.aborted) setEnd({ key, phase: "failed", error: messageOf(error), outcome });
+        if (!controller.signal.aborted) setEnd({ key, phase: "failed", error: inFormWords(messageOf(error)), outcome });
       }
     };
     void run();

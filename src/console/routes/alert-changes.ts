@@ -6,7 +6,7 @@ import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { fieldSetsOf } from "../../engine/front/format-spec.js";
 import { masksOf, withMasks } from "../../job/masks.js";
-import { failureOf, HttpError } from "../../service/failure.js";
+import { HttpError } from "../../service/failure.js";
 import { integer, required, text, textsByName } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
 import { nodeOf, type Scope } from "../../service/scope.js";
@@ -30,10 +30,8 @@ const saveRoute = jsonRoute({
     appliedAt: text("That of the rule to replace. Without it, the name must be new."),
   },
   async run({ rules: yaml, appliedAt }, scope) {
-    const { parseRules } = await import("../../analysis/rules/parse-rules.js");
-    const { rules, receivers } = await Promise.resolve()
-      .then(() => parseRules(FILE, yaml))
-      .catch((error: unknown) => Promise.reject(usage(failureOf(error).message)));
+    const { parseFormRules } = await import("./parse-form-rules.js");
+    const { rules, receivers } = parseFormRules(yaml);
     const [rule, another] = rules;
     if (rule === undefined || another !== undefined || receivers.length > 0)
       throw usage("the console saves one rule at a time; use logmr alerts apply for receivers");
@@ -98,9 +96,14 @@ const receiversRoute = jsonRoute({
 
 const draftRoute = jsonRoute({
   name: "alerts/draft",
-  summary: "Turn the query of a chart into that of a rule, which has one row per series.",
+  summary:
+    "Turn the query of a chart into that of a rule, which has one row per series. Return the sources that it names.",
   body: { sql: required(text("The query.")) },
-  run: async ({ sql }) => ({ sql: (await import("../../engine/front/sql.js")).withoutTimeBuckets(sql) }),
+  async run({ sql }) {
+    const { withoutTimeBuckets } = await import("../../engine/front/sql.js");
+    const { sourcesOfRuleSql, withoutSource } = await import("../../analysis/rules/rule-sql.js");
+    return { sql: withoutSource(withoutTimeBuckets(sql)), sources: sourcesOfRuleSql(sql) };
+  },
 });
 
 export const ALERT_CHANGE_ROUTES: readonly Route[] = [saveRoute, silenceRoute, deleteRoute, receiversRoute, draftRoute];

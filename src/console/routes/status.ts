@@ -1,8 +1,12 @@
-import { signedInOf } from "../../client/remote/signed-in.js";
+import { X509Certificate } from "node:crypto";
+import { orElse } from "../../base/or-else.js";
+import { addressesOf, allSignedIn, signedInOf } from "../../client/remote/signed-in.js";
+import { principalOf, type UserPrincipal } from "../../credentials/certificates.js";
 import { formatAndMask } from "../../job/masks.js";
 import type { ClusterView } from "../../service/cluster-watch.js";
 import { jsonRoute } from "../../service/route.js";
-import { inputsOf, nodeFlagOf } from "../../service/scope.js";
+import { inputsOf, nodeFlagOf, type Scope } from "../../service/scope.js";
+import { isSocketAddress } from "../../transport/grpc/node-address.js";
 
 export interface ConsoleStatus {
   /** The paths or sources that requests can select. */
@@ -13,8 +17,18 @@ export interface ConsoleStatus {
   /** The options with which a command reads the logs as the console does, such as `["--node", "10.0.0.5:7401"]`. */
   readonly flags: readonly string[];
   readonly cluster: ClusterView | undefined;
+  /** As whom the console calls a secured cluster. Absent if it has all rights there. */
+  readonly user?: Pick<UserPrincipal, "name" | "roles">;
   /** Who sent the request, with single sign-on. `expiresMs` is a Unix time. */
   readonly person?: { readonly name: string; readonly rights: string; readonly expiresMs: number };
+}
+
+function userOf({ person, cluster }: Scope): ConsoleStatus["user"] {
+  const [address] = cluster?.addresses ?? [];
+  if (address === undefined || (person === undefined && isSocketAddress(address))) return undefined;
+  const credential = person ?? orElse(allSignedIn, []).find((own) => addressesOf(own).includes(address));
+  const principal = credential && principalOf(new X509Certificate(credential.certificate));
+  return principal?.kind === "user" ? { name: principal.name, roles: principal.roles } : undefined;
 }
 
 export const statusRoute = jsonRoute({
@@ -36,7 +50,9 @@ export const statusRoute = jsonRoute({
       inputs.some((input) => input.startsWith(`${name}:`));
     const members = cluster?.members.map((member) => ({ ...member, sources: member.sources.filter(isShown) })) ?? [];
     const person = scope.person && signedInOf(scope.person);
+    const user = userOf(scope);
     return {
+      ...(user && { user }),
       inputs,
       isLocal: cluster === undefined,
       format: format ?? null,

@@ -79,12 +79,29 @@ export function withTerm({ terms }: Pick<Search, "terms">, term: string): string
   return (mayOpenRegex ? [term, ...texts] : [...texts, term]).join(" ");
 }
 
+/** Selects or excludes the matches of any search, or removes that test if `terms` already have it. */
+function withMatches(terms: Search["terms"], search: Search, isExcluded: boolean): string {
+  const selected = search.terms.map(({ text }) => text);
+  const [only = "", another] = selected;
+  const excluded = [another === undefined && /^[^-]\S*$/.test(only) ? `-${only}` : `-(${selected.join(" ")})`];
+  const texts = terms.map(({ text }) => text);
+  const has = (tests: readonly string[]): boolean => tests.every((test) => texts.includes(test));
+  const removed = [selected, excluded].filter(has).flat();
+  const wanted = isExcluded ? excluded : selected;
+  return (has(wanted) ? [] : wanted).reduce(
+    (text, added) => withTerm(parseSearch(text), added),
+    texts.filter((text) => !removed.includes(text)).join(" "),
+  );
+}
+
 /**
- * Selects or excludes a value, given as a {@link fieldTerm}, or removes it if the search already does. A second value of
+ * Selects or excludes a value, given as search text, or removes it if the search already does. A second value of
  * a field is an alternative: `node:(web-1 OR web-2)`.
  */
-export function withValue({ terms }: Search, term: string, isExcluded: boolean): string {
-  const name = fieldFilterOf(parseSearch(term).root)?.name ?? "";
+export function withValue({ terms }: Search, value: string, isExcluded: boolean): string {
+  const search = parseSearch(value);
+  const { name = "", terms: [term, another] = [], isExcluded: isNegated } = fieldFilterOf(search.root) ?? {};
+  if (term === undefined || another !== undefined || isNegated) return withMatches(terms, search, isExcluded);
   const filters = terms.map(({ node }) => fieldFilterOf(node));
   // A value cannot be both selected and excluded, so the last filter of each kind is rewritten.
   const [same = -1, opposite = -1] = [isExcluded, !isExcluded].map((kind) =>

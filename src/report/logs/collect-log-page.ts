@@ -28,21 +28,19 @@ export async function collectLogPage(
   options: ReportOptions,
   command?: LogCells["command"],
 ): Promise<{ readonly report: LogReport; readonly cells: LogCells | undefined }> {
-  const answers = await collectLogWith(run, options, MAX_BARS.page, (fields, grid, pattern) =>
-    cellQueries(options, fields, grid, pattern),
-  );
+  let keys: ReadonlyMap<CellTableName, string> = new Map();
+  const answers = await collectLogWith(run, options, MAX_BARS.page, (fields, grid, pattern) => {
+    keys = keysOf(options, fields, pattern);
+    return cellQueries(options, keys, grid);
+  });
   const { report, more } = answers;
   const isWhole = [...more.values()].every(({ table }) => table.rows.length < MAX_CELLS);
   const commands = command === undefined || options.where !== undefined ? {} : { command };
-  return { report, cells: isWhole ? { ...cellsOf(answers, options), ...commands } : undefined };
+  return { report, cells: isWhole ? { ...cellsOf(answers, keys, options), ...commands } : undefined };
 }
 
-function cellQueries(
-  options: ReportOptions,
-  fields: LogFields,
-  grid: SlotGrid | undefined,
-  pattern: string,
-): ReadonlyMap<CellTableName, string> {
+/** Returns the SQL of each table's members. */
+function keysOf(options: ReportOptions, fields: LogFields, pattern: string): ReadonlyMap<CellTableName, string> {
   const writers = {
     workloads: options.hasPods ? WORKLOAD : undefined,
     hosts: fields.host,
@@ -50,22 +48,36 @@ function cellQueries(
     files: "_file",
   } as const;
   return new Map<CellTableName, string>([
-    ["all", levelsQuery(options, grid)],
-    ["messages", cellsQuery(options, grid, pattern)],
-    ...actorPanelsOf(options).map(
-      ({ id, column }) =>
-        [id, cellsQuery(options, grid, column, { maxCells: MAX_ACTOR_CELLS, skipsNull: true })] as const,
-    ),
+    ["messages", pattern],
+    ...actorPanelsOf(options).map(({ id, column }) => [id, column] as const),
     ...(["workloads", "hosts", "apps", "files"] as const).flatMap((name) => {
       const field = writers[name];
-      return field === undefined ? [] : [[name, cellsQuery(options, grid, field)] as const];
+      return field === undefined ? [] : [[name, field] as const];
     }),
+  ]);
+}
+
+const isActor = (name: CellTableName): boolean => name === "clients" || name === "users";
+
+function cellQueries(
+  options: ReportOptions,
+  keys: ReadonlyMap<CellTableName, string>,
+  grid: SlotGrid | undefined,
+): ReadonlyMap<CellTableName, string> {
+  const limits = { maxCells: MAX_ACTOR_CELLS, skipsNull: true };
+  return new Map<CellTableName, string>([
+    ["all", levelsQuery(options, grid)],
+    ...[...keys].map(([name, sql]) => [name, cellsQuery(options, grid, sql, isActor(name) ? limits : {})] as const),
   ]);
 }
 
 const keyOf = ({ template, level }: Pick<Message, "template" | "level">): string => `${level} ${template}`;
 
-function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): LogCells {
+function cellsOf(
+  answers: LogAnswers<CellTableName>,
+  keys: ReadonlyMap<CellTableName, string>,
+  options: ReportOptions,
+): LogCells {
   const { report, more, bars, periods, messages } = answers;
   const { firstTime: _, lastTime: __, ...summary } = report.summary;
   const { labels: times, start, width, placeOf } = bars ?? { labels: [], start: 0, width: 1, placeOf: () => -1 };
@@ -77,10 +89,15 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
   const panels = report.panels.filter(({ id, rows }) => rows.length > 0 || id.endsWith("messages"));
   const isShown = (name: CellTableName): boolean => name === "all" || panels.some(({ id }) => id === name);
   const tables = [...more].flatMap(([name, { table }]) => {
-    const isCut = (name === "clients" || name === "users") && table.rows.length === MAX_ACTOR_CELLS;
+    const isCut = isActor(name) && table.rows.length === MAX_ACTOR_CELLS;
     if (isCut) return panels.filter(({ id }) => id === name).map((panel) => [name, totalCells(panel)] as const);
     const { members, placeOf: memberOf } = name === "messages" ? kindMembers(answers, options) : named(name, options);
-    return isShown(name) ? [[name, tableOf(rowsOf(table), timeOf, members, memberOf)] as const] : [];
+    if (!isShown(name)) return [];
+    const [rows, sql] = [rowsOf(table), keys.get(name)];
+    const cells = tableOf(rows, timeOf, members, memberOf);
+    // The keys have the names that an anonymous report masks.
+    const isListed = sql !== undefined && options.isAnonymous !== true;
+    return [[name, isListed ? { ...cells, sql, members: withKeys(members, rows, memberOf) } : cells] as const];
   });
   return {
     summary,
@@ -92,6 +109,20 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
     fresh: messages.flatMap((message, index) => (isNew(message, periods) ? [index] : [])),
     tables: Object.fromEntries(tables),
   };
+}
+
+/** Adds the values of `label` that were merged into each member, or renamed. */
+function withKeys(
+  members: readonly CellMember[],
+  rows: readonly AnswerRow[],
+  memberOf: Members["placeOf"],
+): readonly CellMember[] {
+  const keys = new Map<number | undefined, Set<string | null>>();
+  for (const row of rows) getOrCreate(keys, memberOf(row), () => new Set()).add(row.text("label"));
+  return members.map((member, index) => {
+    const own = [...(keys.get(index) ?? [])];
+    return own.length === 1 && own[0] === member.label ? member : { ...member, keys: own };
+  });
 }
 
 interface Members {

@@ -17,10 +17,14 @@ export interface CellMember {
   /** Only for message templates. */
   readonly firstSeen?: string;
   readonly example?: Example;
+  /** The values of {@link CellTable.sql} that it stands for, unless that is only its label. */
+  readonly keys?: readonly (string | null)[];
 }
 
 /** Cells as parallel columns. */
 export interface CellTable {
+  /** The SQL whose values are the members. Absent if the page must not or cannot list their lines. */
+  readonly sql?: string;
   readonly members: readonly CellMember[];
   /** Indexes into `members`. */
   readonly member: readonly number[];
@@ -45,7 +49,7 @@ export interface LogCells {
   readonly start: number;
   readonly width: number;
   /** The arguments with which other commands read the same records. Absent if the report has a `--where` condition. */
-  readonly command?: { readonly inputs: string; readonly range?: string };
+  readonly command?: { readonly inputs: string; readonly arguments?: string; readonly range?: string };
   /** The nonempty panels, without their rows. */
   readonly panels: readonly Pick<Panel, "id" | "title" | "kind">[];
   /** Indexes of the templates that first appear in the comparison period. */
@@ -66,11 +70,22 @@ export interface LogSelection {
 export const isWholeTime = ({ from, to }: LogSelection, { times }: LogCells): boolean =>
   from === 0 && to === times.length;
 
+/** The place of a panel's row among the cells. */
+export interface RowMember {
+  readonly table: CellTableName;
+  readonly member: number;
+}
+
 /** Computes the summary and panels for a selection. */
 export function selectedReport(
   cells: LogCells,
   selection: LogSelection,
-): { readonly summary: LogSummary; readonly panels: readonly Panel[]; readonly trends: Trends } {
+): {
+  readonly summary: LogSummary;
+  readonly panels: readonly Panel[];
+  readonly trends: Trends;
+  readonly members: ReadonlyMap<PanelRow, RowMember>;
+} {
   const total = countedBy(cells, "all", selection).get(0);
   const kinds = countedBy(cells, "messages", selection);
   const records = total?.hits ?? 0;
@@ -84,6 +99,7 @@ export function selectedReport(
     lastTime: null,
   };
   const trends = new Map<PanelRow, readonly number[]>();
+  const members = new Map<PanelRow, RowMember>();
   const distinctOf = (id: Panel["id"]): number | undefined => cells.tables[TABLES[id] ?? "all"]?.distinct;
   const isAll = isWholeTime(selection, cells) && selection.levels.size === 0 && selection.find === "";
   const known = cells.panels.filter(({ id }) => isAll || distinctOf(id) === undefined);
@@ -91,6 +107,7 @@ export function selectedReport(
     if (id === "levels") return { id, title, kind, ...timeRows(cells, selection, records) };
     const ranked = rankedRows(cells, selection, id, records);
     const shown = ranked.slice(0, cells.top);
+    for (const { row, member } of shown) members.set(row, { table: TABLES[id] ?? "all", member });
     for (const { row, member } of selection.to - selection.from > 1 && distinctOf(id) === undefined ? shown : []) {
       const counts = countedBy(cells, TABLES[id] ?? "all", selection, "time", member);
       trends.set(
@@ -100,7 +117,7 @@ export function selectedReport(
     }
     return { id, title, kind, rows: shown.map(({ row }) => row), distinct: distinctOf(id) ?? ranked.length };
   });
-  return { summary, panels, trends };
+  return { summary, panels, trends, members };
 }
 
 const selectedTimes = ({ from, to }: LogSelection): readonly number[] =>

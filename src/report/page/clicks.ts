@@ -1,6 +1,7 @@
 /** Event handlers for the page's buttons and inputs. */
 
 import { download } from "./download.js";
+import { openLines } from "./embedding.js";
 import { moreRows } from "./panel-view.js";
 import { PANELS } from "./panels.js";
 import type { ReportPage } from "./report-page.js";
@@ -57,6 +58,7 @@ const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void
     if (navigator.clipboard === undefined) refused();
     else navigator.clipboard.writeText(text).then(done, refused);
   },
+  lines: (_page, sql) => openLines(sql),
   save: (page, value) => {
     const [id = "", form = ""] = value.split(":");
     const { name, rows } = download(page, id, form);

@@ -11,7 +11,7 @@ import { isWhole, type Selection } from "./selection.js";
  * Returns a SQL string literal. Nonprinting characters become `chr()` calls, because the page would show them as
  * escapes.
  */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   const literal = sqlString(text);
   const isPrinted = (part: string): boolean => safeText(part) === part;
   if (isPrinted(text)) return literal;
@@ -67,13 +67,14 @@ function foundSql({ sql, alsoFound }: Listing, find: string): string {
   return alsoFound.length === 0 ? inName : `(${inName} OR ${sql} IN (${alsoFound.map(quoted).join(", ")}))`;
 }
 
-/** Returns a query for the lines of one member. */
+/** Returns a query for all lines of one member. `condition` is what its panel counts. */
 export const linesSql = (
   cube: Cube,
   selection: Selection,
   table: Pick<CubeTable, "sql" | "where">,
   name: string,
-): string => `SELECT _raw${where(cube, selection, [table.where, `${table.sql} = ${quoted(name)}`])} LIMIT 50`;
+  condition?: string,
+): string => `SELECT _raw${where(cube, selection, [table.where, `${table.sql} = ${quoted(name)}`, condition])}`;
 
 export const unparsedSql = ({ from }: Cube): string =>
   `SELECT _raw FROM unparsed(${from === undefined ? "" : quoted(from)}) LIMIT 20`;

@@ -3,8 +3,12 @@
 import { isWholeTime, LEVELS, type LogCells, type LogSelection, selectedReport } from "../logs/log-cells.js";
 import { html, type Markup } from "../markup.js";
 import { panelSection, summaryList } from "../plain-panels.js";
+import type { PanelRow } from "../report-model.js";
 import { wallTimeText } from "../verdict/times.js";
+import { commandOf } from "./commands.js";
 import { decoded } from "./decode.js";
+import { isEmbedded, openLines, showAddress } from "./embedding.js";
+import { rowLinesSql } from "./log-lines.js";
 
 const TYPING_MS = 120;
 /** Indexed like `LEVELS`. */
@@ -59,6 +63,10 @@ class LogPage {
   #click(target: EventTarget | null): void {
     const button = target instanceof Element ? target.closest("button") : null;
     if (button === null) return;
+    if (button.dataset["lines"] !== undefined) {
+      this.#listLines(button, button.dataset["lines"]);
+      return;
+    }
     const time = button.closest<HTMLElement>("[data-time]")?.dataset["time"];
     if (time !== undefined) {
       this.#selectTime(time.split(" ").map(Number));
@@ -72,6 +80,17 @@ class LogPage {
     const levels = new Set(this.#selection.levels);
     if (!levels.delete(Number(level))) levels.add(Number(level));
     this.#change({ levels });
+  }
+
+  /** Opens the lines in the console, or copies their command. */
+  #listLines(button: HTMLElement, sql: string): void {
+    const { inputs = "", arguments: files = inputs, range = "" } = this.#cells.command ?? {};
+    const command = commandOf({ arguments: files, range }, sql);
+    // The clipboard API is unavailable over plain HTTP.
+    const show = (): void => void prompt("Command to copy:", command);
+    if (isEmbedded()) openLines(sql);
+    else if (navigator.clipboard === undefined) show();
+    else navigator.clipboard.writeText(command).then(() => button.classList.add("copied"), show);
   }
 
   /** Selects the bars that cover a period, given in wall-clock seconds. */
@@ -131,8 +150,18 @@ class LogPage {
   #draw(): void {
     const [cells, selection] = [this.#cells, this.#selection];
     const isWhole = isWholeTime(selection, cells) && selection.levels.size === 0 && selection.find === "";
-    const { summary, panels, trends } = selectedReport(cells, selection);
-    const drawn = panels.filter(({ rows }) => rows.length > 0).map((panel) => panelSection(panel, summary, trends));
+    const { summary, panels, trends, members } = selectedReport(cells, selection);
+    const actionOf = (row: PanelRow): string => {
+      const member = members.get(row);
+      const sql = member && rowLinesSql(cells, selection, member);
+      const label = isEmbedded() ? "Show its lines" : "Copy the command that lists its lines";
+      return sql === undefined
+        ? ""
+        : html`<button class="lines" data-lines="${sql}" title="${label}" aria-label="${label}"></button>`.text;
+    };
+    const drawn = panels
+      .filter(({ rows }) => rows.length > 0)
+      .map((panel) => panelSection(panel, summary, trends, actionOf));
     const nothing = html`<section><p>No lines match these filters.</p></section>`.text;
     this.#part("dl").innerHTML = summaryList(summary);
     this.#part(".panels").innerHTML =
@@ -144,7 +173,7 @@ class LogPage {
       select.value = String(select.name === "from" ? selection.from : selection.to - 1);
     }
     this.#part("[data-clear]").hidden = isWhole;
-    history.replaceState(null, "", this.#address());
+    showAddress(this.#address());
   }
 
   #address(): string {

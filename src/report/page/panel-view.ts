@@ -6,6 +6,7 @@ import { html, type Markup } from "../markup.js";
 import type { Periods } from "../verdict/periods.js";
 import { dayText } from "../verdict/times.js";
 import { commandOf, linesSql, listingSql } from "./commands.js";
+import { isEmbedded } from "./embedding.js";
 import { type Column, firstTabOf, noteOf, type Panel, type Row, rowsOf } from "./panels.js";
 import type { CubeSums } from "./sums.js";
 import type { Sorting, View } from "./view.js";
@@ -208,7 +209,7 @@ export function nameView(table: TableName, name: string): Markup {
 const DETAIL_WIDTH = 1000;
 const DETAIL_HEIGHT = 40;
 
-function detailView({ table, columns }: Listed, { name = "", place }: Row, sums: CubeSums): Markup {
+function detailView({ panel, table, columns }: Listed, { name = "", place }: Row, sums: CubeSums): Markup {
   const { cube, selection } = sums;
   const slots = sums.bySlot(table, place);
   const highest = Math.max(1, ...slots.map(({ hits }) => hits));
@@ -222,7 +223,7 @@ function detailView({ table, columns }: Listed, { name = "", place }: Row, sums:
     return html`<path d="${path.join("")}" class="${style}"/>`;
   };
   const ends = [cube.start, cube.start + cube.slotCount * cube.slotSeconds - 1].map(dayText).join(" \u2013 ");
-  const command = commandOf(cube, linesSql(cube, selection, sums.cells(table), name));
+  const sql = linesSql(cube, selection, sums.cells(table), name, panel.counts);
   const section = cube.sections.find((one) => one !== "/" && one === name.slice(0, name.lastIndexOf("/") + 1));
   return html`<tr class="det"><td colspan="${columns.length + 1}"><div class="detail"><bdi class="full">${name}</bdi>
 <svg viewBox="0 0 ${DETAIL_WIDTH} ${DETAIL_HEIGHT}" preserveAspectRatio="none" role="img" aria-label="Requests over time">
@@ -234,6 +235,7 @@ ${bars(
   "f-e",
 )}</svg>
 <span class="muted">${ends}; errors in red</span>
-<div class="acts"><button class="btn" data-copy="${command}">Copy the command that lists its lines</button>
+<div class="acts">${isEmbedded() && html`<button class="btn primary" data-lines="${sql}">Show its lines</button>`}
+<button class="btn" data-copy="${commandOf(cube, sql)}">Copy the command that lists its lines</button>
 ${section !== undefined && html`<button class="btn" data-section="${cube.sections.indexOf(section)}">Only ${section}</button>`}</div></div></td></tr>`;
 }

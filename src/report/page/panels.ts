@@ -107,6 +107,8 @@ export interface Panel {
   /** Filters the rows. */
   readonly keeps?: (row: Row) => boolean;
   readonly having?: string;
+  /** The SQL for the requests that a row counts, unless it counts all. */
+  readonly counts?: string;
   readonly remark?: string;
   readonly empty: string;
   /** In grid columns, out of 12. */
@@ -188,6 +190,7 @@ export const PANELS: readonly Panel[] = [
     sortBy: "errors",
     keeps: ({ name, figures }) => name !== undefined && figures.errors > 0,
     having: "count_if(status >= 400) > 0",
+    counts: "status >= 400",
     empty: "No errors in this selection.",
     width: 5,
   }),

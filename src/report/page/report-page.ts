@@ -9,6 +9,7 @@ import { type Periods, periodsOf } from "../verdict/periods.js";
 import { dayText, HOUR, lengthText, rangeText } from "../verdict/times.js";
 import type { Verdict } from "../verdict/verdict.js";
 import { commandOf, unparsedSql } from "./commands.js";
+import { showAddress } from "./embedding.js";
 import { figuresView } from "./figures-view.js";
 import { hasHeatMap, heatMapView } from "./heat-map.js";
 import { drawer, moreView, panelHead, panelView } from "./panel-view.js";
@@ -82,7 +83,7 @@ export class ReportPage {
     this.#fill(".panels", html`${panelRows(this)}`);
     scrollTo(0, index);
     if (focused !== undefined) this.root.querySelector<HTMLElement>(focused)?.focus({ preventScroll: true });
-    history.replaceState(null, "", addressOf(selection, cube));
+    showAddress(addressOf(selection, cube));
   }
 
   drawTimeline(width = this.part(".plot").clientWidth): void {

@@ -25,18 +25,24 @@ const QUERY = {
   sql: required(text("A SELECT statement. Without FROM, it reads the inputs. $time is a bucket that fits the range.")),
   ...SELECTION,
   allowIncomplete: flag("Return a partial result if some input is unavailable."),
+  accessLogs: flag("Read only the access logs among the inputs, as a report does."),
 };
 
 const PROGRESS_INTERVAL_MS = 200;
 
 export async function runQuery<Output>(
-  body: BodyOf<typeof QUERY>,
+  body: Omit<BodyOf<typeof QUERY>, "accessLogs"> & { readonly accessLogs?: boolean | undefined },
   options: ClientOptions,
   consume: (result: QueryResult) => Promise<Output>,
 ): Promise<Output> {
-  const { sql, allowIncomplete } = body;
+  const { sql, allowIncomplete, accessLogs } = body;
   const hasFrom = sourcesOfQuery(sql).some((from) => from !== null);
-  const own = { ...options, allowIncomplete, ...(hasFrom && { inputs: body.inputs ?? [] }) };
+  const own = {
+    ...options,
+    allowIncomplete,
+    ...(accessLogs && { accessLogsOnly: true }),
+    ...(hasFrom && { inputs: body.inputs ?? [] }),
+  };
   return await explainedQuery(await openClient(own), own, { sql, ...timesOf(body, undefined, "") }, consume);
 }
 

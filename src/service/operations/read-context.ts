@@ -24,9 +24,12 @@ import { extentOf } from "../../job/extent.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { type BodyOf, integer, required, SELECTION, text } from "../parameters.js";
 import type { EventContext } from "../route.js";
+import { movedFile } from "./moved-record.js";
 
 /** The range of a `Date`. */
 const MAX_TIME_MS = 8.64e15;
+
+const MAX_ROUNDING_MS = 1000;
 
 export const POSITION = {
   inputs: SELECTION.inputs,
@@ -66,6 +69,27 @@ async function readRecord(snapshot: Snapshot, position: Position, more: string):
   return found && recordOf(found.row).node === null ? found : undefined;
 }
 
+/**
+ * Like {@link readRecord}, but follows a rotation, after which another record is at the position. Unless `isTimeExact`, a record
+ * with another time is still returned if no other file has the right one.
+ */
+async function findRecord(
+  snapshot: Snapshot,
+  position: Position,
+  more: string,
+  isTimeExact: boolean,
+): Promise<FoundRecord | undefined> {
+  const { timeMs } = position;
+  const found = await readRecord(snapshot, position, more);
+  const time = found && recordOf(found.row.slice(0, RECORD_COLUMNS.split(",").length)).time;
+  if (timeMs === undefined || time === null || (time !== undefined && msOf(time) === timeMs)) return found;
+  const file = await movedFile(snapshot, { ...position, timeMs });
+  if (file !== undefined) return await readRecord(snapshot, { ...position, file }, more);
+  // A link may have the time in whole seconds.
+  const isNear = time !== undefined && Math.abs(msOf(time) - timeMs) < MAX_ROUNDING_MS;
+  return isTimeExact && !isNear ? undefined : found;
+}
+
 /** Calls `use` with the record, and with a snapshot that has at least the hour before and after it. */
 export async function withRecord<Output>(
   { options, scope }: EventContext,
@@ -85,7 +109,7 @@ export async function withRecord<Output>(
         isAbsent = result.status.absentHolders?.some((name) => name === node) === true;
         return result;
       };
-      const found = await readRecord({ ...snapshot, query }, position, more);
+      const found = await findRecord({ ...snapshot, query }, position, more, scope.command === "ui");
       return found && { output: await use(found, snapshot) };
     });
     if (used !== undefined) return used.output;

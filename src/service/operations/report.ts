@@ -23,7 +23,12 @@ export type ReportEvent =
       readonly notes: readonly string[];
       readonly noteLines: NoteLines;
     }
-  | { readonly type: "report"; readonly html: string; readonly since: string | undefined };
+  | {
+      readonly type: "report";
+      readonly html: string;
+      readonly since: string | undefined;
+      readonly until: string | undefined;
+    };
 
 export const reportRoute = eventRoute({
   name: "report",
@@ -57,7 +62,7 @@ export const reportRoute = eventRoute({
         onNodeLost: emitCaveats,
       }),
     );
-    const since = times.sinceMs === undefined ? undefined : exactIsoOf(times.sinceMs);
-    await emit({ type: "report", html: renderPage(report, data), since });
+    const [since, until] = [times.sinceMs, times.untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
+    await emit({ type: "report", html: renderPage(report, data), since, until });
   },
 });

@@ -43,12 +43,12 @@ function logOf(input: string): string {
 }
 
 function localTimes(file: InputFile): Partial<Pick<ListedFile, "firstTime" | "lastTime">> {
-  const { size = 0, mtimeMs, isEmpty: hasEmptyText } = file;
+  const { size = 0, mtimeMs, isEmpty: hasEmptyText, encoding } = file;
   try {
     const span = timeSpanOf(file);
     return {
       firstTime: listedTime(span.firstMs),
-      lastTime: listedTime(lastTimeOf({ ...span, size, mtimeMs, hasEmptyText })),
+      lastTime: listedTime(lastTimeOf({ ...span, size, mtimeMs, hasEmptyText, ...(encoding && { encoding }) })),
     };
   } catch {
     // The file has been rotated since it was listed.

@@ -55,13 +55,19 @@ export function timeSpanOf(
     const lastLines = [...linesOf(tail)].slice(start === 0 ? 0 : 1).reverse();
     return {
       ...firstTimeOf(format, start === 0 ? tail : readRange(read, 0, END_BYTES)),
-      ...definedOnly({ lastMs: timeIn(lastLines, format, size - 1) }),
+      ...definedOnly({ lastMs: timeIn(lastLines, format, size - 1) ?? timeIn(lastLines, format, start) }),
     };
   });
 }
 
-/** Returns the time of a file's last line, or else of its last write. Undefined for an empty file. */
-export const lastTimeOf = (
-  file: Pick<FileDescription, "size" | "hasEmptyText" | "mtimeMs" | "lastMs">,
-): number | undefined =>
-  file.size === 0 || file.hasEmptyText ? undefined : (file.lastMs ?? (Math.floor(file.mtimeMs) || undefined));
+/**
+ * Returns the last timestamp of a file. The time of its last write stands in only if it has no timestamps, or is encoded.
+ * Undefined for an empty file, and if its end has no timestamp.
+ */
+export function lastTimeOf(
+  file: Pick<FileDescription, "size" | "hasEmptyText" | "mtimeMs" | "firstMs" | "lastMs" | "encoding">,
+): number | undefined {
+  if (file.size === 0 || file.hasEmptyText) return undefined;
+  const usesWrite = file.firstMs === undefined || file.encoding !== undefined;
+  return file.lastMs ?? ((usesWrite && Math.floor(file.mtimeMs)) || undefined);
+}

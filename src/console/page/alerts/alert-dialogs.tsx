@@ -50,19 +50,18 @@ export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] 
 
 function NewRule(): JSX.Element | null {
   const charted = params.value.get("sql");
-  const [sql, setSql] = useState<string>();
+  const [{ sql, sources = [] }, setQuery] = useState<{ readonly sql?: string; readonly sources?: readonly string[] }>(
+    {},
+  );
   useEffect(() => {
     if (charted === null) return;
     // A query with a mistake is shown as it is, and its replay names the mistake.
     void request("alerts/draft", { sql: charted })
       .then((response) => response.json())
-      .then(
-        (draft) => setSql(draft.sql),
-        () => setSql(charted),
-      );
+      .then(setQuery, () => setQuery({ sql: charted }));
   }, [charted]);
   if (charted !== null && sql === undefined) return null;
-  const named = params.value.getAll("in");
+  const named = sources.length > 0 ? sources : params.value.getAll("in");
   const inputs = named.length > 0 ? named : status.value.inputs;
   return <RuleDialog initial={newDraft(sql ?? "level:>=error", sql !== undefined, inputs)} onClose={onClose} />;
 }

@@ -12,6 +12,7 @@ import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
 import { AlertDialogs } from "./alert-dialogs.js";
 import { exploreLink, REPLAYED, RuleDetails, State, thresholdOf } from "./rule-details.js";
+import { valueText } from "./rule-value.js";
 import { endSilence, isSilenced, rules, STATES } from "./rules.js";
 import { SilenceList } from "./silence-list.js";
 
@@ -78,7 +79,7 @@ function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): J
     return (
       <Verdict tone="warn" headline={all.length === 1 ? `${all[0]?.name} is silenced.` : "All rules are silenced."} />
     );
-  const { state, since, value, reason, rule } = worst;
+  const { state, since, value, reason } = worst;
   const names = sorted.filter((other) => other.state === state).map(({ name }) => name);
   const okCount = sorted.filter((other) => other.state === "ok").length;
   if (state === "ok") {
@@ -96,9 +97,7 @@ function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): J
     <Verdict tone={STATES[state].tone} headline={`${listed(names)} ${names.length === 1 ? "is" : "are"} ${state}.`}>
       <p>
         {names.length > 1 ? `${worst.name}, since` : "Since"} {clock(since)}
-        {value !== null &&
-          state !== "unknown" &&
-          `: ${counted(value, rule.condition.kind === "threshold" ? "line" : "alert")}`}
+        {value !== null && state !== "unknown" && `: ${valueText(worst, value)}`}
         {reason !== null && ` (${reason})`}.{" "}
         {link !== undefined && state !== "unknown" && <a href={link}>See what’s different</a>}
       </p>

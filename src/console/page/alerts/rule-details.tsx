@@ -1,6 +1,7 @@
 /** An opened rule: its backtest, its current alerts, its history and its YAML. */
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
@@ -50,6 +51,7 @@ const describe = (labels: Labels, value: number | null): string =>
 export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.Element {
   const { name, rule, file, reason, note, alerts, history, appliedAt, appliedBy } = listed;
   const link = exploreLink(listed);
+  const [showsAll, setShowsAll] = useState(false);
   const labeled = alerts.filter(({ labels }) => Object.keys(labels).length > 0);
   return (
     <div class="alert-details">
@@ -74,7 +76,7 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
           </p>
         ))}
         <h2>History</h2>
-        {history.slice(0, MAX_SHOWN).map(({ id, time, state, labels, value, deliveries }) => (
+        {history.slice(0, showsAll ? undefined : MAX_SHOWN).map(({ id, time, state, labels, value, deliveries }) => (
           <p key={`${id} ${state} ${time}`} class="alert-event">
             {clock(time)} <State state={state} />
             <span class="muted">
@@ -90,6 +92,13 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
             </span>
           </p>
         ))}
+        {!showsAll && history.length > MAX_SHOWN && (
+          <p>
+            <button type="button" class="link" onClick={() => setShowsAll(true)}>
+              Show {counted(history.length - MAX_SHOWN, "older event")}
+            </button>
+          </p>
+        )}
         <p class="alert-event">
           {clock(appliedAt)} <b>Applied</b>
           <span class="muted">

@@ -6,6 +6,7 @@ import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
 import { useDraft } from "../drafts.js";
+import { inFormWords, RULE_LABELS } from "../form-words.js";
 import { counted, numberOf, visible } from "../format.js";
 import { ModalForm } from "../modal-form.js";
 import { nameFor } from "../names.js";
@@ -91,7 +92,8 @@ export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Eleme
   const [showsYaml, setShowsYaml] = useState(false);
   const { isLocal } = status.value;
   const inputs = isLocal ? files : draft.sources.map((source) => (source.includes(":") ? source : `${source}:`));
-  const replayed = usePaused(rulesFileOf({ ...draft, name: "draft", sources: [], notify: [], description: "" }));
+  const toReplay = rulesFileOf({ ...draft, name: "draft", notify: [], description: "" });
+  const replayed = usePaused(toReplay);
   const body = { inputs, rules: replayed, since: isoOf(Date.parse(until) - DAY_MS), until };
   const { answer, error } = useAnswer<BacktestEvent>("explore/backtest", body);
   const [backtest] = answer?.backtests ?? [];
@@ -106,14 +108,14 @@ export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Eleme
   }, [backtest]);
   const consoleUrl = isLocal ? undefined : location.href.split(/[?#]/)[0];
   const rules = rulesFileOf(draft, consoleUrl);
-  const isCurrent =
-    isProposed && replayed === rulesFileOf({ ...draft, name: "draft", sources: [], notify: [], description: "" });
+  const isCurrent = isProposed && replayed === toReplay;
   const shown = isCurrent ? backtest : undefined;
   const fields = { draft, onChange: (changes: Partial<Draft>) => setDraft({ ...draft, ...changes }) };
   return (
     <ModalForm
       title={appliedAt === undefined ? "New alert" : `Edit ${draft.name}`}
       action={isLocal ? undefined : appliedAt === undefined ? "Create alert" : "Save"}
+      labels={RULE_LABELS}
       buttons={
         <>
           <Button kind="" onClick={() => setShowsYaml(!showsYaml)}>
@@ -133,7 +135,10 @@ export function RuleDialog({ files = [], ...props }: RuleDialogProps): JSX.Eleme
       ) : (
         <section class="card rule-replay" aria-label="Replay">
           <p role="status">
-            {visible(error ?? (shown === undefined ? "Replaying the last day…" : outcomeOf(shown, draft.isSql)))}
+            {visible(
+              (error && inFormWords(error, RULE_LABELS)) ??
+                (shown === undefined ? "Replaying the last day…" : outcomeOf(shown, draft.isSql)),
+            )}
           </p>
           {shown && (
             <BacktestBars

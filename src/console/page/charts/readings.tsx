@@ -3,8 +3,10 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Unit } from "../../../charts/chart-model.js";
+import { selectionOf } from "../../../charts/line-selection.js";
 import { valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
+import { linkOf } from "../selection-links.js";
 import { dayOf, isLong, isoOf, spanOf } from "../times.js";
 import { type ChartContext, linesLink } from "./chart-context.js";
 import { Key } from "./colors.js";
@@ -79,15 +81,14 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
           <a class="btn primary" href={linesLink(context, chosen.filter, interval)}>
             Show these lines
           </a>
-          <a class="btn" href={linesLink(context, chosen.filter, span, why)}>
-            What’s different
-          </a>
+          {"text" in selectionOf(context, chosen.filter, interval) && (
+            <a class="btn" href={linkOf(selectionOf(context, chosen.filter, span), why)}>
+              What’s different
+            </a>
+          )}
         </div>
       ) : (
         context && <p class="hint">Click for the lines. Drag to zoom.</p>
-      )}
-      {isPinned && chosen?.filter.isExact === false && (
-        <p class="hint">A search cannot express all of this SQL, so Explore may show more lines.</p>
       )}
     </div>
   );

@@ -30,7 +30,10 @@ export function Findings({ value, error }: Polled<Diagnosis>): JSX.Element {
         tone="bad"
         headline={problem === undefined ? "The cluster could not be checked." : health.value.headline}
       >
-        <p class="muted">The console keeps trying. The tables show the last known state.</p>
+        <p class="muted">
+          {problem === undefined ? "The console keeps trying." : health.value.impact} The tables show what was last
+          known.
+        </p>
         <pre class="page-problem">{problem ?? error}</pre>
       </Verdict>
     );

@@ -7,6 +7,7 @@ import { memberProblems } from "../../../client/doctor/member-problems.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
 import type { Tone } from "../parts.js";
 import { status } from "../status.js";
+import { outageText } from "./outage-text.js";
 
 export interface Health {
   readonly tone: Tone;
@@ -42,14 +43,7 @@ export const health = computed((): Health => {
       !available.includes(name) || absent.some(({ sources }) => sources.some((s) => s.name === name && !s.shared)),
   );
   const known = { members, absent, lacking };
-  if (cluster?.problem !== undefined) {
-    return {
-      ...known,
-      tone: "bad",
-      headline: "No node is responding.",
-      impact: "The console keeps trying all of them.",
-    };
-  }
+  if (cluster?.problem !== undefined) return { ...known, tone: "bad", ...outageText(cluster) };
   const absences = worstFirst(memberProblems(members)).filter(({ node }) => absent.some(({ name }) => name === node));
   const [worst] = foldProblems(absences);
   if (worst === undefined) return { ...known, tone: "good", headline: "", impact: "" };

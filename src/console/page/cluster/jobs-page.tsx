@@ -15,6 +15,7 @@ import { clusterCommand, status } from "../status.js";
 import { clock } from "../times.js";
 import { toast } from "../toast.js";
 import { usePolled } from "../use-polled.js";
+import { cancelText, mayCancel } from "./canceling.js";
 
 const POLL_MS = 1_500;
 const JOBS_PER_PAGE = 20;
@@ -89,7 +90,7 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
   const cancel = (): void => {
     if (isConfirming)
       request("jobs/cancel", { id }).then(
-        () => toast("Job canceled."),
+        async (response) => toast(cancelText(await response.json())),
         (e) => toast(messageOf(e)),
       );
     setConfirming(!isConfirming);
@@ -116,9 +117,11 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
         <Button isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
           Preview
         </Button>
-        <Button kind={isConfirming ? "" : "quiet"} onClick={cancel}>
-          {isConfirming ? "Yes, cancel it" : "Cancel"}
-        </Button>
+        {mayCancel(status.value.user, job) && (
+          <Button kind={isConfirming ? "" : "quiet"} onClick={cancel}>
+            {isConfirming ? "Yes, cancel it" : "Cancel"}
+          </Button>
+        )}
         {isConfirming && <Button onClick={() => setConfirming(false)}>Keep running</Button>}
       </div>
       {isOpen && <JobDetails job={job} />}

@@ -11,7 +11,7 @@ import type { ListedMember } from "../../../wire/wire-cluster.js";
 import { bytes, counted, duration, listed } from "../format.js";
 import { href } from "../location.js";
 import { Card, CommandBox, Dot, Grid, Head, Verdict } from "../parts.js";
-import { status } from "../status.js";
+import { isReachable, status } from "../status.js";
 import { clock } from "../times.js";
 import { Findings, KeptLogs, toneOfProblem, useDiagnosis } from "./findings.js";
 import { health, sourceNames, stateOf, toneOf } from "./health.js";
@@ -100,7 +100,10 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
   const shown = showsAll || members.length <= MAX_LISTED_MEMBERS ? members : members.filter(hasProblem);
   const zones = [...new Set(shown.map(({ zone }) => zone))].sort();
   return (
-    <Card title="Nodes" note={`${members.length - absent.length} of ${members.length} up`}>
+    <Card
+      title="Nodes"
+      note={isReachable.value ? `${members.length - absent.length} of ${members.length} up` : "state unknown"}
+    >
       <Grid label="Nodes">
         <Head names={["Node", "State", ">Reads", ">Disk free", ">Threads", ">Version"]} />
         {zones.map((zone) => (
@@ -152,17 +155,20 @@ interface NodeProps {
 
 function NodeRow({ member, usage, problem }: NodeProps): JSX.Element {
   const { name, grpc, threads, version, absentMs } = member;
-  const tone = toneOf(member);
+  const tone = isReachable.value ? toneOf(member) : "warn";
+  const { cause, node } = status.value.cluster ?? {};
+  const isSilent = cause === "all-nodes" || (cause === "own-node" && name === node);
+  const state = isReachable.value ? stateOf(member) : isSilent ? "not responding" : "unknown";
   const { uptimeMs, bytesPerSecond, freeDisk }: Partial<Usage> = (tone === "good" && usage) || {};
-  const sinceMs = absentMs ?? uptimeMs;
+  const sinceMs = isReachable.value ? (absentMs ?? uptimeMs) : undefined;
   return (
     <tr class={`is-${tone}`}>
       <th scope="row" title={grpc}>
         <Dot tone={tone === "good" ? toneOfProblem(problem) : tone} /> {name}{" "}
-        {name === status.value.cluster?.node && <span class="page-tag">connected</span>}
+        {name === node && isReachable.value && <span class="page-tag">connected</span>}
       </th>
       <td>
-        {tone === "good" ? "up" : <b class={tone}>{stateOf(member)}</b>}
+        {tone === "good" ? "up" : <b class={tone}>{state}</b>}
         {tone === "good" && problem !== undefined ? (
           <span class={toneOfProblem(problem)} title={problem.summary}>
             , with {problem.severity === "error" ? "an error" : "a warning"}

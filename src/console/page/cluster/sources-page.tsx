@@ -2,13 +2,14 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { groupByLog, type LogFiles, shortTime, totalsOf } from "../../../base/log-totals.js";
+import { groupByLog, type LogFiles, totalsOf } from "../../../base/log-totals.js";
 import type { ListedFile, SourceListing } from "../../../service/operations/sources.js";
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";
 import type { Polled } from "../requests.js";
 import { status } from "../status.js";
+import { stampOf, zoneName } from "../times.js";
 import { usePolled } from "../use-polled.js";
 import { health } from "./health.js";
 
@@ -52,11 +53,13 @@ const Links = ({ inputs, label }: { readonly inputs: readonly string[]; readonly
   </span>
 );
 
+const timeText = (time: string | null): string => (time === null ? "" : stampOf(Date.parse(time)).slice(0, 19));
+
 /** For example, `40 files, 1.2 GiB (800.0 MiB from kept logs), back to 2026-03-01 00:00:02 UTC`. */
 function summaryOf(files: readonly ListedFile[]): string {
   const totals = totalsOf(files);
   const kept = totals.keptBytes === 0 ? "" : ` (${bytes(totals.keptBytes)} from kept logs)`;
-  const since = totals.firstTime === null ? "" : `, back to ${shortTime(totals.firstTime)} UTC`;
+  const since = totals.firstTime === null ? "" : `, back to ${timeText(totals.firstTime)} ${zoneName()}`;
   return `${counted(files.length, "file")}, ${bytes(totals.bytes)}${kept}${since}`;
 }
 
@@ -100,7 +103,7 @@ function Logs({
   readonly rows: readonly LogFiles<ListedFile>[];
 }): JSX.Element {
   const { isLocal } = status.value;
-  const figures = [">Files", ">Size", ">First line (UTC)", ">Last line (UTC)"];
+  const figures = [">Files", ">Size", `>First line (${zoneName()})`, `>Last line (${zoneName()})`];
   return (
     <Grid label={label}>
       <Head names={["Log", "Format", ...(isLocal ? [] : ["Nodes"]), ...figures, ">Open in"]} />
@@ -112,8 +115,8 @@ function Logs({
             {!isLocal && <td>{listed(holders) || <b class="bad">missing</b>}</td>}
             <td class="right">{count(files.length)}</td>
             <td class="right">{bytes(log.bytes)}</td>
-            <td class="right">{shortTime(log.firstTime)}</td>
-            <td class="right">{shortTime(log.lastTime)}</td>
+            <td class="right">{timeText(log.firstTime)}</td>
+            <td class="right">{timeText(log.lastTime)}</td>
             <td class="right">
               <Links inputs={[...new Set(files.map((file) => file.input))]} label={input} />
             </td>

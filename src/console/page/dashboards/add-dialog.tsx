@@ -51,7 +51,9 @@ function AddDialog({ panel, inputs, onClose }: AddProps): JSX.Element | null {
   const base = list.dashboards.find(({ definition }) => definition.name === name)?.definition;
   const sources = inputs.length === 0 ? undefined : inputs.map((input) => input.replace(/^([\w.-]+):$/, "$1"));
   const submit = async (value: FormValues, choice: Choice | undefined): Promise<void> => {
-    const since = params.value.has("until") ? undefined : params.value.get("since")?.match(/^\d+[mhd]$/)?.[0];
+    const since = params.value.has("until")
+      ? undefined
+      : (params.value.get("since") ?? "all").match(/^(?:\d+[mhd]|all)$/)?.[0];
     const title = value("dashboard");
     const before: Dashboard = base ?? {
       name: nameFor(title ?? "", "dashboard"),
@@ -67,7 +69,7 @@ function AddDialog({ panel, inputs, onClose }: AddProps): JSX.Element | null {
   return (
     <FormDialog
       title="Add to dashboard"
-      intro="The panel follows the dashboard’s time range, filter and variables."
+      intro="The panel follows the dashboard’s time range, filter and variables. Its intervals stay as they are, except for $time."
       action="Add panel"
       draftKey={`panel ${panel.sql}`}
       onClose={onClose}

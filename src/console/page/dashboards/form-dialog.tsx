@@ -4,6 +4,7 @@ import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext, useState } from "preact/hooks";
 import type { Choice } from "../../dashboards/model.js";
 import { readDraft, writeDraft } from "../drafts.js";
+import { DASHBOARD_LABELS } from "../form-words.js";
 import { ModalForm } from "../modal-form.js";
 
 /** Returns the trimmed text of a field, or undefined if it is empty. */
@@ -41,6 +42,7 @@ export function FormDialog({ title, intro, action, draftKey, children, ...on }: 
     <ModalForm
       {...{ title, action }}
       isNarrow
+      labels={DASHBOARD_LABELS}
       onInput={(data) => writeDraft(key, Object.fromEntries(data))}
       onSubmit={(data, choice) => on.onSubmit((field) => String(data.get(field) ?? "").trim() || undefined, choice)}
       onClose={() => {

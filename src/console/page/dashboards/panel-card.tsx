@@ -101,11 +101,14 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
   const built = useMemo(() => result && chartsOf(panel, result), [result, JSON.stringify(panel)]);
   const { event, frame, error } = result ?? {};
   const title = visible(panel.title);
-  const context: ChartContext = {
-    inputs: event?.inputs ?? [],
-    search: event?.search ?? "",
+  const context: ChartContext | undefined = event && {
+    shape: event.shape,
+    inputs: event.inputs,
+    search: event.search,
     range: frame?.range,
-    shiftMs: event?.earlier?.shiftMs,
+    skipsLines: event.skipsLines,
+    allowsGaps: isPartial(event),
+    shiftMs: event.earlier?.shiftMs,
     markers,
   };
   const note = result ? visible(noteOf(panel, built?.charts[0], result)) : "";
@@ -126,7 +129,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
         </span>
         {event && <Caveats event={event} />}
         <Popover class="panel-menu" alignsEnd label={icon}>
-          {event && (
+          {event && context && (
             <>
               <a href={linesLink(context, event.shape.filter)}>Show the lines</a>
               <a
@@ -166,7 +169,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
         </div>
       )}
       {result === undefined && <WithoutResult panel={panel} />}
-      {event && built && <Content {...{ panel, event, built, context, showsRows, title }} />}
+      {event && built && context && <Content {...{ panel, event, built, context, showsRows, title }} />}
     </>
   );
 }

@@ -5,6 +5,7 @@ import type { Dashboard, Panel } from "../../../job/dashboard.js";
 import type { MarkersEvent, PanelEvent, PanelsEvent, RangeEvent, ValuesEvent } from "../../dashboards/model.js";
 import { messageOf, stream } from "../api.js";
 import { comparedShift } from "../charts/time-controls.js";
+import { inFormWords } from "../form-words.js";
 import { params } from "../location.js";
 import { isShort, useRecovery } from "../recovery.js";
 import { timeRange } from "../time-range.js";
@@ -130,7 +131,7 @@ export function usePanels(dashboard: Dashboard, visible: ReadonlySet<string>): P
       }
     };
     void load()
-      .catch(messageOf)
+      .catch((error) => inFormWords(messageOf(error)))
       .then((error) => {
         if (running.current === controller) running.current = undefined;
         for (const index of [...pending]) {

@@ -5,20 +5,18 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Services } from "../../../analysis/failures/services.js";
 import type { LogFile } from "../../../analysis/series/dimensions.js";
 import { nameList } from "../../../base/name-list.js";
-import { phraseTerm } from "../../../engine/front/search.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
 import { type SpanRow, waterfallOf } from "../../explore/waterfall.js";
 import { counted, numberOf, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { status } from "../status.js";
-import { rangeParams } from "../time-range.js";
 import { stampOf } from "../times.js";
 import { useAnswer } from "../use-stream.js";
 import { LineList } from "./line-list.js";
 import { keyOf, keysOf, type RowStyle } from "./line-row.js";
 import { Choice, Pending } from "./parts.js";
 import { gapOf } from "./verdict.js";
-import { type Anchor, type ContextScope, go, view } from "./view.js";
+import { type Anchor, type ContextScope, go, traceSelection, view } from "./view.js";
 import { lengthOf, Waterfall } from "./waterfall.js";
 
 const FIRST_COUNT = 100;
@@ -50,13 +48,12 @@ interface AroundProps {
 }
 
 export function Around({ anchor, style, paths }: AroundProps): JSX.Element {
-  const { scope, trace, traceRange } = view.value;
+  const { scope, trace } = view.value;
   const { inputs } = status.value;
   const [count, setCount] = useState(FIRST_COUNT);
-  const traceSearch = { inputs, text: phraseTerm(trace ?? ""), ...(traceRange && rangeParams(traceRange)) };
   const request = useAnswer<LinesEvent>(
     trace === undefined ? "explore/context" : "explore/lines",
-    trace === undefined ? { inputs, ...anchor, scope, count } : { ...traceSearch, ...TRACE_PAGE },
+    trace === undefined ? { inputs, ...anchor, scope, count } : { ...traceSelection(), ...TRACE_PAGE },
   );
   const back = useRef<HTMLButtonElement>(null);
   useEffect(() => back.current?.focus(), []);
@@ -64,7 +61,12 @@ export function Around({ anchor, style, paths }: AroundProps): JSX.Element {
   const lines = (trace === undefined ? answer?.lines : answer?.lines.toReversed()) ?? [];
   const spans = useMemo(() => (trace === undefined ? [] : spansOf(lines, paths)), [answer]);
   const [form, setForm] = useState<keyof typeof FORMS>("spans");
-  const anchorIndex = lines.findIndex((line) => keysOf(anchor).includes(keyOf(line)));
+  // The anchor's file may have been rotated.
+  const isRenamed = ({ node, offset, timeMs }: Line): boolean =>
+    node === anchor.node && offset === anchor.offset && timeMs === anchor.timeMs;
+  const isAnchor = (line: Line): boolean =>
+    keysOf(anchor).includes(keyOf(line)) && Math.abs((line.timeMs ?? 0) - (anchor.timeMs ?? line.timeMs ?? 0)) < 1000;
+  const anchorIndex = lines.findIndex(lines.some(isAnchor) ? isAnchor : isRenamed);
   const anchorMs = lines[anchorIndex]?.timeMs ?? undefined;
   const title =
     trace === undefined

@@ -5,9 +5,9 @@ import { useMemo } from "preact/hooks";
 import { machineOf } from "../../../analysis/series/dimensions.js";
 import { buildCharts, TOP_LINES } from "../../../charts/build-charts.js";
 import type { Charts } from "../../../charts/chart-model.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { QueryEvent, QueryOutcome } from "../../../service/operations/query.js";
 import { AGGREGATES, type Aggregate, chartSql, fieldsFor } from "../../explore/chart-query.js";
-import type { Interval } from "../../explore/model.js";
 import type { ChartContext } from "../charts/chart-context.js";
 import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
 import { visible } from "../format.js";
@@ -16,7 +16,9 @@ import { Caveats, Problem } from "../parts.js";
 import { zoneOption } from "../times.js";
 import { useEvents } from "../use-stream.js";
 import { Pending } from "./parts.js";
-import type { FixedSearch, SearchResult } from "./use-search.js";
+import type { SearchResult } from "./use-search.js";
+import type { Table } from "./use-table.js";
+import { gapOf } from "./verdict.js";
 
 interface MenuProps {
   readonly label: string;
@@ -42,8 +44,8 @@ const optionsOf = (names: readonly string[]): MenuProps["options"] =>
   [...new Set(names)].map((name) => [name, name || "nothing"] as const);
 
 /** Returns the choices in the URL with their SQL, once the search has been counted. */
-function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
-  if (!isCounted || columns === undefined || counts === undefined) return undefined;
+function chartQueryOf({ columns, counts, start, isCounted }: SearchResult, condition: string | undefined) {
+  if (!isCounted || condition === undefined || columns === undefined || counts === undefined) return undefined;
   const url = params.value;
   const aggregate = (Object.keys(AGGREGATES) as Aggregate[]).find((key) => key === url.get("show")) ?? "count";
   const fields = fieldsFor(aggregate, columns);
@@ -57,7 +59,7 @@ function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
     ? undefined
     : machineOf((start?.paths ?? []).map((path) => ({ path, node: null })));
   const bySql = by === "node" ? machine?.sql : undefined;
-  const sql = isReady ? chartSql({ aggregate, field, by, bySql }, columns, counts.condition, hasTimes) : undefined;
+  const sql = isReady ? chartSql({ aggregate, field, by, bySql }, columns, condition, hasTimes) : undefined;
   return {
     aggregate,
     field,
@@ -68,11 +70,12 @@ function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
   };
 }
 
-export function ChartTab({ result }: { readonly result: SearchResult }): JSX.Element {
-  const [query, search] = [chartQueryOf(result), result.search];
+export function ChartTab({ result, table }: { readonly result: SearchResult; readonly table: Table }): JSX.Element {
+  const [query, search] = [chartQueryOf(result, table.condition), table.search];
   if (query === undefined || search === undefined) return <Pending request={result} doing="Counting" />;
   const { aggregate, field, by, fields, groupings, sql } = query;
   const { inputs, since = "all", until } = search;
+  const gaps = result.counts && gapOf(result.counts.coverage) ? "1" : undefined;
   const choose = (name: string) => (value: string) => setParams({ [name]: value });
   return (
     <>
@@ -82,7 +85,7 @@ export function ChartTab({ result }: { readonly result: SearchResult }): JSX.Ele
         <Menu label="By" value={by} options={optionsOf(groupings)} onChange={choose("by")} />
         <span class="grow" />
         {sql !== undefined && (
-          <a class="btn" href={href("query", { sql, in: inputs, since, until })}>
+          <a class="btn" href={href("query", { sql, in: inputs, since, until, gaps })}>
             Open in Query
           </a>
         )}
@@ -90,7 +93,7 @@ export function ChartTab({ result }: { readonly result: SearchResult }): JSX.Ele
       {sql === undefined ? (
         <p class="aside">These logs have no field for this aggregate.</p>
       ) : (
-        <Drawn sql={sql} search={search} range={result.start?.range ?? undefined} />
+        <Drawn sql={sql} search={search} />
       )}
     </>
   );
@@ -106,11 +109,10 @@ function chartsOf({ chart, totalRows }: QueryOutcome, top: number | undefined): 
 
 interface DrawnProps {
   readonly sql: string;
-  readonly search: FixedSearch;
-  readonly range: Interval | undefined;
+  readonly search: SearchSelection;
 }
 
-function Drawn({ sql, search: { text, ...selection }, range }: DrawnProps): JSX.Element {
+function Drawn({ sql, search: { text, ...selection } }: DrawnProps): JSX.Element {
   const body = { sql, ...selection, tz: zoneOption(), allowIncomplete: true, chart: true };
   const { events, error } = useEvents<QueryEvent>("query/events", body);
   const outcome = events.result;
@@ -118,14 +120,24 @@ function Drawn({ sql, search: { text, ...selection }, range }: DrawnProps): JSX.
   const built = useMemo(() => outcome && chartsOf(outcome, top), [outcome, top]);
   if (error !== undefined) return <Problem text={error} />;
   if (outcome === undefined || built === undefined) return <p class="aside">Reading…</p>;
-  const context: ChartContext = { inputs: selection.inputs, search: text, range, shiftMs: undefined, markers: [] };
+  const { inputs, since, until } = selection;
+  const range = since && until ? { sinceMs: Date.parse(since), untilMs: Date.parse(until) } : undefined;
+  const shape = outcome.chart && "shape" in outcome.chart ? outcome.chart.shape : undefined;
+  const allowsGaps = outcome.missing !== undefined;
+  const context: ChartContext | undefined = shape && {
+    shape,
+    inputs,
+    search: text,
+    range,
+    allowsGaps,
+    shiftMs: undefined,
+    markers: [],
+  };
   return (
     <div class="query-charts">
       <Caveats missing={outcome.missing} noteLines={outcome.noteLines} />
       {built.problem !== undefined && <p class="aside">No chart: {built.problem}.</p>}
-      {built.charts.map((chart) => (
-        <ResultChart key={chart.title} chart={chart} context={context} />
-      ))}
+      {context && built.charts.map((chart) => <ResultChart key={chart.title} chart={chart} context={context} />)}
     </div>
   );
 }

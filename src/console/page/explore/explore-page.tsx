@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Incident } from "../../../analysis/series/why-model.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { isLong } from "../times.js";
@@ -22,10 +23,10 @@ import { Share } from "./share.js";
 import { ColumnsMenu, DownloadMenu } from "./table-tools.js";
 import { Timeline } from "./timeline.js";
 import { incidentKey, intervalIn, useIncidents } from "./use-incidents.js";
-import { type FixedSearch, type SearchResult, useSearch } from "./use-search.js";
+import { type SearchResult, useSearch } from "./use-search.js";
 import { type Table, useTable } from "./use-table.js";
 import { extentOf, type Spike, spikesOf, verdictOf } from "./verdict.js";
-import { openTab, TABS, type Tab, view } from "./view.js";
+import { askedInterval, openTab, TABS, type Tab, view } from "./view.js";
 import { incidentQuestion, type WhyQuestion, WhyTab, whyQuestionOf } from "./why-tab.js";
 
 interface TabsProps {
@@ -110,7 +111,7 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
     if (hasNoResult) return <Pending request={result} doing="" />;
     if (tab === "lines" || result.mistake !== undefined) return <LinesTab {...{ result, table, style }} />;
     if (tab === "patterns" && table.search !== undefined) return <PatternsTab search={table.search} />;
-    if (tab === "chart") return <ChartTab result={result} />;
+    if (tab === "chart") return <ChartTab {...{ result, table }} />;
     if (question === undefined && result.isCounted) return <p class="aside">Comparing…</p>;
     return question ? (
       <WhyTab {...{ question, spikes, range, style }} />
@@ -133,8 +134,8 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
 }
 
 function hasOwnQuestion(): boolean {
-  const { selection, focus, baseline } = view.value;
-  return (selection ?? focus ?? baseline) !== undefined;
+  const { incident, focus, baseline, selection } = view.value;
+  return ((incident === undefined ? askedInterval() : selection) ?? focus ?? baseline) !== undefined;
 }
 
 /** Returns the selected incident, or else the first, unless the user has asked another question. */
@@ -160,8 +161,10 @@ export function ExplorePage(): JSX.Element {
   const { search, isCounted, counts } = result;
   const range = counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined;
   const incident = incidentToExplain(incidents.list);
-  const ask = (fixed: FixedSearch): WhyQuestion =>
-    incident && range ? incidentQuestion(fixed, incident, intervalIn(range, incident)) : whyQuestionOf(fixed, spikes);
+  const ask = (fixed: SearchSelection): WhyQuestion =>
+    incident && range
+      ? incidentQuestion(fixed, incident, intervalIn(range, incident))
+      : whyQuestionOf(fixed, spikes, counts?.counts.levels);
   const awaitsIncidents =
     incidents.check === "running" && search?.text === "" && result.start?.hasTimes && !hasOwnQuestion();
   const question = tab === "why" && !awaitsIncidents && isCounted && search !== undefined ? ask(search) : undefined;
@@ -169,7 +172,7 @@ export function ExplorePage(): JSX.Element {
   const narrowing = selected && search && range && narrowingOf(selected, search, result.start?.range ?? range);
   const nameOfFile = useMemo(() => fileNamer(filesOf(result)), [result.start, result.lines, counts]);
   const table = useTable(result, narrowing, nameOfFile);
-  const isList = tab === "lines" || tab === "patterns";
+  const isList = tab !== "why";
   const marked = question === undefined ? selected && range && intervalIn(range, selected) : question.interval;
   return (
     <div class={`explore${showsFacets ? " shows-facets" : ""}`} data-phase={result.phase}>

@@ -35,9 +35,9 @@ export const IncidentCards = ({ incidents, selected, range }: CardsProps): JSX.E
             onClick={() => selectIncident(incident === selected ? undefined : key)}
           >
             <Mark tone={tone} />
-            <b class="clip">{visible(title)}</b>
+            <b>{visible(title)}</b>
             <Sparkline values={incident.timeline.matches} color="var(--trend)" />
-            <small class="clip">
+            <small>
               {figures} <em>{visible(cause)}</em>
             </small>
           </button>

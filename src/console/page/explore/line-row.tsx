@@ -139,9 +139,9 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
   const { node, file, offset, timeMs, marks } = line;
   const { inputs } = view.value;
   const { answer, error } = useAnswer<RecordEvent>("explore/record", { inputs, node, file, offset, timeMs });
-  // After a rotation, another record is at this offset.
+  // After a rotation, another record without a time may be at this offset.
   const record = answer?.raw.startsWith(line.raw.replace(/…$/, "")) ? answer : undefined;
-  const { raw = line.raw, fields = [], traceId = null, patternTerm = null } = record ?? {};
+  const { raw = line.raw, fields = [], traceId = null, traceField, patternTerm = null } = record ?? {};
   const isBlock = ({ value }: (typeof fields)[number]): boolean => value.includes("\n");
   const action = (label: string, onClick: () => void, style = "btn"): JSX.Element => (
     <button type="button" class={style} onClick={onClick}>
@@ -153,7 +153,8 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
     <div class="detail">
       <div class="actions">
         {action("Lines around this", () => openAround(line))}
-        {traceId !== null && action(`This trace ${everywhere}`, () => openTrace(line, traceId))}
+        {traceId !== null &&
+          action(`This trace ${everywhere}`, () => openTrace(line, traceId, traceField ?? undefined))}
         {patternTerm !== null && action("Lines like this", () => go({ q: narrowed(patternTerm), tab: undefined }))}
         {action("Copy line", () => copy(raw, "Line"), "btn quiet")}
       </div>

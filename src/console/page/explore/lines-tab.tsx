@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { rangeLabel } from "../time-range.js";
@@ -12,7 +13,7 @@ import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
 import { Gap, Pending } from "./parts.js";
 import { TableHead } from "./table-tools.js";
-import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
+import { FIRST_PAGE_LINES, type SearchResult } from "./use-search.js";
 import type { Table } from "./use-table.js";
 import { gapOf, seriesOf } from "./verdict.js";
 import { go, membersOfView, setRange, view } from "./view.js";
@@ -57,7 +58,7 @@ function startOfPage(histogram: Histogram, untilMs: number): string | undefined 
 }
 
 interface PagedProps {
-  readonly search: FixedSearch;
+  readonly search: SearchSelection;
   readonly sort: string;
   readonly first: LinesEvent;
   readonly histogram: Histogram | null | undefined;

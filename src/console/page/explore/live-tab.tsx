@@ -2,13 +2,13 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { Line, Notice, TailEvent } from "../../explore/model.js";
 import { counted } from "../format.js";
 import { useStream } from "../use-stream.js";
 import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
 import { Mark, Pending } from "./parts.js";
-import type { FixedSearch } from "./use-search.js";
 import { view } from "./view.js";
 
 /** Older rows are dropped, which keeps memory flat. */
@@ -33,7 +33,13 @@ function withEvent({ rows, received }: Feed, event: TailEvent): Feed {
   return { rows: [...merged, ...rows.slice(newer.length)].slice(0, MAX_ROWS), received: received + event.lines.length };
 }
 
-export function LiveTab({ search, style }: { readonly search: FixedSearch; readonly style: RowStyle }): JSX.Element {
+export function LiveTab({
+  search,
+  style,
+}: {
+  readonly search: SearchSelection;
+  readonly style: RowStyle;
+}): JSX.Element {
   // The range of the search moves with each refresh of the counts, which must not restart the tail.
   const [{ text, inputs, since }] = useState(search);
   const [feed, setFeed] = useState<Feed>();

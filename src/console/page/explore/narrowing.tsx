@@ -3,23 +3,23 @@
 import type { JSX } from "preact";
 import type { Incident } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { rangeParams } from "../time-range.js";
 import { spanOf, timeIn } from "../times.js";
 import { routeOf } from "./incident-text.js";
 import { intervalIn } from "./use-incidents.js";
-import type { FixedSearch } from "./use-search.js";
 import { selectIncident, zoom } from "./view.js";
 
 export interface Narrowing {
   readonly incident: Incident;
-  readonly search: FixedSearch;
+  readonly search: SearchSelection;
   readonly interval: Interval;
 }
 
 /** Returns undefined if no search selects the incident's lines. Those of a silent machine are its last ones. */
-export function narrowingOf(incident: Incident, { inputs }: FixedSearch, range: Interval): Narrowing | undefined {
+export function narrowingOf(incident: Incident, { inputs }: SearchSelection, range: Interval): Narrowing | undefined {
   const { kind, search, onset } = incident;
   if (search === null) return undefined;
   const routes = kind === "slow" ? routeOf(incident).filter((route) => !search.includes(route.search)) : [];

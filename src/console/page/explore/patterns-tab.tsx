@@ -5,13 +5,13 @@ import { useState } from "preact/hooks";
 import type { Pattern } from "../../../analysis/patterns/pattern-model.js";
 import { exampleOf } from "../../../analysis/patterns/pattern-text.js";
 import { percentText } from "../../../analysis/series/phrases.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
 import { Sparkline } from "../charts/sparkline.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clockOf } from "../times.js";
 import { useAnswer } from "../use-stream.js";
 import { Gap, Level, Pending, Template } from "./parts.js";
-import type { FixedSearch } from "./use-search.js";
 import { go, narrowed, openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;
@@ -71,7 +71,7 @@ function PatternRow({
   );
 }
 
-export function PatternsTab({ search }: { readonly search: FixedSearch }): JSX.Element {
+export function PatternsTab({ search }: { readonly search: SearchSelection }): JSX.Element {
   const request = useAnswer<PatternsEvent>("explore/patterns", search);
   const [shown, setShown] = useState(PAGE_PATTERNS);
   if (request.answer === undefined) return <Pending request={request} doing="Finding patterns" />;
@@ -84,7 +84,7 @@ export function PatternsTab({ search }: { readonly search: FixedSearch }): JSX.E
           {counted(patterns.length, "pattern")} in {counted(lines, "line")}
         </b>
         <span class="muted">
-          {hasBaseline
+          {hasBaseline || fresh > 0
             ? `${numberOf(fresh)} new in this time range`
             : "New patterns cannot be identified without earlier lines."}
         </span>

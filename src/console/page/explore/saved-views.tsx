@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { View } from "../../../job/dashboard.js";
 import type { SavedItem } from "../../dashboards/model.js";
 import { messageOf } from "../api.js";
@@ -16,7 +17,6 @@ import { rangeLabel } from "../time-range.js";
 import { toast } from "../toast.js";
 import { NEWEST_FIRST } from "./columns.js";
 import { Choice } from "./parts.js";
-import type { FixedSearch } from "./use-search.js";
 import type { Table } from "./use-table.js";
 import { view } from "./view.js";
 
@@ -29,7 +29,7 @@ function unusedName(title: string, views: readonly SavedItem<"view">[]): string 
   return name;
 }
 
-function definitionOf(search: FixedSearch, { columns, sort }: Table, isFixed: boolean): Omit<View, "name"> {
+function definitionOf(search: SearchSelection, { columns, sort }: Table, isFixed: boolean): Omit<View, "name"> {
   const { isLocal } = status.value;
   const { since, until } = isFixed ? search : view.value;
   return {
@@ -51,7 +51,7 @@ function SaveDialog({
   table,
   onClose,
 }: {
-  readonly search: FixedSearch;
+  readonly search: SearchSelection;
   readonly table: Table;
   onClose(): void;
 }): JSX.Element {
@@ -143,7 +143,7 @@ export function SavedViews({ table }: { readonly table: Table }): JSX.Element {
         <button
           type="button"
           class="menu-end"
-          disabled={table.search === undefined}
+          disabled={!table.isCurrent}
           onClick={({ currentTarget }) => {
             closePopover(currentTarget);
             setSaving(true);

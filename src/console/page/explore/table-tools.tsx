@@ -79,7 +79,7 @@ export function ColumnsMenu({ table: { columns, available } }: { readonly table:
   );
 }
 
-export function DownloadMenu({ table: { search, sort, columns } }: { readonly table: Table }): JSX.Element {
+export function DownloadMenu({ table: { search, isCurrent, sort, columns } }: { readonly table: Table }): JSX.Element {
   const download = async ({ output, file }: (typeof DOWNLOADS)[number]): Promise<void> => {
     toast("Preparing the download…");
     const response = await request("explore/download", {
@@ -114,7 +114,7 @@ export function DownloadMenu({ table: { search, sort, columns } }: { readonly ta
         <button
           type="button"
           key={choice.output}
-          disabled={search === undefined}
+          disabled={!isCurrent}
           onClick={({ currentTarget }) => {
             closePopover(currentTarget);
             download(choice).catch((error) => toast(messageOf(error)));

@@ -24,10 +24,13 @@ export interface Incidents {
 export const incidentKey = ({ kind, onset, scope }: Incident): string =>
   [kind, onset.slice(0, "2026-03-02T14:02".length), ...scope.map(({ value }) => value)].join(" ");
 
+/** Returns the start of the second in which an incident began. */
+export const onsetMsOf = ({ onset }: Incident): number => Math.floor(Date.parse(onset) / 1000) * 1000;
+
 /** Returns the part of the range that an incident covers. */
-export const intervalIn = (range: Interval, { onset, end }: Incident): Interval => ({
-  sinceMs: Math.max(range.sinceMs, Date.parse(onset)),
-  untilMs: Math.min(range.untilMs, end === null ? range.untilMs : Date.parse(end)),
+export const intervalIn = (range: Interval, incident: Incident): Interval => ({
+  sinceMs: Math.max(range.sinceMs, onsetMsOf(incident)),
+  untilMs: Math.min(range.untilMs, incident.end === null ? range.untilMs : Date.parse(incident.end)),
 });
 
 export function useIncidents({ search, start, isCurrent, isCounted }: SearchResult): Incidents {

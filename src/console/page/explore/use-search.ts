@@ -1,6 +1,7 @@
 /** The result of the view's search. The previous result stays until the next one arrives. */
 
 import { useEffect, useState } from "preact/hooks";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
 import { params } from "../location.js";
 import { rangeParams } from "../time-range.js";
@@ -13,21 +14,13 @@ export const FIRST_PAGE_LINES = 200;
 const REFRESH_MS = 5000;
 const IDLE_FACTOR = 10;
 
-/** A search with a fixed time range, as the other routes take it. */
-export interface FixedSearch {
-  readonly text: string;
-  readonly inputs: readonly string[];
-  readonly since?: string;
-  readonly until?: string;
-}
-
 type EventOf<Type> = Extract<SearchEvent, { readonly type: Type }>;
 
 /** The latest event of each type. */
 interface Received {
   /** Identifies the request that `start` and `lines` belong to. */
   readonly key?: string;
-  readonly search?: FixedSearch;
+  readonly search?: SearchSelection;
   readonly start?: StartEvent;
   readonly lines?: LinesEvent | undefined;
   readonly counts?: CountsEvent & { readonly key: string; readonly elapsedMs: number };
@@ -76,6 +69,12 @@ export function useSearch(): SearchResult {
   }, [isLive, request.phase]);
   const isCounted = counts?.key === key && counts.counts.partialSinceMs === undefined;
   const isCurrent = received.key === key;
-  const isAbandoned = !isCurrent && request.phase === "stopped";
-  return { ...(isAbandoned ? {} : received), ...request, isCurrent, isCounted };
+  // The previous result must not stay under a search that has ended without one.
+  const isAbandoned = !isCurrent && request.phase !== "running";
+  return {
+    ...(isAbandoned ? { mistake: received.mistake, columns: received.columns } : received),
+    ...request,
+    isCurrent,
+    isCounted,
+  };
 }

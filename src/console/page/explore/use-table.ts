@@ -1,16 +1,21 @@
 /** The first lines and the columns of the table, for the view's search, order and incident. */
 
 import { useMemo, useRef } from "preact/hooks";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import { parsePodPath } from "../../../job/pods.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
 import { type Request, useAnswer } from "../use-stream.js";
 import { absentColumn, type Column, columnsOf, FILE, NEWEST_FIRST, suggestedColumns } from "./columns.js";
 import type { Narrowing } from "./narrowing.js";
-import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
+import { FIRST_PAGE_LINES, type SearchResult } from "./use-search.js";
 import { view } from "./view.js";
 
 export interface Table {
-  readonly search: FixedSearch | undefined;
+  readonly search: SearchSelection | undefined;
+  /** Whether `search` is that of the view, and not the previous one. */
+  readonly isCurrent: boolean;
+  /** The SQL of `search` without its time range. Undefined until it has arrived. */
+  readonly condition: string | undefined;
   readonly sort: string;
   /** Undefined until it has arrived. */
   readonly first: LinesEvent | undefined;
@@ -36,7 +41,7 @@ export function useTable(
   const body = { ...search, sort, limit: FIRST_PAGE_LINES, withFields: true, withTotal: true };
   const own = useAnswer<LinesEvent>(
     "explore/lines",
-    isOwn && result.isCurrent && tab === "lines" && !isLive ? body : undefined,
+    isOwn && result.isCurrent && (tab === "lines" || narrowing !== undefined) && !isLive ? body : undefined,
   );
   const first = isOwn ? own.answer : result.lines;
 
@@ -70,5 +75,16 @@ export function useTable(
     );
     return { ...current, width: Math.max(usual.width, current.width) };
   });
-  return { search, sort, first, request: isOwn ? own : result, columns, available };
+  const counted = result.isCounted ? result.counts?.condition : undefined;
+  const condition = narrowing === undefined ? counted : own.answer?.sql?.condition;
+  return {
+    search,
+    isCurrent: result.isCurrent,
+    condition,
+    sort,
+    first,
+    request: isOwn ? own : result,
+    columns,
+    available,
+  };
 }

@@ -3,9 +3,11 @@
 import { computed } from "@preact/signals";
 import type { ChainStep } from "../../../analysis/series/why-model.js";
 import { HOUR_MS } from "../../../base/time-units.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
 import type { Interval, Line, LinePosition } from "../../explore/model.js";
+import { traceSearch } from "../../explore/trace-search.js";
 import { params, setParams } from "../location.js";
 import { status } from "../status.js";
 import { rangeParams, timeRange } from "../time-range.js";
@@ -70,6 +72,7 @@ export const view = computed(() => {
     anchor: file === null ? undefined : { node: url.get("node"), file, offset, timeMs },
     scope: oneOf(SCOPES, url.get("scope")) ?? "node",
     trace: url.get("trace")?.split(/\p{Cc}/u)[0],
+    traceField: url.get("idfield") ?? undefined,
     traceRange: intervalOf(url.get("during")),
   };
 });
@@ -84,7 +87,7 @@ export function membersOfView(): readonly ListedMember[] {
 type Changes = Readonly<Record<string, string | undefined>>;
 
 const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
-const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "during");
+const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "idfield", "during");
 const NO_SELECTION = cleared("select", "focus", "baseline", "incident");
 
 /** Changes the view, and closes the context or trace. */
@@ -104,11 +107,13 @@ export function unzoom(changes: Changes = {}): void {
   go({ since, until, out: undefined, ...changes });
 }
 
-/** Opening What's different after zooming into a spike turns the zoom into the selection. */
-export function openTab(tab: Tab): void {
-  const { since, until, unzoomed } = view.value;
-  if (tab === "why" && unzoomed !== undefined) unzoom({ tab, select: `${since}/${until}` });
-  else go({ tab: tab === "lines" ? undefined : tab, ...(tab !== "lines" && { live: undefined }) });
+export const openTab = (tab: Tab): void =>
+  go({ tab: tab === "lines" ? undefined : tab, ...(tab !== "lines" && { live: undefined }) });
+
+/** Returns the time that What's different is asked about: the selection in the histogram, or else the zoom. */
+export function askedInterval(): Interval | undefined {
+  const { selection, since, until, unzoomed } = view.value;
+  return selection ?? (unzoomed === undefined ? undefined : intervalOf(`${since}/${until}`));
 }
 
 /** Each incident has its own default order. */
@@ -125,10 +130,21 @@ export const openAround = ({ node, file, offset, timeMs }: Anchor, changes: Chan
   go({ node: node ?? undefined, file, offset: String(offset), at: timeMs ? isoOf(timeMs) : undefined, ...changes });
 
 /** Opens the trace of a record, as a waterfall if it has spans. */
-export function openTrace(anchor: Anchor, trace: string): void {
+export function openTrace(anchor: Anchor, trace: string, field?: string): void {
   const { timeMs } = anchor;
   const during = timeMs === null ? undefined : intervalText({ sinceMs: timeMs - HOUR_MS, untilMs: timeMs + HOUR_MS });
-  openAround(anchor, { trace, during });
+  openAround(anchor, { trace, during, idfield: field });
+}
+
+/** Returns the lines of the open trace, whatever the search and the selected inputs. */
+export function traceSelection(): SearchSelection | undefined {
+  const { trace, traceField, traceRange } = view.value;
+  if (trace === undefined) return undefined;
+  return {
+    inputs: status.value.inputs,
+    text: traceSearch(trace, traceField),
+    ...(traceRange && rangeParams(traceRange)),
+  };
 }
 
 /** Opens a record that `why` found: in its trace if it has one, and otherwise among the lines around it. */

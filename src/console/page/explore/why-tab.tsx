@@ -15,9 +15,10 @@ import type {
   Story,
 } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
+import type { SearchSelection } from "../../../charts/line-selection.js";
 import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
-import type { Interval } from "../../explore/model.js";
+import type { Counts, Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { clockOf, isoOf, spanOf, zoneOption } from "../times.js";
 import { useAnswer } from "../use-stream.js";
@@ -25,9 +26,10 @@ import { ChainSteps } from "./chain-steps.js";
 import { LEVELS } from "./histogram.js";
 import { keysOf, LineRow, newLines, type RowStyle } from "./line-row.js";
 import { Choice, FilterButtons, Gap, Mark, Marked, Pending, Template } from "./parts.js";
-import type { FixedSearch } from "./use-search.js";
+import { onsetMsOf } from "./use-incidents.js";
 import type { Spike } from "./verdict.js";
 import {
+  askedInterval,
   BASELINES,
   FOCUSES,
   type Focus,
@@ -53,17 +55,23 @@ export interface WhyQuestion {
   readonly incident?: Incident;
   /** The keys are also the names of the options of `logmr why`, except for `text` and `inputs`. */
   readonly body: Readonly<Record<"text" | "since" | "until" | "from" | "to" | "baseline" | "tz", string | undefined>> &
-    Pick<FixedSearch, "inputs">;
+    Pick<SearchSelection, "inputs">;
 }
 
-/** A selection overrides the spike that the histogram shows. */
-export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spikes: readonly Spike[]): WhyQuestion {
-  const { selection, baseline } = view.value;
+/** A selection or a zoom overrides the spike that the histogram shows. `levels` has the lines of the view by level. */
+export function whyQuestionOf(
+  { text, inputs, since, until }: SearchSelection,
+  spikes: readonly Spike[],
+  levels: Counts["levels"] = {},
+): WhyQuestion {
+  const [{ baseline }, selection] = [view.value, askedInterval()];
   const spike = spikes.find(
     ({ interval }) => !selection || (interval.sinceMs < selection.untilMs && selection.sinceMs < interval.untilMs),
   );
   const interval = selection ?? spike?.interval;
-  const focus = view.value.focus ?? spike?.focus ?? (selection === undefined ? "error" : "all");
+  // A zoomed histogram has no earlier time, against which its errors would show as a spike.
+  const isZoomOnErrors = view.value.selection === undefined && (levels["error"] ?? levels["fatal"]) !== undefined;
+  const focus = view.value.focus ?? spike?.focus ?? (selection === undefined || isZoomOnErrors ? "error" : "all");
   const body = {
     inputs,
     until,
@@ -79,7 +87,11 @@ export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spike
 }
 
 /** Asks about an incident, whose part of the range is `interval`. Its command lists all incidents. */
-export function incidentQuestion({ inputs, until }: FixedSearch, incident: Incident, interval: Interval): WhyQuestion {
+export function incidentQuestion(
+  { inputs, until }: SearchSelection,
+  incident: Incident,
+  interval: Interval,
+): WhyQuestion {
   const since = isoOf(Date.parse(incident.onset) - LOOK_BACK_MS);
   const tz = zoneOption();
   const body = { inputs, since, until, tz, text: undefined, from: undefined, to: undefined, baseline: undefined };
@@ -212,13 +224,15 @@ function JustBefore({ result, style }: { readonly result: Explanation; readonly 
 interface Lines {
   readonly noun: string;
   readonly terms: readonly string[];
+  /** The time of the first one. It may precede the window that was compared, which starts with a whole bucket. */
+  readonly onsetMs?: number;
 }
 
 function linesOf(incident: Incident | undefined, focus: Focus | undefined): Lines | undefined {
   if (incident === undefined) return focus && { noun: `${NOUNS[focus]}s`, terms: FOCUS_TERMS[focus] };
   if (incident.search === null) return undefined;
   const terms = parseSearch(incident.search).terms.map(({ text }) => text);
-  return { noun: incident.kind === "slow" ? "requests" : "errors", terms };
+  return { noun: incident.kind === "slow" ? "requests" : "errors", terms, onsetMs: onsetMsOf(incident) };
 }
 
 /** The buttons for the next step: the likeliest cause of the spike, and its lines. */
@@ -229,7 +243,7 @@ function NextSteps({ result, lines }: { readonly result: Result; readonly lines:
   const { window } = result;
   const showLines = (from: string, until: string): void =>
     zoom(
-      { sinceMs: Date.parse(from), untilMs: Date.parse(until) },
+      { sinceMs: Math.min(Date.parse(from), lines?.onsetMs ?? Number.POSITIVE_INFINITY), untilMs: Date.parse(until) },
       { q: narrowed(...(lines?.terms ?? [])), tab: undefined },
     );
   return (

@@ -7,7 +7,7 @@ import type { FieldsEvent, QueryEvent } from "../../../service/operations/query.
 import { JobRows } from "../cluster/jobs-page.js";
 import { readDraft, writeDraft } from "../drafts.js";
 import { params, setParams } from "../location.js";
-import { Button, Meter, Problem, ProgressText, SelectionControls, selection, withGapsHint } from "../parts.js";
+import { Button, Meter, Problem, ProgressText, SelectionControls, selection } from "../parts.js";
 import { type Streamed, useEvents } from "../use-stream.js";
 import { remember } from "./history.js";
 import { EXAMPLES, QueryHelpers } from "./query-helpers.js";
@@ -60,7 +60,7 @@ export function QueryPage(): JSX.Element {
       </div>
       <QueryHelpers fields={fields} onInsert={(text) => editor.current?.insert(text)} onChoose={run} />
       <div class="query-output">
-        <Problem text={withGapsHint(query.error)} />
+        <Problem text={query.error} />
         {query.isCanceled && <p class="page-empty">The query was canceled.</p>}
         {sql !== null && outcome !== undefined ? (
           <QueryResult

@@ -16,13 +16,14 @@ import { AddButton } from "../dashboards/add-dialog.js";
 import { Choice, Mark } from "../explore/parts.js";
 import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
-import { Button, Caveats, selection, selectionWords } from "../parts.js";
+import { Button, Caveats, selectionWords } from "../parts.js";
 import { ResultTable } from "../result-table.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
 import { isoOf } from "../times.js";
 import { copy, toast } from "../toast.js";
 import { useEvents } from "../use-stream.js";
+import { queryOptions } from "./query-runner.js";
 
 const MAX_BARS = 30;
 const MAX_MARKER_BYTES = 2 ** 30;
@@ -34,8 +35,8 @@ interface ResultProps {
 
 /** The options that repeat the query for the same times. */
 const fixedOptions = ({ since, until }: QueryOutcome) => {
-  const { tz, allowIncomplete } = selection();
-  return { since, until, tz, allowIncomplete };
+  const { tz, allowIncomplete, accessLogs } = queryOptions();
+  return { since, until, tz, allowIncomplete, accessLogs };
 };
 
 export function ShareQuery({ sql, outcome }: ResultProps): JSX.Element {
@@ -81,12 +82,11 @@ function useMarkers({ inputs, since = "all", until, bytes }: QueryOutcome, isWan
   return events.markers?.markers ?? [];
 }
 
-/** In a panel, the width of the time bucket follows the dashboard's range. */
-function panelOf({ sql, outcome }: ResultProps, title = "Result", chart: ChartKind | undefined) {
-  const bucketSql = inputOf(outcome)?.shape.time?.bucketSql;
+/** The panel has the query as it was typed, so that only `$time` follows the dashboard's range. */
+function panelOf(title = "Result", chart: ChartKind | undefined) {
   return {
     title: title.replace(/^./, (letter) => letter.toUpperCase()),
-    sql: (bucketSql ? sql.split(bucketSql).join("$time") : sql).trim(),
+    sql: (params.value.get("sql") ?? "").trim(),
     ...(chart && { chart }),
   };
 }
@@ -112,8 +112,11 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
   const range =
     untilMs === undefined || (sinceMs ?? outcome.until) === undefined ? undefined : { sinceMs: sinceMs ?? 0, untilMs };
   const markers = useMarkers(outcome, hasVersions && charts.some(isTimeChart));
-  const context: ChartContext = {
-    inputs: [...inputs, ...(input?.shape.sources ?? [])],
+  const context: ChartContext | undefined = input && {
+    shape: input.shape,
+    inputs,
+    skipsLines: outcome.unparsed > 0,
+    allowsGaps: missing !== undefined,
     search: "",
     range,
     shiftMs,
@@ -136,13 +139,10 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
         <span class="grow muted">{noChart && `No chart: ${noChart}.`}</span>
         <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>Download CSV</Button>
         <AlertLink class="btn quiet" sql={sql} inputs={inputs} />
-        <AddButton
-          panel={panelOf({ sql, outcome }, charts[0]?.title, kind === asked ? kind : undefined)}
-          inputs={inputs}
-        />
+        <AddButton panel={panelOf(charts[0]?.title, kind === asked ? kind : undefined)} inputs={inputs} />
       </div>
       <Notes outcome={outcome} compared={compared} />
-      {kind === "table" ? (
+      {kind === "table" || context === undefined ? (
         <ResultTable table={outcome} />
       ) : (
         <div class="query-charts">

@@ -14,6 +14,9 @@ export interface QueryRun extends Streamed<QueryEvent> {
   cancel(): void;
 }
 
+/** Returns the options in the URL. A link from an access report reads only the logs that the report has read. */
+export const queryOptions = () => ({ ...selection(), accessLogs: params.value.has("access") || undefined });
+
 const Run = createContext<QueryRun | undefined>(undefined);
 
 export function useQueryRun(): QueryRun {
@@ -26,7 +29,7 @@ export function QueryRunner({ children }: { readonly children: ComponentChildren
   const wanted = useRef<object>(undefined);
   if (pageName.value === "query") {
     const sql = params.value.get("sql");
-    wanted.current = sql ? { sql, ...selection(), chart: true } : undefined;
+    wanted.current = sql ? { sql, ...queryOptions(), chart: true } : undefined;
   }
   const [runs, setRuns] = useState(0);
   const [canceled, setCanceled] = useState<string>();

@@ -1,11 +1,20 @@
 /** The SQL editor. It is larger than the rest of the page, so it is loaded on demand. */
 
-import { acceptCompletion, autocompletion, type Completion, completeFromList } from "@codemirror/autocomplete";
+import {
+  acceptCompletion,
+  autocompletion,
+  type Completion,
+  type CompletionSource,
+  closeCompletion,
+  completionKeymap,
+  selectedCompletionIndex,
+} from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { SQLDialect } from "@codemirror/lang-sql";
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { drawSelection, EditorView, keymap } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
+import { isCompleteWord, WORD } from "./complete-word.js";
 
 const KEYWORDS =
   "select distinct from where group by having order asc desc limit offset as and or not in is null true false like " +
@@ -56,18 +65,47 @@ export function createEditor({ parent, text, completions, onChange, onRun }: Edi
     onRun();
     return true;
   };
+  const options = (): readonly Completion[] => [...completions(), ...keywords];
+  const complete: CompletionSource = (context) => {
+    const word = context.matchBefore(WORD);
+    return word === null && !context.explicit ? null : { from: word?.from ?? context.pos, options: options() };
+  };
+  const onEnter = (editor: EditorView): boolean => {
+    const { head } = editor.state.selection.main;
+    const before = editor.state.sliceDoc(editor.state.doc.lineAt(head).from, head);
+    // A completion that the user has moved to is always meant.
+    const isChosen = (selectedCompletionIndex(editor.state) ?? 0) > 0;
+    if (
+      isChosen ||
+      !isCompleteWord(
+        before,
+        options().map(({ label }) => label),
+      )
+    )
+      return acceptCompletion(editor);
+    closeCompletion(editor);
+    return false;
+  };
   const view = new EditorView({
     parent,
     doc: text,
     extensions: [
-      keymap.of([{ key: "Mod-Enter", run }, { key: "Tab", run: acceptCompletion }, ...defaultKeymap, ...historyKeymap]),
+      keymap.of([
+        { key: "Mod-Enter", run },
+        { key: "Tab", run: acceptCompletion },
+        { key: "Enter", run: onEnter },
+        ...completionKeymap.filter(({ key }) => key !== "Enter"),
+        ...defaultKeymap,
+        ...historyKeymap,
+      ]),
       history(),
       drawSelection(),
       SQLDialect.define({ keywords: KEYWORDS }).language,
       syntaxHighlighting(COLORS),
       autocompletion({
         icons: false,
-        override: [(context) => completeFromList([...completions(), ...keywords])(context)],
+        defaultKeymap: false,
+        override: [complete],
       }),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       EditorView.lineWrapping,

@@ -173,11 +173,12 @@ describe("the series", () => {
 });
 
 it.each([
-  ["500 <= status AND k IN ('a', 'b c')", 'status:>=500 k:(a OR "b c")', true],
-  ["k <> 'a'", "k:* -k:a", true],
+  ["500 <= status AND k IN ('A', 'B c')", 'status:>=500 k:(A OR "B c")', true],
+  ["k <> 'A'", "k:* -k:A", true],
+  ["k = 'a' AND _level = 'warn'", "k:/(?-i)\\Aa\\z/ level:warn", true],
   ["NOT (k IS NULL OR n BETWEEN 1 AND 2)", "k:* n:* -n:[1 TO 2]", true],
-  ["k = 'a' AND n = 1 OR k = 'b'", "(k:a n:1 OR k:b)", true],
-  ["k = 'a' AND length(k) > 1", "k:a", false],
+  ["k = 'A' AND n = 1 OR k = 'B'", "(k:A n:1 OR k:B)", true],
+  ["k = 'A' AND length(k) > 1", "k:A", false],
   ["k = 'a' OR length(k) > 1", "", false],
 ])("WHERE %s becomes the search %s", (condition, search, isExact) => {
   const { filter } = inputOf(`SELECT count(*) AS n2 WHERE ${condition}`, "n2").shape;

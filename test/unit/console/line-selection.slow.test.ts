@@ -1,0 +1,136 @@
+/** From a number to its lines: each selection is run, and must find as many lines as the number says. */
+
+import { mkdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { buildCharts } from "../../../src/charts/build-charts.js";
+import { type ChartInput, isTimeChart } from "../../../src/charts/chart-model.js";
+import { type LineSelection, selectionOf } from "../../../src/charts/line-selection.js";
+import type { LinesEvent } from "../../../src/console/explore/model.js";
+import { traceSearch } from "../../../src/console/explore/trace-search.js";
+import { ROUTES } from "../../../src/console/routes.js";
+import { parseSearch, withValue } from "../../../src/engine/front/search.js";
+import type { QueryOutcome } from "../../../src/service/operations/query.js";
+import type { SourceListing } from "../../../src/service/operations/sources.js";
+import type { Route } from "../../../src/service/route.js";
+import { callRoute } from "../../support/call-route.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+
+const directory = temporaryDirectory("selection");
+afterAll(() => removeDirectory(directory));
+
+const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2, 10, 0, second)).toISOString();
+const USERS = ["ada", "Ada", 'o\'k "x"', "a\tb", null, "*", ""];
+const records = Array.from({ length: 420 }, (_, index) => ({
+  time: timeOf(index),
+  level: index % 9 ? "info" : "error",
+  msg: "done",
+  status: [200, 404, 200, 503, 200][index % 5],
+  user: USERS[index % 7],
+  created: timeOf(-3600 * (index % 3)),
+  request_id: `req-${index % 60}`,
+}));
+const jsonLines = (all: readonly object[]): string => all.map((record) => `${JSON.stringify(record)}\n`).join("");
+const file = join(directory, "app.log");
+writeFileSync(file, jsonLines(records));
+
+const call = (name: string, body: object, inputs = [file]): Promise<string> =>
+  callRoute(ROUTES.find((route) => route.name === name) as Route, body, { inputs });
+const lastEvent = async <Event>(...given: Parameters<typeof call>): Promise<Event> =>
+  JSON.parse((await call(...given)).trimEnd().split("\n").at(-1) ?? "");
+
+async function countOf(selection: LineSelection): Promise<number | undefined> {
+  if ("sql" in selection) return (await lastEvent<QueryOutcome>("query/events", selection)).totalRows;
+  return (await lastEvent<LinesEvent>("explore/lines", { ...selection, withTotal: true })).total;
+}
+
+it.each([
+  "SELECT status_class(status), count(*) GROUP BY 1",
+  "SELECT user, count(*) GROUP BY 1",
+  "SELECT user, count(*) GROUP BY 1 ORDER BY 1 DESC LIMIT 3",
+  "SELECT status, count(user) WHERE user = 'ada' OR status = 404 GROUP BY 1",
+  "SELECT upper(user) AS u, count(*) WHERE (length(user) > 1 OR status > 400) AND u <> 'X' -- short\nGROUP BY u",
+  "SELECT status // 100 AS class, class > 3 AS failed, count_if((status > 0 OR user = '') AND (length(user) = 3)) GROUP BY ALL",
+  "WITH slow AS (SELECT status + 1 AS code FROM logs WHERE user LIKE '%a') SELECT code, count(*) FROM slow GROUP BY 1",
+  "SELECT time_bucket('5 minutes', _time), lower(user) || status, count(*) GROUP BY ALL",
+  "SELECT date_trunc('hour', CAST(created AS TIMESTAMP)), count(*) GROUP BY 1",
+  `SELECT status % 2, count(*) FILTER (WHERE user IS NULL) FROM '${file}' GROUP BY 1`,
+])("every value leads to its own lines: %s", async (sql) => {
+  const outcome = await lastEvent<QueryOutcome>("query/events", { sql, chart: true });
+  const input = outcome.chart as ChartInput;
+  const origin = { shape: input.shape, inputs: outcome.inputs, search: "", range: undefined };
+  const values = buildCharts(input, { topBars: 10, top: 2 }).charts.flatMap((chart) =>
+    isTimeChart(chart)
+      ? chart.series.flatMap(({ filter, values: all }) =>
+          all.map((value, at) => ({ value, selection: selectionOf(origin, filter, chart.intervals[at]) })),
+        )
+      : chart.figures.map(({ value, filter }) => ({ value, selection: selectionOf(origin, filter) })),
+  );
+  expect(values.length).toBeGreaterThan(1);
+  for (const { value, selection } of values) expect(await countOf(selection), JSON.stringify(selection)).toBe(value);
+});
+
+it.each([
+  ["_file:*/app.log", 420],
+  ['"done" "req-59"', 7],
+  ["status:(404 OR 503)", 168],
+  ["status:>=500", 84],
+])("selects, excludes and releases the finding %s", async (term, lines) => {
+  const [selected = "", excluded = ""] = [false, true].map((is) => withValue(parseSearch("msg:done"), term, is));
+  expect(await countOf({ inputs: [], text: selected })).toBe(lines);
+  expect(await countOf({ inputs: [], text: excluded })).toBe(records.length - lines);
+  expect(withValue(parseSearch(selected), term, true)).toBe(excluded);
+  expect(withValue(parseSearch(excluded), term, true)).toBe("msg:done");
+});
+
+it("finds a trace by its whole ID", async () => {
+  expect(await countOf({ inputs: [], text: traceSearch("req-5", "request_id") })).toBe(7);
+  expect(await countOf({ inputs: [], text: traceSearch("200", "request_id") })).toBe(0);
+});
+
+it("gives the SQL of sorted matches, for a copied command", async () => {
+  const { lines, sql } = await lastEvent<LinesEvent>("explore/lines", {
+    text: "level:error",
+    sort: "-status",
+    since: timeOf(100),
+  });
+  const query = `SELECT _raw FROM records() WHERE ${sql?.where} ${sql?.orderBy}`;
+  expect((await lastEvent<QueryOutcome>("query/events", { sql: query })).rows.flat()).toEqual(
+    lines.map(({ raw }) => raw),
+  );
+});
+
+it("drafts a rule for the source that its SQL names", async () => {
+  const draft = await lastEvent("alerts/draft", {
+    sql: "SELECT date_trunc('day', _time), count(*) FROM 'web:a.log' GROUP BY 1",
+  });
+  expect(draft).toEqual({ sql: "SELECT count(*)\nFROM logs", sources: ["web:a.log"] });
+});
+
+it("follows a record through a rotation, for the next page and for the lines around it", async () => {
+  const logs = join(directory, "rotating");
+  mkdirSync(logs);
+  const current = join(logs, "app.log");
+  const numbered = (from: number) =>
+    Array.from({ length: 30 }, (_, at) => ({ time: timeOf(from + (at >> 2)), msg: `line ${from + 100 + at}` }));
+  writeFileSync(current, jsonLines(numbered(0)));
+  const first = await lastEvent<LinesEvent>("explore/lines", { limit: 8 }, [logs]);
+  renameSync(current, `${current}.1`);
+  writeFileSync(current, jsonLines(numbered(500)));
+  const second = await lastEvent<LinesEvent>("explore/lines", { cursor: first.cursor }, [logs]);
+  expect([...first.lines, ...second.lines].map(({ message }) => message).reverse()).toEqual(
+    numbered(0).map(({ msg }) => msg),
+  );
+  const { file: name, offset, timeMs, message } = first.lines[3] ?? {};
+  const position = { file: name, offset, timeMs, count: 1 };
+  expect((await lastEvent<LinesEvent>("explore/context", position, [logs])).lines[1]?.message).toBe(message);
+  await expect(call("explore/context", position, [current])).rejects.toThrow("was rotated");
+});
+
+it.each([1, 3000])("lists no modification time as the last line if %i lines at the end do not parse", async (count) => {
+  const torn = join(directory, `torn-${count}.log`);
+  writeFileSync(torn, `${jsonLines(records)}${"no record at all\n".repeat(count)}`);
+  utimesSync(torn, new Date("2026-06-01"), new Date("2026-06-01"));
+  const { files } = await lastEvent<SourceListing>("sources", {}, [torn]);
+  expect(files[0]?.lastTime).toBe(count === 1 ? timeOf(419) : null);
+});
