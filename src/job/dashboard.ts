@@ -13,6 +13,8 @@ export interface Panel {
   readonly text?: string;
   /** `$time` is a time bucket that fits the range. */
   readonly sql?: string;
+  /** The zone of the calendar functions in `sql`. The default is that of the viewer. */
+  readonly tz?: string;
   /** Counts the matches. An empty search matches every line. */
   readonly search?: string;
   /** A field, `node`, `level` or `pattern`. */

@@ -9,7 +9,7 @@ import { fromTextsOf, type NamedInputs, sourceGlobsOf } from "./source-glob.js";
 
 /**
  * Returns undefined if the submitter may read every input, or if the SQL has a syntax error and so names none. `known` returns the
- * cluster's sources, which only choose between the refusals for a forbidden source and for a mistyped one.
+ * cluster's sources. The refusal for a forbidden source is the same whether or not it exists.
  */
 export function readRefusal(
   request: NamedInputs & { readonly submitter?: Submitter | undefined },
@@ -19,10 +19,11 @@ export function readRefusal(
   if (submitter === undefined) return undefined;
   try {
     const inputs = fromTextsOf(request).flatMap((from) => from ?? []);
-    const forbidden = inputs.map(sourceOfEntry).find((source) => !includesPartOf(submitter.sources, source));
+    const allForbidden = inputs.map(sourceOfEntry).filter((source) => !includesPartOf(submitter.sources, source));
+    const [forbidden] = allForbidden;
     const stored = inputs.find((from) => storedGlobOf(from.slice(from.indexOf(":") + 1)) !== undefined);
     if (forbidden === undefined && stored === undefined) return undefined;
-    const globs = sourceGlobsOf(request, known());
+    const globs = sourceGlobsOf(request, [...known(), ...allForbidden]);
     if ("code" in globs) return globs;
     const message =
       forbidden === undefined

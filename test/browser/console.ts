@@ -38,7 +38,8 @@ const LOOKS = [
   ...(SHOTS
     ? [
         { name: "phone", width: 390, colorScheme: "light" } as const,
-        { name: "dark", width: 1400, colorScheme: "dark" } as const,
+        { name: "dark", width: 1280, colorScheme: "dark" } as const,
+        { name: "laptop", width: 1280, colorScheme: "light" } as const,
       ]
     : []),
   { name: "light", width: 1400, colorScheme: "light" },

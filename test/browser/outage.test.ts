@@ -111,6 +111,7 @@ describeInChromium("The console during an outage", ({ visit }) => {
       const responses = [
         await ui.call("query", { sql: `SELECT count(*) FROM '${source}:*'` }),
         await ui.call("explore/search", { inputs: [`${source}:`] }),
+        await ui.call("explore/tail", { inputs: [`${source}:`] }),
         await ui.call("dashboards/automatic", { source }),
         await ui.call("alerts/save", { rules: `rules: [{name: own, sources: [${source}], search: a, above: 1}]` }),
       ];

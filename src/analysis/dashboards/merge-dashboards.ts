@@ -16,7 +16,7 @@ const SETTINGS = {
 /** The keys of a group are valid only in certain combinations. */
 const PANEL_PARTS = {
   title: ["title", "id"],
-  query: ["text", "sql", "search", "by"],
+  query: ["text", "sql", "search", "by", "tz"],
   sources: ["sources"],
   chart: ["chart", "scale", "thresholds", "per"],
   top: ["top"],

@@ -5,7 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
-import { parseInterval, parseInZone } from "../../engine/front/time.js";
+import { parseInterval, parseInZone, timeZoneNamed } from "../../engine/front/time.js";
 import {
   type Dashboard,
   type Item,
@@ -41,7 +41,7 @@ const MAX_THRESHOLDS = 5;
 const GRID_COLUMNS = 12;
 
 const DASHBOARD_KEYS = ["name", "panels", "title", "sources", "since", "variables", "markers"];
-const QUERY_KEYS = ["search", "by", "sql", "sources", "chart", "top", "unit", "thresholds", "per", "scale"];
+const QUERY_KEYS = ["search", "by", "sql", "tz", "sources", "chart", "top", "unit", "thresholds", "per", "scale"];
 const PANEL_KEYS = ["title", ...QUERY_KEYS, "text", "width", "id"];
 const VIEW_KEYS = ["name", "search", "title", "sources", "since", "until", "columns", "sort"];
 const SOURCE = /^[A-Za-z0-9][\w.-]{0,63}(?::.*)?$/;
@@ -133,6 +133,9 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
       throw panel.mistake("sources", `the SQL reads ${named} instead; remove "sources", or write FROM logs`);
     }
   }
+  const tz = optionalText(panel, "tz");
+  if (tz !== undefined && timeZoneNamed(tz) === undefined)
+    throw panel.mistake("tz", `"tz" is "${tz}"; expected a time zone such as Europe/Berlin or UTC`);
   const chart = choiceOf(panel, "chart", PANEL_CHARTS);
   if ((chart === "line" || chart === "bars") && (integerOf(panel, "top", MAX_TOP) ?? 0) > MAX_SERIES)
     panel.yaml.warn(panel.yaml.keyOf(panel.node, "top"), `a chart over time shows at most ${MAX_SERIES} series`);
@@ -140,7 +143,7 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
     panel.yaml.warn(panel.yaml.keyOf(panel.node, "unit"), '"unit" has no effect on a table without "by"');
   return {
     title,
-    ...definedOnly({ sources, search, by, sql, chart }),
+    ...definedOnly({ sources, search, by, sql, tz, chart }),
     ...definedOnly({ top: integerOf(panel, "top", MAX_TOP), unit: choiceOf(panel, "unit", PANEL_UNITS) }),
     ...axisOf(panel, chart),
     ...size,

@@ -9,10 +9,12 @@ export interface ListedRule {
   readonly state: RuleState;
   /** The count of a search, the value of a SQL row without labels, or else the number of alerts. */
   readonly value: number | null;
-  /** When the rule entered its state. */
+  /** When the rule entered its state. An outage does not interrupt `firing`. */
   readonly since: string;
   /** Why the rule is unknown, or why the value of a firing rule is incomplete. */
   readonly reason: string | null;
+  /** The logs that the value lacks, if `allow-missing` covers them. */
+  readonly omitted?: string;
   /** A warning that does not affect the state. */
   readonly note: string | null;
   readonly silencedUntil: string | null;
@@ -67,6 +69,8 @@ export interface ListedAlert extends Episode {
 interface ListedEvent extends Episode {
   readonly time: string;
   readonly state: AlertEvent["state"];
+  /** Set on a `resolved` that only ends an outage: the rule can be evaluated again, and may still be firing. */
+  readonly endsOutage?: true;
   readonly deliveries: readonly ListedDelivery[];
 }
 

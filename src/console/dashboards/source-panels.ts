@@ -1,6 +1,7 @@
 /** Computes the panels that read the same inputs. For the dashboard's own sources, adds the variables' values and the markers. */
 
 import { expandPanelSql } from "../../analysis/dashboards/panel-sql.js";
+import { groupBy } from "../../base/group-by.js";
 import { readableSqlName, sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import { chartTable } from "../../charts/chart-shape.js";
@@ -17,7 +18,7 @@ import { panelErrorEvent, tooManyRows } from "./panel-event.js";
 import { PanelFilter, type Selection } from "./panel-filter.js";
 import { panelShape } from "./panel-shape.js";
 import { type Answer, MAX_ROWS, type Outcome, type ScanQuery, SharedScan } from "./shared-scan.js";
-import type { TimeFrame } from "./time-frame.js";
+import { frameInZone, type TimeFrame } from "./time-frame.js";
 
 export interface NumberedPanel {
   readonly index: number;
@@ -59,14 +60,20 @@ export async function emitSourcePanels(
   const { panels, selection, variables = [], markers } = request;
   const searches = panels.map(({ search }) => search);
   const filter = await PanelFilter.of(snapshot, selection, searches, [...variables, markers ?? []].flat());
-  const source = new SourcePanels({ snapshot, frame, filter, compareMs: request.compareMs, emit });
-  const scan = new SharedScan(snapshot, frame, filter.compiler);
-  await scan.run([
-    ...panels.flatMap((panel) => source.panelQueries(panel, "logs")),
-    ...variables.map((name) => source.valuesQuery(name)),
-    ...(markers === undefined ? [] : [source.markersQuery(markers)]),
-  ]);
-  await scan.run(source.recounted.flatMap((panel) => source.panelQueries(panel, "records()")));
+  // A scan has one time zone.
+  const byZone = groupBy(panels, ({ panel }) => frameInZone(frame, panel.tz).timeZone);
+  for (const zone of new Set([frame.timeZone, ...byZone.keys()])) {
+    const [own = [], isViewers] = [byZone.get(zone), zone === frame.timeZone];
+    const zoned = isViewers ? frame : frameInZone(frame, zone ?? "UTC");
+    const source = new SourcePanels({ snapshot, frame: zoned, filter, compareMs: request.compareMs, emit });
+    const scan = new SharedScan(snapshot, zoned, filter.compiler);
+    await scan.run([
+      ...own.flatMap((panel) => source.panelQueries(panel, "logs")),
+      ...(isViewers ? variables.map((name) => source.valuesQuery(name)) : []),
+      ...(isViewers && markers !== undefined ? [source.markersQuery(markers)] : []),
+    ]);
+    await scan.run(source.recounted.flatMap((panel) => source.panelQueries(panel, "records()")));
+  }
 }
 
 interface Context extends Pick<SourceRequest, "compareMs"> {

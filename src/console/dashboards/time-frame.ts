@@ -55,6 +55,13 @@ export function expectedFrame(given: FrameRequest): TimeFrame {
   return fixedFrame({ sinceMs: Math.floor(sinceMs), untilMs: Math.ceil(untilMs) }, timeZone);
 }
 
+/** Returns the frame for a panel with a zone of its own. */
+export function frameInZone(frame: TimeFrame, zone: string | undefined): TimeFrame {
+  if (zone === undefined) return frame;
+  if (zone === "UTC") return { ...frame, timeZone: undefined };
+  return { ...frame, timeZone: zone, held: ZONE_GRAIN_MS % frame.stepMs === 0 ? frame.held : undefined };
+}
+
 function fixedFrame(range: Interval, timeZone: string | undefined): TimeFrame {
   const stepMs = bucketMsOf(range.untilMs - range.sinceMs);
   return { range, read: range, held: undefined, stepMs, logsEndMs: null, timeZone };

@@ -10,7 +10,7 @@ import { TimeRange, timeOptions } from "./time-range.js";
 import { zoneName } from "./times.js";
 import { copy } from "./toast.js";
 
-export type Tone = "good" | "warn" | "bad";
+export type Tone = "good" | "warn" | "bad" | "none";
 
 interface Children {
   readonly children?: ComponentChildren;
@@ -165,7 +165,7 @@ export const selection = ({ value } = params): Selection => ({
 export const selectionWords = (
   options: Omit<Selection, "inputs"> & { readonly accessLogs?: boolean | undefined },
 ): readonly string[] => [
-  ...flagsOf({ since: options.since, until: options.until, tz: zoneName() }),
+  ...flagsOf({ since: options.since, until: options.until, tz: options.tz ?? zoneName() }),
   ...(options.accessLogs ? ["--access-logs"] : []),
   ...(options.allowIncomplete ? ["--allow-incomplete"] : []),
 ];

@@ -73,7 +73,7 @@ export function switchZone(range?: Interval | null): void {
     since: zonelessBound(since, instantOf(since) || (range?.sinceMs ?? Number.NaN)),
     until: zonelessBound(until, instantOf(until) || (range?.untilMs ?? Number.NaN)),
   };
-  setParams({ tz: isLocalTime.value ? "UTC" : "local", ...bounds }, { replace: true });
+  setParams({ tz: isLocalTime.value ? "UTC" : "local", zone: undefined, ...bounds }, { replace: true });
 }
 
 interface TimeRangeProps {

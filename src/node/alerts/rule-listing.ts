@@ -64,7 +64,8 @@ function stateOf(
   const { state, value, sinceMs, tickMs, unknown: reason = null } = last.status;
   const isOverdue = wallMs > tickMs + 2 * rule.everyMs + OVERDUE_MS;
   const problem = stopped ?? (isOverdue ? `not evaluated since ${iso(tickMs)}` : undefined);
-  if (problem === undefined) return { state, value, reason, sinceMs };
+  const firedMs = state === "firing" ? last.status.alerts.flatMap(({ firingMs }) => firingMs ?? []) : [];
+  if (problem === undefined) return { state, value, reason, sinceMs: Math.min(sinceMs, ...firedMs) };
   return unknown(problem, state === "unknown" ? sinceMs : tickMs);
 }
 
@@ -86,6 +87,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     value,
     since: iso(sinceMs),
     reason,
+    ...definedOnly({ omitted: value === null ? undefined : last?.status.omitted }),
     note: last?.status.note ?? null,
     silencedUntil: silence === undefined ? null : iso(silence.untilMs),
     ...definedOnly({ silencedBy: silence?.by, silenceComment: silence?.comment }),
@@ -116,6 +118,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
         return {
           time: iso(eventMs),
           state: eventState,
+          ...(eventState === "resolved" && alert.firingMs === undefined && { endsOutage: true as const }),
           id: alert.id,
           labels: alert.labels,
           value: alert.value,

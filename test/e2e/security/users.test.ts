@@ -79,9 +79,10 @@ describe("Once signed in", () => {
     expect(await as("ada", "search", "GET", "web:", "app:")).toMatchObject({ code: 2, stdout: "" });
   });
 
-  test("the error for a mistyped source names only the sources that the user may read", async () => {
+  test("the error for a mistyped source does not show whether it exists", async () => {
     const { stderr } = await as("ada", "query", lines("ap"));
-    expect(stderr).toContain('no node offers a source "ap"; it offers web\n');
+    expect(stderr).toContain("ada may not read ap (allowed: web)");
+    expect(stderr.replace("read ap ", "read app ")).toBe((await as("ada", "query", lines("app"))).stderr);
   });
 
   test("members lists only the sources that the user may read", async () => {

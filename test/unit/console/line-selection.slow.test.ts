@@ -134,3 +134,15 @@ it.each([1, 3000])("lists no modification time as the last line if %i lines at t
   const { files } = await lastEvent<SourceListing>("sources", {}, [torn]);
   expect(files[0]?.lastTime).toBe(count === 1 ? timeOf(419) : null);
 });
+
+it("computes a panel in its own zone, whatever the viewer's", async () => {
+  const sql = "SELECT date_part('hour', _time) AS hour, count(*) GROUP BY 1";
+  const panels = [undefined, "UTC", "America/New_York"].map((tz) => ({ title: "Hours", sql, tz }));
+  const body = { dashboard: { name: "zones", panels }, since: "all", tz: "Asia/Tokyo" };
+  const events = (await call("dashboards/panels", body))
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+  const hours = events.flatMap(({ type, index, table }) => (type === "panel" ? [[index, table.rows[0][0]]] : []));
+  expect(Object.fromEntries(hours)).toEqual({ 0: 19, 1: 10, 2: 5 });
+});

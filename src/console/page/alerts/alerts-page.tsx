@@ -79,7 +79,8 @@ function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): J
     return (
       <Verdict tone="warn" headline={all.length === 1 ? `${all[0]?.name} is silenced.` : "All rules are silenced."} />
     );
-  const { state, since, value, reason } = worst;
+  const { state, since, value } = worst;
+  const reason = worst.reason ?? worst.omitted ?? null;
   const names = sorted.filter((other) => other.state === state).map(({ name }) => name);
   const okCount = sorted.filter((other) => other.state === "ok").length;
   if (state === "ok") {
@@ -142,10 +143,11 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
         </td>
         <td class="right">
           <b class={state === "ok" ? "" : STATES[state].tone}>{value === null ? "–" : count(value)}</b>
+          {row.omitted !== undefined && <small class="warn">{visible(row.omitted)}</small>}
         </td>
         <td>
           {evaluatedAt === null ? "not yet" : `${clock(evaluatedAt)} by ${evaluatedBy}`}
-          {reason !== null && <small>incomplete</small>}
+          {(reason !== null || row.omitted !== undefined) && <small>incomplete</small>}
         </td>
         <td class="right">
           {silencedUntil === null ? (

@@ -49,14 +49,14 @@ const describe = (labels: Labels, value: number | null): string =>
   );
 
 export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.Element {
-  const { name, rule, file, reason, note, alerts, history, appliedAt, appliedBy } = listed;
+  const { name, rule, file, reason, omitted, note, alerts, history, appliedAt, appliedBy } = listed;
   const link = exploreLink(listed);
   const [showsAll, setShowsAll] = useState(false);
   const labeled = alerts.filter(({ labels }) => Object.keys(labels).length > 0);
   return (
     <div class="alert-details">
       <div>
-        {[reason, note].map(
+        {[reason ?? omitted ?? null, note].map(
           (text) =>
             text !== null && (
               <p key={text} class="page-note">
@@ -76,22 +76,24 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
           </p>
         ))}
         <h2>History</h2>
-        {history.slice(0, showsAll ? undefined : MAX_SHOWN).map(({ id, time, state, labels, value, deliveries }) => (
-          <p key={`${id} ${state} ${time}`} class="alert-event">
-            {clock(time)} <State state={state} />
-            <span class="muted">
-              {[
-                describe(labels, value),
-                ...deliveries.map(
-                  ({ receiver, outcome, error }) =>
-                    `${receiver}: ${outcome}${error === undefined ? "" : ` (${error})`}`,
-                ),
-              ]
-                .filter(Boolean)
-                .join("; ")}
-            </span>
-          </p>
-        ))}
+        {history
+          .slice(0, showsAll ? undefined : MAX_SHOWN)
+          .map(({ id, time, state, endsOutage, labels, value, deliveries }) => (
+            <p key={`${id} ${state} ${time}`} class="alert-event">
+              {clock(time)} <State state={endsOutage ? "evaluable" : state} />
+              <span class="muted">
+                {[
+                  describe(labels, value),
+                  ...deliveries.map(
+                    ({ receiver, outcome, error }) =>
+                      `${receiver}: ${outcome}${error === undefined ? "" : ` (${error})`}`,
+                  ),
+                ]
+                  .filter(Boolean)
+                  .join("; ")}
+              </span>
+            </p>
+          ))}
         {!showsAll && history.length > MAX_SHOWN && (
           <p>
             <button type="button" class="link" onClick={() => setShowsAll(true)}>

@@ -46,11 +46,12 @@ export const isPaging = (rule: ListedRule): boolean => rule.state === "firing" &
 
 /** From the most to the least urgent. */
 export const STATES: Readonly<
-  Record<ListedRule["state"] | "resolved", { readonly label: string; readonly tone: Tone }>
+  Record<ListedRule["state"] | "resolved" | "evaluable", { readonly label: string; readonly tone: Tone }>
 > = {
   firing: { label: "Firing", tone: "bad" },
   unknown: { label: "Unknown", tone: "warn" },
   pending: { label: "Pending", tone: "warn" },
   ok: { label: "OK", tone: "good" },
   resolved: { label: "Resolved", tone: "good" },
+  evaluable: { label: "Can be evaluated again", tone: "none" },
 };

@@ -9,6 +9,8 @@ export const KIND_NAMES = { line: "Line", bars: "Stacked bars", bar: "Bar", stat
 export interface ChartContext extends ChartOrigin {
   /** Whether the result may lack logs. Its rows then may too. */
   readonly allowsGaps: boolean;
+  /** The time zone of the query, unless that is the viewer's. */
+  readonly zone?: string | undefined;
   /** How much earlier the compared period is. */
   readonly shiftMs: number | undefined;
   readonly markers: readonly { readonly timeMs: number; readonly value: string }[];
@@ -17,5 +19,8 @@ export interface ChartContext extends ChartOrigin {
 /** Returns the link to the lines that match `filter` within `span`, or within the whole range. */
 export function linesLink(context: ChartContext, filter: LineFilter, span?: Span | null): string {
   const selection = selectionOf(context, filter, span);
-  return linkOf(selection, { gaps: "sql" in selection && context.allowsGaps ? "1" : undefined });
+  return linkOf(
+    selection,
+    "sql" in selection ? { gaps: context.allowsGaps ? "1" : undefined, zone: context.zone } : {},
+  );
 }

@@ -22,7 +22,7 @@ export interface Health {
 }
 
 /** A restart and a suspicion usually end within seconds. */
-export const toneOf = ({ state, awaitedMs }: ListedMember): Tone =>
+export const toneOf = ({ state, awaitedMs }: ListedMember): Exclude<Tone, "none"> =>
   state === "alive" ? "good" : state === "suspect" || awaitedMs !== undefined ? "warn" : "bad";
 
 export const stateOf = (member: ListedMember): string =>

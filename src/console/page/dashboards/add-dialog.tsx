@@ -17,7 +17,7 @@ import { createDashboard, editDashboard, titleOf } from "./saving.js";
 import { dashboardLink } from "./use-dashboard.js";
 
 interface AddProps {
-  readonly panel: Pick<Panel, "title" | "chart"> & { readonly sql: string };
+  readonly panel: Pick<Panel, "title" | "chart" | "tz"> & { readonly sql: string };
   /** Empty if the SQL names them. */
   readonly inputs: readonly string[];
   onClose(): void;

@@ -10,6 +10,7 @@ import { KIND_NAMES } from "../charts/chart-context.js";
 import { useDraft } from "../drafts.js";
 import { Choice } from "../explore/parts.js";
 import { nameFor } from "../names.js";
+import { zoneName } from "../times.js";
 import { Field, FormDialog, type FormValues, listOf, useInitial } from "./form-dialog.js";
 import { createDashboard, editDashboard } from "./saving.js";
 import { dashboardLink } from "./use-dashboard.js";
@@ -155,7 +156,8 @@ export function PanelDialog({ base, panelId, onClose: close }: PanelDialogProps)
     close();
   };
   const submit = async (value: FormValues, choice: ConflictChoice | undefined): Promise<void> => {
-    const edited = panelOf(value, kind);
+    const tz = kind === "sql" ? (panel?.sql === undefined ? zoneName() : panel.tz) : undefined;
+    const edited = { ...panelOf(value, kind), ...definedOnly({ tz }) };
     const panels = panel ? before.map((old) => (old === panel ? { ...edited, id: old.id } : old)) : [...before, edited];
     await editDashboard({ base, definition: { ...base, panels } }, choice);
   };

@@ -18,7 +18,7 @@ import { nameFor } from "../names.js";
 import { closePopover, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
-import { zoneOption } from "../times.js";
+import { zoneName, zoneOption } from "../times.js";
 import { toast } from "../toast.js";
 import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
 import type { PanelResult } from "./use-panels.js";
@@ -75,13 +75,14 @@ function noteOf(panel: Panel, chart: Chart | undefined, { event, frame }: PanelR
       chart.figures.length < chart.totalFigures &&
       `top ${chart.figures.length} of ${count(chart.totalFigures)}`,
     chart && isTimeChart(chart) && chart.isLogarithmic && "log scale",
+    panel.tz !== zoneName() && panel.tz,
     panel.sources && `in ${listed(panel.sources)}`,
   ];
   return parts.filter(Boolean).join(", ");
 }
 
-async function download(title: string, { sql, inputs, range }: PanelEvent): Promise<void> {
-  const body = { sql, inputs, ...rangeParams(range), tz: zoneOption(), allowIncomplete: true, output: "csv" };
+async function download({ title, tz = zoneOption() }: Panel, { sql, inputs, range }: PanelEvent): Promise<void> {
+  const body = { sql, inputs, ...rangeParams(range), tz, allowIncomplete: true, output: "csv" };
   await save(`${nameFor(title, "panel")}.csv`, await (await request("query", body)).blob());
 }
 
@@ -108,6 +109,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
     range: frame?.range,
     skipsLines: event.skipsLines,
     allowsGaps: isPartial(event),
+    zone: panel.tz === zoneName() ? undefined : panel.tz,
     shiftMs: event.earlier?.shiftMs,
     markers,
   };
@@ -138,6 +140,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
                   in: event.inputs,
                   ...rangeParams(event.range),
                   chart: panel.chart,
+                  zone: context.zone,
                 })}
               >
                 Open in Query
@@ -146,7 +149,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
               {built?.kind !== "table" && (
                 <MenuItem onClick={() => setShowsRows(!showsRows)}>Show as a {showsRows ? "chart" : "table"}</MenuItem>
               )}
-              <MenuItem onClick={() => void download(panel.title, event).catch((failure) => toast(messageOf(failure)))}>
+              <MenuItem onClick={() => void download(panel, event).catch((failure) => toast(messageOf(failure)))}>
                 Download CSV
               </MenuItem>
             </>

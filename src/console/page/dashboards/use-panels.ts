@@ -18,8 +18,8 @@ export const defaultSince = ({ since }: Dashboard): string => since ?? "1h";
 export const variableParam = (name: string): string => `var.${name}`;
 
 /** Identifies what a panel computes. Moving, resizing or renaming it needs no new query. */
-export const queryKey = ({ sql, search, by, sources, chart }: Panel): string =>
-  JSON.stringify([sql, search, by, sources, chart]);
+export const queryKey = ({ sql, tz, search, by, sources, chart }: Panel): string =>
+  JSON.stringify([sql, tz, search, by, sources, chart]);
 
 export interface PanelResult {
   /** The time range, filter and variables for which it was computed. */

@@ -6,6 +6,7 @@ import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent, QueryEvent } from "../../../service/operations/query.js";
 import { JobRows } from "../cluster/jobs-page.js";
 import { readDraft, writeDraft } from "../drafts.js";
+import { visible } from "../format.js";
 import { params, setParams } from "../location.js";
 import { Button, Meter, Problem, ProgressText, SelectionControls, selection } from "../parts.js";
 import { type Streamed, useEvents } from "../use-stream.js";
@@ -54,7 +55,7 @@ export function QueryPage(): JSX.Element {
             Run
           </Button>
           <kbd class="wide-only">Ctrl ⏎</kbd>
-          <span class="grow" />
+          <span class="grow muted">{params.value.has("zone") && visible(`Runs in ${params.value.get("zone")}`)}</span>
           <SelectionControls />
         </div>
       </div>

@@ -87,6 +87,7 @@ function panelOf(title = "Result", chart: ChartKind | undefined) {
   return {
     title: title.replace(/^./, (letter) => letter.toUpperCase()),
     sql: (params.value.get("sql") ?? "").trim(),
+    tz: queryOptions().tz ?? "UTC",
     ...(chart && { chart }),
   };
 }
@@ -117,6 +118,7 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
     inputs,
     skipsLines: outcome.unparsed > 0,
     allowsGaps: missing !== undefined,
+    zone: params.value.get("zone") ?? undefined,
     search: "",
     range,
     shiftMs,

@@ -14,8 +14,18 @@ export interface QueryRun extends Streamed<QueryEvent> {
   cancel(): void;
 }
 
-/** Returns the options in the URL. A link from an access report reads only the logs that the report has read. */
-export const queryOptions = () => ({ ...selection(), accessLogs: params.value.has("access") || undefined });
+/**
+ * Returns the options in the URL. A link from an access report reads only the logs that the report has read, and one from a
+ * panel keeps the panel's zone.
+ */
+export function queryOptions() {
+  const selected = selection();
+  return {
+    ...selected,
+    tz: params.value.get("zone") ?? selected.tz,
+    accessLogs: params.value.has("access") || undefined,
+  };
+}
 
 const Run = createContext<QueryRun | undefined>(undefined);
 
