@@ -175,7 +175,7 @@ describeInChromium("A number in the console", ({ visit }) => {
       await button(/^Errors began/).click();
       await page.locator(".narrowing", { hasText: /\d errors/ }).waitFor();
       const next = random.pick(["Open as SQL", "What’s different", "Lines"]);
-      await button(next).click();
+      await page.getByRole("button", { name: next, exact: true }).click();
       if (next === "What’s different") await button("Show these errors").click();
       return ({ isError }) => isError;
     },
@@ -246,7 +246,7 @@ describeInChromium("A number in the console", ({ visit }) => {
       .getByRole("navigation")
       .getByText(/^Times are in Asia/)
       .click();
-    await expect.poll(() => decodeURIComponent(page.url())).toMatch(/\?since=2026-03-02T10:30:00Z&tz=UTC$/);
+    await expect.poll(() => decodeURIComponent(page.url())).toMatch(/\?tz=UTC&since=2026-03-02T10:30:00Z$/);
     for (const invalid of ["since=never", "since=all&q=(open"]) {
       await page.goto(`${zoomed.split("?")[0]}?since=all`);
       await page.locator(".total", { hasText: "lines" }).waitFor();
