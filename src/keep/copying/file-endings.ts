@@ -171,9 +171,9 @@ export class FileEndings {
       await reader.finish();
       this.#finished.set(file, reader.offset);
     }
+    const isFinished = (): boolean => isRead && this.hasEnded(file) && !this.#hasSuspectedWriter(file);
     // Removed files must not occupy a disk that is nearly full.
-    if (file.text !== undefined && !isPaused && (!isRead || !this.hasEnded(file) || this.#hasSuspectedWriter(file)))
-      return;
+    if (file.text !== undefined && !isPaused && !isFinished()) return;
     file.isSettled ||= file.text !== undefined && isRead && decodingErrorOf(file) === undefined;
     this.lose(file, "removed");
   }
