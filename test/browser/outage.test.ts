@@ -93,7 +93,7 @@ describeInChromium("The console during an outage", ({ visit }) => {
     // A complete query, report or replay stays valid, so each is started again during the outage.
     for (const page of pages.slice(2, 6)) await page.reload();
     await expectAll(pages, 2);
-    await checkLooks(pages[5] as Page, "alerts-outage");
+    if (user === "ada") await checkLooks(pages[5] as Page, "alerts-outage");
     const flags = ["--name", "web-3", "--threads", "1", "--data-dir", at("data-web-3"), ...logsOf("web-3")];
     third = await processes.node([...flags, "--join", cluster.nodes["web-1"]?.listen ?? ""]);
     await expectAll(pages, 1);

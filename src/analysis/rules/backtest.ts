@@ -26,6 +26,8 @@ export interface Backtest {
   readonly points: readonly { readonly time: string; readonly value: number | null }[];
   /** Why the result may lack episodes, such as `no logs from web-3`. */
   readonly unknown: string | null;
+  /** The logs that the values lack, if `allow-missing` covers them. */
+  readonly omitted?: string;
   /** Why the rule could not be evaluated at all. */
   readonly error: string | null;
   readonly note: string | null;
@@ -100,13 +102,13 @@ function replay(rule: AlertRule, { firstMs, lastMs }: TickSpan, observe: Observe
   const periodMs = rule.everyMs * Math.ceil(((lastMs - firstMs) / rule.everyMs + 1) / MAX_POINTS);
   const episodes = new Map<string, Episode>();
   const points: { time: string; value: number | null }[] = [];
-  let [unknown, note]: (string | undefined)[] = [];
+  let [unknown, omitted, note]: (string | undefined)[] = [];
   let status: RuleStatus | undefined;
   let tickMs = firstMs;
   for (; tickMs <= lastMs && episodes.size < MAX_EPISODES; tickMs += rule.everyMs) {
     const { status: next, events } = advanceRule(rule, status, observe(tickMs));
     status = next;
-    [unknown, note] = [status.unknown ?? unknown, status.note];
+    [unknown, omitted, note] = [status.unknown ?? unknown, status.omitted ?? omitted, status.note];
     for (const { id, labels, value, firingMs } of status.alerts) {
       if (firingMs === undefined) continue;
       const episode = episodes.get(id) ?? { firedAt: isoTime(firingMs), resolvedAt: null, labels, peak: null };
@@ -129,6 +131,7 @@ function replay(rule: AlertRule, { firstMs, lastMs }: TickSpan, observe: Observe
     episodes: [...episodes.values()],
     points,
     unknown: unknown ?? null,
+    ...(omitted !== undefined && { omitted }),
     error: null,
     note: note ?? null,
   };

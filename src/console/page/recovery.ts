@@ -14,15 +14,16 @@ interface Shortfalls {
   readonly coverage?: Readonly<Record<"missing" | "absentNodes", readonly string[]>>;
   readonly missing?: string;
   readonly unknown?: string | null;
+  readonly omitted?: string;
   /** Of a replay that could not read its logs. */
   readonly error?: string | null;
   readonly backtests?: readonly Shortfalls[];
 }
 
 export function isShort(event: object): boolean {
-  const { coverage, missing, unknown, error, backtests = [] }: Shortfalls = event;
+  const { coverage, missing, unknown, omitted, error, backtests = [] }: Shortfalls = event;
   const lacks = coverage !== undefined && coverage.missing.length + coverage.absentNodes.length > 0;
-  return lacks || Boolean(missing ?? unknown ?? error) || backtests.some(isShort);
+  return lacks || Boolean(missing ?? unknown ?? omitted ?? error) || backtests.some(isShort);
 }
 
 interface Recovery {

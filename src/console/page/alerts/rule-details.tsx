@@ -49,14 +49,14 @@ const describe = (labels: Labels, value: number | null): string =>
   );
 
 export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.Element {
-  const { name, rule, file, reason, omitted, note, alerts, history, appliedAt, appliedBy } = listed;
+  const { name, rule, file, reason, note, alerts, history, appliedAt, appliedBy } = listed;
   const link = exploreLink(listed);
   const [showsAll, setShowsAll] = useState(false);
   const labeled = alerts.filter(({ labels }) => Object.keys(labels).length > 0);
   return (
     <div class="alert-details">
       <div>
-        {[reason ?? omitted ?? null, note].map(
+        {[reason, note].map(
           (text) =>
             text !== null && (
               <p key={text} class="page-note">
@@ -134,7 +134,8 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
   if (backtest === undefined || backtest.from === null) {
     return <p class="muted">{error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule…"}</p>;
   }
-  const { episodes, unknown, from, until } = backtest;
+  const { episodes, from, until } = backtest;
+  const unknown = backtest.unknown ?? backtest.omitted ?? null;
   return (
     <>
       <p>

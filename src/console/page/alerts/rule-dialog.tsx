@@ -32,7 +32,8 @@ function usualOf({ points }: Backtest): number {
 }
 
 function outcomeOf(backtest: Backtest, isSql: boolean): string {
-  const { episodes, from, until, error, unknown, note } = backtest;
+  const { episodes, from, until, error, note } = backtest;
+  const unknown = backtest.unknown ?? backtest.omitted ?? null;
   if (error !== null || from === null || until === null) return error ?? note ?? "";
   const span = [from, until]
     .map((time) => `${dayOf(Date.parse(time))} ${clockOf(Date.parse(time)).slice(0, 5)}`)
