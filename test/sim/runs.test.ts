@@ -7,6 +7,9 @@ import { oracleTable } from "./oracle.js";
 import { submitJob } from "./submit-job.js";
 import { nameOf } from "./toy-sources.js";
 
+// The version is hashed into every key, so it would act as a seed of the placement that changes with each release.
+vi.mock("../../src/job/manifest.js", async (original) => ({ ...(await original()), SEMANTICS_VERSION: 11 }));
+
 const FILES = 24;
 const THREADS = 16;
 
