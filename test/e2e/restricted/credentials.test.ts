@@ -11,6 +11,7 @@ import { newUserKey, principalOf } from "../../../src/credentials/certificates.j
 import { secureContextOf, serverCheck } from "../../../src/credentials/secure-context.js";
 import { decodeRestrictedToken } from "../../../src/credentials/tokens.js";
 import { LinkClient } from "../../../src/generated/logmr/v1/link.js";
+import { SAME_VERSION } from "../../../src/node/adapters/grpc/peers/same-version.js";
 import { RIGHTS } from "../../../src/node/security/rights.js";
 import { compressFrame, loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { channelSecurity } from "../../../src/transport/grpc/secure-channel.js";
@@ -156,7 +157,7 @@ test("The accepted segments of an absent liar do not affect other rows", async (
   // An invalid status closes the link, but uploads need none.
   await liar.attach({ threads: 0 });
   const { credentials, options } = channelSecurity(liar.credential);
-  const client = new LinkClient(cluster.nodes.a.grpc, credentials, options);
+  const client = new LinkClient(cluster.nodes.a.grpc, credentials, { ...options, ...SAME_VERSION });
   liar.link = { client, close: () => client.close() };
   const searchUntil = (expected: RegExp) =>
     eventually(async () => {
