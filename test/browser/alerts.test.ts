@@ -70,6 +70,7 @@ describeInChromium("Alerts in the page", ({ visit }) => {
     await checkLooks(page, "alert-silenced");
 
     await button("Edit").click();
+    expect(await page.getByRole("combobox", { name: "Check every" }).inputValue()).toBe("1m");
     await page.getByLabel("Threshold").fill("50");
     const [{ appliedAt }] = (await (await ui.call("alerts")).json()) as [{ appliedAt: string }];
     await button("Save").click();

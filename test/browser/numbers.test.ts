@@ -224,6 +224,9 @@ describeInChromium("A number in the console", ({ visit }) => {
     await open("explore", { tab: "chart" });
     await button(/^Errors began/).click();
     await page.locator(".narrowing", { hasText: /\d errors/ }).waitFor();
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const isCut = (cards: Element[]) => cards.some(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth);
+    expect(await page.locator(".incident :is(b, small)").evaluateAll(isCut)).toBe(false);
     await checkLooks(page, "incident-chart");
     await page.getByRole("link", { name: "Open in Query" }).click();
     await page.locator(".query-foot").waitFor();
@@ -231,6 +234,12 @@ describeInChromium("A number in the console", ({ visit }) => {
     expect(rows.reduce((sum, row) => sum + Number(row.split(",")[1]), 0)).toBe(
       LINES.filter(({ isError }) => isError).length,
     );
+  });
+
+  it("counts the patterns that it marks as new, even without earlier lines", async () => {
+    await open("explore", { tab: "patterns" });
+    await page.locator(".pattern .pill").waitFor();
+    await page.getByText("1 new in this time range").waitFor();
   });
 
   it("keeps a zoom across tabs and an open range across zones, and drops the counts of an invalid view", async () => {
@@ -272,7 +281,7 @@ describeInChromium("A number in the console", ({ visit }) => {
     await checkLooks(page, "report-messages");
   });
 
-  it("starts a line with Enter after a complete word, and signs out", async () => {
+  it("starts a line with Enter after a complete word, and signs out on a phone", async () => {
     await open("query");
     const editor = page.getByRole("textbox", { name: "SQL" });
     await page.getByRole("button", { name: /^_level/ }).waitFor();
@@ -282,6 +291,7 @@ describeInChromium("A number in the console", ({ visit }) => {
     await editor.press("Enter");
     await editor.pressSequentially("LIMIT 1");
     expect(await editor.locator(".cm-line").allTextContents()).toEqual(["SELECT status", "LIMIT 1"]);
+    await page.setViewportSize({ width: 390, height: 844 });
     await button("Sign out").click();
     await page.getByRole("heading", { name: "Sign in" }).waitFor();
   });

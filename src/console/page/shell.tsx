@@ -70,6 +70,9 @@ function Frame(): JSX.Element {
             <page.component />
           </QueryRunner>
         )}
+        <div class="page-account">
+          <Account />
+        </div>
         <Toast />
       </main>
     </div>

@@ -41,7 +41,16 @@ const sourceOf = (input: string): string => input.replace(/:(?:\*\*)?$/, "");
 
 export const newDraft = (text: string, isSql: boolean, inputs: readonly string[]): Draft => ({
   ...{ name: isSql ? "my-alert" : nameFor(text, "my-alert"), sources: inputs.map(sourceOf), isSql, text },
-  ...{ test: "above", limit: "", window: "5m", every: "", for: "2m", keepFiringFor: "0", notify: [], description: "" },
+  ...{
+    test: "above",
+    limit: "",
+    window: "5m",
+    every: "1m",
+    for: "2m",
+    keepFiringFor: "0",
+    notify: [],
+    description: "",
+  },
 });
 
 function durationText(ms: number): string {
@@ -123,7 +132,7 @@ export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
     `name: ${yamlOf(draft.name.trim())}`,
     `${draft.isSql ? "sql" : "search"}: ${yamlOf(draft.text)}`,
     sources.length > 0 && `sources: ${yamlOf(sources)}`,
-    draft.every !== "" && `every: ${draft.every}`,
+    `every: ${draft.every}`,
     draft.window !== "" && `window: ${draft.window}`,
     test !== "rows" && `${test}: ${test === "above" || test === "below" ? limit : true}`,
     test === "above" && rest?.below !== undefined && `below: ${rest.below}`,

@@ -31,7 +31,7 @@ function Duration(
       <select {...bind(props, props.of)}>
         {[...new Set([...props.usual, props.draft[props.of]])].map((value) => (
           <option key={value} value={value}>
-            {value || (props.of === "every" ? "automatic" : "as in the SQL")}
+            {value || "as in the SQL"}
           </option>
         ))}
       </select>
@@ -106,7 +106,7 @@ export function ConditionFields(
           </label>
         )}
         <Duration {...props} of="window" label="In" usual={["1m", "5m", "15m", "1h"]} />
-        <Duration {...props} of="every" label="Check every" usual={["", "30s", "1m", "5m", "15m"]} />
+        <Duration {...props} of="every" label="Check every" usual={["30s", "1m", "5m", "15m"]} />
         <Duration {...props} of="for" label="For" usual={["0", "2m", "5m", "15m"]} />
         <Duration {...props} of="keepFiringFor" label="Keep firing for" usual={["0", "5m", "15m", "1h"]} />
       </div>
