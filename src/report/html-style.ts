@@ -77,8 +77,9 @@ tbody th { width: 70%; text-align: left; white-space: normal; overflow-wrap: any
 details { margin-top: 2px; color: var(--muted); font-size: 11.5px; }
 details table { color: var(--text); }
 summary { cursor: pointer; }
-button.lines { min-height: 24px; margin: -4px 0 -4px 8px; padding: 0; border: 0; background: none; color: var(--muted); font: inherit;
+button.lines { min-height: 24px; margin: -4px 0 -2px 8px; padding: 0; border: 0; background: none; color: var(--muted); font: inherit;
   font-size: 11.5px; text-decoration: underline; cursor: pointer; }
+button.lines + details summary { line-height: 24px; }
 button.lines::after { content: "copy command"; }
 button.lines.copied::after { content: "copied"; }
 [data-embedded] button.lines::after { content: "show lines"; }
