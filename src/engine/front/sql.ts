@@ -8,7 +8,6 @@ export { SCALAR_NAMES } from "../functions/catalog.js";
 export { elementTexts } from "../functions/scalar/lists.js";
 export { programName } from "../functions/scalar/program-name.js";
 export { type Measure, scaledMeasureOf } from "../functions/scalar/quantity.js";
-export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
 export { convertedValue } from "../operators/plan-for-format.js";
 export { nearMissRules } from "../operators/plan-near-misses.js";
@@ -34,13 +33,12 @@ export {
   tablesOfQuery,
 } from "../sql/compile-query.js";
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
-export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
+export { SYNONYMS } from "../sql/expressions/bind-call.js";
 export { memberOf, parentName, splitsOf } from "../sql/json-values.js";
 export { UnsearchedColumn } from "../sql/own-logs.js";
 export { definitionQuery } from "../sql/parsing/parse-definition.js";
-export { EQUALS_ANY } from "../sql/parsing/parse-quantified.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
-export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
+export type { SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export {
   type ColumnVariant,

@@ -75,7 +75,7 @@ const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope:
   ["typeof", bindTypeOf],
 ]);
 
-export const FUNCTION_NAMES: readonly string[] = [
+const FUNCTION_NAMES: readonly string[] = [
   ...["count_if", ...SPECIAL_FORMS.keys()],
   ...CALLABLE_FUNCTIONS,
   ...PART_FUNCTIONS.keys(),
