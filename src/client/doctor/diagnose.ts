@@ -34,7 +34,7 @@ type NodeKeeper = KeeperHealth & { readonly node: string };
 
 const { compare: compareNumbered } = new Intl.Collator("en", { numeric: true });
 
-export function diagnose({ nodes, nowMs, rules, joining, ...facts }: ClusterFacts): Diagnosis {
+export function diagnose({ nodes, outdated, nowMs, rules, joining, ...facts }: ClusterFacts): Diagnosis {
   const members = facts.members
     .filter(({ state }) => state !== "left")
     .sort((left, right) => compareNumbered(left.name, right.name));
@@ -42,6 +42,7 @@ export function diagnose({ nodes, nowMs, rules, joining, ...facts }: ClusterFact
   const probed = new Map([...silentButBusy(members, nodes), ...networkProblems(members, nodes)]);
   const problemsOf = (member: ListedMember): readonly Problem[] => {
     const health = reports.get(member.id);
+    if (outdated.includes(member.id)) return [];
     // The member list shows why the others have not responded.
     if (health === undefined)
       return member.state === "alive" && !member.blocked?.length && !probed.has(member.id)

@@ -98,8 +98,11 @@ async function expectTwoSides(): Promise<void> {
     const known = (await jsonOf(["jobs"], node)).map(({ id }) => id);
     expect(jobs.filter((id) => known.includes(id))).toEqual([jobs[side]]);
   }
-  const { problems } = JSON.parse((await cluster.run(["doctor", "--output", "json"], entries[0])).stdout);
-  expect(problems.flatMap(({ code, node }) => (code === "node-outdated" ? node : []))).toEqual(older);
+  for (const entry of entries) {
+    const { problems } = JSON.parse((await cluster.run(["doctor", "--output", "json"], entry)).stdout);
+    expect(problems.flatMap(({ code, node }) => (code === "node-outdated" ? node : []))).toEqual(older);
+    expect(problems.map(({ code }) => code)).not.toContain("node-unresponsive");
+  }
 }
 
 /** Checks a cluster whose nodes have one version. `steps` are those that have logged an error. */

@@ -90,7 +90,7 @@ export interface SourceRights {
 export interface GetHealthResponse {
   /** The members that have responded. */
   nodes: NodeHealth[];
-  /** Always empty. */
+  /** The IDs of the members that were not asked, because of their version. */
   outdated: string[];
   /** The Unix time on the responding node, in milliseconds. */
   nowMs: number;
