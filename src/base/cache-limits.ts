@@ -61,6 +61,8 @@ export const CACHES = {
     "small object",
     "the names in the directories that one tail follows",
   ),
+  rotatedFiles: row("log-zones", 1 * MIB, "thread", "the newest files of each rotated log"),
+  rotatedZones: row("log-zones", 256 * KIB, "thread", "the time zones of those files"),
   localDevices: row("local-devices", 64 * KIB, "thread", "whether a file system is local"),
   containerNames: row("container-names", 4 * MIB, "node", "the names and labels of Docker's containers"),
   compressedCopies: row("compressed-copies", 2 * MIB, "node", "whether a compressed file repeats another file"),

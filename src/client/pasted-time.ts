@@ -24,10 +24,7 @@ export function isPastedWithoutZone(text: string): boolean {
   return parts !== undefined && parts.offset === undefined && pastedTime(text, Date.now()) !== undefined;
 }
 
-/** Whether the text is a date or a timestamp in ISO 8601 that has no offset. */
-export const isIsoWithoutZone = (text: string): boolean => /^\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?$/i.test(text);
-
-/** Whether such a timestamp looks copied from a log, rather than typed: it has a fraction. */
+/** Whether a timestamp in ISO 8601 without an offset looks copied from a log, rather than typed: it has a fraction. */
 export const isLoggedIso = (text: string): boolean => /^\d{4}-\d\d-\d\d[ T][\d:]{8}\.\d+$/.test(text);
 
 /** February 29 recurs within this many years. */

@@ -72,8 +72,6 @@ export interface ClientOptions {
   readonly format?: string | undefined;
   /** If some of the inputs are access logs, skips the others. */
   readonly accessLogsOnly?: boolean | undefined;
-  /** Whether the user wrote a date without a zone for the time range. A log that has another offset than UTC then gets a note. */
-  readonly rangeLacksZone?: boolean | undefined;
   /** False to read the files that a substring index rules out too. */
   readonly usesIndexes?: boolean | undefined;
   readonly allowIncomplete?: boolean | undefined;
@@ -149,6 +147,8 @@ export interface TimeRange {
   readonly untilMs?: number;
   /** Time zone for day boundaries and displayed times. The default is UTC. */
   readonly timeZone?: string;
+  /** See `JobRequest.returnsUtc`. */
+  readonly returnsUtc?: boolean;
   /** Skips the old parts of the files, assuming that they are roughly in time order. */
   readonly seek?: Seek;
 }
@@ -223,6 +223,8 @@ export interface DetectedFile {
   readonly parsed: number;
   /** Why this format was chosen. */
   readonly reason: string;
+  /** The zone of timestamps without an offset, and why. Undefined if the timestamps need none. */
+  readonly zone: { readonly name: string; readonly reason: string } | undefined;
   /** Whether `reason` counts other lines than `lines` and `parsed` do. */
   readonly hasOtherSampleCounts: boolean;
   /** The notes that a query of the canonical columns would have. */

@@ -5,14 +5,17 @@ import { orElse } from "../base/or-else.js";
 import { DAY_MS } from "../base/time-units.js";
 import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
+import { machineZone } from "../runtime/machine-zone.js";
 import { CommandError, EXIT } from "./exit-codes.js";
-import { isIsoWithoutZone, isLoggedIso, isPastedWithoutZone, pastedTime } from "./pasted-time.js";
+import { isLoggedIso, isPastedWithoutZone, pastedTime } from "./pasted-time.js";
 import type { TimeRange } from "./query-client.js";
 
 export interface TimeFlags {
   readonly since?: string | undefined;
   readonly until?: string | undefined;
   readonly tz?: string | undefined;
+  /** The zone of the machine, if a command uses it in place of `tz`. Undefined for UTC. */
+  readonly machineTz?: string | undefined;
   /** The zone of the logs' timestamps that have none. */
   readonly logTz?: string | undefined;
   /** Skips the parts of the files before `since`, assuming that they are in time order. */
@@ -25,22 +28,25 @@ export interface TimeFlags {
 export function timesOf(flags: TimeFlags, logZone?: string, prefix = "--"): TimeRange {
   const { since, until, tz, nowMs = Date.now() } = flags;
   if (tz === "log" && logZone === undefined) throw zoneError(`${prefix}tz`, tz, "is not available here");
-  const timeZone = tz === "log" ? logZone : zoneNameOf(tz, `${prefix}tz`);
-  const zoneOf = (text: string): TimeZone | undefined => zoneOfTime(text, timeZone, flags.logTz);
+  const named = tz === "log" ? logZone : zoneNameOf(tz, `${prefix}tz`);
+  const timeZone = named ?? flags.machineTz;
+  const zoneOf = (text: string): TimeZone | undefined => zoneOfTime(text, named, flags);
   const sinceMs = since === undefined ? undefined : parseTime(since, nowMs, `${prefix}since`, zoneOf(since));
   const untilMs = until === undefined ? undefined : parseTime(until, nowMs, `${prefix}until`, zoneOf(until), sinceMs);
   const seek = flags.seek === true && sinceMs !== undefined ? { sinceMs } : undefined;
   return definedOnly({ sinceMs, untilMs, timeZone, seek });
 }
 
-/** Returns the zone in which to parse a time. A timestamp that is copied from a log is in the zone of that log. */
-export function zoneOfTime(text: string, zone: string | undefined, logTz: string | undefined): TimeZone | undefined {
+/** Returns the zone in which to parse a time. `zone` is that of `--tz`. A timestamp that is copied from a log is in the zone of that log. */
+export function zoneOfTime(
+  text: string,
+  zone: string | undefined,
+  { logTz, machineTz }: TimeFlags,
+): TimeZone | undefined {
   const isFromLog = isPastedWithoutZone(text) || (zone === undefined && isLoggedIso(text));
-  const name = logTz !== undefined && isFromLog ? zoneNameOf(logTz, "--log-tz") : zone;
+  const name = logTz !== undefined && isFromLog ? zoneNameOf(logTz, "--log-tz") : (zone ?? machineTz);
   return name === undefined ? undefined : timeZoneNamed(name);
 }
-
-const localZone = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 const zoneError = (flag: string, zone: string, problem: string): CommandError =>
   new CommandError(
@@ -50,7 +56,7 @@ const zoneError = (flag: string, zone: string, problem: string): CommandError =>
 
 /** Returns the name of a zone, or of the machine's zone for `local`. Throws a {@link CommandError} that names `flag`. */
 export function zoneNameOf(zone: string | undefined, flag: string): string | undefined {
-  const name = zone === "local" ? localZone() : zone;
+  const name = zone === "local" ? (machineZone() ?? "UTC") : zone;
   if (name !== undefined && timeZoneNamed(name) === undefined) throw zoneError(flag, name, "is not a known time zone");
   return name;
 }
@@ -81,35 +87,6 @@ function recentTime(
   return times[(times[latest] ?? 0) > afterMs ? latest : latest + 1];
 }
 
-/** Whether the range has a date that is read as UTC, and {@link noteOnRecentTimes} does not say so. */
-export const rangeLacksZone = ({ since, until, tz, logTz }: TimeFlags): boolean =>
-  tz === undefined && logTz === undefined && [since, until].some((text = "") => isIsoWithoutZone(text));
-
-/** Returns a note if a time such as `21:32` may be read in another zone than that of the user's clock or log. */
-export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() }: TimeFlags): readonly string[] {
-  const iso = [since, until].find((text = "") => isIsoWithoutZone(text) && (tz !== undefined || !isLoggedIso(text)));
-  if (iso !== undefined && logTz !== undefined && logTz !== (tz ?? "UTC") && tz !== "log") {
-    const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
-    return [`"${iso}" is read ${zone}. For the zone of the log, pass --tz ${logTz}.`];
-  }
-  // The times that logmr prints look the same, and are in UTC.
-  const logged = [since, until].find((text = "") => isLoggedIso(text));
-  if (logged !== undefined && logTz !== undefined && logTz !== "UTC" && tz === undefined)
-    return [`"${logged}" is read in the zone of the log, ${logTz}. For UTC, append Z.`];
-  const pasted = [since, until].find((text) => text !== undefined && isPastedWithoutZone(text));
-  if (pasted !== undefined && logTz === undefined && tz !== "log") {
-    const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
-    // The year of --until depends on --since.
-    const timeMs = pasted === since || since === undefined ? pastedTime(pasted, nowMs) : undefined;
-    const year = timeMs === undefined || /\d{4}/.test(pasted) ? "" : `, in ${new Date(timeMs).getUTCFullYear()}`;
-    return [`"${pasted}" is read ${zone}${year}. If the log has another zone, pass it with --log-tz.`];
-  }
-  const time = [since, until].find((text) => text !== undefined && RECENT.test(text) && !/:.*[Z+-]/i.test(text));
-  if (time === undefined || tz !== undefined || (logTz === undefined && new Date().getTimezoneOffset() === 0))
-    return [];
-  return [`"${time}" is read as UTC. For your own time zone, pass --tz ${logTz ?? "local"}.`];
-}
-
 const HALF_YEAR_MS = 183 * DAY_MS;
 
 /** Returns a warning if `until` has no year and shortly precedes `since`, so that the range ends in the next year. */
@@ -117,7 +94,7 @@ export function reversedRangeWarning(flags: TimeFlags): string | undefined {
   const { until = "", tz, nowMs = Date.now() } = flags;
   const { sinceMs, untilMs, timeZone } = orElse<TimeRange>(() => timesOf(flags, tz === "log" ? "UTC" : undefined), {});
   if (sinceMs === undefined || untilMs === undefined || untilMs - sinceMs < HALF_YEAR_MS) return undefined;
-  const earlierMs = pastedTime(until, nowMs, zoneOfTime(until, timeZone, flags.logTz), sinceMs - HALF_YEAR_MS);
+  const earlierMs = pastedTime(until, nowMs, zoneOfTime(until, timeZone, flags), sinceMs - HALF_YEAR_MS);
   const [earlierYear, sinceYear, untilYear] = [earlierMs ?? untilMs, sinceMs, untilMs].map((ms) =>
     new Date(ms).getUTCFullYear(),
   );

@@ -116,17 +116,18 @@ export function whyAnalysis(
 
 /** Parses `--from` and `--to`. `prefix` precedes their names in errors. Throws a {@link CommandError}. */
 export function windowOf(
-  { from, to, tz, logTz }: Partial<Record<"from" | "to" | "tz" | "logTz", string | undefined>>,
+  flags: Partial<Record<"from" | "to" | "tz" | "logTz" | "machineTz", string | undefined>>,
   prefix = "--",
 ): WhyRequest["window"] {
+  const { from, to, tz, machineTz } = flags;
   if (from === undefined && to !== undefined) throw usage(`${prefix}to needs ${prefix}from, the start of the window`);
   if (from === undefined) return undefined;
-  const [nowMs, zone] = [Date.now(), zoneNameOf(tz, `${prefix}tz`) ?? "UTC"];
-  const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zoneOfTime(from, zone, logTz)));
+  const [nowMs, zone] = [Date.now(), zoneNameOf(tz, `${prefix}tz`) ?? machineTz ?? "UTC"];
+  const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zoneOfTime(from, zone, flags)));
   const untilMs =
     to === undefined
       ? Number.POSITIVE_INFINITY
-      : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zoneOfTime(to, zone, logTz), fromMs));
+      : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zoneOfTime(to, zone, flags), fromMs));
   if (untilMs <= fromMs) throw usage(`${prefix}to must be later than ${prefix}from`);
   return { fromMs, untilMs };
 }

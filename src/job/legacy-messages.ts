@@ -24,7 +24,7 @@ const NOTE_PATTERNS: readonly (readonly [NoteCode, string])[] = [
   ["range-skips-table", "^--since and --until do not apply to (?<files>.+), which is joined"],
   ["range-limits-join", "^--since and --until also apply to the joined log (?<files>.+)\\. To join"],
   ["sampled-columns", "^SELECT \\* may omit columns: .* sampled from (?<files>.+)\\. Name other"],
-  ["zone-suggested", "^The timestamps in (?<files>.+) have no time zone .* suggests (?<offset>\\S+)\\. "],
+  ["zone-unknown", "^The timestamps in (?<files>.+) have no time zone .* suggests (?<offset>\\S+)\\. "],
   ["zone-conflict", "^The timestamps in (?<files>.+) differ by hours"],
   ["zone-ambiguous", "^The time zone in (?<files>.+) is ambiguous"],
   ["date-order", "^The order of day, month and year in (?<files>.+) is a guess"],

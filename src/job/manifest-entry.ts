@@ -84,8 +84,6 @@ export interface ReportedFile {
   readonly generation?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
   readonly linkedSource?: string;
-  /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. It only causes a note. */
-  readonly offsetMinutes?: number;
   /** What is missing or guessed in the canonical columns of the sample, such as `no-level`. It only causes notes. */
   readonly doubts?: readonly string[];
   /** Set for the log of a pod whose node reads the Kubernetes API, and for that of a Docker container. */

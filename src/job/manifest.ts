@@ -34,8 +34,7 @@ export {
 } from "./manifest-entry.js";
 
 /** Files that planning need not distinguish. */
-export interface FileKind
-  extends Pick<ManifestFile, "source" | "format" | "offsetMinutes" | "doubts" | "hasUnlistedKeys" | "clauses"> {
+export interface FileKind extends Pick<ManifestFile, "source" | "format" | "doubts" | "hasUnlistedKeys" | "clauses"> {
   /** The digest of the format in the holders' lists. `format` changes when types are unified or widened. */
   readonly listedAs: Digest;
   readonly isEmpty?: boolean;

@@ -61,12 +61,6 @@ const noTime: Wording = (names, parameters) => {
   }
 };
 
-const ZONE_EFFECTS: Readonly<Record<string, string>> = {
-  filter: "The time filter may select the wrong lines. ",
-  order: "They may not line up with the other files. ",
-  convert: "They may be shown as the wrong time of day. ",
-};
-
 const splitLines: Wording = (names) => [
   `Some lines in ${names} are rows of their own, but may belong to the previous record.`,
   "To see them in context, run logmr search with -C.",
@@ -78,12 +72,11 @@ const WORDINGS = {
     `${withoutTime(parameters)}: some records in ${names} have none in a known layout.`,
     describe("If there is one, describe it", parameters),
   ],
-  "zone-suggested": (names, { offset, effect = "", setting, source = "SOURCE" }) => [
-    `The timestamps in ${names} have no time zone and were read as UTC, but the modification time suggests ${offset ?? "other zones"}.`,
-    (ZONE_EFFECTS[effect] ?? "") +
-      (setting === "node"
-        ? `Start each node with --log-tz ${source}=local. Only if all machines share a zone, pass --log-tz ${offset ?? "OFFSET"} here.`
-        : `Pass --log-tz ${offset ?? "OFFSET"}, or the name of the zone.`),
+  "zone-unknown": (names, { source }) => [
+    `The timestamps in ${names} have no time zone, and nothing else shows it, so they were read as UTC.`,
+    source === undefined
+      ? "If they are in another zone, name it with --log-tz."
+      : `If they are in another zone, start the node with --log-tz ${source}=ZONE.`,
   ],
   "zone-local": (names) => [
     `The timestamps in ${names} are in local time according to the header, but were read as UTC.`,
@@ -95,7 +88,7 @@ const WORDINGS = {
   ],
   "zone-ambiguous": (names) => [
     `The time zone in ${names} is ambiguous.`,
-    "CST is read as US Central (-06:00), not China, and IST as India (+05:30). For another zone, shift the times with an INTERVAL.",
+    "CST is read as US Central (-06:00), not China, and IST as India (+05:30). For another meaning, name the zone with --log-tz.",
   ],
   "date-order": (names, parameters) => [
     `The order of day, month and year in ${names} is a guess.`,

@@ -71,7 +71,6 @@ export const NOTE_IMPORTANCE = {
   "empty-range": "warning",
   "no-chart": "warning",
   "several-offsets": "warning",
-  "range-in-utc": "warning",
   "repeated-hour": "warning",
   "several-years": "warning",
   "other-case": "warning",
@@ -89,7 +88,7 @@ export const NOTE_IMPORTANCE = {
   /** A note from a node of another version, with a code or text that this version does not know. */
   other: "warning",
 
-  "zone-suggested": "guess",
+  "zone-unknown": "guess",
   "zone-local": "guess",
   "zone-conflict": "guess",
   "zone-ambiguous": "guess",

@@ -43,8 +43,8 @@ export interface JobRequest {
   readonly extent?: Extent;
   /** Reads the files that a substring index rules out too. Absent otherwise. */
   readonly ignoresIndexes?: true;
-  /** The user wrote the time range as a date without a zone. Only a note depends on this. */
-  readonly rangeLacksZone?: true;
+  /** `timeZone` applies to calendar functions and literals, but the result has timestamps, and not text with an offset. */
+  readonly returnsUtc?: true;
   /** The result has notes on the records that the filter of `sql` almost matches. See near-miss-notes.ts. */
   readonly countsNearMisses?: true;
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { statfsSync } from "node:fs";
 import { hostname } from "node:os";
+import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { digestOf } from "../base/digest.js";
 import { diskSpaceOf } from "../base/disk-space.js";
@@ -27,6 +28,7 @@ import { urgently } from "../runtime/thread-turns.js";
 import { readContainer } from "../sources/files/container-config.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { type KnownPods, PodTable } from "../sources/model/pod-table.js";
+import { rememberedZone } from "../sources/zones/remembered-zones.js";
 import { KeptColumns } from "./columns/kept-columns.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
@@ -51,6 +53,7 @@ import { type LiveFileRequest, searchLiveFiles } from "./serving/search-live-fil
 import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
 import { nestedDirectoryNotes } from "./serving/stray-directories.js";
+import { storedZones, type ZoneOfLog } from "./serving/stream-zones.js";
 import { describeUnlisted, type UnlistedSegments } from "./serving/unlisted-segments.js";
 import { ClusterStore } from "./stores/cluster-store.js";
 import { openDestination } from "./stores/destination.js";
@@ -132,7 +135,7 @@ export class KeptSources {
       const options = { source, globs, node, zone, owner, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
       const ports = {
         ...{ log, onStatus, isOwnLog, clock: CLOCK },
-        parser: engineParser(requestInZone(undefined, logZone)),
+        parser: engineParser(requestInZone(undefined, logZone), "directory" in input ? input.directory : undefined),
         newStreamId: () => randomBytes(8).toString("hex"),
       };
       if ("directory" in input) {
@@ -183,6 +186,13 @@ export class KeptSources {
     this.#keepers.get(source)?.damage.suspect(paths);
   }
 
+  /** The zone of a log is that of its live file, or else that of its newest stream. */
+  #zonesIn(source: string): ZoneOfLog {
+    const stored = storedZones(keeperIn(this.#keepers, source).options.archive.set);
+    const { directory } = keeperIn(this.#settings, source);
+    return (log) => (directory === undefined ? undefined : rememberedZone(join(directory, log))?.zone) ?? stored(log);
+  }
+
   /** Replaces the known pods. */
   async setPods({ entries, unobserved }: KnownPods): Promise<void> {
     const table = new PodTable();
@@ -210,7 +220,7 @@ export class KeptSources {
     const unread = new Set(replaced);
     const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
     const kept = {
-      files: await describeKept(streams, request, { needsColumns }),
+      files: await describeKept(streams, request, { needsColumns, zoneOf: this.#zonesIn(request.source) }),
       notes: notes.map((text) => ({ text })),
       unreadable: unfinished.map((part) => ({
         part,
@@ -253,6 +263,7 @@ export class KeptSources {
     await archive.sync(true);
     const files = await describeKept(selectStreams(archive.set, this.#filterOf(request)).streams, request, {
       needsColumns: true,
+      zoneOf: this.#zonesIn(request.source),
     });
     return { files, unreadable: unreadableSegments(archive.set, request.extent) };
   }

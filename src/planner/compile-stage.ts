@@ -215,7 +215,7 @@ function compileQueries(state: QueryState, variants: QueryVariants): QueryPlan {
       fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, variants, from)])),
     }),
     ...exactRangeOf(request),
-    ...(timeZone !== undefined && { timeZone }),
+    ...(timeZone !== undefined && { timeZone, returnsUtc: request.returnsUtc === true }),
   };
   const hasKeys = [...new Set(state.formats)].some((format) => keyedSpecOf(format) !== undefined);
   const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({

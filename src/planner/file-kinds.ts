@@ -61,12 +61,12 @@ function kindOf(
   hasInvalidUtf8: boolean | undefined,
   requested: string | undefined,
 ): Omit<FileKind, "listedAs"> {
-  const { source, path, format, offsetMinutes, doubts, hasUnlistedKeys, pod } = file;
+  const { source, path, format, doubts, hasUnlistedKeys, pod } = file;
   return {
     source,
     format,
     paths: [path],
-    ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys, fieldSets: matchingSetsOf(requested, fileName(file)) }),
+    ...definedOnly({ doubts, hasUnlistedKeys, fieldSets: matchingSetsOf(requested, fileName(file)) }),
     ...(isEmptyFile(file) && { isEmpty: true }),
     ...(pod !== undefined && {
       pod:

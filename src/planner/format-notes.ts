@@ -1,7 +1,7 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { logList } from "../base/log-names.js";
-import { arrayDoubt, isDetected, NO_ROWS, shortName, unitDoubt, writtenOffsetIn } from "../engine/front/formats.js";
+import { arrayDoubt, isDetected, NO_ROWS, NO_ZONE, shortName, unitDoubt } from "../engine/front/formats.js";
 import {
   columnNamesOf,
   namesPassedTo,
@@ -49,28 +49,18 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
   const sampled = namesWhere(state, nameOf, (_, file) => hasStar && traitsOf(file).hasUnlistedKeys);
   const facts = queryFactsOf(request.sql);
   const filtersByTime = hasTimeRange || facts.filtersByTime;
-  const offsetOf = (file: number): number | undefined => traitsOf(file).offsetMinutes;
-  const suggested = new Set(state.formats.flatMap((_, file) => (traitsOf(file).isEmpty ? [] : (offsetOf(file) ?? 0))));
-  const mergesZones = suggested.size > 1 && facts.ordersByTime;
+  const lacksZone: Applies = (_, file) => traitsOf(file).doubts?.includes(NO_ZONE) === true;
+  const mergesZones =
+    facts.ordersByTime && state.formats.some((format, file) => !lacksZone(format, file) && !traitsOf(file).isEmpty);
   const convertsTime =
     (request.timeZone ?? "UTC") !== "UTC" && (facts.columns.has("_time") || facts.columns.has("time"));
-  const offsets = filtersByTime || mergesZones || convertsTime ? [...suggested].filter((minutes) => minutes !== 0) : [];
+  const needsZone = filtersByTime || mergesZones || convertsTime;
   const tables = joinedTables(request.sql, state.filesByFrom, (file) =>
     traitsOf(file).isEmpty ? undefined : state.formats[file],
   );
   const joined = new Set(tablesOfQuery(request.sql).flatMap((from) => state.filesByFrom?.get(from) ?? []));
   return [
-    ...offsets.flatMap((minutes) =>
-      wordedNote(
-        "zone-suggested",
-        namesWhere(state, nameOf, (_, file) => offsetOf(file) === minutes),
-        {
-          offset: offsetText(minutes),
-          ...zoneSetting(state, minutes),
-          effect: filtersByTime ? "filter" : mergesZones ? "order" : "convert",
-        },
-      ),
-    ),
+    ...zoneNotes(state, nameOf, (format, file) => needsZone && lacksZone(format, file) && !tables.has(file)),
     ...canonicalNotes(state, facts, (applies) =>
       namesWhere(
         state,
@@ -79,7 +69,6 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       ),
     ),
     ...levelScaleNotes(state, facts, (applies) => namesWhere(state, nameOf, applies)),
-    ...utcRangeNotes(state, facts, nameOf),
     ...dialectNotes(state, facts, nameOf),
     ...skippedArrayNotes(state, nameOf),
     ...unitNotes(facts, (column) =>
@@ -112,22 +101,11 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
   ];
 }
 
-/** People copy the hours that a log shows, but a time without a zone is in UTC. */
-function utcRangeNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["nameOf"]): readonly Note[] {
-  const { request, formats, traitsOf } = state;
-  if (request.timeZone !== undefined || !(request.rangeLacksZone === true || facts.hasBoundWithoutZone)) return [];
-  const offsetOf = (file: number): string | undefined => writtenOffsetIn(traitsOf(file).doubts);
-  const files = namesWhere(state, nameOf, (_, file) => offsetOf(file) !== undefined);
-  if (files.length === 0) return [];
-  const offset = [...new Set(formats.flatMap((_, file) => offsetOf(file) ?? []))].sort().join(" and ");
-  const text = `Times without a zone are read as UTC, but the timestamps in ${logList(files)} are at ${offset}. For the zone of the log, pass --tz log. For UTC, append Z.`;
-  return [noteOf("range-in-utc", text, files, { offset })];
-}
-
 /** Machines may be in different zones, which only the setting of each node can express. */
-function zoneSetting({ formats, traitsOf }: NotedState, minutes: number): Note["parameters"] {
-  const { source } = traitsOf(formats.findIndex((_, file) => traitsOf(file).offsetMinutes === minutes));
-  return source === undefined ? {} : { setting: "node", source };
+function zoneNotes(state: NotedState, nameOf: NotedFiles["nameOf"], applies: Applies): readonly Note[] {
+  const first = state.formats.findIndex(applies);
+  const source = first < 0 ? undefined : state.traitsOf(first).source;
+  return wordedNote("zone-unknown", namesWhere(state, nameOf, applies), source === undefined ? {} : { source });
 }
 
 /** Controllers log the `namespace` or `pod` that they work on, which is not their own. */
@@ -211,13 +189,6 @@ export function formatNotes(state: NotedState, { nameOf, hasInvalidUtf8 }: Noted
     ...limitSimilarNotes(plain.flatMap((name) => wordedNote("read-as-plain", [name]))),
     ...limitSimilarNotes(invalid.flatMap((name) => wordedNote("not-utf8", [name]))),
   ];
-}
-
-function offsetText(minutes: number): string {
-  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60].map((part) =>
-    String(part).padStart(2, "0"),
-  );
-  return `${minutes < 0 ? "-" : "+"}${hours}:${rest}`;
 }
 
 const listed = (code: NoteCode, names: readonly string[], text: (list: string) => string): readonly Note[] =>

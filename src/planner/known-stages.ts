@@ -30,7 +30,7 @@ const PARAMETERS: Readonly<Record<Exclude<keyof QueryState["request"], "code">, 
   untilMs: true,
   sinceOffsetMicros: true,
   untilOffsetMicros: true,
-  rangeLacksZone: true,
+  returnsUtc: true,
   countsNearMisses: true,
   timeZone: true,
 };

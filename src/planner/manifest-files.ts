@@ -120,7 +120,6 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     mtimeMs,
     ...(encoding && { encoding }),
     ...(description.hasEmptyText && { hasEmptyText: true }),
-    ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(description.pod !== undefined && { pod: description.pod }),
     ...definedOnly({ generation, listedVersion: description.listedVersion }),

@@ -48,7 +48,6 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
       name: fileName(files[file]),
       isEmpty: files[file] !== undefined && isEmptyFile(files[file]),
       source: files[file]?.source,
-      offsetMinutes: files[file]?.offsetMinutes,
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,
       fieldSets: files[file]?.fieldSets,

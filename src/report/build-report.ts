@@ -3,7 +3,6 @@
 import type { RunQuery } from "../analysis/run-query.js";
 import { durationsOf } from "../analysis/series/fields.js";
 import { nameList } from "../base/name-list.js";
-import { offsetOfLog } from "../client/log-zone.js";
 import { omitProxiedRequests, type ProxiedRequests } from "../client/proxied-requests.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import type { ReportOptions } from "./access-report.js";
@@ -76,7 +75,6 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
   const { omittedTimes } = proxied;
   const requestsWith = (condition: string | undefined): string | undefined =>
     allOf([isMixed ? IS_REQUEST : undefined, condition, request.where]);
-  const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
   const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
   let omissions: readonly string[] = [];
   const query = isMixed ? notingOtherRecords(snapshot.query, request.where) : snapshot.query;
@@ -89,7 +87,7 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     isAnonymous,
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,
-    timeZone: usesLogZone ? await offsetOfLog(snapshot.peek) : timeZone,
+    timeZone,
     hasPods: !isAccess && (await hasPodLogs(snapshot)),
     areExamplesBare: isCostly,
     runAllTime: runnerOf(query, {}),

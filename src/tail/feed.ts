@@ -3,11 +3,12 @@
  * turns a feed into batches of matching records. `cluster-tail.ts` merges the feeds of a cluster.
  */
 
+import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { machineOf } from "../analysis/series/dimensions.js";
 import { isTablePath } from "../base/rotated-names.js";
 import { DAY_MS } from "../base/time-units.js";
-import { FormatError } from "../engine/front/formats.js";
+import { EDGE_BYTES, FormatError } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
 import type { FeedBatch, FileGap, FollowFeedRequest, TailQuery, TailRecord } from "../generated/logmr/v1/tail.js";
@@ -233,7 +234,9 @@ class Feed {
     };
     this.#parsings.set(file, parsing);
     const lineEnd = lineEndOf(file.text, outlookOf(file) !== "more");
-    const isDetected = this.#attempt(file, parsing, () => detect(file, parsing, lineEnd)) !== undefined;
+    const isDetected =
+      this.#attempt(file, parsing, () => detect(file, parsing, lineEnd, resolve(this.#place.locate(path)))) !==
+      undefined;
     const begun = begunLine(file.text, offset, lineEnd);
     const { text } = file;
     const readAround = (at: number, length: number): Buffer => withNewlines(text.read(at, length), lineEnd);
@@ -302,22 +305,36 @@ class Feed {
 
 /**
  * Detects the format, and again whenever the file has doubled, because its first lines may not be typical. It is also
- * detected once per day, because the year of a syslog timestamp depends on the date.
+ * detected once per day, because the year of a syslog timestamp depends on the date, and when its zone changes.
  */
 function detect(
   { text, state, isFinal, position: { offset, path } }: FollowedFile,
   parsing: Parsing,
   lineEnd: LineEnd,
+  location: string,
 ): true {
   // The temporary copy of an archive has only the start of what precedes the position.
   const size = Math.min(state?.size ?? 0, isFinal ? SAMPLE_BYTES : Number.POSITIVE_INFINITY);
   const day = Math.floor(Date.now() / DAY_MS);
-  if (text === undefined || (size < 2 * parsing.sampledBytes && day === parsing.sampledDay)) return true;
+  if (text === undefined) return true;
   const readerUpTo = (end: number) => (target: Uint8Array, at: number) =>
     withNewlines(text.read(at, Math.max(0, Math.min(target.length, end - at))), lineEnd).copy(target);
+  const origin = {
+    location,
+    times: isFinal || !state ? undefined : { mtimeMs: state.mtimeMs, createdMs: text.createdMs },
+  };
+  const edgeAt = (start: number): Buffer => withNewlines(text.read(start, Math.min(size, EDGE_BYTES)), lineEnd);
+  const readEdges = () => ({
+    bytes: edgeAt(0),
+    end: edgeAt(Math.max(0, size - EDGE_BYTES)),
+    referenceMs: Date.now(),
+    origin,
+  });
+  const isDue = size >= 2 * parsing.sampledBytes || day !== parsing.sampledDay;
+  if (!isDue && !parsing.matcher.hasOtherZone(readEdges)) return true;
   // The last line may be incomplete.
   const sample = { ...sampleOf(readerUpTo(size), size, Date.now()), isWhole: false };
-  parsing.matcher.detect({ ...sample, isTable: isTablePath(path) }, { read: readerUpTo(offset) });
+  parsing.matcher.detect({ ...sample, isTable: isTablePath(path) }, { read: readerUpTo(offset) }, readEdges());
   parsing.sampledBytes = size;
   parsing.sampledDay = day;
   return true;

@@ -1,7 +1,7 @@
 /** Runs a search over the new bytes of one log, and adds the context of the matches. */
 
 import type { ByteReader } from "../engine/front/bytes.js";
-import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
+import { keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
 import { maskUnknownSample } from "../engine/front/masking.js";
 import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
@@ -13,8 +13,10 @@ import { noteOnUnknownContainers } from "../planner/columns/query-containers.js"
 import { noteOnUnknownPods } from "../planner/columns/query-pods.js";
 import { formatsToScan } from "../planner/columns/query-state.js";
 import { batchFormIn } from "../sources/decoding/json-form.js";
+import type { Sample } from "../sources/model/source.js";
 import { readsJson } from "../sources/reading/encodings.js";
 import { SAMPLE_BYTES } from "../sources/reading/sample.js";
+import { inferredZoneOf, keepsZone, withLogZone, type ZonedFormat } from "../sources/zones/log-zone.js";
 import { BatchRecords } from "./batch-records.js";
 import { ChunkMasker, type ReadText } from "./chunk-masker.js";
 import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
@@ -43,6 +45,9 @@ export class RecordMatcher {
   #notes: readonly Note[] = [];
   readonly #taken = new Set<string>();
   #batches: BatchRecords | undefined;
+  /** The detected format, and the Unix time at which its zone was last checked. */
+  #zoned: ZonedFormat | undefined;
+  #zonedAtMs = 0;
   /** Whether the format is to be detected from the next records. A sample of batches may have none, but only spans. */
   #awaitsRecords = false;
   /** The end of the previous chunks, if the log cannot be read again. */
@@ -69,14 +74,31 @@ export class RecordMatcher {
   }
 
   /**
-   * Determines the format. `before` reads the text that precedes the next chunk. Throws a FormatError if the requested
-   * format is unknown or does not fit.
+   * Determines the format. `before` reads the text that precedes the next chunk, and `edges` has the evidence of the zone.
+   * Throws a FormatError if the requested format is unknown or does not fit.
    */
-  detect(sample: FormatSample, before: Pick<ByteReader, "read">): void {
+  detect(sample: Sample, before: Pick<ByteReader, "read">, edges = sample): void {
     const form = readsJson(this.#query.format) ? batchFormIn(sample.bytes) : undefined;
     if (form !== undefined) this.#batches ??= new BatchRecords(form);
-    if (this.hasBatches) this.#awaitsRecords = true;
-    else this.#useFormat(maskUnknownSample(sample, this.#query.format).resolve(), before);
+    if (this.hasBatches) {
+      this.#awaitsRecords = true;
+      return;
+    }
+    this.#zoned = withLogZone(maskUnknownSample(sample, this.#query.format).resolve(), this.#withEarlierZone(edges));
+    this.#useFormat(this.#zoned.format, before);
+  }
+
+  /** Whether the first and the last page of the log show another zone than detection chose. */
+  hasOtherZone(readEdges: () => Sample): boolean {
+    const zoned = this.#zoned;
+    return zoned !== undefined && zoned.zoneReason !== "own" && !keepsZone(zoned, this.#withEarlierZone(readEdges()));
+  }
+
+  #withEarlierZone(sample: Sample): Sample {
+    const zone = this.#zoned && inferredZoneOf(this.#zoned);
+    const earlier = zone === undefined ? undefined : { zone, atMs: this.#zonedAtMs };
+    this.#zonedAtMs = sample.referenceMs;
+    return { ...sample, origin: { ...sample.origin, earlier } };
   }
 
   #useFormat(resolved: string, before?: Pick<ByteReader, "read">): void {

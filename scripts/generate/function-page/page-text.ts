@@ -43,7 +43,7 @@ const section = ([title, manuals]: (typeof SECTIONS)[number]): string =>
 const AGGREGATES = `An aggregate computes one value from many rows. A \`FILTER\` clause restricts it to some of them:
 \`count(*) FILTER (WHERE status >= 500)\`.`;
 
-const ZONES = `These functions use UTC unless you pass [\`--tz\`](../sql.md#time-range-and-time-zone).`;
+const ZONES = `These functions use the zone of the machine, or that of [\`--tz\`](../time-zones.md#your-zone).`;
 
 const COUNTRIES = `### Countries
 

@@ -20,7 +20,6 @@ import {
   exceeds,
   floorTo,
   gcd,
-  hasDoubtfulZone,
   isQueryError,
   type Observer,
   type RunRuleQuery,
@@ -108,10 +107,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     const index = searches.indexOf(rule.condition.search);
     const count = counterOf(index);
     const caveats = caveatsOf(result, rule.condition.search);
-    const isZoneDoubtful = hasDoubtfulZone(result);
-    // If the time zone is wrong, a window may never have any record.
-    const isBlind = isZoneDoubtful && !startsMs.some((ms) => ms >= span.firstMs - rule.windowMs && ms < span.lastMs);
-    const known = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.warnings[index] };
+    const known = { ...caveats, ...result.warnings[index] };
     const { condition } = rule;
     const range = [span.firstMs - rule.windowMs, span.lastMs] as const;
     const common = testsLevel(condition.search) ? withLevelNote(known, unleveled(...range), total(...range)) : known;

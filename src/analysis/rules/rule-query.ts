@@ -81,15 +81,11 @@ export const labelValue = (text: string): string =>
 
 export type Caveats = Pick<Observation, "unknown" | "isLate" | "note">;
 
-/** Whether some timestamps seem to be in another time zone than they are read in. */
-export const hasDoubtfulZone = ({ status }: RuleResult): boolean =>
-  status.typedNotes?.some(({ code }) => code === "zone-suggested") === true;
-
 /** Explains what an incomplete result lacks, and repeats the planner's warnings that concern a rule's search or SQL. */
 export function caveatsOf({ status, isLate }: RuleResult, text: string): Caveats {
   const { state, absentHolders = [], missing, typedNotes = [] } = status;
   const find = (...codes: NoteCode[]): Note | undefined => typedNotes.find(({ code }) => codes.includes(code));
-  const zoned = find("zone-suggested");
+  const zoned = find("zone-unknown");
   const undated = find("no-time", "partial-time");
   const unleveled = /level/i.test(text) ? find("no-level") : undefined;
   const missed = find("missed-column");
@@ -108,7 +104,7 @@ export function caveatsOf({ status, isLate }: RuleResult, text: string): Caveats
       : `records in ${noteFileList(missed)} have no ${missed.parameters.columns}; define it with alerts apply --formats`,
     zoned === undefined
       ? []
-      : `the timestamps in ${noteFileList(zoned)} are read as UTC, but seem to be in ${zoned.parameters.offset}; set the node setting log-tz`,
+      : `the timestamps in ${noteFileList(zoned)} have no time zone and are read as UTC; for another zone, set the node setting log-tz`,
   ].flat();
   const unknown =
     absentHolders.length > 0 ? absenceReason(shortfallOf(status, typedNotes)) : `cannot read ${nameList(missing)}`;

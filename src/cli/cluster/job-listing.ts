@@ -4,14 +4,16 @@ import { shortDuration } from "../../base/duration.js";
 import { percent } from "../../base/percent.js";
 import { isEndUnknown, type JobStatus, phaseText } from "../../job/status.js";
 import type { ListingColumn } from "../options/listing.js";
+import { userZone } from "../options/user-zone.js";
+import { localTimeText } from "../output/local-times.js";
 
-const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
+const columnsIn = (zone: string | undefined): readonly ListingColumn<JobStatus>[] => [
   { name: "id", type: "string", value: (job) => job.id, isKey: true },
   { name: "state", type: "string", value: (job) => job.state },
   {
-    name: "submitted (UTC)",
+    name: `submitted (${zone ?? "UTC"})`,
     type: "string",
-    value: (job) => job.submitted?.slice(0, 19).replace("T", " ") ?? null,
+    value: (job) => job.submitted && localTimeText(job.submitted, zone),
     dropOrder: 5,
   },
   { name: "took", type: "string", value: (job) => (isEndUnknown(job) ? null : elapsedOf(job, Date.now())) },
@@ -27,8 +29,8 @@ const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
 /** The phase has a column only while a job runs. */
 export const jobColumnsFor = (jobs: readonly JobStatus[]): readonly ListingColumn<JobStatus>[] =>
   jobs.some(({ phase }) => phase !== undefined)
-    ? JOB_COLUMNS.toSpliced(-2, 0, { name: "phase", type: "string", value: phaseText, isKey: true })
-    : JOB_COLUMNS;
+    ? columnsIn(userZone()).toSpliced(-2, 0, { name: "phase", type: "string", value: phaseText, isKey: true })
+    : columnsIn(userZone());
 
 /** Returns a job's duration so far, or null if the node did not report its start time. */
 export function elapsedOf({ submitted, ended }: Pick<JobStatus, "submitted" | "ended">, nowMs: number): string | null {

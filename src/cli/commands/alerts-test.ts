@@ -40,7 +40,7 @@ export function alertsTestCommand(): Command {
     .argument("<file>", "the rules, in YAML")
     .argument("[inputs...]", `${INPUTS_HELP} (default: each rule's sources)`)
     .action(runTest);
-  withCustomFormats(addInputOptions(command))
+  withCustomFormats(addInputOptions(command, "UTC"))
     .addOption(listingOutputOption())
     .optionsGroup(GROUP.output)
     .option("--quiet", "suppress notes and progress")

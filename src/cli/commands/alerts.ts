@@ -20,6 +20,8 @@ import {
   nodeOption,
 } from "../options/listing.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
+import { userZone } from "../options/user-zone.js";
+import { localTimeText } from "../output/local-times.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { alertsTestCommand, readRulesFile } from "./alerts-test.js";
@@ -30,7 +32,7 @@ interface Flags {
 
 const DEFAULT_SILENCE_MS = 3_600_000;
 
-const timeText = (iso: string): string => `${iso.slice(0, 19).replace("T", " ")} UTC`;
+const timeText = (iso: string): string => `${localTimeText(iso, userZone())} ${userZone() ?? "UTC"}`;
 
 const COLUMNS: readonly ListingColumn<ListedRule>[] = [
   { name: "name", type: "string", value: ({ name }) => name, isKey: true },
@@ -150,7 +152,13 @@ const silenceText = ({ id, from, until }: Readonly<Record<"id" | "from" | "until
 async function silence(name: string, { node, label: labels = {}, ...flags }: SilenceFlags): Promise<void> {
   const { changeSilence } = await import("../../client/remote/change-silence.js");
   const durationMs = flags.end ? 0 : flags.for;
-  const { id, from, until, notes } = await changeSilence(node, { ...flags, name, labels, durationMs });
+  const { id, from, until, notes } = await changeSilence(node, {
+    ...flags,
+    name,
+    labels,
+    durationMs,
+    zone: userZone(),
+  });
   const print = (text: string): void => void standardOutput().write(`${safeText(text)}\n`);
   if (until === undefined) print(flags.id === undefined ? `rule ${name} is not silenced` : `silence ${flags.id} ended`);
   else if (id !== undefined && from !== undefined) print(silenceText({ id, from, until }, labels));

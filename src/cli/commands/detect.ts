@@ -50,12 +50,12 @@ function totalUnparsed(detected: readonly DetectedFile[]): UnparsedLines | undef
   return lines === parsed ? undefined : { lines, unparsed: lines - parsed, first };
 }
 
-function jsonOf({ file, format, lines, parsed, columns, canonical }: DetectedFile): string {
+function jsonOf({ file, format, lines, parsed, zone, columns, canonical }: DetectedFile): string {
   const fields = columns.map(
     ({ name, type, example }) =>
       `{"name":${JSON.stringify(name)},"type":${JSON.stringify(type)},"example":${jsonText(example, type)}}`,
   );
-  const head = JSON.stringify({ file, format, lines, parsed }).slice(0, -1);
+  const head = JSON.stringify({ file, format, lines, parsed, zone }).slice(0, -1);
   return safeJson(`${head},"columns":[${fields.join(",")}],"canonical":${JSON.stringify(canonical)}}`);
 }
 
@@ -69,6 +69,12 @@ async function printTables(detected: readonly DetectedFile[]): Promise<void> {
   await printTable(filesTable(detected), "table", standardOutput());
   if (detected.some((file) => file.hasOtherSampleCounts))
     standardOutput().write(wrappedFor(standardOutput(), SAMPLE_LEGEND));
+  const zoned = detected.flatMap(({ file, zone }) => (zone === undefined ? [] : [[file, zone.name, zone.reason]]));
+  if (zoned.length > 0) {
+    const columns = ["file", "time zone", "reason"].map((name) => ({ name, type: "string" }) as const);
+    standardOutput().write("\n");
+    await printTable({ columns, rows: zoned, counters: NO_COUNTERS }, "table", standardOutput());
+  }
   const groups = groupBy(detected, (file) =>
     JSON.stringify([file.format, file.columns.map(({ name, type }) => [name, type])]),
   );

@@ -35,7 +35,7 @@ export function forgetCommand(): SearchCommand {
     .option("--dry-run", "show what would be removed, and stop")
     .option("--yes", "skip the confirmation prompt")
     .action(forget);
-  addTimeOptions(command.addOption(textOnlyOption()), "UTC");
+  addTimeOptions(command.addOption(textOnlyOption()));
   return withoutLogZone(command).addOption(nodeOption());
 }
 

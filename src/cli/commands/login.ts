@@ -19,6 +19,8 @@ import { tokenProblem } from "../../transport/grpc/node-problem.js";
 import { signIn } from "../../transport/libp2p/redeem-token.js";
 import { reachedAddress } from "../cluster/login-address.js";
 import { fingerprintOption } from "../options/fingerprint-option.js";
+import { userZone } from "../options/user-zone.js";
+import { localTimeText } from "../output/local-times.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -99,8 +101,8 @@ async function redeem(
 }
 
 function termOf({ expiresAt, renewal }: SignedIn): string {
-  const [day = "", time = ""] = expiresAt.toISOString().split("T");
-  if (renewal === "sso") return `until ${day} ${time.slice(0, "14:02".length)} UTC`;
+  const [day = "", time = ""] = localTimeText(expiresAt.toISOString(), userZone()).split(" ");
+  if (renewal === "sso") return `until ${day} ${time.slice(0, "14:02".length)} ${userZone() ?? "UTC"}`;
   return `until ${day}${renewal ? `, renewed by use until ${new Date(renewal.untilMs).toISOString().split("T")[0]}` : ""}`;
 }
 

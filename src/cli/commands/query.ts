@@ -10,7 +10,6 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { explainedQuery, isPlainFile } from "../../client/explain-result.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
-import { timesOf } from "../../client/time-range.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
@@ -27,8 +26,10 @@ import {
   clientOptionsOf,
   OPTIONAL_INPUTS_HELP,
   type QueryFlags,
+  queryTimesOf,
 } from "../options/query-options.js";
 import { separateQuery } from "../options/sql-argument.js";
+import { withLocalTimes } from "../output/local-times.js";
 import { checkNotRead, isParquetName, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
 import { notesJson, noteWarnings, printNotes } from "../output/result-notes.js";
@@ -122,7 +123,7 @@ export async function runRequest(
   const zone = usesLogZone
     ? await logZone(await openClient({ ...options, clientKey: undefined }, sql), sql, onOffsets)
     : undefined;
-  const times = timesOf(flags, zone);
+  const times = queryTimesOf(flags, zone);
   requestNotes.push(...emptyRangeNotes(times));
   if (flags.explain) {
     printNotes(noteTexts(requestNotes), flags);
@@ -208,8 +209,9 @@ async function writeParquet(table: LazyResultTable, path: string | undefined): P
   for await (const block of parquetFormat(table)) output.write(block);
 }
 
-async function print(table: LazyResultTable, flags: Flags): Promise<void> {
-  if (flags.writesParquet) return await writeParquet(table, flags.o);
+async function print(result: LazyResultTable, flags: Flags): Promise<void> {
+  if (flags.writesParquet) return await writeParquet(result, flags.o);
+  const table = withLocalTimes(result, formatOf(flags), flags.machineTz);
   if (flags.o === undefined) return await printTable(table, formatOf(flags), standardOutput());
   await writeOutputFile(flags.o, (isTTY) => tableBlocks(table, formatOf(flags), { isTTY }));
 }

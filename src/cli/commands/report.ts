@@ -38,7 +38,7 @@ const FORMS = Object.keys(REPORT_FORMATS) as ReportFormat[];
 
 export function reportCommand(): Command {
   const command = new Command("report").argument("[inputs...]", OPTIONAL_INPUTS_HELP).action(runReport);
-  addInputOptions(addSeekOption(command), "the log's own zone; UTC for --since and JSON")
+  addInputOptions(addSeekOption(command))
     .optionsGroup("Report options:")
     .option("--where <condition>", 'include only records that match this SQL condition, such as "status >= 500"')
     .option("--top <count>", "show this many rows in each ranking", wholeNumber(1, MAX_TOP), 10)

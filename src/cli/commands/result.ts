@@ -10,7 +10,9 @@ import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { isTerminal } from "../../job/status.js";
 import { nodeOption } from "../options/listing.js";
 import { addNoteOptions, type QueryFlags, tableFormatOption } from "../options/query-options.js";
-import { printTable } from "../output/print-table.js";
+import { userZone } from "../options/user-zone.js";
+import { withLocalTimes } from "../output/local-times.js";
+import { defaultFormat, printTable } from "../output/print-table.js";
 import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { stderrObserver } from "../output/stderr-observer.js";
@@ -46,7 +48,12 @@ async function showPreviews(client: RoamingClient, job: string, flags: QueryFlag
 /** Prints a job's table. stderr and the exit code show whether it is a preview, is incomplete, or skipped lines. */
 export async function printResult(job: ResultOfJob, node: string, flags: QueryFlags): Promise<void> {
   const result = await queryResultOf(job);
-  await printTable(result.table, flags.output, standardOutput());
+  const format = flags.output ?? defaultFormat(standardOutput());
+  await printTable(
+    withLocalTimes(result.table, format, flags.tz === undefined ? userZone() : undefined),
+    format,
+    standardOutput(),
+  );
   const leftOut = isTerminal(job.status.state) ? result.leftOut : undefined;
   noteWarnings({ ...result, leftOut }, { ...flags, node, format: job.status.format ?? undefined });
 }

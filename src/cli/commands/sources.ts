@@ -8,7 +8,6 @@ import {
   hasManyHolders,
   type LogFiles,
   listedTime,
-  shortTime,
   type Totals,
   totalsOf,
 } from "../../base/log-totals.js";
@@ -26,9 +25,13 @@ import {
   nodeOption,
 } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
+import { userZone } from "../options/user-zone.js";
+import { localTimeText } from "../output/local-times.js";
 import { wrappedFor } from "../output/print-message.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
+
+const shortTime = (time: string | null): string => (time === null ? "" : localTimeText(time, userZone()));
 
 interface ListedFile extends FileFigures {
   readonly name: string;
@@ -87,7 +90,8 @@ function summaryOf(name: string, files: readonly ListedFile[], isPartial: boolea
   const size = `${isPartial ? "at least " : ""}${formatByteSize(bytes)}`;
   const count = `${files.length} ${files.length === 1 ? "file" : "files"}`;
   const kept = keptBytes === 0 ? "" : ` (${formatByteSize(keptBytes)} from kept logs)`;
-  const times = firstTime && lastTime ? `, from ${shortTime(firstTime)} to ${shortTime(lastTime)} UTC` : "";
+  const times =
+    firstTime && lastTime ? `, from ${shortTime(firstTime)} to ${shortTime(lastTime)} ${userZone() ?? "UTC"}` : "";
   return `${safeText(name)}: ${size} in ${count}${kept}${times}\n`;
 }
 

@@ -7,7 +7,6 @@ import { nodeFor } from "../../client/open-client.js";
 import { withNode } from "../../client/remote/connect.js";
 import { awaitResult, jobRequestOf, submitJob } from "../../client/remote/jobs.js";
 import { RemoteQueryClient } from "../../client/remote/remote-client.js";
-import { timesOf } from "../../client/time-range.js";
 import { nodeOption } from "../options/listing.js";
 import { noteIgnoredPipe } from "../options/piped-input.js";
 import {
@@ -16,6 +15,7 @@ import {
   addSqlOptions,
   clientOptionsOf,
   type QueryFlags,
+  queryTimesOf,
   withoutLogZone,
 } from "../options/query-options.js";
 import { printTable } from "../output/print-table.js";
@@ -46,7 +46,7 @@ async function runSubmit(
   noteIgnoredPipe(flags);
   await withNode(node, async (client) => {
     const options = await withDefaultInputs({ ...given, node: client.address }, sql);
-    const query = { sql, ...timesOf(flags) };
+    const query = { sql, ...queryTimesOf(flags) };
     if (flags.explain) {
       const plan = await new RemoteQueryClient({ ...options, node: client.address }).explain(query);
       return await printTable(plan, flags.output, standardOutput());

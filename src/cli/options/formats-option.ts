@@ -12,7 +12,7 @@ import { readNamedFile } from "./read-named-file.js";
 
 export interface CustomFormatFlags {
   readonly ownFormats?: readonly NamedFormat[];
-  /** The flags that became `format`, if it has computed fields, whose definitions are too long for a suggested command. */
+  /** The flags that became `format`, if it has the definitions of a formats file, which are too long for a suggested command. */
   readonly formatFlags?: Readonly<Record<string, string | undefined>>;
 }
 
@@ -25,7 +25,7 @@ export function withCustomFormats(command: Command): Command {
   return command
     .option(
       "--log-tz <zone>",
-      "assume this time zone for timestamps without one: Europe/Berlin, +02:00 or local (default: UTC)",
+      "assume this time zone for timestamps without one: Europe/Berlin, +02:00 or local (default: inferred for each log)",
     )
     .option("--formats <file>", "load user-defined formats from this YAML file (default: $LOGMR_FORMATS)")
     .option(
@@ -42,8 +42,7 @@ export function withCustomFormats(command: Command): Command {
       const own = await loadFormats(formats, action.getOptionValue("quiet") === true);
       if (own === undefined) return;
       action.setOptionValue("ownFormats", own);
-      if (own.some(({ computed }) => computed !== undefined))
-        action.setOptionValue("formatFlags", { format, formats, "log-tz": logTz });
+      action.setOptionValue("formatFlags", { format, formats, "log-tz": logTz });
       action.setOptionValue("format", await requestOf(format, own));
     })
     .hook("preAction", async (_program, action) => {

@@ -4,10 +4,11 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseByteSize } from "../../base/byte-size.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
-import type { ClientOptions } from "../../client/query-client.js";
+import type { ClientOptions, TimeRange } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
-import { noteOnRecentTimes, rangeLacksZone, reversedRangeWarning } from "../../client/time-range.js";
+import { reversedRangeWarning, timesOf } from "../../client/time-range.js";
 import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
+import { machineZone } from "../../runtime/machine-zone.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
 import { checkOutputFile, isParquetName } from "../output/output-file.js";
 import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
@@ -16,6 +17,7 @@ import { stderrObserver } from "../output/stderr-observer.js";
 import { parseDuration } from "./durations.js";
 import { noteLocalFlags } from "./local-flags.js";
 import { GROUP } from "./option-groups.js";
+import { zoneOfEnvironment } from "./user-zone.js";
 import { oneOf, outputOf, wholeNumber } from "./value-parsers.js";
 
 export interface QueryFlags extends TimeFlags {
@@ -69,7 +71,6 @@ export function clientOptionsOf(
     waitMs,
     accessLogsOnly: flags.accessLogs,
     usesIndexes: flags.index,
-    ...(rangeLacksZone(flags) && { rangeLacksZone: true }),
     maxResultBytes: flags.maxResult,
     memoryBytes: flags.memory,
     clientKey: flags.id,
@@ -88,10 +89,12 @@ export const addFormatOptions = (command: Command): Command =>
       useCountriesOf(action.opts<QueryFlags>().countries ?? (process.env.LOGMR_COUNTRIES || undefined));
     });
 
-export const addInputOptions = (command: Command, defaultZone = "UTC"): Command =>
+type DefaultZone = "local" | "UTC";
+
+export const addInputOptions = (command: Command, defaultZone?: DefaultZone): Command =>
   addFormatOptions(addTimeOptions(command, defaultZone));
 
-export const addTimeOptions = (command: Command, defaultZone: string): Command =>
+export const addTimeOptions = (command: Command, defaultZone: DefaultZone = "local"): Command =>
   command
     .optionsGroup(GROUP.input)
     .option(
@@ -101,12 +104,21 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
     .option("--until <time>", "read only rows before this time")
     .option(
       "--tz <zone>",
-      `use this time zone for days, displayed times and --since: Europe/Berlin, +02:00, local or log (default: ${defaultZone})`,
+      `use this time zone for days, displayed times and --since: Europe/Berlin, +02:00, local or log (default: $LOGMR_TZ, else ${defaultZone})`,
     )
     .hook("preAction", (_program, action) => {
+      const tz = action.opts<QueryFlags>().tz ?? zoneOfEnvironment();
+      if (tz !== undefined) action.setOptionValue("tz", tz);
+      else if (defaultZone === "local") action.setOptionValue("machineTz", machineZone());
       const reversed = reversedRangeWarning(action.opts());
-      printNotes([...noteOnRecentTimes(action.opts()), ...(reversed === undefined ? [] : [reversed])], action.opts());
+      printNotes(reversed === undefined ? [] : [reversed], action.opts());
     });
+
+/** Returns the time range of a query. Unless the user has named a zone, its result has timestamps in UTC. */
+export const queryTimesOf = (flags: TimeFlags, logZone?: string): TimeRange => ({
+  ...timesOf(flags, logZone),
+  ...(flags.machineTz !== undefined && { returnsUtc: true }),
+});
 
 /** Removes `log` from the help of `--tz`, for a command that does not read the logs itself. */
 export function withoutLogZone<Given extends Command>(command: Given): Given {

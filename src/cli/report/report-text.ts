@@ -41,7 +41,9 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
   const build = async (snapshot: Snapshot): ReturnType<typeof buildReport> => {
     if (o !== undefined) checkNotRead(o, snapshot.paths);
     const onNote = (note: string): void => printNotes([note], settings);
-    const times = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
+    const zoned = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
+    const { timeZone: _, ...range } = zoned;
+    const times = settings.tz === undefined && (form === "json" || form === "csv") ? range : zoned;
     return await buildReport(snapshot, {
       times,
       top,

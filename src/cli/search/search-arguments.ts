@@ -13,7 +13,7 @@ import {
   type Search,
   searchTextOf,
 } from "../../engine/front/search.js";
-import { formatAndMask } from "../../job/masks.js";
+import { readingFlags } from "../../planner/reading-flags.js";
 import { platform } from "../../runtime/platform.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
@@ -222,7 +222,7 @@ export function inputWords(
   inputs: readonly string[],
   { node, format, formatFlags, seek }: Pick<SearchFlags, "node" | "format" | "seek"> & CustomFormatFlags,
 ): readonly string[] {
-  const flags = Object.entries({ node, ...formatAndMask(format), ...formatFlags }).flatMap(([name, value]) =>
+  const flags = Object.entries({ node, ...readingFlags(format), ...formatFlags }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
   const paths = inputs.map((input) => (/^-./.test(input) ? `./${input}` : displayName(input)));

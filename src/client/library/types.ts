@@ -19,7 +19,7 @@ export interface QueryOptions {
   readonly until?: string | Date;
   /** Time zone for day boundaries and displayed times: `Europe/Berlin`, `+02:00` or `local`. The default is UTC. */
   readonly tz?: string;
-  /** Time zone of the timestamps in the logs that have none, as for `--log-tz`. The default is UTC. */
+  /** Time zone of the timestamps in the logs that have none, as for `--log-tz`. By default, it is inferred for each log. */
   readonly logTz?: string;
   /** The values to hide, as for `--mask`: for example `secrets,emails`. By default, nothing is masked. */
   readonly mask?: string;

@@ -12,6 +12,7 @@ import {
   shortName,
 } from "../../engine/front/formats.js";
 import { maskSample, sampleMaskOf } from "../../engine/front/masking.js";
+import { withoutMasks } from "../../job/masks.js";
 import type { Note } from "../../job/note.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import { formatNotes } from "../../planner/format-notes.js";
@@ -20,6 +21,7 @@ import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { withReader } from "../../sources/reading/open-reader.js";
 import { SAMPLE_BYTES, sampleOf } from "../../sources/reading/sample.js";
 import { withComputedExamples } from "../computed-examples.js";
+import { detectedZone } from "../detected-zone.js";
 import { ownPseudonymKey } from "../pseudonym-key.js";
 import type { DetectedFile } from "../query-client.js";
 import { runLocalQuery } from "./local-query.js";
@@ -49,18 +51,19 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const hasOtherSampleCounts = lines > 0 && (isMixed || lines > SAMPLED_LINES);
     const counts = { lines, parsed, leftOut, hasOtherSampleCounts };
     const notes = notesOf(input, format, given);
-    detected.push({ file: input.path, format: shortName(format), ...counts, reason, columns, canonical, notes });
+    const zone = detectedZone(format, input.zoneReason ?? "own", withoutMasks(given));
+    detected.push({ file: input.path, zone, format: shortName(format), ...counts, reason, columns, canonical, notes });
   }
   return detected;
 }
 
 function notesOf(input: InputFile, format: string, given: string | undefined): readonly Note[] {
-  const { path: name, isEmpty, offsetMinutes, doubts, hasInvalidUtf8 } = input;
+  const { path: name, isEmpty, doubts, hasInvalidUtf8 } = input;
   const state = {
     request: { sql: FULLY_NOTED_SQL, ...definedOnly({ format: given }) },
     formats: [format],
     filesByFrom: undefined,
-    traitsOf: () => ({ name, isEmpty, offsetMinutes, doubts, hasUnlistedKeys: false }),
+    traitsOf: () => ({ name, isEmpty, doubts, hasUnlistedKeys: false }),
   };
   return formatNotes(state, { nameOf: () => name, hasInvalidUtf8: () => hasInvalidUtf8 });
 }

@@ -111,7 +111,6 @@ export class LocalQueryClient implements QueryClient {
         threads,
         memoryBytes,
         usesIndexes: this.#options.usesIndexes,
-        rangeLacksZone: this.#options.rangeLacksZone,
       }),
       // The size limit applies to the whole result, so no row may be written before it is checked.
       ...definedOnly({ writing: maxResultBytes === undefined ? writing : undefined, onProgress: observer?.onProgress }),

@@ -117,6 +117,7 @@ function submitAndWait(driver: NodeDriver, options: LocalQueryOptions): Promise<
     allowIncomplete,
     ...limits,
     ...definedOnly({ format, timeZone, seek }),
+    ...(options.returnsUtc === true && { returnsUtc: true }),
     ...boundsOf(options),
   };
   return new Promise((resolve, reject) => {

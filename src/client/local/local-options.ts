@@ -18,8 +18,8 @@ export interface LocalQueryOptions extends QueryRequest {
   /** Overrides format detection. */
   readonly format?: string;
   readonly accessLogsOnly?: boolean;
-  /** See `ClientOptions.rangeLacksZone`. */
-  readonly rangeLacksZone?: boolean;
+  /** See `JobRequest.returnsUtc`. */
+  readonly returnsUtc?: boolean;
   /** False to read the files that a substring index rules out too. */
   readonly usesIndexes?: boolean;
   /** Skips unreadable files, and ranges that crash their reader. */

@@ -22,7 +22,6 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { defaultMemoryBytes, threadsWithin } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
-import { withZoneOfArchive } from "../../sources/local/archive-zone.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
@@ -157,8 +156,7 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
     options.inputs === undefined
       ? await inspectQuery(options, { onUnreadable: missing.add, ...sampling })
       : { inputs: options.inputs, sources: undefined };
-  const { inputs: described, sources } = inspected;
-  const found = options.inputs === undefined && sampling.extent ? withZoneOfArchive(described) : described;
+  const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
   const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected, format);

@@ -8,7 +8,6 @@ import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/columns/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
-import { withZoneOfArchive } from "../../sources/local/archive-zone.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
@@ -52,7 +51,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   missing.check(all);
   const common = {
     files,
-    ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes, rangeLacksZone: options.rangeLacksZone }),
+    ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }),
   };
   const overAll: BufferedQuery = (request) => runLocalQuery({ ...request, ...common, inputs: all, threads });
   const {
@@ -60,8 +59,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     screened,
     skippedBytes,
   }: ScreenedInputs = defersDetection ? await screenInputs(all, screen, overAll) : { inputs: all };
-  const zoned = extent === undefined ? found : withZoneOfArchive(found);
-  const inputs = kept === undefined ? zoned : withWholeLines(found, Date.now());
+  const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
   const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));
   const skippedPaths = new Set(skipped.map(({ path }) => path));

@@ -2,11 +2,13 @@
 
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { CommandError, EXIT } from "../exit-codes.js";
-import { parseTime } from "../time-range.js";
+import { parseTime, zoneOfTime } from "../time-range.js";
 import { withNode } from "./connect.js";
 import { replicationNotes } from "./replication-notes.js";
 
 interface SilenceChange {
+  /** The zone of a start that has no offset. The default is UTC. */
+  readonly zone?: string | undefined;
   readonly name: string;
   /** 0 ends the silence with `id`, or else that of the whole rule. */
   readonly durationMs: number;
@@ -31,9 +33,9 @@ interface ChangedSilence {
 const MAX_PAST_MS = 120_000;
 
 /** An age or a time of day means the past, which would start the silence at once. */
-function startOf(text: string, flag: string): number {
+function startOf(text: string, flag: string, zone: string | undefined): number {
   const nowMs = Date.now();
-  const fromMs = parseTime(text, nowMs, flag);
+  const fromMs = parseTime(text, nowMs, flag, zoneOfTime(text, zone, {}));
   if (fromMs >= nowMs - MAX_PAST_MS) return fromMs;
   throw new CommandError(EXIT.usage, `${flag} ${JSON.stringify(text)} is in the past; write a later date, or now+2h`);
 }
@@ -41,7 +43,7 @@ function startOf(text: string, flag: string): number {
 /** `prefix` precedes option names in messages. Throws a {@link CommandError}, or the node's refusal. */
 export async function changeSilence(
   node: string | undefined,
-  { name, durationMs, id, labels = {}, from, comment }: SilenceChange,
+  { name, durationMs, id, labels = {}, from, comment, zone }: SilenceChange,
   prefix = "--",
 ): Promise<ChangedSilence> {
   const isScoped = from !== undefined || Object.keys(labels).length > 0;
@@ -49,7 +51,7 @@ export async function changeSilence(
     throw new CommandError(EXIT.usage, `to end a silence that has labels or a start, pass only its ${prefix}id`);
   if (id !== undefined && durationMs > 0)
     throw new CommandError(EXIT.usage, `${prefix}id selects a silence to end; add ${prefix ? "--end" : "minutes: 0"}`);
-  const fromMs = from === undefined ? undefined : startOf(from, `${prefix}from`);
+  const fromMs = from === undefined ? undefined : startOf(from, `${prefix}from`, zone);
   const isCut = (comment?.length ?? 0) > MAX_COMMENT_CHARACTERS;
   const cut = isCut ? [`${prefix}comment is cut to ${MAX_COMMENT_CHARACTERS} characters`] : [];
   return await withNode(node, async (client): Promise<ChangedSilence> => {

@@ -8,6 +8,7 @@ import {
   formatByName,
   PREFER_CANONICAL,
   shortName,
+  splitZone,
 } from "../../engine/front/formats.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
@@ -65,6 +66,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
         lines,
         parsed: lines - unparsed,
         reason: `detected by ${nameList(copies.flatMap(({ holders }) => holders).sort())}`,
+        zone: zoneOf(copies),
         ...columns,
         leftOut: undefined,
         hasOtherSampleCounts: false,
@@ -73,4 +75,14 @@ export async function detectSources(client: RoamingClient, options: ClientOption
     }
   }
   return detected;
+}
+
+/** Each holder decides the zone of its own copy. */
+function zoneOf(
+  copies: readonly { readonly format: string; readonly holders: readonly string[] }[],
+): DetectedFile["zone"] {
+  const zones = copies.map(({ format }) => splitZone(format).zone);
+  if (zones.every((zone) => zone === undefined)) return undefined;
+  const name = [...new Set(zones.map((zone) => zone ?? "UTC"))].join(", ");
+  return { name, reason: `decided by ${nameList(copies.flatMap(({ holders }) => holders).sort())}` };
 }

@@ -71,7 +71,7 @@ export async function jobRequestOf(
     ...(options.usesIndexes === false ? { ignoresIndexes: true } : {}),
     ...(options.dropsHolders === true ? { dropsHolders: true } : {}),
     ...(options.repeats === true ? { repeats: true } : {}),
-    ...(options.rangeLacksZone === true ? { rangeLacksZone: true } : {}),
+    ...(query.returnsUtc === true ? { returnsUtc: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
     ...(await lookupsOf(queries, readTable)),
     allowIncomplete: options.allowIncomplete ?? false,

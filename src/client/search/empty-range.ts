@@ -1,4 +1,4 @@
-/** Explains a time range without any records, which often means that the user or the log is in another time zone. */
+/** Explains a time range without any records. */
 
 import { hasRange, rangeCondition } from "../../analysis/search/matches.js";
 import { definedOnly } from "../../base/defined-only.js";
@@ -40,8 +40,6 @@ export async function emptyRangeNotes(
   const [start, end] = [first, last].map((time) => (typeof time === "bigint" ? textOf(time) : undefined));
   const read = ends ? `end at ${end}` : `go from ${start} to ${end}`;
   const logs = isAllSkipped ? "all logs end earlier" : `the logs that were read ${read} ${timeZone}`;
-  const text =
-    `there are no records ${range} ${timeZone}; ${logs}. ` +
-    "--tz sets the zone of the range, and --log-tz that of timestamps without an offset";
+  const text = `there are no records ${range} ${timeZone}; ${logs}`;
   return [noteOf("no-records-in-range", text, [], definedOnly({ since, until, last: end, timeZone }))];
 }

@@ -78,7 +78,7 @@ export async function shadowedFieldNotes(scope: SearchedScope, search: Search): 
 export async function conversionNotes(snapshot: Snapshot, timeZone = "UTC"): Promise<readonly Note[]> {
   if (timeZone === "UTC" || !snapshot.fields.has("_time")) return [];
   const { notes } = await snapshot.query({ sql: "SELECT _time FROM logs LIMIT 0", timeZone });
-  return notes.filter(({ code }) => code === "zone-suggested");
+  return notes.filter(({ code }) => code === "zone-unknown");
 }
 
 /** Returns the terms that every match satisfies. */

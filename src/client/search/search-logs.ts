@@ -249,7 +249,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const isEmpty = count === 0 && limit !== 0 && cursor === undefined;
   const foundNothing = isEmpty || (limit === 0 && request.countsAll === true && !hasMatches);
   const explainsRange = request.explainsRange !== false;
-  const hasZoneNote = query.coverage.notes.some(({ code }) => code === "zone-suggested");
+  const hasZoneNote = query.coverage.notes.some(({ code }) => code === "zone-unknown");
   const scope = { ...request, snapshot };
   const advise = async (): Promise<readonly Note[]> => [
     ...(foundNothing && explainsRange ? await emptyRangeNotes(snapshot, request) : []),

@@ -33,12 +33,13 @@ export {
 } from "../formats/definitions/formats.js";
 export { withJournalMessages } from "../formats/definitions/journal-entries.js";
 export { mayGainPair, withPairOf } from "../formats/definitions/late-pairs.js";
+export { splitZone, takesZone, withZone } from "../formats/definitions/modifiers.js";
 export { pairKeysOf } from "../formats/definitions/pairs.js";
 export { columnName, recordSpecOf, withRecordSpec } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
-export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
+export { type Doubt, doubtsOf, NO_ZONE } from "../formats/doubts/doubts.js";
 export { LEVEL_SCALE, levelScaleDoubts } from "../formats/doubts/level-scale.js";
 export {
   DEFINABLE_COLUMNS,
@@ -52,12 +53,11 @@ export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-enc
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { ShortCensus } from "../formats/doubts/short-census.js";
 export { SlidingCensus } from "../formats/doubts/sliding-census.js";
-export { offsetDoubts, writtenOffsetIn } from "../formats/doubts/written-offset.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, NO_ROWS, withDeclaredColumns } from "../formats/inference/declared-columns.js";
-export { lacksZone, suggestedOffset } from "../formats/inference/file-times.js";
+export { formatAsOf } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";
 export {
@@ -84,6 +84,7 @@ export {
   withTextForBlanks,
 } from "../formats/inference/unify-types.js";
 export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
+export { EDGE_BYTES, type LastTime, type WallClock, wallClockOf } from "../formats/inference/wall-clock.js";
 export { widenOwnTypes } from "../formats/inference/widen-own-types.js";
 export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
 export { runFieldProgram } from "../formats/interpreter/field-program.js";

@@ -345,7 +345,7 @@ export interface KernelExports {
   repairStrings(text: number, target: number, out: number, rows: number): void;
   translateStrings(text: number, map: number, target: number, out: number, rows: number): void;
   takeHasRepeatedTime(): number;
-  useLogZone(zone: number, count: number): void;
+  useLogZone(zone: number, count: number, name: number): void;
   findTimes(text: number, layout: number, parameter: bigint, reach: number, out: number, rows: number): void;
   twoDigits(at: number): number;
   monthOf(at: number): number;

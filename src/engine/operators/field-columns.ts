@@ -42,6 +42,8 @@ export class FieldColumns {
   /** Spans of the raw lines, if the plan reads `_raw` or the format parses nested values. Otherwise 0. */
   readonly raw: Address;
   readonly #zone: StoredZone | undefined;
+  /** The three letters of `TimeZone.abbreviation` as a little-endian number, or 0. */
+  readonly #zoneName: number;
   #origin = "";
   readonly #readsOrigin: boolean;
   /** Whether the plan reads `_file` or a pod field, which are constant within a batch. */
@@ -87,6 +89,7 @@ export class FieldColumns {
     const isNested = format.required.some(({ kind }) => kind === "enter");
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;
     this.#zone = format.zone && storeZone(batch, format.zone.rules);
+    this.#zoneName = Buffer.from(format.zone?.abbreviation ?? "\0\0\0").readUIntLE(0, 3);
     this.#addCleanup(names.has("_raw"));
     if (needed.has(RECORD_TEXT) && !isNested) this.#addRecordText(format.startShapes !== undefined);
     const lateSteps = this.#addRequired();
@@ -164,14 +167,14 @@ export class FieldColumns {
       return;
     }
     const { call } = this.#batch.kernels;
-    call.useLogZone(this.#zone.address, this.#zone.count);
+    call.useLogZone(this.#zone.address, this.#zone.count, this.#zoneName);
     try {
       // Steps fall back to JavaScript for unusual timestamps.
       inLogZone(this.#format.zone, () => {
         for (const step of this.#steps) step(rows, failures);
       });
     } finally {
-      call.useLogZone(0, 0);
+      call.useLogZone(0, 0, 0);
     }
   }
 

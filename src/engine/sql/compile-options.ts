@@ -40,6 +40,8 @@ export interface CompileOptions {
    * UTC.
    */
   readonly timeZone?: string;
+  /** Whether instants stay timestamps in the result, instead of becoming text with the offset of `timeZone`. */
+  readonly returnsUtc?: boolean;
   /** The union of the fields of the files' formats. `*` omits hidden ones. */
   readonly fields: readonly FieldName[];
   /** In the order in which they replace each other. */

@@ -25,15 +25,15 @@ import { withSource } from "./tree/edit-query.js";
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
   const binder = new QueryBinder(sql, statement, options);
-  const plan = withJoinedScans(sql, nextPlan(binder, statement.query));
+  const plan = withJoinedScans(sql, nextPlan(binder, statement.query, options.returnsUtc));
   if (!binder.hasAssumed || checksAssumptions(plan)) return plan;
   return compileQuery(sql, { ...options, parts: new Map(options.parts).set(MISFIT_PART, { rows: [] }) });
 }
 
-function nextPlan(binder: QueryBinder, query: SyntaxQuery): QueryPlan {
+function nextPlan(binder: QueryBinder, query: SyntaxQuery, returnsUtc = false): QueryPlan {
   try {
     const { plan, columns } = binder.bind(query);
-    return binder.pending ?? withTimeDisplay(plan, columns, binder.zone);
+    return binder.pending ?? withTimeDisplay(plan, columns, returnsUtc ? undefined : binder.zone);
   } catch (error) {
     if (error instanceof NeedsScan) return error.plan;
     throw error;

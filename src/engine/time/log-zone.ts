@@ -18,3 +18,6 @@ export function inLogZone<Result>(zone: TimeZone | undefined, parse: () => Resul
 /** Converts a timestamp without a zone to UTC. Both are in microseconds. */
 export const fromLogZone = (local: bigint): bigint =>
   current === undefined ? local : momentOf(offsetsOf(current.rules), local);
+
+/** Whether a name after a timestamp means the zone of the log. See `TimeZone.abbreviation`. */
+export const isLogZoneName = (name: string): boolean => current?.abbreviation === name;

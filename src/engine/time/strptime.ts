@@ -1,7 +1,7 @@
 /** Reference implementation of the kernel for strftime patterns such as `%d-%b-%Y %T`. */
 
 import { MONTH_ABBREVIATIONS } from "../../base/time-units.js";
-import { fromLogZone } from "./log-zone.js";
+import { fromLogZone, isLogZoneName } from "./log-zone.js";
 import { monthNames } from "./month-names.js";
 import { ZONE_MINUTES } from "./zone-names.js";
 
@@ -93,6 +93,7 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   Z: (reading) => {
     if (takeOffset(reading)) return true;
     const name = take(reading, /[A-Za-z]{1,6}/y)?.[0] ?? "";
+    if (isLogZoneName(name)) return true;
     return set(reading, "zoneMinutes", Object.hasOwn(ZONE_MINUTES, name) ? ZONE_MINUTES[name] : undefined);
   },
 };

@@ -3,7 +3,7 @@
 import { unreachable } from "../../base/assert.js";
 import { MONTH_ABBREVIATIONS } from "../../base/time-units.js";
 import { parseClfTime } from "./clf-time.js";
-import { fromLogZone } from "./log-zone.js";
+import { fromLogZone, isLogZoneName } from "./log-zone.js";
 import { parseStrptime } from "./strptime.js";
 import type { TimeLayout } from "./time-layout.js";
 import { ZONE_MINUTES } from "./zone-names.js";
@@ -25,6 +25,8 @@ const SHORT_OFFSET = /^([+-])(\d)(?![A-Za-z0-9])(?::([0-5]\d))?/;
 const ZONE_NAME = /^ ([A-Z]{2,4}[BCKTZ])(?![A-Za-z0-9])/;
 const CLF_LOCAL = new RegExp(String.raw`^(\d\d)/([A-Z][a-z]{2})/(\d{4}):${CLOCK}${FRACTION}`);
 const CTIME = new RegExp(String.raw`^[\s\S]{3} ([A-Z][a-z]{2}) (\d\d| \d) ${CLOCK}${FRACTION} (\d{4})`);
+/** As in `Sun Oct 26 01:30:00 2025 +0200`. Other numbers there belong to the message. */
+const OFFSET_AFTER_YEAR = /^ ([+-])(0\d|1[0-4]):?(00|30|45)(?![A-Za-z0-9])/;
 const SYSLOG = new RegExp(String.raw`^([A-Z][a-z]{2}) (\d\d| ?\d) ${CLOCK}${FRACTION}`);
 const EPOCH = /^(\d{1,17})(?!\d)(?:[.,](\d+))?/;
 const MAX_EPOCH_SECONDS = 253_402_300_800n;
@@ -88,6 +90,8 @@ function parseIso(text: string): ParsedTime | undefined {
   if (/^[Zz]/.test(after)) return { micros, length: all.length + 1 };
   if (/^ Z(?![A-Za-z0-9])/.test(after)) return { micros, length: all.length + 2 };
   const named = ZONE_NAME.exec(after);
+  if (named !== null && isLogZoneName(named[1] ?? ""))
+    return { micros: fromLogZone(micros), length: all.length + named[0].length };
   const minutesEast = ZONE_MINUTES[named?.[1] ?? ""];
   // An offset may follow the name of UTC, as in `GMT+0200`.
   const name = minutesEast === 0 && named !== null && /^[+-]/.test(after.slice(named[0].length)) ? named[0] : "";
@@ -115,7 +119,11 @@ function parseCTime(text: string): ParsedTime | undefined {
   if (match === null) return undefined;
   const [all, month = "", day, hour, minute, second, fraction, year] = match;
   const micros = microsOf([year, numberOfMonth(month), day], [hour, minute, second], fraction);
-  return micros === undefined ? undefined : { micros: fromLogZone(micros), length: all.length };
+  if (micros === undefined) return undefined;
+  const [zone, sign, zoneHours, zoneMinutes] = OFFSET_AFTER_YEAR.exec(text.slice(all.length)) ?? [];
+  if (zone === undefined) return { micros: fromLogZone(micros), length: all.length };
+  const shift = BigInt(Number(zoneHours) * 60 + Number(zoneMinutes)) * 60_000_000n;
+  return { micros: sign === "-" ? micros + shift : micros - shift, length: all.length + zone.length };
 }
 
 function parseSyslog(text: string, lastMonth: number): ParsedTime | undefined {

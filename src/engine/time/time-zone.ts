@@ -1,9 +1,12 @@
 import { daysOfDate, MICROS_PER_SECOND, parseTimestamp } from "./calendar.js";
+import { LOCAL_ABBREVIATIONS } from "./zone-names.js";
 
 /** A name such as `Europe/Berlin`, and its serialized offsets. */
 export interface TimeZone {
   readonly name: string;
   readonly rules: string;
+  /** A name such as `CST` that means this zone in a log that is written in it, and another zone in other logs. */
+  readonly abbreviation?: string | undefined;
 }
 
 /**
@@ -33,8 +36,11 @@ export function timeZoneNamed(written: string): TimeZone | undefined {
   if (cached !== undefined) return cached;
   const [, sign, hours = "0", minutes = "0"] = FIXED.exec(written) ?? [];
   const seconds = (Number(hours) * 60 + Number(minutes)) * SECONDS_PER_MINUTE * (sign === "-" ? -1 : 1);
-  const zone = sign === undefined ? regionNamed(written) : { name: written, rules: `0:${seconds}` };
-  if (zone !== undefined) cache.set(written, zone);
+  const found = sign === undefined ? regionNamed(written) : { name: written, rules: `0:${seconds}` };
+  if (found === undefined) return undefined;
+  const abbreviation = LOCAL_ABBREVIATIONS[sign === undefined ? found.name : found.rules];
+  const zone = abbreviation === undefined ? found : { ...found, abbreviation };
+  cache.set(written, zone);
   return zone;
 }
 

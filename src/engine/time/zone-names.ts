@@ -55,3 +55,16 @@ export const ZONE_MINUTES: Readonly<Record<string, number>> = {
   AKDT: -480,
   HST: -600,
 };
+
+/** The zones that use one of those names for another offset, by IANA name, or by the `TimeZone.rules` of a fixed offset. */
+export const LOCAL_ABBREVIATIONS: Readonly<Record<string, string>> = {
+  "Asia/Shanghai": "CST",
+  "Asia/Taipei": "CST",
+  "Asia/Macau": "CST",
+  "0:28800": "CST",
+  "Asia/Manila": "PST",
+  "Asia/Jerusalem": "IST",
+  "0:7200": "IST",
+  "Europe/Dublin": "IST",
+  "0:3600": "IST",
+};

@@ -161,7 +161,7 @@ export class PlainReader extends FileReader<TrackedFile> {
 
   async #detect(): Promise<void> {
     const { file } = this;
-    const { size, mtimeMs } = file.stat;
+    const { size, mtimeMs, birthtimeMs: createdMs } = file.stat;
     let head: Buffer | undefined;
     const read = (target: Uint8Array, at: number): number => {
       const bytes = file.text?.read(at, target.length);
@@ -169,7 +169,10 @@ export class PlainReader extends FileReader<TrackedFile> {
       return bytes?.copy(target) ?? 0;
     };
     // A file that has been truncated since the poll yields an empty sample, or that of the next stream.
-    await this.copy.detect({ read, size, mtimeMs }, () => (file.text?.stat().size ?? 0) >= size && file.isIntact);
+    await this.copy.detect(
+      { read, size, mtimeMs, createdMs },
+      () => (file.text?.stat().size ?? 0) >= size && file.isIntact,
+    );
     this.#drift.reset(head ?? Buffer.alloc(0));
     this.#detectedAtMs = this.context.clock.nowMs();
   }

@@ -53,6 +53,8 @@ export interface Frame extends FramePlace {
 
 export interface StreamFormat extends Omit<SampledFormat, "isEmpty"> {
   readonly encoding?: Encoding | undefined;
+  /** Only releases up to 0.9 wrote this. */
+  readonly offsetMinutes?: number;
   /** The format that detection was asked for, which has the source's time zone. */
   readonly requested?: string | undefined;
   /** The size of the stream when it was sampled. */

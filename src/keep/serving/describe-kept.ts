@@ -23,6 +23,7 @@ import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { formatOfKept } from "./kept-format.js";
 import { contentOf, generationOf } from "./kept-version.js";
 import { inBundles, type NamedStream } from "./stream-bundles.js";
+import { inAnyZone, lacksZone, withZoneOfLog, type ZoneOfLog } from "./stream-zones.js";
 import { UnreachableFrames } from "./unreachable-frames.js";
 
 /** Limits the size of a manifest. A stream may have one more range for every `RANGE_BYTES` that they span. */
@@ -42,9 +43,11 @@ export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = 
   max >= (sinceMs ?? ALL_TIMES[0]) && min < (untilMs ?? ALL_TIMES[1]);
 
 /** Returns false if the stream's time bounds exclude it. They hold only for the format with which they were computed. */
-export function mayBeInRange({ times, stream: { format } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
+export function mayBeInRange({ times, stream: { format, mtimeMs } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
   const isTimed = format !== undefined && format.requested === withoutMasks(request.format) && format.timedFrom === 0;
-  return !isTimed || !maySkip("segment-times") || overlaps(times, request.extent);
+  return (
+    !isTimed || !maySkip("segment-times") || overlaps(lacksZone(format) ? inAnyZone(times, mtimeMs) : times, request.extent)
+  );
 }
 
 /**
@@ -52,10 +55,12 @@ export function mayBeInRange({ times, stream: { format } }: Readonly<KeptStream>
  * with nothing to read. `node` is the node for which this one stands in.
  */
 export async function describeKept(
-  streams: readonly NamedStream[],
+  stored: readonly NamedStream[],
   request: DescribeRequest,
-  { needsColumns, node }: { readonly needsColumns: boolean; readonly node?: string },
+  options: { readonly needsColumns: boolean; readonly node?: string; readonly zoneOf?: ZoneOfLog },
 ): Promise<readonly FileDescription[]> {
+  const { needsColumns, node, zoneOf } = options;
+  const streams = zoneOf === undefined ? stored : stored.map((stream) => withZoneOfLog(stream, zoneOf));
   const files: FileDescription[] = [];
   const unreachable = new UnreachableFrames();
   const inRange = streams.filter(({ kept }) => mayBeInRange(kept, request));
@@ -69,7 +74,7 @@ export async function describeKept(
   }
   // The time range can leave nothing of a stream, but a planner relies on the count.
   if (request.bundlesLogs && inRange.length > MIN_UNBUNDLED_LOGS && files.length < MIN_UNBUNDLED_LOGS)
-    return await describeKept(streams, { ...request, bundlesLogs: false }, { needsColumns, ...definedOnly({ node }) });
+    return await describeKept(stored, { ...request, bundlesLogs: false }, options);
   if (files.length > 0 || !needsColumns || streams.length === 0) return [...files, ...unreachable.describe(node)];
   const newest = streams.reduce((left, right) => (right.kept.stream.mtimeMs > left.kept.stream.mtimeMs ? right : left));
   const empty = await describeStream(newest, request, { node, unreachable, mayBeEmpty: true });
@@ -167,7 +172,7 @@ async function describeStream(
     floor,
     content: contentOf(intersect(ranges, coverage)),
   });
-  const { encoding, offsetMinutes, doubts } = format;
+  const { encoding, doubts } = format;
   const { seekMs } = request;
   const sought =
     seekMs === undefined ? undefined : frames.find((_, index) => timesAt(frames, index, format)[1] >= seekMs);
@@ -183,7 +188,7 @@ async function describeStream(
     // The generation identifies the content.
     leafDigests:
       request.detail === "versions" ? new Array(Math.ceil(size / LEAF_BYTES)).fill(digestOf(generation)) : [],
-    ...definedOnly({ encoding, offsetMinutes, doubts }),
+    ...definedOnly({ encoding, doubts }),
     ...(format.isFullySampled && format.sampledBytes >= size && { isFullySampled: true }),
     ...(format.hasInvalidUtf8 && { hasInvalidUtf8: true }),
     ...(seekMs !== undefined && encoding === undefined && { seekOffset: sought?.offset ?? size }),

@@ -48,7 +48,7 @@ async function detectAgain(
   requested: string | undefined,
 ): Promise<StreamFormat> {
   const { sampled, ...text } = await sampleOfFrames(frames);
-  const format = await detectFormat({ path: stream.path, mtimeMs: stream.mtimeMs, ...text }, requested);
+  const format = await detectFormat({ path: stream.path, mtimeMs: stream.mtimeMs, ...text }, requested, stream.format);
   // The stored time bounds apply only if this format reads the same times.
   const isAlike = sampled.every(({ frame, bytes }) => String(boundsOf(bytes, format)) === String(frame.times));
   const hasTimes = frames[0]?.times !== undefined;

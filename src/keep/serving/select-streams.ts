@@ -21,6 +21,7 @@ import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./de
 import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
 import type { FileSnapshot } from "./file-snapshot.js";
 import { keptName } from "./kept-names.js";
+import { inAnyZone } from "./stream-zones.js";
 
 export { keptNameAt } from "./kept-names.js";
 
@@ -108,7 +109,7 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
 }
 
 const isInRange = (pack: StreamPack, { format, extent }: DescribeRequest): boolean =>
-  pack.requested !== withoutMasks(format) || !maySkip("segment-times") || overlaps(pack.times, extent);
+  pack.requested !== withoutMasks(format) || !maySkip("segment-times") || overlaps(inAnyZone(pack.times, pack.mtimes[1]), extent);
 
 /** Unpacks what {@link selectStreams} will need. That can take seconds, so it lets other work run after each pack. */
 export async function unpackStreams(set: SegmentSet, filter: StreamFilter, pause: () => Promise<void>): Promise<void> {

@@ -20,6 +20,7 @@ import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
 import { misnamedDirectoryNotes, nestedDirectoryNotes } from "./stray-directories.js";
+import { inAnyZone, storedZones } from "./stream-zones.js";
 import { checkTextSize, confined, isRestrictedKeeper } from "./untrusted-segments.js";
 
 /** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
@@ -199,7 +200,7 @@ export class StandIn {
     void absent.preview.refresh(idleListingMs(absent, leftAtMs));
     const problem = await catchUpOrFail(absent.preview, lastUploadAtMs(absent, leftAtMs), timeoutMs);
     const summary = problem === undefined && !isOutdated() ? absent.newest?.summary : undefined;
-    return summary === undefined || overlaps(summary.times, extent) ? undefined : summary.columns;
+    return summary === undefined || overlaps(inAnyZone(summary.times, summary.times[1]), extent) ? undefined : summary.columns;
   }
 
   async #describeNode(
@@ -234,7 +235,7 @@ export class StandIn {
     // Another node may rewrite or delete the segments that are being read.
     if (streams.some(({ kept }) => mayBeInRange(kept, request))) void listing.refresh(LISTING_MS.gone);
     if (this.#isUntrusted(node)) checkTextSize(streams, request);
-    const files = await describeKept(streams, request, { needsColumns: true, node });
+    const files = await describeKept(streams, request, { needsColumns: true, node, zoneOf: storedZones(set) });
     const evictions = set.evictions.filter(({ expiresMs }) => expiresMs > steadyMs());
     const gaps = describeKeptGaps(
       { set, gaps: set.gaps, evictions },

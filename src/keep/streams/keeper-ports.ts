@@ -53,6 +53,8 @@ export interface StreamText {
   readonly read: ReadAt;
   readonly size: number;
   readonly mtimeMs: number;
+  /** Set if the text is that of a whole file, so that its times are evidence of its zone. */
+  readonly createdMs?: number;
 }
 
 export interface TextParser {

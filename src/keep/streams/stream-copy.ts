@@ -173,7 +173,10 @@ export class StreamCopy {
   }
 
   /** `text` must start with the stream. The result is dropped unless the text `isIntact` afterward. */
-  async detect(text: Pick<StreamText, "read" | "size" | "mtimeMs">, isIntact = (): boolean => true): Promise<void> {
+  async detect(
+    text: Pick<StreamText, "read" | "size" | "mtimeMs" | "createdMs">,
+    isIntact = (): boolean => true,
+  ): Promise<void> {
     const { path, format: before } = this.#stream;
     const format = await this.#context.parser.detect({ ...text, path }, before, this.#keptBytes - this.#partBytes);
     if (format === undefined || !isIntact()) return;

@@ -1,5 +1,6 @@
 /** Detects the format of a stream, which is stored with it, so that planning a query reads no kept text. */
 
+import { join } from "node:path";
 import { isTablePath } from "../../base/rotated-names.js";
 import { directiveOf, FormatError } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
@@ -7,6 +8,7 @@ import { InputError } from "../../sources/model/input-error.js";
 import { headOf, sampleText } from "../../sources/reading/encodings.js";
 import { sampleOf } from "../../sources/reading/sample.js";
 import { knownFormats } from "../../sources/sampling/known-formats.js";
+import { inferredZoneOf } from "../../sources/zones/log-zone.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 import type { StreamText, TextParser } from "./keeper-ports.js";
 import { timeBoundsOf } from "./time-bounds.js";
@@ -22,15 +24,32 @@ export const textInMemory = (bytes: Buffer): Pick<StreamText, "read" | "size"> =
   size: bytes.length,
 });
 
-/** Throws an InputError if the text cannot be decoded, and a FormatError if `requested` does not fit it. */
-export async function detectFormat(text: StreamText, requested: string | undefined): Promise<StreamFormat> {
-  const { size, mtimeMs } = text;
+/**
+ * `before` is the stream's earlier format, and `location` the absolute path of its file. Throws an InputError if the text cannot be
+ * decoded, and a FormatError if `requested` does not fit it.
+ */
+export async function detectFormat(
+  text: StreamText,
+  requested: string | undefined,
+  before?: StreamFormat,
+  location?: string,
+): Promise<StreamFormat> {
+  const { size, mtimeMs, createdMs } = text;
+  const zone = before && inferredZoneOf(before);
+  const origin = {
+    location,
+    times: createdMs === undefined ? undefined : { mtimeMs, createdMs },
+    earlier: zone === undefined ? undefined : { zone, atMs: mtimeMs },
+  };
   const read: ReadAt = (target, position) => text.read(target.subarray(0, Math.max(0, size - position)), position);
   const head = headOf({ ...text, read });
   const { encoding, bytes, isWhole } = await sampleText({ ...text, read }, head, requested);
   const sample =
     encoding === undefined ? sampleOf(read, size, mtimeMs, head) : { bytes, isWhole, referenceMs: mtimeMs };
-  const { isEmpty: _isEmpty, ...format } = knownFormatOf({ ...sample, isTable: isTablePath(text.path) }, requested);
+  const { isEmpty: _isEmpty, ...format } = knownFormatOf(
+    { ...sample, origin, isTable: isTablePath(text.path) },
+    requested,
+  );
   return { ...format, encoding, requested, sampledBytes: size, timedFrom: 0 };
 }
 
@@ -62,11 +81,12 @@ const isSelfContained = ({ format, encoding }: StreamFormat): boolean =>
 export const boundsOf = (text: Buffer, format: StreamFormat | undefined): TimeBounds | undefined =>
   format !== undefined && isSelfContained(format) ? timeBoundsOf(text, format.format) : undefined;
 
-/** `requested` is the format to detect with, which has the source's time zone. */
-export const engineParser = (requested: string | undefined): TextParser => ({
+/** `requested` is the format to detect with, which has the source's time zone. A journal has no `directory`. */
+export const engineParser = (requested: string | undefined, directory?: string): TextParser => ({
   async detect(text, before, offset) {
     try {
-      return succeeding(before, await detectFormat(text, requested), text, offset);
+      const location = directory === undefined ? undefined : join(directory, text.path);
+      return succeeding(before, await detectFormat(text, requested, before, location), text, offset);
     } catch (error) {
       // The text is kept all the same. A query detects the format again, and reports the error.
       if (error instanceof InputError || error instanceof FormatError) return undefined;

@@ -8,12 +8,13 @@ import { convertSegments } from "../../keep/convert-segments.js";
 import { convertGapRecords } from "../../sources/gaps/gap-records.js";
 import { nodeIndexDirectory } from "../../sources/index/index-directories.js";
 import { GENERATIONS_FILE, SHARED_GENERATIONS_FILE } from "../../sources/table/file-generations.js";
+import { ZONES_FILE } from "../../sources/zones/remembered-zones.js";
 import { convertAuditLogs } from "./audit-log.js";
 import type { DataKeys } from "./key-file.js";
 
 /** Rewrites the audit log, the kept logs and the gaps, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
 export function convertFiles(dataDir: string, keys: DataKeys, hadKey: boolean): void {
-  for (const name of [GENERATIONS_FILE, SHARED_GENERATIONS_FILE, NOTES_FILE, SUSPECTS_FILE])
+  for (const name of [GENERATIONS_FILE, SHARED_GENERATIONS_FILE, ZONES_FILE, NOTES_FILE, SUSPECTS_FILE])
     rmSync(join(dataDir, name), { force: true });
   rmSync(nodeIndexDirectory(dataDir), { recursive: true, force: true });
   rmSync(columnsDirectory(dataDir), { recursive: true, force: true });

@@ -78,6 +78,7 @@ const query = message<jobs.JobRequest>({
   accessLogsOnly: option,
   ignoresIndexes: option,
   rangeLacksZone: option,
+  returnsUtc: option,
   countsNearMisses: option,
   repeats: option,
 });

@@ -11,6 +11,7 @@ import { timeZoneNamed } from "../../engine/front/time.js";
 import type { Submitter } from "../../job/submitter.js";
 import { KEEP_RULE_HINT, type KeepSettings, parseKeepRule } from "../../keep/keep-settings.js";
 import type { LogFormat, LogLevel } from "../../ports/log.js";
+import { machineZone } from "../../runtime/machine-zone.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../../sources/catalog/source-types.js";
@@ -355,7 +356,7 @@ function declaredSources(
 
 function namedZone(text: string): { readonly name: string; readonly zone: string } {
   const [, name = "", zone = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
-  return { name, zone: zone === "local" ? Intl.DateTimeFormat().resolvedOptions().timeZone : zone };
+  return { name, zone: zone === "local" ? (machineZone() ?? "UTC") : zone };
 }
 
 function withLogZones(sources: readonly DeclaredSource[], settings: readonly string[]): readonly DeclaredSource[] {

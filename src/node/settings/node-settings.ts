@@ -119,7 +119,7 @@ export const NODE_SETTINGS = {
   "log-tz": repeated(
     "source-zone",
     "NAME=ZONE",
-    "assume ZONE for the source's timestamps without one: Europe/Berlin, +02:00 or local (default: UTC)",
+    "assume ZONE for the source's timestamps without one: Europe/Berlin, +02:00 or local (default: inferred for each log)",
   ),
   "follow-links": repeated(
     "directory",

@@ -27,7 +27,7 @@ export type QueryParameters = Pick<
   | "lookups"
   | "inputs"
   | "accessLogsOnly"
-  | "rangeLacksZone"
+  | "returnsUtc"
   | "countsNearMisses"
 >;
 
@@ -45,8 +45,6 @@ export interface FileTraits {
   readonly isPartlySampled?: boolean;
   /** The source that a node serves the file in. Absent for a local file. */
   readonly source?: string | undefined;
-  /** See `ManifestFile.offsetMinutes`. */
-  readonly offsetMinutes?: number | undefined;
   /** See `ManifestFile.pod`. */
   readonly pod?: FilePod | undefined;
   /** See `ManifestFile.doubts`. */

@@ -58,7 +58,7 @@ export type LookupTables = ReadonlyMap<string, LazyResultTable>;
 
 type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
   readonly code?: UserCode | undefined;
-  readonly rangeLacksZone?: boolean | undefined;
+  readonly returnsUtc?: boolean | undefined;
   readonly countsNearMisses?: boolean | undefined;
 };
 
@@ -116,7 +116,6 @@ export class LocalPlanner implements Planner {
       return {
         name: input?.path ?? "",
         isEmpty: input?.isEmpty ?? true,
-        offsetMinutes: input?.offsetMinutes,
         doubts: input?.doubts,
         pod: input?.pod,
         hasUnlistedKeys: hasUnlistedKeys(this.formats[file] ?? "plain", isFullySampled),
@@ -148,7 +147,7 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({ sql, sinceMs, untilMs, timeZone, code, rangeLacksZone, countsNearMisses }: LocalRequest): Stage {
+  stageOf({ sql, sinceMs, untilMs, timeZone, code, returnsUtc, countsNearMisses }: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
     const request = {
       ...this.#state.request,
@@ -156,7 +155,7 @@ export class LocalPlanner implements Planner {
       ...(sinceMs !== undefined && { sinceMs }),
       ...(untilMs !== undefined && { untilMs }),
       ...(timeZone !== undefined && { timeZone }),
-      ...(rangeLacksZone === true && ({ rangeLacksZone } as const)),
+      ...(returnsUtc === true && ({ returnsUtc } as const)),
       ...(countsNearMisses === true && ({ countsNearMisses } as const)),
       ...(code !== undefined && { code: { bundle: code.bundle, showsLog: true } as const }),
     };

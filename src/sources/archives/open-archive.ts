@@ -22,6 +22,7 @@ import { fileLocator } from "../reading/open-reader.js";
 
 /** The members are in the archive itself, or in a temporary file. */
 export interface OpenArchive extends TemporaryFile {
+  readonly kind: "tar" | "zip";
   readonly members: readonly ArchiveMember[];
 }
 
@@ -57,13 +58,13 @@ export async function openArchive(archive: ArchiveFile, directory: string): Prom
     try {
       const { extractZip } = await import("./extract-zip.js");
       const { parts, members } = extractZip({ path, size, read: readerAt(descriptor, 0, key) });
-      return { ...(await store(path, parts, directory, isEncrypted(encoding))), members };
+      return { ...(await store(path, parts, directory, isEncrypted(encoding))), kind: "zip", members };
     } finally {
       if (descriptor !== local?.descriptor) closeSync(descriptor);
     }
   }
   try {
-    return { descriptor, realPath, key, members: tarMembers(readerAt(descriptor, 0, key), size) };
+    return { descriptor, realPath, key, kind: "tar", members: tarMembers(readerAt(descriptor, 0, key), size) };
   } catch (error) {
     if (descriptor !== local?.descriptor) closeSync(descriptor);
     const isTruncated = error instanceof Error && error.message === UNEXPECTED_END;

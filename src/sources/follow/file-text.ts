@@ -26,6 +26,8 @@ export interface OpenText extends Pick<FileText, "read" | "decompressed" | "clos
 
 /** Offsets and sizes exclude the NUL bytes around the text; see {@link TextBounds}. */
 export class FileText {
+  /** The birth time of the file, in Unix milliseconds, or 0 if it is unknown. */
+  readonly createdMs: number;
   readonly #descriptor: number;
   readonly #read: ReadAt;
   readonly #fixedSize: number | undefined;
@@ -40,7 +42,7 @@ export class FileText {
     this.#read = spooled?.read ?? readerAt(descriptor);
     this.#fixedSize = spooled?.size;
     this.#bounds = new TextBounds(this.#read);
-    this.stat();
+    this.createdMs = this.stat().birthtimeMs;
   }
 
   stat(): ExactStats {

@@ -2,14 +2,15 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { basename } from "node:path";
+import { resolveFormat } from "../../engine/front/formats.js";
 import type { GapTimes } from "../../job/gaps.js";
 import { hasHead, headSampleOf } from "../files/fingerprint.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { readerAt, readRange } from "../files/read-at.js";
 import { headOf, sampleText } from "../reading/encodings.js";
 import { stepOf } from "../reading/known-bytes.js";
-import { formatOf } from "../reading/sample.js";
 import { edgeTimeOf } from "../sampling/seek-time.js";
+import { withLogZone } from "../zones/log-zone.js";
 
 /** How much of the start and of the end is searched for a timestamp. */
 const EDGE_BYTES = 16 * 1024;
@@ -70,9 +71,16 @@ export async function readEdges(path: string, descriptor: number): Promise<TextE
   }
 }
 
-/** `requested` has the time zone of the source. */
-export const formatOfEdges = ({ start, isWhole }: TextEdges, mtimeMs: number, requested: string | undefined): string =>
-  formatOf({ bytes: start, isWhole, referenceMs: mtimeMs }, requested, false).format;
+/** `location` is the absolute path of the file. `requested` has the time zone of the source. */
+export function formatOfEdges(
+  { start, end, isWhole }: TextEdges,
+  { location, mtimeMs, createdMs }: { readonly location: string; readonly mtimeMs: number; readonly createdMs: number },
+  requested: string | undefined,
+): string {
+  const origin = { location, times: { mtimeMs, createdMs } };
+  const detected = resolveFormat(requested, { bytes: start, isWhole, referenceMs: mtimeMs }).format;
+  return withLogZone(detected, { bytes: start, isWhole, origin, ...(end && { end: end.bytes }) }).format;
+}
 
 /** Completes a listed file, whose times are still those of the file system, with what its text shows. */
 export function withText(listed: SeenFile, { start, end, isWhole }: TextEdges, format: string): SeenFile {

@@ -1,6 +1,6 @@
 /** Lists a source, and finds the texts that an earlier listing had and that no file has now. Unchanged files are not opened. */
 
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { classifyFiles } from "../files/classify-files.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
@@ -105,7 +105,13 @@ export class SourceCensus {
     if (edges === "moved") return undefined;
     if (typeof edges === "string") return file;
     try {
-      const format = this.#formats.get(file.identity) ?? formatOfEdges(edges, file.mtimeMs, this.#requested);
+      // The times of a listed file are still those of the file system.
+      const origin = {
+        location: join(this.#scope.directory, file.path),
+        mtimeMs: file.mtimeMs,
+        createdMs: file.fromMs,
+      };
+      const format = this.#formats.get(file.identity) ?? formatOfEdges(edges, origin, this.#requested);
       const seen = withText(file, edges, format);
       if (seen.isTimed && !seen.isEncoded) this.#formats.set(file.identity, format);
       return seen;

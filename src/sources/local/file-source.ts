@@ -6,6 +6,7 @@ import { join, relative, resolve } from "node:path";
 import { isUnnamedMetadata } from "../../base/container-metadata.js";
 import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import { orElse } from "../../base/or-else.js";
+import { NO_ZONE } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { platform } from "../../runtime/platform.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
@@ -17,11 +18,11 @@ import { type Confinement, confinement, forbiddenInput } from "../model/confinem
 import type { FileVersion, Snapshot } from "../model/file-state.js";
 import { asInputError, InputError, isLikeSource } from "../model/input-error.js";
 import { isUrl } from "../model/object-url.js";
-import type { InputFile, Listing, Source } from "../model/source.js";
+import type { InputFile, Listing, Source, ZoneReason } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf } from "../reading/sample.js";
 import { describeFile } from "../sampling/describe-file.js";
-import { readHeads, sendToHelper } from "../sampling/file-heads.js";
+import { type FileHead, readHeads, sendToHelper } from "../sampling/file-heads.js";
 import { knownFormats } from "../sampling/known-formats.js";
 
 /** With more files than this, the small ones are described in a batch. */
@@ -97,6 +98,7 @@ export class FileSource implements Source<InputFile> {
         isOnlyInput: snapshot.size === 1,
         formatOf: detect,
         realPath: path,
+        location: resolve(path),
         openArchive: open,
       });
     } finally {
@@ -117,11 +119,11 @@ export class FileSource implements Source<InputFile> {
     const stats = [...snapshot.values()].map((stat) => (stat?.isRegular === true ? stat : undefined));
     const versions = new FileVersions(paths.length);
     const readers = { threads: this.#options.threads ?? 1, startHelper: sendToHelper };
-    readHeads(paths, stats, readers, (index, { format, crc32 }) => {
+    readHeads(paths, stats, readers, (index, { format, zoneReason, crc32 }) => {
       const [path, stat] = [paths[index], stats[index]];
       if (path === undefined || stat === undefined) return;
       versions.set(index, versionWith(stat, crc32, Math.min(stat.size, CHECKED_BYTES)));
-      inputs.set(path, new SmallFile(path, format, versions, index));
+      inputs.set(path, new SmallFile(path, { format, zoneReason }, versions, index));
     });
     return inputs;
   }
@@ -170,19 +172,26 @@ async function listWithin(limits: Confinement, pattern: string): Promise<Listing
   };
 }
 
+const NO_DOUBTS: readonly string[] = [];
+const WITHOUT_ZONE: readonly string[] = [NO_ZONE];
+
 /** A file from a batch. It stores little, because a query can have hundreds of thousands of them. */
 class SmallFile implements InputFile {
   readonly path: string;
   format: string;
+  readonly zoneReason: ZoneReason;
+  readonly doubts: readonly string[];
   readonly isEmpty = false;
   readonly isFullySampled = true;
   readonly hasInvalidUtf8 = false;
   readonly #versions: FileVersions;
   readonly #index: number;
 
-  constructor(path: string, format: string, versions: FileVersions, index: number) {
+  constructor(path: string, { format, zoneReason }: Omit<FileHead, "crc32">, versions: FileVersions, index: number) {
     this.path = path;
     this.format = format;
+    this.zoneReason = zoneReason;
+    this.doubts = zoneReason === "none" ? WITHOUT_ZONE : NO_DOUBTS;
     this.#versions = versions;
     this.#index = index;
   }

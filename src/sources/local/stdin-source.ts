@@ -1,6 +1,5 @@
 /** Standard input as a source. */
 
-import { InputError } from "../model/input-error.js";
 import type { InputFile, Source } from "../model/source.js";
 import { readsJson } from "../reading/encodings.js";
 import { isEncoded, stepOf } from "../reading/known-bytes.js";
@@ -9,16 +8,9 @@ import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 import { openStdin, STDIN } from "../reading/stdin-reader.js";
 import { copyStdin, describeStdinCopy } from "./encoded-stdin.js";
 
-/** Without a modification time, there is no evidence of the timestamps' zone. */
-function withoutOffset(input: InputFile): InputFile {
-  const { offsetMinutes: _, ...others } = input;
-  return others;
-}
-
 const sourceOf = (describe: Source<InputFile>["describe"]): Source<InputFile> => ({
   list: async () => ({ files: new Map([[STDIN, undefined]]), problems: [], isCurrent: () => true }),
-  describe: async (path, snapshot) =>
-    (await describe(path, snapshot)).map((log) => (log instanceof InputError ? log : withoutOffset(log))),
+  describe,
   open: () => undefined,
 });
 

@@ -3,6 +3,7 @@
  * {@link Source}, select it in `local/inputs.ts`, and add its kind of locator to `open-reader.ts`.
  */
 
+import type { FormatSample } from "../../engine/front/formats.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { ScanMask } from "../../job/masks.js";
 import type { PodMetadata } from "../../job/pods.js";
@@ -58,6 +59,31 @@ export interface DescribedFile {
   note?: string;
 }
 
+/**
+ * - `own`: the timestamps have offsets, or the zone was given.
+ * - `modified`, `rotated`, `created`: it was inferred from the modification time, other files of the log, or the birth time.
+ * - `abbreviation`: nothing shows which zone a name such as `CST` means, so it has its usual meaning.
+ * - `none`: nothing shows the zone, so it is UTC.
+ */
+export const ZONE_REASONS = ["own", "modified", "rotated", "created", "abbreviation", "none"] as const;
+export type ZoneReason = (typeof ZONE_REASONS)[number];
+
+/** What is known of a file apart from its text, as evidence of its zone. */
+export interface FileOrigin {
+  /** The absolute path of a file on this machine. */
+  readonly location?: string | undefined;
+  /** In Unix milliseconds. Absent if they say nothing about the last line, as for an object, a pipe or a member of a ZIP file. */
+  readonly times?: { readonly mtimeMs: number; readonly createdMs?: number | undefined } | undefined;
+  /** The zone that the log had at a Unix time. */
+  readonly earlier?: { readonly zone: string; readonly atMs: number } | undefined;
+  /** Decodes a compressed file, and returns the end of its text. Absent if that would take long. */
+  readonly readEnd?: (() => Uint8Array | undefined) | undefined;
+}
+
+export interface Sample extends FormatSample {
+  readonly origin?: FileOrigin | undefined;
+}
+
 /** What the sample of a file shows. */
 export interface SampledFormat {
   /** A format string for `formatByName`. */
@@ -68,8 +94,8 @@ export interface SampledFormat {
   readonly isFullySampled: boolean;
   /** Whether the sample is in another encoding than UTF-8. */
   readonly hasInvalidUtf8: boolean;
-  /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. */
-  readonly offsetMinutes?: number;
+  /** Why timestamps without an offset are read in the zone that `format` has. Absent if an earlier release stored the format. */
+  readonly zoneReason?: ZoneReason;
   /** See `ManifestFile.doubts`. */
   readonly doubts?: readonly string[];
   /** Set if the sample was masked, as any further samples must be. */

@@ -11,9 +11,8 @@ import {
   isInferred,
   levelScaleDoubts,
   missedColumnDoubts,
-  offsetDoubts,
+  NO_ZONE,
   parseSpec,
-  suggestedOffset,
   templateDoubts,
   unitDoubts,
   wholeCharactersOf,
@@ -22,7 +21,8 @@ import { maskUnknownSample, sampleMaskOf } from "../../engine/front/masking.js";
 import { withoutMasks } from "../../job/masks.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
-import type { SampledFormat } from "../model/source.js";
+import type { Sample, SampledFormat } from "../model/source.js";
+import { withLogZone } from "../zones/log-zone.js";
 
 /** Size of the sample from the start of a file. */
 export const SAMPLE_BYTES = 128 * 1024;
@@ -42,22 +42,22 @@ export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
   [Math.floor(size / 2), size - PART_BYTES].map((start) => ({ start, end: start + PART_BYTES }));
 
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
-export function formatOf(original: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
+export function formatOf(original: Sample, requested: string | undefined, findsDoubts = true): SampledFormat {
   const mask = sampleMaskOf(requested);
   const { sample, resolve } = maskUnknownSample(original, requested);
   const { bytes, isWhole = false } = sample;
-  const { result: format, blanks } = findingBlanks(resolve);
+  const { result: detected, blanks } = findingBlanks(resolve);
+  const { format, zoneReason } = withLogZone(detected, { ...sample, origin: original.origin });
   const hasInvalidUtf8 =
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));
-  const offsetMinutes = suggestedOffset(format, sample);
   const doubts = [
     ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
     ...arrayDoubts(format, bytes),
     ...levelScaleDoubts(format, bytes),
     ...unitDoubts(format, sample),
-    ...offsetDoubts(format, sample),
-    ...(format === withoutMasks(requested) ? [] : templateDoubts(format, sample)),
+    ...(zoneReason === "none" ? [NO_ZONE] : []),
+    ...(detected === withoutMasks(requested) ? [] : templateDoubts(format, sample)),
     ...blankDoubtsOf(format, blanks),
   ];
   return {
@@ -67,6 +67,6 @@ export function formatOf(original: FormatSample, requested: string | undefined, 
     isFullySampled: isWhole,
     ...(mask && { mask }),
     hasInvalidUtf8,
-    ...(offsetMinutes !== undefined && { offsetMinutes }),
+    zoneReason,
   };
 }

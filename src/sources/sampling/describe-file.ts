@@ -2,7 +2,7 @@
 
 import { isContainerMetadata } from "../../base/container-metadata.js";
 import { nameList } from "../../base/name-list.js";
-import { isTablePath } from "../../base/rotated-names.js";
+import { isTablePath, unrotatedPath } from "../../base/rotated-names.js";
 import {
   doubtsOf,
   type FormatSample,
@@ -22,11 +22,13 @@ import { versionOf } from "../files/file-version.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { endOfLastLine, type ReadAt, readerAt, readInto } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
-import type { DeferredDetection, InputFile } from "../model/source.js";
+import type { DeferredDetection, FileOrigin, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { isBinary, isParquet } from "../reading/known-bytes.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
+import { inferredZoneOf } from "../zones/log-zone.js";
+import { endOfText } from "./end-of-text.js";
 import { startOf } from "./seek-time.js";
 import { firstTimeOf } from "./time-span.js";
 
@@ -51,6 +53,9 @@ export interface DescribeOptions {
   readonly openArchive: () => Promise<OpenArchive>;
 }
 
+/** The size of a compressed file whose last line is worth reading for its zone. Decoding it takes about a tenth of a second. */
+const MAX_DECODED_BYTES = 4 * 2 ** 20;
+
 /** The bytes of a log, and where other threads find them. */
 export interface StoredBytes extends Omit<OpenFile, "path"> {
   readonly locator: Locator;
@@ -63,25 +68,31 @@ type LogFile = OpenFile &
   Pick<InputFile, "mtimeMs" | "version" | "versionPath"> & {
     /** The disk space of a file that may be sparse. */
     readonly diskBytes?: number;
-    /** See `FormatSample.createdMs`. */
-    readonly createdMs?: number;
+    /** Absent unless a file system or a tar archive has recorded when the log was written. */
+    readonly evidence?: FileOrigin | undefined;
   };
 
 /**
  * Returns the file, or the members of an archive, such as `logs.tar.gz/web/access.log`. An error in the result affects one
- * member. `realPath` is the path by which other threads open the file. Throws an {@link InputError} if the file cannot be
+ * member. `realPath` is the path by which other threads open the file, and `location` its absolute path. Throws an {@link InputError} if the file cannot be
  * decoded, and a FormatError if the format does not fit.
  */
 export async function describeFile(
   path: string,
   descriptor: number,
-  options: DescribeOptions & { readonly realPath: string },
+  options: DescribeOptions & {
+    readonly realPath: string;
+    readonly location: string;
+    readonly earlierZone?: FileOrigin["earlier"];
+  },
 ): Promise<readonly (InputFile | InputError)[]> {
   const stats = exactFstat(descriptor);
   const whole = { path, read: readerAt(descriptor), size: stats.size, mtimeMs: stats.mtimeMs };
   const { headBuffer } = options;
   const head = headBuffer === undefined ? headOf(whole) : readInto(whole.read, 0, headBuffer.subarray(0, stats.size));
-  const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), createdMs: stats.birthtimeMs };
+  const times = { mtimeMs: stats.mtimeMs, createdMs: stats.birthtimeMs };
+  const evidence = { location: options.location, times, earlier: options.earlierZone };
+  const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), evidence };
   return await describeStored({ ...whole, ...place, version: versionOf(stats, head) }, options, head);
 }
 
@@ -96,7 +107,7 @@ export async function describeStored(
 }
 
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
-  const { read: readStored, size, diskBytes, createdMs, keepText, ...origin } = file;
+  const { read: readStored, size, diskBytes, evidence, keepText, ...origin } = file;
   const { format, findsDoubts, excludesPartialLine = false, formatOf: detectIn = formatOf } = options;
   if (isParquet(head) && (await isSummary(file))) {
     const problem = `"${file.path}" only describes the other files of a Parquet dataset. Query its directory instead.`;
@@ -120,7 +131,12 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
         // A table has columns even without rows.
         return { ...inferred, format: declared, ...(doubts.length > 0 && { doubts }), isEmpty: false };
       }
-      const sampled = detectIn(sample, format, findsDoubts);
+      const readEnd = size > MAX_DECODED_BYTES ? undefined : () => endOfText({ ...origin, size, encoding });
+      const sampled = detectIn(
+        { ...sample, origin: columns ? undefined : { ...evidence, readEnd } },
+        format,
+        findsDoubts,
+      );
       // The first row of a table need not be its oldest.
       if (columns !== undefined) return sampled;
       return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };
@@ -135,7 +151,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = { ...sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined), isTable };
-  const detect: Detect = () => detectIn({ ...sample, createdMs }, format, findsDoubts);
+  const detect: Detect = () => detectIn({ ...sample, origin: evidence }, format, findsDoubts);
   return { ...origin, ...hole, size: textSize, ...detectOrDefer(sample, options, detect) };
 }
 
@@ -172,7 +188,7 @@ async function describeMembers(
   options: DescribeOptions,
 ): Promise<readonly (InputFile | InputError)[]> {
   const open = await options.openArchive();
-  const found: (InputFile | InputError)[] = [];
+  const members: { readonly member: LogFile; log: InputFile | InputError }[] = [];
   const binaries: string[] = [];
   for (const entry of open.members) {
     const { name, start, end, mtimeMs = archive.mtimeMs } = entry;
@@ -183,24 +199,46 @@ async function describeMembers(
       locator: memberLocator(open, entry),
       keepText: undefined,
     };
-    const member = { ...archive, ...stored, path, versionPath: archive.path, size: end - start, mtimeMs };
-    const head = headOf(member);
-    if (isBinary(head)) {
-      binaries.push(name);
-      continue;
-    }
-    const log = await describeLog(member, head, {
-      ...options,
-      excludesPartialLine: false,
-      defersDetection: false,
-    }).catch(keepInputError);
-    const nested = `"${path}" is an archive in an archive. Extract "${archive.path}" first.`;
-    found.push(log === "archive" ? new InputError("unsupported", path, nested) : log);
+    // The time of a ZIP member is usually local, and has no zone.
+    const evidence = open.kind === "tar" ? { times: { mtimeMs } } : undefined;
+    const member = { ...archive, ...stored, path, versionPath: archive.path, size: end - start, mtimeMs, evidence };
+    if (isBinary(headOf(member))) binaries.push(name);
+    else members.push({ member, log: await describeMember(member, archive.path, options) });
   }
+  const zones = zonesOfMembers(members.flatMap(({ log }) => (log instanceof InputError ? [] : log)));
+  for (const entry of members) {
+    const { member, log } = entry;
+    const earlier = log instanceof InputError || log.zoneReason !== "none" ? undefined : zones(log.path);
+    if (earlier !== undefined)
+      entry.log = await describeMember({ ...member, evidence: { earlier } }, archive.path, options);
+  }
+  const found = members.map(({ log }) => log);
   if (found.length === 0) return [new InputError("skipped", archive.path, `"${archive.path}" has no logs.`)];
   if (binaries.length === 0) return found;
   const note = `Skipped binary files in "${archive.path}": ${nameList(binaries)}.`;
   return found.map((log) => (log instanceof InputError ? log : { ...log, note }));
+}
+
+async function describeMember(
+  member: LogFile,
+  archivePath: string,
+  options: DescribeOptions,
+): Promise<InputFile | InputError> {
+  const { path } = member;
+  const whole = { ...options, excludesPartialLine: false, defersDetection: false };
+  const log = await describeLog(member, headOf(member), whole).catch(keepInputError);
+  const nested = `"${path}" is an archive in an archive. Extract "${archivePath}" first.`;
+  return log === "archive" ? new InputError("unsupported", path, nested) : log;
+}
+
+/** Returns a function that finds the zone of a member in the newest member of the same log that has evidence of it. */
+function zonesOfMembers(logs: readonly InputFile[]): (path: string) => FileOrigin["earlier"] {
+  const zones = new Map<string, FileOrigin["earlier"]>();
+  for (const log of logs.toSorted((left, right) => left.mtimeMs - right.mtimeMs)) {
+    const zone = inferredZoneOf(log);
+    if (zone !== undefined) zones.set(unrotatedPath(log.path), { zone, atMs: log.mtimeMs });
+  }
+  return (path) => zones.get(unrotatedPath(path));
 }
 
 function keepInputError(error: unknown): InputError {

@@ -3,6 +3,7 @@
  */
 
 import { closeSync, openSync, readSync } from "node:fs";
+import { resolve } from "node:path";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
 import { builtFile } from "../../base/package-root.js";
@@ -13,11 +14,13 @@ import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtim
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
 import { jsonFormOf } from "../decoding/json-form.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
+import { ZONE_REASONS, type ZoneReason } from "../model/source.js";
 import { isArchive, stepOf } from "../reading/known-bytes.js";
 import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 
 export interface FileHead {
   readonly format: string;
+  readonly zoneReason: ZoneReason;
   /** The CRC-32 of the first {@link CHECKED_BYTES}. */
   readonly crc32: number;
 }
@@ -26,6 +29,7 @@ interface ListedFile {
   readonly path: string;
   readonly size: number;
   readonly mtimeMs: number;
+  readonly birthtimeMs: number;
 }
 
 /** The list of files that the threads share. */
@@ -51,7 +55,10 @@ const MTIME = 1;
 const CRC = 2;
 /** Index into the calling thread's formats (from 1) or the helper's (from -1). It is 0 until a format is detected. */
 const FORMAT = 3;
-const FILE_SLOTS = 4;
+const BIRTHTIME = 4;
+/** Index into `ZONE_REASONS`. */
+const ZONE_REASON = 5;
+const FILE_SLOTS = 6;
 
 /** Number of files that a thread claims at a time. */
 const BATCH_FILES = 16;
@@ -71,7 +78,7 @@ interface HeadReaders {
  */
 export function readHeads(
   paths: readonly string[],
-  listed: readonly (Pick<ListedFile, "size" | "mtimeMs"> | undefined)[],
+  listed: readonly (Omit<ListedFile, "path"> | undefined)[],
   { threads, startHelper }: HeadReaders,
   onHead: (index: number, head: FileHead) => void,
 ): void {
@@ -87,6 +94,7 @@ export function readHeads(
     // A size of 0 skips the file.
     task.files[index * FILE_SLOTS + SIZE] = file?.size ?? 0;
     task.files[index * FILE_SLOTS + MTIME] = file?.mtimeMs ?? 0;
+    task.files[index * FILE_SLOTS + BIRTHTIME] = file?.birthtimeMs ?? 0;
   }
   if (paths.length >= MIN_PARALLEL_FILES && Math.min(threads, availableCpus()) > 1) startHelper(task);
   const own = processFiles(task, 1);
@@ -97,7 +105,8 @@ export function readHeads(
     const number = task.files[at + FORMAT] ?? 0;
     const format = number > 0 ? own[number - 1] : others[-number - 1];
     if (format === undefined) continue;
-    onHead(index, { format, crc32: task.files[at + CRC] ?? 0 });
+    const zoneReason = ZONE_REASONS[task.files[at + ZONE_REASON] ?? 0] ?? "own";
+    onHead(index, { format, zoneReason, crc32: task.files[at + CRC] ?? 0 });
   }
 }
 
@@ -132,17 +141,19 @@ function processFiles({ paths, state, files }: HeadTask, sign: 1 | -1): readonly
     if (first >= paths.length) return [...formats.keys()];
     for (const [index, path] of paths.slice(first, first + BATCH_FILES).entries()) {
       const at = (first + index) * FILE_SLOTS;
-      const head = headOf({ path, size: files[at + SIZE] ?? 0, mtimeMs: files[at + MTIME] ?? 0 }, buffer);
+      const times = { mtimeMs: files[at + MTIME] ?? 0, birthtimeMs: files[at + BIRTHTIME] ?? 0 };
+      const head = headOf({ path, size: files[at + SIZE] ?? 0, ...times }, buffer);
       if (head === undefined) continue;
       const number = formats.get(head.format) ?? formats.size + 1;
       formats.set(head.format, number);
       files[at + CRC] = head.crc32;
+      files[at + ZONE_REASON] = ZONE_REASONS.indexOf(head.zoneReason);
       files[at + FORMAT] = sign * number;
     }
   }
 }
 
-function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead | undefined {
+function headOf({ path, size, mtimeMs, birthtimeMs }: ListedFile, buffer: Buffer): FileHead | undefined {
   if (size === 0 || size > buffer.length) return undefined;
   let descriptor: number | undefined;
   try {
@@ -150,15 +161,21 @@ function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead |
     if (readSync(descriptor, buffer, 0, size, 0) < size) return undefined;
     const text = buffer.subarray(0, size);
     if (!isPlainText(path, text)) return undefined;
-    const { format, hasInvalidUtf8, offsetMinutes, doubts } = formatOf(
-      { bytes: text, isWhole: true, isTable: isTablePath(path), referenceMs: mtimeMs },
+    const origin = { location: resolve(path), times: { mtimeMs, createdMs: birthtimeMs } };
+    const {
+      format,
+      hasInvalidUtf8,
+      zoneReason = "own",
+      doubts,
+    } = formatOf(
+      { bytes: text, isWhole: true, isTable: isTablePath(path), referenceMs: mtimeMs, origin },
       undefined,
       // With this many files, checking their canonical columns would take longer than the query.
       false,
     );
-    return hasInvalidUtf8 || offsetMinutes !== undefined || blankDoubtsOf(format, doubts).length > 0
+    return hasInvalidUtf8 || blankDoubtsOf(format, doubts).length > 0
       ? undefined
-      : { format, crc32: crc32(text.subarray(0, CHECKED_BYTES)) };
+      : { format, zoneReason, crc32: crc32(text.subarray(0, CHECKED_BYTES)) };
   } catch {
     // The full description of the file reports the error.
     return undefined;

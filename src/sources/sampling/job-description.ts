@@ -49,12 +49,12 @@ export function descriptionOf(
 export function sampledDescription(
   input: InputFile,
 ): Omit<FileDescription, "size" | "sealedSize" | "format" | "leafDigests"> {
-  const { path, size: scanSize = 0, mtimeMs, encoding, note, hasInvalidUtf8, startMs, offsetMinutes, doubts } = input;
+  const { path, size: scanSize = 0, mtimeMs, encoding, note, hasInvalidUtf8, startMs, doubts } = input;
   return {
     path,
     scanSize,
     mtimeMs,
-    ...definedOnly({ encoding, startMs, note, offsetMinutes, doubts }),
+    ...definedOnly({ encoding, startMs, note, doubts }),
     ...(input.isFullySampled && { isFullySampled: true }),
     ...(encoding && input.isEmpty && { hasEmptyText: true }),
     ...(hasInvalidUtf8 && { hasInvalidUtf8 }),

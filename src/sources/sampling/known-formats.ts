@@ -12,24 +12,22 @@ import { isDeepStrictEqual } from "node:util";
 import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
-import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import {
   arrayDoubts,
   blankDoubtsOf,
   type Census,
-  type FormatSample,
   findingBlanks,
   MISSED_COLUMN_BYTES,
   missedColumnDoubts,
   missedColumnsOf,
   SampleCensus,
-  suggestedOffset,
   unitDoubts,
   wholeCharactersOf,
 } from "../../engine/front/formats.js";
-import type { SampledFormat } from "../model/source.js";
+import type { Sample, SampledFormat } from "../model/source.js";
 import { formatOf } from "../reading/sample.js";
+import { keepsZone } from "../zones/log-zone.js";
 
 /** The memory of an entry without its format. */
 const FILE_BYTES = 800;
@@ -58,9 +56,9 @@ export function knownFormats(detect = formatOf): typeof formatOf {
     bytesOf: ({ sampled }) => FILE_BYTES + sampled.format.length,
   });
   return (sample, requested, findsDoubts = true) => {
-    const { bytes, isWhole, createdMs, isTable } = sample;
+    const { bytes, isWhole, origin, isTable } = sample;
     const key = digestOf(
-      JSON.stringify([requested, findsDoubts, isWhole, createdMs, isTable]),
+      JSON.stringify([requested, findsDoubts, isWhole, origin?.times?.createdMs, isTable]),
       bytes.subarray(0, KEY_BYTES),
     );
     const next = knownAfter(files.get(key), sample, () => detect(sample, requested, findsDoubts));
@@ -70,7 +68,7 @@ export function knownFormats(detect = formatOf): typeof formatOf {
 }
 
 /** Returns what is known about a file after another sample. `last` may be about any text. */
-export function knownAfter(last: KnownFile | undefined, sample: FormatSample, detect: () => SampledFormat): KnownFile {
+export function knownAfter(last: KnownFile | undefined, sample: Sample, detect: () => SampledFormat): KnownFile {
   const { bytes, middle = "", end = "", referenceMs } = sample;
   const seen = {
     headBytes: bytes.length,
@@ -78,7 +76,8 @@ export function knownAfter(last: KnownFile | undefined, sample: FormatSample, de
     rest: `${crc32(middle)} ${crc32(end)} ${referenceMs}`,
   };
   const isSameHead = last?.headBytes === seen.headBytes && last.headCrc32 === seen.headCrc32;
-  const known = isSameHead || (last !== undefined && isAppendedTo(last, bytes)) ? last : undefined;
+  const isSameText = last !== undefined && (isSameHead || isAppendedTo(last, bytes));
+  const known = isSameText && keepsZone(last.sampled, sample) ? last : undefined;
   const next = known !== undefined && isSameHead && known.rest === seen.rest ? known : update(known, sample, detect);
   return { ...next, ...seen };
 }
@@ -88,7 +87,7 @@ const isAppendedTo = ({ headBytes, headCrc32 }: KnownFile, bytes: Uint8Array): b
 
 function update(
   known: KnownFile | undefined,
-  sample: FormatSample,
+  sample: Sample,
   detect: () => SampledFormat,
 ): Pick<KnownFile, "sampled" | "bounds"> {
   const startFrom = (sampled: SampledFormat): Pick<KnownFile, "sampled" | "bounds"> => {
@@ -97,8 +96,7 @@ function update(
     return { sampled, bounds: counts && new Map(counts.map(([kind, count]) => [kind, [count, count]])) };
   };
   if (known?.bounds === undefined) return startFrom(detect());
-  const { bounds, headBytes } = known;
-  const { offsetMinutes: _, ...lasting } = known.sampled;
+  const { bounds, headBytes, sampled: lasting } = known;
   const { format, doubts } = lasting;
   const census = new SampleCensus(format);
   const counts = census.take(sample);
@@ -119,7 +117,7 @@ function update(
       .slice(1)
       .every((part) => isUtf8(part));
   if (hasSameEncoding && isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
-    return { sampled: { ...lasting, ...definedOnly({ offsetMinutes: suggestedOffset(format, sample) }) }, bounds };
+    return { sampled: lasting, bounds };
   const sampled = detect();
   const isConfirmed = sampled.format === format && String(sampled.doubts) === String(doubts);
   return isConfirmed && bounds.size < MAX_KINDS ? { sampled, bounds: widened(bounds, counts) } : startFrom(sampled);

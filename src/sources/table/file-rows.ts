@@ -18,6 +18,7 @@ import { isBeingWritten, MAX_PRESUMED_MS, QUIET_MS } from "../model/quiet-time.j
 import { fileLocator } from "../reading/open-reader.js";
 import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
+import { rememberedZone } from "../zones/remembered-zones.js";
 import type { KnownSeeks } from "./known-seeks.js";
 import { isUnwritten, type PaddedEnd, paddedEndOf } from "./padded-end.js";
 import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
@@ -56,6 +57,8 @@ interface Row {
   readonly slowBytes: number;
   /** The Unix time since which `text` has been presumed. */
   readonly presumedAtMs: number | undefined;
+  /** The zone that the node remembered for the log. A file without evidence of its own follows it. */
+  readonly logZone: string | undefined;
   /** By {@link variantOf}, oldest first. */
   readonly described: readonly (readonly [string, DescribedRow])[];
   isUsed: boolean;
@@ -86,6 +89,7 @@ function isCurrent({ version, text, ...row }: Row, now: Version, wallMs: number,
   const isSame = now.size === version.size && now.mtimeMs === version.mtimeMs && now.ctimeMs === version.ctimeMs;
   const hasSameEnd = text?.sealedSize === now.size || row.excludesPartialLine === isBeingWritten(now.mtimeMs, wallMs);
   if (!row.isSettled || !isSame || !hasSameEnd || isOverdue(row, wallMs)) return false;
+  if (text?.sampled.zoneReason !== "own" && row.logZone !== rememberedZone(row.location)?.zone) return false;
   return row.described.every(
     ([, { paddedEnd }]) => paddedEnd === undefined || (descriptor !== undefined && isUnwritten(descriptor, paddedEnd)),
   );
@@ -167,6 +171,7 @@ export class FileRows {
     const state = { version, location, text, slowBytes, presumedAtMs, excludesPartialLine, isUsed: true };
     const row = {
       ...state,
+      logZone: rememberedZone(location)?.zone,
       isSettled: same !== undefined || isSettled(file, statAtMs),
       described: same?.described ?? [],
     };
@@ -231,7 +236,8 @@ export class FileRows {
   }
 
   async #describeSlowly(version: Version, request: FileRequest): Promise<DescribedRow> {
-    const files = (await this.#slow.describeFile(request)).map((file) =>
+    const earlierZone = rememberedZone(request.location);
+    const files = (await this.#slow.describeFile({ ...request, earlierZone })).map((file) =>
       "code" in file ? new InputError(file.code, file.path, file.message) : file,
     );
     // The file may have grown before the inspector read it.

@@ -4,14 +4,14 @@ import { isUtf8 } from "node:buffer";
 import {
   arrayDoubts,
   blankDoubtsOf,
-  type FormatSample,
   findingBlanks,
   ShortCensus,
   splitLines,
-  suggestedOffset,
   unitDoubts,
 } from "../../engine/front/formats.js";
+import type { Sample } from "../model/source.js";
 import { isWithin, type KnownFile } from "../sampling/known-formats.js";
+import { keepsZone } from "../zones/log-zone.js";
 
 /** From this many lines on, more lines of their only kind do not change a format. */
 const MIN_UNIFORM_LINES = 20;
@@ -34,7 +34,7 @@ export function keepsShortFormat(
   { sampled, bounds }: KnownFile,
   census: ShortCensus,
   appended: Uint8Array,
-  edges: FormatSample,
+  edges: Sample,
 ): boolean {
   const { format, doubts } = sampled;
   const wasUniform = census.isUniform && census.lines >= MIN_UNIFORM_LINES;
@@ -42,7 +42,7 @@ export function keepsShortFormat(
   const counts = new Map(census.take(edges));
   for (const [kind, count] of wasUniform && census.isUniform ? counts : [])
     counts.set(kind, Math.min(count, bounds.get(kind)?.[1] ?? count));
-  if (!isWithin(counts, bounds) || suggestedOffset(format, edges) !== sampled.offsetMinutes) return false;
+  if (!isWithin(counts, bounds) || !keepsZone(sampled, edges)) return false;
   const sample = { bytes: appended, isWhole: true, referenceMs: edges.referenceMs };
   const { result, blanks } = findingBlanks(() => census.census.areOrdinary(splitLines(appended), bounds));
   return (

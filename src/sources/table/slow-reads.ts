@@ -13,6 +13,7 @@ import { CompressedCopies, type CopyVerdict } from "../duplicates/compressed-cop
 import { pathOfOpen } from "../files/descriptor-path.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
+import type { FileOrigin } from "../model/source.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { SAMPLE_BYTES } from "../reading/sample.js";
 import { describeFile } from "../sampling/describe-file.js";
@@ -35,6 +36,8 @@ export interface FileRequest extends Pick<DescribeRequest, "detail"> {
   readonly keySampleBytes: number;
   readonly excludesPartialLine: boolean;
   readonly wallMs: number;
+  /** See `FileOrigin.earlier`. */
+  readonly earlierZone?: FileOrigin["earlier"];
 }
 
 /** An {@link InputError} for one member of an archive. */
@@ -68,6 +71,7 @@ export function directReads(archives: OpenArchives): SlowReads {
         const found = await heads.lend((headBuffer) =>
           describeFile(path, descriptor, {
             ...options,
+            location,
             headBuffer,
             formatOf,
             realPath: pathOfOpen(descriptor, location),

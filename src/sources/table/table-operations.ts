@@ -1,5 +1,6 @@
 /** The file table's part of the operations of its thread. */
 
+import { join } from "node:path";
 import { cacheSizes } from "../../base/cache.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { callParent } from "../../runtime/service-thread.js";
@@ -7,6 +8,7 @@ import type { LatestTimeOf } from "../blocks/block-search.js";
 import { LiveBlocks } from "../blocks/live-blocks.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
+import { rememberZonesIn, ZONES_FILE } from "../zones/remembered-zones.js";
 import { GENERATIONS_FILE } from "./file-generations.js";
 import type { TableEvent } from "./file-rows.js";
 import { type DescribedDirectory, FileTable } from "./file-table.js";
@@ -42,6 +44,7 @@ export function tableOperations(
     compare: (request) => callParent<SlowReads, "compare">("compare", request),
     digests: (ranges) => callParent<SlowReads, "digests">("digests", ranges),
   };
+  rememberZonesIn(join(dataDir, ZONES_FILE));
   const table = new FileTable(dataDir, GENERATIONS_FILE, slow, onEvent);
   const blocks = new LiveBlocks(loadLatestTimeOf, (location) => table.endGeneration(location));
   const gapWatchers = new GapWatchers(dataDir);

@@ -3,15 +3,16 @@
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { isTablePath } from "../../base/rotated-names.js";
-import { directiveOf, type ShortCensus, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
+import { directiveOf, type ShortCensus, SlidingCensus } from "../../engine/front/formats.js";
 import { CHECKED_BYTES, type Fingerprint, hasHead, headSampleOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
-import type { SampledFormat } from "../model/source.js";
+import type { FileOrigin, Sample, SampledFormat } from "../model/source.js";
 import { isPlainText } from "../reading/encodings.js";
 import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
 import { SearchedLines } from "../sampling/sample-keys.js";
+import { keepsZone } from "../zones/log-zone.js";
 import { KnownSeeks } from "./known-seeks.js";
 import { keepsShortFormat, shortCensusOf } from "./short-text.js";
 
@@ -43,6 +44,8 @@ export interface TextState extends Omit<Fingerprint, "offset"> {
 
 export interface TextRequest {
   readonly path: string;
+  /** The absolute path. */
+  readonly location: string;
   readonly descriptor: number;
   readonly stats: Pick<ExactStats, "size" | "mtimeMs" | "birthtimeMs">;
   /** The value of `--format`. */
@@ -51,6 +54,11 @@ export interface TextRequest {
   /** Whether to read the whole sample of a file that seems to have only grown. */
   readonly checksSample: boolean;
 }
+
+const originOf = ({ location, stats }: TextRequest): FileOrigin => ({
+  location,
+  times: { mtimeMs: stats.mtimeMs, createdMs: stats.birthtimeMs },
+});
 
 /** Allocating a buffer costs more than filling it. */
 const scratch = Buffer.allocUnsafeSlow(3 * MAX_TAIL_BYTES + SAMPLE_BYTES);
@@ -99,7 +107,8 @@ class Text {
  */
 export function textStateOf(request: TextRequest, before: TextState | undefined): TextState | undefined {
   const { path, descriptor, stats, format, excludesPartialLine } = request;
-  const { size, mtimeMs, birthtimeMs: createdMs } = stats;
+  const { size, mtimeMs } = stats;
+  const origin = originOf(request);
   const hasGrown = before !== undefined && before.scanSize > SAMPLE_BYTES && size > before.size;
   const tailStart = Math.max(
     0,
@@ -121,14 +130,14 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     const isPresumed = !request.checksSample;
     census = (isPresumed && before.census) || new SlidingCensus(before.sampled.format);
     const hasSameHead = isPresumed || crc32(text.range(0, SAMPLE_BYTES)) === before.known.headCrc32;
-    const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs };
+    const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, origin };
     if (hasSameHead && hasSameFormat(before, census, text, edges, scanSize))
       return { ...before, ...sizes, census, isPresumed };
   }
   // Detection may keep parts of its sample.
   const head = Buffer.from(text.range(0, Math.min(size, SAMPLE_BYTES)));
   if (head[0] === 0 || !isPlainText(path, head, head.length === size, format)) return undefined;
-  const sample = { ...sampleOf(text.read, scanSize, mtimeMs, head), createdMs, isTable: isTablePath(path) };
+  const sample = { ...sampleOf(text.read, scanSize, mtimeMs, head), origin, isTable: isTablePath(path) };
   // Each line of a very short file can change its format.
   const isComparable = before !== undefined && before.scanSize >= KEY_BYTES;
   const last = isComparable && before.sampled.isFullySampled === sample.isWhole ? before.known : undefined;
@@ -149,19 +158,24 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
 
 /** Returns the state of a short file, if its new lines show that it keeps its format. Each time that it doubles, it is sampled anew. */
 function grownShortText(
-  { stats: { mtimeMs, birthtimeMs }, checksSample }: TextRequest,
+  request: TextRequest,
   before: TextState,
   text: Text,
   sizes: Pick<TextState, "size" | "scanSize" | "sealedSize" | "lastCrc32">,
 ): TextState | undefined {
   const [{ size, scanSize, sealedSize }, { known }] = [sizes, before];
   const hasWholeLines = before.scanSize === before.sealedSize && scanSize === sealedSize && scanSize >= before.scanSize;
-  if (!hasWholeLines || known.headBytes < KEY_BYTES || scanSize >= 2 * known.headBytes || checksSample)
+  if (!hasWholeLines || known.headBytes < KEY_BYTES || scanSize >= 2 * known.headBytes || request.checksSample)
     return undefined;
   const page = text.range(0, Math.min(size, CHECKED_BYTES));
   if (!hasHead(page, before) || crc32(text.pageBefore(before.size)) !== before.lastCrc32) return undefined;
   const shortCensus = before.shortCensus ?? shortCensusOf(text.range(0, before.scanSize), known);
-  const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs: birthtimeMs };
+  const edges = {
+    bytes: page,
+    end: text.pageBefore(scanSize),
+    referenceMs: request.stats.mtimeMs,
+    origin: originOf(request),
+  };
   const appended = text.range(before.scanSize, scanSize);
   const isSame = shortCensus && (appended.length === 0 || keepsShortFormat(known, shortCensus, appended, edges));
   return isSame ? { ...before, ...sizes, ...headSampleOf(page, size), shortCensus, isPresumed: true } : undefined;
@@ -172,12 +186,12 @@ function hasSameFormat(
   { sampled, known: { bounds }, isPresumed: wasWithinBounds }: TextState,
   census: SlidingCensus,
   text: Text,
-  edges: Parameters<SlidingCensus["take"]>[0]["edges"],
+  edges: Sample,
   scanSize: number,
 ): boolean {
   const [middle, end] = laterSamplesOf(scanSize);
   if (bounds === undefined || middle === undefined || end === undefined) return false;
-  if (suggestedOffset(sampled.format, edges) !== sampled.offsetMinutes) return false;
+  if (!keepsZone(sampled, edges)) return false;
   const input = { read: text.range, parts: [middle, end], edges, isUtf8 } as const;
   if (wasWithinBounds && census.staysUniform(input)) return true;
   const counts = census.take(input);

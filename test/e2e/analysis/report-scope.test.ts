@@ -147,11 +147,11 @@ test("an empty report shows its time range", async () => {
 });
 
 test.each([["report"], ["search", "o"], ["search", "o", "-n", "1"]])(
-  "%s notes a file that seems to be in another time zone than the others",
+  "%s notes a file whose time zone is unknown among others",
   async (...command) => {
-    const redis = log("redis.log", 5, () => "7:M 02 Mar 2026 12:00:00.000 * Ready to accept connections");
+    const redis = log("redis.log", 5, () => "7:M 02 Mar 2026 12:07:00.000 * Ready to accept connections");
     const notesOf = async (...args: readonly string[]) => (await runClient([...command, ...args])).stderr;
-    expect(await notesOf(redis, pino)).toMatch(/redis\.log have no time zone .* suggests -05:00/);
+    expect(await notesOf(redis, pino)).toMatch(/redis\.log have no time zone/);
     expect(await notesOf(redis, pino, "--log-tz", "-05:00")).not.toContain("time zone");
   },
 );

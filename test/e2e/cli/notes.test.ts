@@ -84,12 +84,14 @@ test("--verbose and --stats have every note, and detect has every guess", async 
   expect(detected.join("\n")).not.toMatch(/more notes|normal for the format/);
 });
 
-test("a copy that is hours newer than its lines suggests no time zone", async () => {
+test("a copy that is hours newer than its lines stays in UTC, with one note", async () => {
   const [original, copy] = [join(processes.directory, "original"), join(processes.directory, "copy")];
   const nowMs = Date.now();
   const lineAt = (hoursAgo: number): string =>
     `${new Date(nowMs - hoursAgo * 3_600_000).toISOString().slice(0, 19).replace("T", " ")} INFO up\n`;
   writeFileSync(original, lineAt(6) + lineAt(5));
   cpSync(original, copy);
-  expect(await notesOf("query", "SELECT count(*) WHERE _time < now()", copy)).toEqual([]);
+  expect(await notesOf("query", "SELECT count(*) WHERE _time < now()", copy)).toEqual([
+    expect.stringContaining("were read as UTC"),
+  ]);
 });

@@ -240,14 +240,6 @@ export const REMEDIES: Readonly<
   "empty-range": NO_TEXT,
   "no-chart": NO_TEXT,
   "several-offsets": NO_TEXT,
-  "range-in-utc": [
-    withFlags(
-      "2026-03-02T00:30:00+02:00 INFO paid\n",
-      query("count(*)", "--since", "2026-03-02"),
-      /pass (--tz log)/,
-      value(1),
-    ),
-  ],
   "repeated-hour": NO_TEXT,
   "several-years": NO_TEXT,
   "other-case": [
@@ -306,15 +298,13 @@ export const REMEDIES: Readonly<
   "masked-networks": NO_TEXT,
   pseudonyms: NO_TEXT,
   other: NO_TEXT,
-  "zone-suggested": [
+  "zone-unknown": [
     {
-      ...withFlags(
-        lines(60, (at) => `2026-03-02 12:${two(at)}:00 INFO paid`),
-        query("count(*)", "--until", "2026-03-02T10:30:00Z"),
-        /Pass (--log-tz \S+),/,
-        value(30),
-      ),
-      mtime: "2026-03-02T10:59:00Z",
+      log: "2026-03-02 12:15:30 INFO up\n",
+      words: query("count(*)", "--until", "2026-03-02T10:30:00Z"),
+      remedy: /name it with (--log-tz)/,
+      apply: (flag) => query("count(*)", "--until", "2026-03-02T10:30:00Z", flag, "+02:00"),
+      output: value(1),
     },
   ],
   "zone-local": [

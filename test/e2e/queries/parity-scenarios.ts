@@ -42,7 +42,6 @@ const NOTES: readonly Scenario[] = [
 
 const backups = (...sizes: readonly string[]): string =>
   sizes.map((size) => `Dec  3 02:00:01 db1 backup[811]: table done size=${size}\n`).join("");
-const IN_TOKYO = request(200).replace("+0000", "+0900");
 
 const VALUES_AND_RANGES: readonly Scenario[] = [
   {
@@ -51,21 +50,6 @@ const VALUES_AND_RANGES: readonly Scenario[] = [
     sql: "SELECT sum(size) AS total FROM '@/*'",
     rows: [{ total: 15 }],
     stderr: /2 values of size do not fit their type and are NULL, such as 'some'/,
-  },
-  {
-    name: "a date without a zone gets a note if the log has another offset",
-    files: { "a.log": IN_TOKYO },
-    sql: "SELECT count(*) AS n FROM '@/*'",
-    flags: ["--since", "2026-03-01 10:00"],
-    rows: [{ n: 0 }],
-    stderr: /read as UTC, but the timestamps in .*a\.log are at \+09:00/,
-  },
-  {
-    name: "a date with a zone gets none",
-    files: { "a.log": IN_TOKYO },
-    sql: "SELECT count(*) AS n FROM '@/*'",
-    flags: ["--since", "2026-03-01T01:00Z"],
-    rows: [{ n: 1 }],
   },
 ];
 

@@ -47,7 +47,7 @@ test.each([
     ["--until", "2026-03-02 04:30", "--tz", "America/New_York"],
     "before 2026-03-02 04:30:00 America/New_York; the logs that were read go from 2026-03-02 05:00:00",
   ],
-  [["--since", "2026-03-02 10:00"], undefined],
+  [["--since", "2026-03-02 05:00"], undefined],
 ])("Only an empty time range is explained: %j", async (range, note) => {
   const { code, stderr } = await runClient(["search", "absent", micros, ...range], { TZ: "America/New_York" });
   expect([code, stderr.includes(`there are no records ${note ?? ""}`)], stderr).toEqual([0, note !== undefined]);

@@ -10,7 +10,7 @@ export const LOG = Buffer.from('{"time":"2026-03-02T00:00:00Z","level":"info","m
 export const FORMAT = 'json:[["time","timestamp"],["level","string"],["message","string"],["amount","i64"]]';
 
 const pod = { workload: "shop", labels: { team: "pay" }, container: { name: "api", project: "", image: "" } };
-const traits = { format: FORMAT, offsetMinutes: 0, doubts: ["none"], pod, hasInvalidUtf8: false };
+const traits = { format: FORMAT, doubts: ["none"], pod, hasInvalidUtf8: false };
 
 export const fileDescription = () => ({
   ...{ path: "app.json", size: LOG.length, scanSize: LOG.length, sealedSize: 0, holeSize: 0, seekOffset: 0, ...traits },

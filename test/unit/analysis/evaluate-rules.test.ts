@@ -122,11 +122,8 @@ describe("evaluateRules", () => {
     expect(await evaluate({ undated, dated }, minute(0), { sql })).toMatchObject({
       note: expect.stringMatching(/^records in \S+undated have no timestamp.*undated have no level$/),
     });
-    for (const hours of [-2, 5]) {
-      expect(await evaluate({ dated }, minute(60 * hours))).toMatchObject({
-        unknown: expect.stringContaining("log-tz"),
-      });
-    }
+    for (const hours of [-2, 5]) expect(await evaluate({ dated }, minute(60 * hours))).toMatchObject({ value: 20 });
+    expect(await evaluate({ dated }, minute(307))).toMatchObject({ note: expect.stringContaining("log-tz") });
   });
 
   test("SQL without labels reports its value while the condition does not hold", async () => {

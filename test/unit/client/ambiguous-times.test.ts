@@ -48,26 +48,6 @@ test.each([
   expect(codesOf((await runLocalQuery({ ...options, sql: "SELECT count(msg)" })).notes)).toEqual([]);
 });
 
-test.each([
-  ["app.log", 2, ["+02:00"]],
-  ["app.log.gz", 2, ["+02:00"]],
-  ["app.log.gz", -5, ["-05:00"]],
-  ["app.log.gz", 0, []],
-])("The end of %s suggests that it is %i hours ahead of UTC", async (name, hours, offsets) => {
-  const lines = Array.from({ length: 20_000 }, (_, line) => {
-    const local = new Date(+MODIFIED + hours * 3_600_000 - (20_000 - line) * 5000);
-    return `${local.toISOString().slice(0, 19).replace("T", " ")},000 - shop - INFO - order ${line} placed`;
-  });
-  const [files, sinceMs] = [[write(name, lines)], +MODIFIED - 12 * 3_600_000];
-  const queried = await runLocalQuery({ files, sql: "SELECT count(*)", sinceMs, threads: 1 });
-  const request = { search: parseSearch("19999"), sinceMs };
-  const searched = await searchLogs({ inputs: files, threads: 1 }, request, { onRecords: () => undefined });
-  for (const { notes } of [queried, searched])
-    expect(notes.flatMap(({ code, parameters }) => (code === "zone-suggested" ? parameters.offset : []))).toEqual(
-      offsets,
-    );
-});
-
 /** Returns ten lines for each of the last days. */
 const syslogOf = (days: number): string[] =>
   Array.from({ length: 10 * days }, (_, line) => {

@@ -303,22 +303,20 @@ describe("timestamps without a zone", () => {
   });
 
   test.each([
-    [PYTHON, "2026-03-02T09:15:31Z", "+01:00"],
-    [PYTHON, "2026-03-02T04:45:31Z", "+05:30"],
-    [PYTHON, "2026-03-02T15:15:31Z", "-05:00"],
-    [PYTHON, "2026-03-02T10:15:31Z", undefined],
-    [PYTHON, "2026-03-02T15:29:00Z", undefined],
-    [ACCESS, "2026-03-02T09:15:31Z", undefined],
-  ])(
-    "get a note on a time filter if the modification time differs by a zone: %s, %s",
-    async (line, modified, offset) => {
-      const sql = "SELECT count(*) WHERE time > '2026-03-02'";
-      const { notes } = await query(sql, [line], { modified });
-      expect(notes).toEqual(offset === undefined ? [] : [expect.stringContaining(`--log-tz ${offset}`)]);
-      expect((await query(sql, [line], { modified, format })).notes).toEqual([]);
-      expect((await query("SELECT count(*)", [line], { modified })).notes).toEqual([]);
-    },
-  );
+    [PYTHON, "2026-03-02T09:15:31Z", "2026-03-02 09:15:30", false],
+    [PYTHON, "2026-03-02T04:45:31Z", "2026-03-02 04:45:30", false],
+    [PYTHON, "2026-03-02T15:15:31Z", "2026-03-02 15:15:30", false],
+    [PYTHON, "2026-03-02T10:15:31Z", "2026-03-02 10:15:30", false],
+    [PYTHON, "2026-03-02T15:29:00Z", "2026-03-02 10:15:30", true],
+    [ACCESS, "2026-03-02T09:15:31Z", "2026-03-02 10:15:30", false],
+  ])("get their zone from the modification time, or else a note: %s, %s", async (line, modified, time, isNoted) => {
+    expect(await rowsOf(`SELECT ${TIME}`, [line], { modified })).toEqual([time]);
+    const sql = "SELECT count(*) WHERE time > '2026-03-02'";
+    const { notes } = await query(sql, [line], { modified });
+    expect(notes).toEqual(isNoted ? [expect.stringContaining("name it with --log-tz")] : []);
+    expect((await query(sql, [line], { modified, format })).notes).toEqual([]);
+    expect((await query("SELECT count(*)", [line], { modified })).notes).toEqual([]);
+  });
 });
 
 test.each([

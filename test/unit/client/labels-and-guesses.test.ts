@@ -161,24 +161,6 @@ describe("a second program that no sample shows", () => {
   });
 });
 
-describe("a literal without a zone", () => {
-  const TOKYO = ACCESS.replace("+0000", "+0900");
-
-  test.each([
-    [TOKYO, "time >= '2026-03-02 10:00'", true],
-    [TOKYO, "_time BETWEEN TIMESTAMP '2026-03-02 10:00' AND '2026-03-03T00:00Z'", true],
-    [TOKYO, "time::date = '2026-03-02'", true],
-    ['{"ts":"2026-03-02T10:00:00-05:00","msg":"a"}', "ts < '2026-03-02'", true],
-    [TOKYO, "time >= '2026-03-02 10:00Z'", false],
-    [TOKYO, "time >= now() - INTERVAL 1 HOUR", false],
-    [ACCESS, "time >= '2026-03-02 10:00'", false],
-    ['{"ts":"2026-03-02T10:00:00Z","msg":"due at 18:00:00+09:00"}', "ts < '2026-03-02'", false],
-  ])("on %s in %s has a note: %s", async (line, condition, isNoted) => {
-    const { notes } = await query([line], `SELECT count(*) WHERE ${condition}`);
-    expect(notes.includes("are read as UTC")).toBe(isNoted);
-  });
-});
-
 test.each([
   ["combined", { _client: ["remote_addr"], _user: ["remote_user"] }],
   ['json:[["clientIp","string"],["n","i64"]]', { _client: ["clientIp"], _user: [] }],

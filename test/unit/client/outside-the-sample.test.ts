@@ -13,7 +13,8 @@ afterAll(() => removeDirectory(directory));
 
 /** The record follows this many bytes of a file with half as many more, so it is in no part of the sample. */
 const BYTES_BEFORE = 200_000;
-const MODIFIED = new Date("2026-03-02T12:00:00Z");
+/** A whole number of hours after the last line would show a time zone. */
+const MODIFIED = new Date("2026-03-02T12:07:00Z");
 const COLUMNS = "strftime(_time, '%m-%d %H:%M:%S.%g'), _level, _message";
 
 /** Strings are Latin-1. Returns the path. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { noteOnRecentTimes, reversedRangeWarning, timesOf } from "../../../src/client/time-range.js";
+import { reversedRangeWarning, timesOf } from "../../../src/client/time-range.js";
 
 const nowMs = Date.parse("2026-03-27T10:00:00Z");
 const iso = (ms) => ms && new Date(ms).toISOString();
@@ -35,22 +35,12 @@ test.each(["Mar 32", "Foo 2 10:00", "Feb 30 10:00", "Mar 2 25:00"])("%s is refus
   expect(() => timesOf({ since, nowMs })).toThrow("is not a valid time");
 });
 
-test("A note names the zone, unless the timestamp or --log-tz does", () => {
-  expect(noteOnRecentTimes({ since: "Mar 2 10:00" })).toEqual([expect.stringContaining("is read as UTC")]);
-  expect(noteOnRecentTimes({ since: "Mar 2", nowMs: Date.UTC(2026, 1, 1) })[0]).toContain("as UTC, in 2025.");
-  expect(noteOnRecentTimes({ since: "Feb 30" })).toEqual([]);
-  expect(noteOnRecentTimes({ since: "Mar 2 10:00", logTz: "local" })).toEqual([]);
-  expect(noteOnRecentTimes({ since: "02/Mar/2026:10:00:00 +0100" })).toEqual([]);
-});
-
 test.each([
-  [{ since: "2026-03-02 10:00:02" }, "2026-03-02T10:00:02.000Z", "as UTC"],
-  [{ since: "2026-03-02T10:00" }, "2026-03-02T10:00:00.000Z", "as UTC"],
-  [{ since: "2026-03-02 10:00:02.500", tz: "Europe/Berlin" }, "2026-03-02T09:00:02.500Z", "in the zone Europe/Berlin"],
-])("%j is not in the zone of the log, and a note says so", (given, time, zone) => {
-  const flags = { ...given, logTz: "Asia/Tokyo" };
-  expect(iso(timesOf(flags).sinceMs)).toBe(time);
-  expect(noteOnRecentTimes(flags)).toEqual([expect.stringContaining(`is read ${zone}`)]);
+  [{ since: "2026-03-02 10:00:02" }, "2026-03-02T10:00:02.000Z"],
+  [{ since: "2026-03-02T10:00", machineTz: "Europe/Berlin" }, "2026-03-02T09:00:00.000Z"],
+  [{ since: "2026-03-02 10:00:02.500", tz: "Europe/Berlin" }, "2026-03-02T09:00:02.500Z"],
+])("%j is not in the zone of the log", (given, time) => {
+  expect(iso(timesOf({ ...given, logTz: "Asia/Tokyo" }).sinceMs)).toBe(time);
 });
 
 test.each([
@@ -62,10 +52,4 @@ test.each([
   ["Mar 5 10:00", "Mar 2 10:00 2027", false],
 ])("From %s until %s is reversed: %s", (since, until, isReversed) => {
   expect(reversedRangeWarning({ since, until, nowMs }) !== undefined).toBe(isReversed);
-});
-
-test("A note says that a time with a fraction is in the zone of the log", () => {
-  expect(noteOnRecentTimes({ since: "2026-03-02 10:00:02.500", logTz: "Asia/Tokyo" })).toEqual([
-    expect.stringContaining("in the zone of the log, Asia/Tokyo"),
-  ]);
 });

@@ -70,15 +70,15 @@ test.each([
   [{ timeZone: "Asia/Kolkata", sinceMs: 0 }, 1],
   [{ timeZone: "UTC" }, 0],
   [{}, 0],
-])("a search with %j of a log in local time has %i notes on its zone", async (times, count) => {
+])("a search with %j of a log in an unknown zone has %i notes on its zone", async (times, count) => {
   const root = temporaryDirectory("notes");
   onTestFinished(() => removeDirectory(root));
-  const [file, written] = [join(root, "app.log"), new Date("2026-03-02T19:12:48+05:30")];
+  const [file, written] = [join(root, "app.log"), new Date("2026-03-05T08:21:00Z")];
   writeFileSync(file, "2026-03-02 19:12:48,051 - root - ERROR - no cart\n");
   utimesSync(file, written, written);
   const request = { ...times, search: parseSearch("cart") };
   const { notes } = await searchLogs({ inputs: [file], threads: 1 }, request, { onRecords: () => undefined });
-  expect(notes.filter(({ code }) => code === "zone-suggested")).toHaveLength(count);
+  expect(notes.filter(({ code }) => code === "zone-unknown")).toHaveLength(count);
 });
 
 test.each([

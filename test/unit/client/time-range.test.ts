@@ -42,7 +42,7 @@ test.each([
 ])("counts the rows of a range where %s", async (_what, files, count) => {
   const { table, notes } = await runQuery(files);
   expect(table.rows).toEqual([[count]]);
-  expect(noteTexts(notes)).toEqual([]);
+  expect(notes.map(({ code }) => code)).toEqual(files.includes(spelled) ? ["zone-unknown"] : []);
 });
 
 test("names files without timestamps among others", async () => {

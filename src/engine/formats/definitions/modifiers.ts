@@ -45,6 +45,9 @@ export const withCleanupPrefixes = (format: string, cleanup: readonly Cleanup[])
 export const withZone = (format: string, zone: string | undefined): string =>
   zone !== undefined && takesModifiers(format) ? withPrefix({ kind: "zone", zone }, format) : format;
 
+/** Whether {@link withZone} applies to a format, and the format has no zone yet. */
+export const takesZone = (format: string): boolean => takesModifiers(format) && splitZone(format).zone === undefined;
+
 /** Like {@link withZone}, for a W3C log in local time. */
 export const withZoneInSegments = (format: string, zone: string): string =>
   formatOfSegments(

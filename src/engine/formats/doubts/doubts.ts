@@ -72,6 +72,9 @@ export type Doubt =
   | "time-in-text"
   | "title";
 
+/** The doubt about timestamps without an offset if nothing shows their zone. It needs the file, and not only a sample. */
+export const NO_ZONE = "no-zone";
+
 /** The canonical columns of a record. */
 interface Row {
   readonly record: LogRecord;
@@ -253,7 +256,7 @@ function doubtsIn(text: string, sample: FormatSample, omitsCrashes: boolean): re
       typical.filter(isInOtherZone).length * 2 > typical.length ||
       (format.zone === undefined && format.others !== undefined && changesZone(rowsOf(records))),
     "local-time": lacksLocalZone,
-    abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
+    abbreviation: format.zone === undefined && rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
     "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
     cut: rows.some(isCut),
     // The blocks of such a log all start with a label; see dated-blocks.ts.

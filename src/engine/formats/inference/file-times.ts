@@ -1,8 +1,7 @@
-/** Compares the timestamps of a sample with the file's modification time, to find their year and their zone. */
+/** Compares the timestamps of a sample with the file's modification time, to find their year. */
 
-import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
+import { DAY_MS } from "../../../base/time-units.js";
 import { parseTime } from "../../time/time-layouts.js";
-import type { TimeZone } from "../../time/time-zone.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
@@ -133,45 +132,6 @@ function headerLeadMs(text: string, sample: FormatSample): number | undefined {
   return undefined;
 }
 
-/** Zones in use differ from UTC by a multiple of 15 minutes, but only Nepal's and a few islands' by an odd one. */
-const ZONE_STEP_MS = 30 * MINUTE_MS;
-/** A file is written soon after its last timestamp. */
-const MAX_DELAY_MS = 2 * MINUTE_MS;
-const [MIN_OFFSET_MS, MAX_OFFSET_MS] = [-24 * ZONE_STEP_MS, 28 * ZONE_STEP_MS];
-/** Rules out most files without parsing a line. */
-const WITHOUT_ZONE = /\d\d:\d\d:\d\d(?:[.,]\d+)?(?![\d.,:]*(?:Z| ?[+-]\d\d))/;
-/** A file that is modified this soon after its creation was written at once. */
-const AT_ONCE_MS = 2000;
-const ANOTHER_ZONE: TimeZone = { name: "+01:00", rules: "0:3600" };
-
-/** Whether some text of a log may have timestamps whose zone is unknown. */
-export const lacksZone = (formatText: string, text: Uint8Array): boolean =>
-  formatByName(formatText).zone === undefined && WITHOUT_ZONE.test(latin1Of(text));
-
-/** Whether a file was written at once, or faster than its lines were logged, as by `cp` or a download. */
-function isCopy(format: Format, sample: FormatSample, lastMs: number): boolean {
-  const writingMs = sample.referenceMs - (sample.createdMs ?? 0);
-  // A copy that is created after its modification time has kept that of the original.
-  if (writingMs < -AT_ONCE_MS) return false;
-  return writingMs < AT_ONCE_MS || lastMs - (edgeTimeMs(format, sample, "first") ?? lastMs) > writingMs + MAX_DELAY_MS;
-}
-
-/**
- * Returns the UTC offset in minutes that explains why a file's last timestamp, which has no zone, differs from its
- * modification time. Returns undefined if there is no such evidence, or if the end of the file is not in the sample.
- */
-export function suggestedOffset(formatText: string, sample: FormatSample): number | undefined {
-  const format = formatByName(formatText);
-  if (format.zone !== undefined || (sample.isWhole !== true && sample.end === undefined)) return undefined;
-  const end = latin1Of((sample.end ?? sample.bytes).subarray(-EDGE_BYTES));
-  const lastMs = WITHOUT_ZONE.test(end) ? edgeTimeMs(format, sample, "last") : undefined;
-  if (lastMs === undefined) return undefined;
-  const aheadMs = lastMs - sample.referenceMs;
-  // A timestamp in the future needs an explanation, however long before the modification it was written.
-  const offsetMs = Math.ceil((aheadMs - MAX_DELAY_MS) / ZONE_STEP_MS) * ZONE_STEP_MS;
-  const isEvidence = offsetMs > 0 || (offsetMs < -ZONE_STEP_MS && offsetMs - aheadMs <= MAX_DELAY_MS);
-  if (!isEvidence || offsetMs < MIN_OFFSET_MS || offsetMs > MAX_OFFSET_MS) return undefined;
-  // A copy is modified later than its original, which explains timestamps in the past, but not those in the future.
-  if (offsetMs < 0 && isCopy(format, sample, lastMs)) return undefined;
-  return edgeTimeMs({ ...format, zone: ANOTHER_ZONE }, sample, "last") === lastMs ? undefined : offsetMs / MINUTE_MS;
-}
+/** Returns a format string for another file of the same log, which was last modified at a Unix time. */
+export const formatAsOf = (format: string, mtimeMs: number): string =>
+  isYearless(format) ? printSpec(mapMonths(parseSpec(format), () => monthOf(mtimeMs))) : format;

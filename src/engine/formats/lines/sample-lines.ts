@@ -18,8 +18,6 @@ export interface FormatSample {
   /** Bytes from the middle and from the end of a longer file. They start mid-line. */
   readonly middle?: Uint8Array;
   readonly end?: Uint8Array;
-  /** When the file was created, in Unix milliseconds, if the file system records that. */
-  readonly createdMs?: number | undefined;
   /** The file is named like a CSV or TSV file, or is read with `read_csv()`. */
   readonly isTable?: boolean;
   readonly referenceMs: number;

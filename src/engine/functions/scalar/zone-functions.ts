@@ -5,7 +5,7 @@ import { momentOf, offsetOfMoment, offsetsOf, type ZoneOffsets } from "../../tim
 import type { ScalarFunction } from "../scalar-function.js";
 
 /** Formats an instant with its offset, such as `2025-03-30T00:00:00+01:00`. */
-function zonedText(rules: ZoneOffsets, micros: bigint): string {
+export function zonedText(rules: ZoneOffsets, micros: bigint): string {
   const offset = offsetOfMoment(rules, micros);
   const minutes = Number((offset < 0n ? -offset : offset) / MICROS_PER_SECOND / 60n);
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, "0"));

@@ -5,7 +5,7 @@
  */
 
 import { daysInMonth, daysOfDate, MICROS_PER_DAY, MICROS_PER_SECOND, monthOf } from "./timestamps";
-import { offsetOfZone } from "./zone-names";
+import { logZoneName, offsetOfZone } from "./zone-names";
 
 const NO_TIME = i64.MIN_VALUE;
 const NO_NUMBER: u32 = 0xffffffff;
@@ -276,6 +276,10 @@ function takeZone(end: usize): bool {
     name |= u64(load<u8>(cursor)) << (letters << 3);
     letters++;
     cursor++;
+  }
+  if (name != 0 && name == logZoneName) {
+    strptimeHasZone = false;
+    return true;
   }
   const offset = offsetOfZone(name);
   zoneMinutes = offset;

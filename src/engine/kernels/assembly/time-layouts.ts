@@ -15,7 +15,7 @@ import {
 import { isRepeated, periodOf, utcTime } from "./time-zones";
 import { i64At, isNull, isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 import { parseStrptime, strptimeEnd, strptimeHasZone } from "./strptime";
-import { offsetOfZone } from "./zone-names";
+import { logZoneName, offsetOfZone, useLogZoneName } from "./zone-names";
 
 const CLF: u32 = 0;
 const CLF_LOCAL: u32 = 1;
@@ -45,8 +45,9 @@ export function takeHasRepeatedTime(): u32 {
   return flag;
 }
 
-/** Sets the zone (see time-zones.ts) of timestamps that have none. With a `count` of 0, they are in UTC. */
-export function useLogZone(zone: usize, count: u32): void {
+/** Sets the zone (see time-zones.ts) of timestamps that have none. With a `count` of 0, they are in UTC. For `name`, see `logZoneName`. */
+export function useLogZone(zone: usize, count: u32, name: u32): void {
+  useLogZoneName(name);
   logZone = zone;
   logZonePeriods = count;
   logZonePeriod = 0;
@@ -225,7 +226,22 @@ function parseCTime(at: usize, end: usize): i64 {
   if (end - timeEnd < 5 || load<u8>(timeEnd) != 0x20) return NO_TIME;
   const midnight = midnightOf(fourDigits(timeEnd + 1), monthOf(at + 4), dayOfMonth(at + 8));
   timeEnd += 5;
-  return midnight == NO_TIME ? NO_TIME : fromLogZone(midnight + clock + fraction);
+  return midnight == NO_TIME ? NO_TIME : takeOffsetAfterYear(midnight + clock + fraction, end);
+}
+
+/** Consumes an optional ` +0200` or ` +02:00` at {@link timeEnd}, and returns the time in UTC. Other numbers belong to the message. */
+function takeOffsetAfterYear(time: i64, end: usize): i64 {
+  const at = timeEnd;
+  const sign = load<u8>(at, 1);
+  if (at + 6 > end || load<u8>(at) != 0x20 || (sign != 0x2b && sign != 0x2d)) return fromLogZone(time);
+  const after = at + 6 + usize(load<u8>(at, 4) == 0x3a);
+  const hours = twoDigits(at + 2);
+  const minutes = twoDigits(after - 2);
+  const isOffset = after <= end && hours <= 14 && (minutes == 0 || minutes == 30 || minutes == 45);
+  if (!isOffset || (after < end && isWordByte(load<u8>(after)))) return fromLogZone(time);
+  timeEnd = after;
+  const offset = i64(hours * 60 + minutes) * 60 * MICROS_PER_SECOND;
+  return sign == 0x2b ? time - offset : time + offset;
 }
 
 // Cache of the last syslog date, keyed by its text and the latest possible month.
@@ -346,6 +362,10 @@ function takeZoneName(time: i64, start: usize, end: usize): i64 {
   const endsLikeZone = last == 0x54 || last == 0x43 || last == 0x42 || last == 0x4b || last == 0x5a;
   if (!isZulu && (at - start < 3 || !endsLikeZone)) return time;
   if (at < end && isWordByte(load<u8>(at))) return time;
+  if (name == logZoneName) {
+    timeEnd = at;
+    return fromLogZone(time);
+  }
   const offset = isZulu ? 0 : offsetOfZone(name);
   if (offset == NO_TIME) return time;
   timeEnd = at;

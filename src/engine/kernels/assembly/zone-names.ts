@@ -62,3 +62,10 @@ export function offsetOfZone(name: u64): i64 {
   if (name == 0x54445a4e) return 780; // NZDT
   return i64.MIN_VALUE;
 }
+
+/** The name that means the zone of the log, packed as for {@link offsetOfZone}, or 0. See `TimeZone.abbreviation`. */
+export let logZoneName: u64 = 0;
+
+export function useLogZoneName(name: u32): void {
+  logZoneName = name;
+}

@@ -25,8 +25,6 @@ export interface QueryFacts {
   readonly filtersByTime: boolean;
   /** Whether it compares `_level` with a value. */
   readonly filtersByLevel: boolean;
-  /** Whether it compares a timestamp column with a date or a timestamp that has no zone. */
-  readonly hasBoundWithoutZone: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
   readonly ordersByTime: boolean;
   /** Whether it has `min(time)` or `max(time)`, which may be meant for a duration. */
@@ -51,7 +49,6 @@ export function queryFactsOf(sql: string): QueryFacts {
     subscripted: namesPassedTo(sql, ["list_extract"]).filter((name) => !parts.some((part) => hasAlias(part, name))),
     filtersByTime: parts.some(isTimeFilter),
     filtersByLevel: parts.some(isLevelFilter),
-    hasBoundWithoutZone: parts.some(isBoundWithoutZone),
     ordersByTime: parts.some(isTimeOrder),
     takesExtremeOfTime: parts.some((part) => isExtremeOf(part, "time")),
   };
@@ -83,28 +80,6 @@ function isTimeFilter(part: SyntaxPart): boolean {
 const isLevelFilter = (part: SyntaxPart): boolean =>
   (part.kind === "in" && nameOf(part.operand) === "_level") ||
   (part.kind === "binary" && [part.left, part.right].some((side) => nameOf(side) === "_level"));
-
-const WITHOUT_ZONE = /^\s*\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?\s*$/i;
-
-function lacksZone(value: SyntaxExpression): boolean {
-  if (value.kind === "cast") return lacksZone(value.operand);
-  // As in `TIMESTAMP '2026-02-14 09:00' + INTERVAL 1 HOUR`.
-  if (value.kind === "binary") return lacksZone(value.left);
-  return WITHOUT_ZONE.test(value.kind === "string" ? value.value : value.kind === "timestamp" ? value.text : "");
-}
-
-/** Also accepts the day or the hour of such a column, as in `time::date` and `date_trunc('hour', time)`. */
-function isTimeValue(value: SyntaxExpression): boolean {
-  if (value.kind === "cast") return isTimeValue(value.operand);
-  if (value.kind !== "call") return TIME_COLUMN.test(nameOf(value));
-  return ["date", "date_trunc", "time_bucket"].includes(value.call.name) && value.call.arguments.some(isTimeValue);
-}
-
-function isBoundWithoutZone(part: SyntaxPart): boolean {
-  if (part.kind === "between") return isTimeValue(part.operand) && [part.low, part.high].some(lacksZone);
-  if (part.kind !== "binary" || !(INEQUALITIES.has(part.operator) || part.operator === "=")) return false;
-  return [part.left, part.right].some(isTimeValue) && [part.left, part.right].some(lacksZone);
-}
 
 function isTimeOrder(part: SyntaxPart): boolean {
   if (sortKeysOf(part).some(({ expression }) => nameOf(expression) === "_time")) return true;

@@ -201,8 +201,12 @@ export interface JobRequest {
   series?:
     | string
     | undefined;
-  /** The user wrote the time range as a date without a zone. The result then has a note if a log has another offset than UTC. */
+  /** Has no effect. */
   rangeLacksZone?:
+    | boolean
+    | undefined;
+  /** Apply time_zone to calendar functions and literals only. The result then has timestamps, and not text with an offset. */
+  returnsUtc?:
     | boolean
     | undefined;
   /** Add notes on the records that the WHERE clause rejects, although they were probably meant. */
@@ -507,7 +511,7 @@ export interface Note {
   code: string;
   /** The first 100 files that the note is about. The parameter omittedFiles counts the others. */
   files: string[];
-  /** The other values in the text, such as the offset of "zone-suggested". */
+  /** The other values in the text, such as the name of "mixed-types". */
   parameters: { [key: string]: string };
   /** The wording may change between releases. */
   text: string;
@@ -681,6 +685,7 @@ function createBaseJobRequest(): JobRequest {
     endsWithCaller: undefined,
     series: undefined,
     rangeLacksZone: undefined,
+    returnsUtc: undefined,
     countsNearMisses: undefined,
     inputs: [],
     seekSinceMs: undefined,
@@ -776,6 +781,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.rangeLacksZone !== undefined) {
       writer.uint32(720).bool(message.rangeLacksZone);
+    }
+    if (message.returnsUtc !== undefined) {
+      writer.uint32(768).bool(message.returnsUtc);
     }
     if (message.countsNearMisses !== undefined) {
       writer.uint32(728).bool(message.countsNearMisses);
@@ -1016,6 +1024,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.rangeLacksZone = reader.bool();
+            continue;
+          }
+          case 96: {
+            if (tag !== 768) {
+              break;
+            }
+
+            message.returnsUtc = reader.bool();
             continue;
           }
           case 91: {

@@ -31,7 +31,6 @@ const { dropped, flag, list, object, optional, sentence, size, text, time } = ru
 export const format = text(DESCRIPTION_LIMITS.formatLength);
 export const words = list(text(DESCRIPTION_LIMITS.doubtLength), DESCRIPTION_LIMITS.doubts);
 export const encoding = optional(rule.refined(rule.matching<Encoding>(/^.{1,100}$/), isEncoding));
-export const offsetMinutes = optional(rule.count(1_440, -1_440));
 export const metadata = object<PodMetadata>({
   workload: text(),
   labels: rule.dictionary(text(DESCRIPTION_LIMITS.labelValueLength), DESCRIPTION_LIMITS.labels),
@@ -71,7 +70,7 @@ const link = optional(text(64));
 const selectedBy = optional(list(rule.count(MAX_ITEMS), MAX_ITEMS));
 
 const anyFile = object<FileDescription>({
-  ...{ path: text(), format, encoding, offsetMinutes, pod, linkedSource: link, selectedBy },
+  ...{ path: text(), format, encoding, pod, linkedSource: link, selectedBy },
   ...{ size, scanSize: size, sealedSize: size, holeSize: optional(size), seekOffset: optional(size) },
   ...{ mtimeMs: time, startMs: optional(time), firstMs: optional(time), lastMs: optional(time) },
   ...{ hasEmptyText: optional(flag), isFullySampled: optional(flag), hasInvalidUtf8: optional(flag) },
@@ -92,7 +91,7 @@ const file: rule.Rule<FileDescription> = (value, path) => {
 };
 
 const kind = object<FileKind>({
-  ...{ source: text(64), format, encoding, offsetMinutes, pod, doubts: optional(words), fieldSets: optional(words) },
+  ...{ source: text(64), format, encoding, pod, doubts: optional(words), fieldSets: optional(words) },
   ...{ hasUnlistedKeys: optional(flag), isEmpty: optional(flag), hasInvalidUtf8: optional(flag) },
   paths: list(text(), MAX_PATHS),
   // The planner sets these.

@@ -17,7 +17,7 @@ const REQUEST: Disclosure<JobRequest> = {
   ...{ sinceMs: true, untilMs: true, sinceOffsetMicros: true, untilOffsetMicros: true, timeZone: true },
   ...{ seek: true, extent: true, ignoresIndexes: true, repeats: true, continues: true, priority: true },
   ...{ allowIncomplete: true, deadlineMs: true, maxResultBytes: true },
-  rangeLacksZone: false,
+  returnsUtc: true,
   countsNearMisses: true,
   // A title can name a rule or a dashboard.
   ...{

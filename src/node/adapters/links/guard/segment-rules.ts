@@ -16,8 +16,9 @@ import {
   TRAILER_BYTES,
 } from "../../../../keep/segments/segment-format.js";
 import { decompressFrame } from "../../../../sources/kept/zstd-codec.js";
+import { ZONE_REASONS } from "../../../../sources/model/source.js";
 import { InvalidReply } from "../link-protocol.js";
-import { encoding, format, metadata, offsetMinutes, podScope, words } from "./listing-rules.js";
+import { encoding, format, metadata, podScope, words } from "./listing-rules.js";
 import * as rule from "./rules.js";
 
 /** Keeps the memory of a parsed footer proportional to its size. The smallest real object is a range. */
@@ -49,7 +50,8 @@ const frame = object<stored.Frame>({
 });
 
 const streamFormat = object<stored.StreamFormat>({
-  ...{ format, encoding, offsetMinutes, requested: optional(format), sampledBytes: amount, timedFrom: amount },
+  ...{ format, encoding, requested: optional(format), sampledBytes: amount, timedFrom: amount },
+  ...{ offsetMinutes: optional(rule.count(1_440, -1_440)), zoneReason: optional(rule.oneOf(ZONE_REASONS)) },
   ...{ isFullySampled: rule.flag, hasInvalidUtf8: rule.flag, doubts: optional(words), mask: rule.oneOf([undefined]) },
 });
 

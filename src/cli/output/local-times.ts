@@ -1,0 +1,42 @@
+/** Shows times to people in their own zone. */
+
+import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed, zonedText } from "../../engine/front/time.js";
+import type { LazyResultTable, Value } from "../../job/result.js";
+import type { OutputFormat } from "./print-table.js";
+
+const offsetsIn = (zone: string | undefined) => offsetsOf((zone && timeZoneNamed(zone)?.rules) || "0:0");
+
+/** Turns a time in ISO 8601 into `2026-03-02 10:15:30` in a zone. Undefined means UTC. */
+export function localTimeText(iso: string, zone: string | undefined): string {
+  const micros = BigInt(Date.parse(iso)) * 1000n;
+  const { date, time } = timestampParts(micros + offsetOfMoment(offsetsIn(zone), micros));
+  return `${date} ${time}`;
+}
+
+/** For the formats that people read, turns timestamps into text with the offset of a zone, as `--tz` does. */
+export function withLocalTimes(
+  table: LazyResultTable,
+  format: OutputFormat,
+  zone: string | undefined,
+): LazyResultTable {
+  const isTime = table.columns.map(({ type }) => type === "timestamp");
+  if (zone === undefined || (format !== "table" && format !== "markdown") || !isTime.includes(true)) return table;
+  const offsets = offsetsIn(zone);
+  const shown = (value: Value, column: number): Value =>
+    isTime[column] && typeof value === "bigint" ? zonedText(offsets, value) : value;
+  const { rows } = table;
+  return {
+    get counters() {
+      return table.counters;
+    },
+    columns: table.columns.map((column, index) => (isTime[index] ? { ...column, type: "string" } : column)),
+    rows: {
+      get length() {
+        return rows.length;
+      },
+      *[Symbol.iterator]() {
+        for (const row of rows) yield row.map(shown);
+      },
+    },
+  };
+}
