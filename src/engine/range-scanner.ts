@@ -16,6 +16,7 @@ import type { FilePart } from "./columns/columnar-file.js";
 import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
 import { PlanColumns } from "./columns/plan-columns.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
+import { steppedSegmentsOf, stepsOf } from "./formats/definitions/clock-steps.js";
 import { withOwner } from "./formats/inference/own-columns.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
 import { unescapedName } from "./formats/model/escaped-names.js";
@@ -94,6 +95,7 @@ export class RangeScanner {
 
   /** See `VertexAccumulator.scan`. */
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
+    if (stepsOf(range.format).length > 0) return this.#scanBetweenSteps(reader, range, events);
     const program = this.#programFor(range);
     if (range.bundled === undefined) return this.#scanFile(program, reader, range, events);
     let answered = 0;
@@ -113,6 +115,31 @@ export class RangeScanner {
       }
     }
     events.onProgress?.(Math.min(range.end, range.scanSize) - range.start);
+    return answered;
+  }
+
+  /** Scans each part of a range in the format that dates its records. A range of several parts gets no zone map. */
+  #scanBetweenSteps(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
+    const parts = steppedSegmentsOf(range.format).flatMap(({ start, format }, index, all) => {
+      const part = {
+        start: Math.max(range.start, start),
+        end: Math.min(range.end, all[index + 1]?.start ?? range.end),
+      };
+      return part.start < part.end ? { ...range, ...part, format } : [];
+    });
+    const [only, second] = parts;
+    if (only !== undefined && second === undefined) return this.scan(reader, only, events);
+    const { isEnough, onProgress } = events;
+    let answered = 0;
+    for (const part of parts) {
+      answered += this.scan(reader, part, {
+        ...(isEnough && { isEnough: (rows: number) => isEnough(answered + rows) }),
+        onProgress: (bytes) => onProgress?.(part.start - range.start + bytes),
+      });
+      if (!isEnough?.(answered)) continue;
+      this.#totals.addCounters(NO_COUNTERS, Math.max(0, Math.min(range.end, range.scanSize) - part.end));
+      break;
+    }
     return answered;
   }
 
@@ -238,7 +265,7 @@ export class RangeScanner {
     events: ScanEvents,
   ): number {
     const [first] = files;
-    const program = first && this.#programFor(first);
+    const program = first && stepsOf(first.format).length === 0 ? this.#programFor(first) : undefined;
     const areEquivalent = files.every(
       (file) => file.format === first?.format && file.nodeName === first.nodeName && this.#isReadAlike(file, first),
     );

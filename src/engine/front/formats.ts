@@ -15,6 +15,7 @@ export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/so
 export { kindOf } from "../formats/crashes/line-kinds.js";
 export { adaptiveFormat, reachOf } from "../formats/definitions/adaptive-formats.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
+export { formatAt, steppedSegmentsOf, stepsOf, withSteps } from "../formats/definitions/clock-steps.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export {
   columnOfOtherFormat,
@@ -57,7 +58,7 @@ export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, NO_ROWS, withDeclaredColumns } from "../formats/inference/declared-columns.js";
-export { formatAsOf } from "../formats/inference/file-times.js";
+export { formatAsOf, isYearless } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { guessedDoubt, templateDoubts } from "../formats/inference/infer-template.js";
 export {
@@ -107,6 +108,7 @@ export {
 export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../formats/model/field-set-prefix.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
+export type { ClockStep } from "../formats/model/format-spec.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { contentOfType, FINAL_TYPES, valueTypeOf, widerType } from "../formats/model/guessed-types.js";
 export { withoutColors } from "../formats/model/levels.js";

@@ -14,7 +14,7 @@ interface RepeatedSpan {
 }
 
 function repeatedSpansOf({ zone }: Format): readonly RepeatedSpan[] {
-  const { starts = [], offsets = [] } = zone === undefined ? {} : offsetsOf(zone.rules);
+  const { starts = [], offsets = [] } = zone === undefined || zone.isUnambiguous ? {} : offsetsOf(zone.rules);
   return starts.flatMap((end, period) => {
     const setBack = (offsets[period - 1] ?? 0n) - (offsets[period] ?? 0n);
     return period > 0 && setBack > 0n ? { start: end - setBack, end } : [];

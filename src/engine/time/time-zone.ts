@@ -7,6 +7,8 @@ export interface TimeZone {
   readonly rules: string;
   /** A name such as `CST` that means this zone in a log that is written in it, and another zone in other logs. */
   readonly abbreviation?: string | undefined;
+  /** Set if the order of the lines has decided which occurrence of a repeated hour they mean. See {@link logZoneNamed}. */
+  readonly isUnambiguous?: true;
 }
 
 /**
@@ -42,6 +44,23 @@ export function timeZoneNamed(written: string): TimeZone | undefined {
   const zone = abbreviation === undefined ? found : { ...found, abbreviation };
   cache.set(written, zone);
   return zone;
+}
+
+/**
+ * Like {@link timeZoneNamed}, for the prefix `tz(…)`. In `Europe/Berlin@1761440400`, the hour that repeats at that Unix time means its
+ * second occurrence. Any other repeated hour means its first.
+ */
+export function logZoneNamed(written: string): TimeZone | undefined {
+  const [name = "", seconds] = written.split("@");
+  const zone = timeZoneNamed(name);
+  if (zone === undefined || seconds === undefined) return zone;
+  const periods = zone.rules.split(" ").map((rule) => rule.split(":").map(Number));
+  // If the later offset takes effect one such hour earlier, it applies to all of the repeated local times.
+  const rules = periods.map(([start = 0, offset = 0], period) => {
+    const setBack = String(start) === seconds ? (periods[period - 1]?.[1] ?? offset) - offset : 0;
+    return `${start - Math.max(0, setBack)}:${offset}`;
+  });
+  return { ...zone, rules: rules.join(" "), isUnambiguous: true };
 }
 
 function regionNamed(written: string): TimeZone | undefined {

@@ -43,10 +43,15 @@ export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = 
   max >= (sinceMs ?? ALL_TIMES[0]) && min < (untilMs ?? ALL_TIMES[1]);
 
 /** Returns false if the stream's time bounds exclude it. They hold only for the format with which they were computed. */
-export function mayBeInRange({ times, stream: { format, mtimeMs } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
+export function mayBeInRange(
+  { times, stream: { format, mtimeMs } }: Readonly<KeptStream>,
+  request: DescribeRequest,
+): boolean {
   const isTimed = format !== undefined && format.requested === withoutMasks(request.format) && format.timedFrom === 0;
   return (
-    !isTimed || !maySkip("segment-times") || overlaps(lacksZone(format) ? inAnyZone(times, mtimeMs) : times, request.extent)
+    !isTimed ||
+    !maySkip("segment-times") ||
+    overlaps(lacksZone(format) ? inAnyZone(times, mtimeMs) : times, request.extent)
   );
 }
 

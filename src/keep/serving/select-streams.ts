@@ -109,7 +109,9 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
 }
 
 const isInRange = (pack: StreamPack, { format, extent }: DescribeRequest): boolean =>
-  pack.requested !== withoutMasks(format) || !maySkip("segment-times") || overlaps(inAnyZone(pack.times, pack.mtimes[1]), extent);
+  pack.requested !== withoutMasks(format) ||
+  !maySkip("segment-times") ||
+  overlaps(inAnyZone(pack.times, pack.mtimes[1]), extent);
 
 /** Unpacks what {@link selectStreams} will need. That can take seconds, so it lets other work run after each pack. */
 export async function unpackStreams(set: SegmentSet, filter: StreamFilter, pause: () => Promise<void>): Promise<void> {

@@ -200,7 +200,9 @@ export class StandIn {
     void absent.preview.refresh(idleListingMs(absent, leftAtMs));
     const problem = await catchUpOrFail(absent.preview, lastUploadAtMs(absent, leftAtMs), timeoutMs);
     const summary = problem === undefined && !isOutdated() ? absent.newest?.summary : undefined;
-    return summary === undefined || overlaps(inAnyZone(summary.times, summary.times[1]), extent) ? undefined : summary.columns;
+    return summary === undefined || overlaps(inAnyZone(summary.times, summary.times[1]), extent)
+      ? undefined
+      : summary.columns;
   }
 
   async #describeNode(

@@ -46,7 +46,9 @@ export function storedZones(set: SegmentSet): ZoneOfLog {
 
 /** Some of the timestamps may have had an offset, so the result includes the stored bounds. */
 function boundsIn(zone: string, [min, max]: TimeBounds): TimeBounds {
-  const offsetsMs = [min - MAX_OFFSET_MS, max + MAX_OFFSET_MS].map((ms) => (Number.isFinite(ms) ? minutesAt(zone, ms) * MINUTE_MS : 0));
+  const offsetsMs = [min - MAX_OFFSET_MS, max + MAX_OFFSET_MS].map((ms) =>
+    Number.isFinite(ms) ? minutesAt(zone, ms) * MINUTE_MS : 0,
+  );
   return [min - Math.max(0, ...offsetsMs), max - Math.min(0, ...offsetsMs)];
 }
 

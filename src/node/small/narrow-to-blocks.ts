@@ -4,7 +4,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { countSkipped, maySkip } from "../../base/skip-steps.js";
 import { microsOf } from "../../base/unix-time.js";
 import { withoutFieldSets } from "../../engine/front/format-spec.js";
-import { RECORD_TIME } from "../../engine/front/formats.js";
+import { RECORD_TIME, stepsOf } from "../../engine/front/formats.js";
 import { fieldsOfMap } from "../../engine/front/sql.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { excludesBefore, timeSourceOf } from "../../engine/plan-time.js";
@@ -39,7 +39,11 @@ function blockFileOf(header: ScanHeader, file: ManifestFile): BlockFile | undefi
   const { path, format, scanSize, generation, listedVersion: version } = file;
   // The queries of a snapshot share its list, although only some of them seek.
   const start = seekOffsetOf(header, file);
-  const isPlain = file.encoding === undefined && file.holeSize === undefined && segmentsOf(format).length === 1;
+  const isPlain =
+    file.encoding === undefined &&
+    file.holeSize === undefined &&
+    stepsOf(format).length === 0 &&
+    segmentsOf(format).length === 1;
   if (!isPlain || version?.kind !== "file" || generation === undefined || start >= scanSize) return undefined;
   return { path, format, start, scanSize, generation, version };
 }

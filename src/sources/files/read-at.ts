@@ -39,3 +39,11 @@ export function endOfLastLine(read: ReadAt, size: number): number {
   }
   return 0;
 }
+
+export const readerOfBytes =
+  (bytes: Uint8Array): ReadAt =>
+  (target, position) => {
+    const part = bytes.subarray(position, position + target.length);
+    target.set(part);
+    return part.length;
+  };

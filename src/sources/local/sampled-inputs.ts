@@ -1,6 +1,6 @@
 /** Samples large logs in small, evenly spaced pieces, for a quick estimate of their content. */
 
-import { directiveOf } from "../../engine/front/formats.js";
+import { directiveOf, stepsOf } from "../../engine/front/formats.js";
 import { copyOf, type InputFile } from "../model/source.js";
 
 /** Smaller inputs are read in full just as quickly. */
@@ -52,7 +52,7 @@ export function samplePieces(inputs: readonly InputFile[]): SampledInputs | unde
 
 /** Whether any line can be parsed without reading the lines before it. */
 const isSeekable = ({ size, encoding, format }: InputFile): boolean =>
-  size !== undefined && encoding === undefined && directiveOf(format) === undefined;
+  size !== undefined && encoding === undefined && directiveOf(format) === undefined && stepsOf(format).length === 0;
 
 const endsOf = (input: InputFile): readonly Piece[] => {
   const { size = 0 } = input;

@@ -20,13 +20,14 @@ import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
 import { versionOf } from "../files/file-version.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
-import { endOfLastLine, type ReadAt, readerAt, readInto } from "../files/read-at.js";
+import { endOfLastLine, type ReadAt, readerAt, readerOfBytes, readInto } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import type { DeferredDetection, FileOrigin, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { isBinary, isParquet } from "../reading/known-bytes.js";
-import { fileLocator } from "../reading/open-reader.js";
+import { fileLocator, withReader } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
+import { formatWithSteps, type PlainText } from "../zones/find-clock-steps.js";
 import { inferredZoneOf } from "../zones/log-zone.js";
 import { endOfText } from "./end-of-text.js";
 import { startOf } from "./seek-time.js";
@@ -151,8 +152,17 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = { ...sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined), isTable };
-  const detect: Detect = () => detectIn({ ...sample, origin: evidence }, format, findsDoubts);
-  return { ...origin, ...hole, size: textSize, ...detectOrDefer(sample, options, detect) };
+  const plain = { ...origin, ...hole, size: textSize };
+  const detect: Detect = () => {
+    const sampled = detectIn({ ...sample, origin: evidence }, format, findsDoubts);
+    // Each probe of an object would be a request.
+    if (file.locator.object !== undefined) return sampled;
+    // Detection may be deferred until the descriptor is closed.
+    const open: PlainText["open"] = (use) =>
+      sample.isWhole ? use(readerOfBytes(sample.bytes)) : withReader(plain, use);
+    return { ...sampled, format: formatWithSteps(sampled, { ...plain, open }) };
+  };
+  return { ...plain, ...detectOrDefer(sample, options, detect) };
 }
 
 /** Decoding reports a damaged footer. */

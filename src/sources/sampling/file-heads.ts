@@ -14,9 +14,11 @@ import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtim
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
 import { jsonFormOf } from "../decoding/json-form.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
+import { readerOfBytes } from "../files/read-at.js";
 import { ZONE_REASONS, type ZoneReason } from "../model/source.js";
 import { isArchive, stepOf } from "../reading/known-bytes.js";
 import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
+import { formatWithSteps } from "../zones/find-clock-steps.js";
 
 export interface FileHead {
   readonly format: string;
@@ -162,17 +164,14 @@ function headOf({ path, size, mtimeMs, birthtimeMs }: ListedFile, buffer: Buffer
     const text = buffer.subarray(0, size);
     if (!isPlainText(path, text)) return undefined;
     const origin = { location: resolve(path), times: { mtimeMs, createdMs: birthtimeMs } };
-    const {
-      format,
-      hasInvalidUtf8,
-      zoneReason = "own",
-      doubts,
-    } = formatOf(
+    const sampled = formatOf(
       { bytes: text, isWhole: true, isTable: isTablePath(path), referenceMs: mtimeMs, origin },
       undefined,
       // With this many files, checking their canonical columns would take longer than the query.
       false,
     );
+    const { hasInvalidUtf8, zoneReason = "own", doubts } = sampled;
+    const format = formatWithSteps(sampled, { size, mtimeMs, open: (use) => use(readerOfBytes(text)) });
     return hasInvalidUtf8 || blankDoubtsOf(format, doubts).length > 0
       ? undefined
       : { format, zoneReason, crc32: crc32(text.subarray(0, CHECKED_BYTES)) };

@@ -4,7 +4,7 @@
  */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatByName, RECORD_TIME, runFieldProgram, stepsOf } from "../../engine/front/formats.js";
 import { formatWithin } from "../../job/format-segments.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import type { InputFile } from "../model/source.js";
@@ -95,7 +95,8 @@ type SeekableFile = Pick<InputFile, "path" | "locator" | "size" | "format" | "en
 /** Seeks in a plain file, and returns an empty result for any other input. Throws an InputError if the file cannot be read. */
 export function seekTime(file: SeekableFile, sinceMs: number): SeekResult {
   const { size = 0, format } = file;
-  if (size === 0 || file.encoding !== undefined) return {};
+  // A probe reads its lines in one format, although a step may lie among them.
+  if (size === 0 || file.encoding !== undefined || stepsOf(format).length > 0) return {};
   if (file.locator.object !== undefined && size < MIN_REMOTE_SEEK_BYTES) return {};
   return withReader(file, (read) => ({
     seekOffset: size <= MARGIN_BYTES ? 0 : new Probes(read, size, format).seek(sinceMs),

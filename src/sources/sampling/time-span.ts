@@ -1,7 +1,7 @@
 /** Finds the times of a log's first and last line, for listings. It reads only the two ends of the file. */
 
 import { definedOnly } from "../../base/defined-only.js";
-import { formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatAt, formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
 import { formatWithin } from "../../job/format-segments.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import { readRange } from "../files/read-at.js";
@@ -28,7 +28,7 @@ function* linesOf(text: Uint8Array): Generator<Uint8Array> {
 
 /** Returns the first timestamp in `lines`, which are near `offset` in their file. */
 function timeIn(lines: Iterable<Uint8Array>, format: string, offset: number): number | undefined {
-  const within = formatWithin(format, { start: offset, end: offset + 1 });
+  const within = formatAt(formatWithin(format, { start: offset, end: offset + 1 }), offset);
   if (!hasTime(within)) return undefined;
   const parser = formatByName(within);
   for (const line of lines) {

@@ -18,6 +18,7 @@ import { isBeingWritten, MAX_PRESUMED_MS, QUIET_MS } from "../model/quiet-time.j
 import { fileLocator } from "../reading/open-reader.js";
 import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
+import { formatWithSteps } from "../zones/find-clock-steps.js";
 import { rememberedZone } from "../zones/remembered-zones.js";
 import type { KnownSeeks } from "./known-seeks.js";
 import { isUnwritten, type PaddedEnd, paddedEndOf } from "./padded-end.js";
@@ -205,7 +206,8 @@ export class FileRows {
     const { descriptor, path, location, keySampleBytes, detail } = request;
     const { size, scanSize, sealedSize, sampled, headBytes, headCrc32, lastCrc32, prefix, seeks } = text;
     const locator = fileLocator(pathOfOpen(descriptor, location));
-    const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
+    const stepped = formatWithSteps(sampled, { size: scanSize, mtimeMs, open: (use) => use(readerAt(descriptor)) });
+    const input = { ...sampled, format: stepped, path, locator, size: scanSize, mtimeMs, version: undefined };
     const { format, isFullySampled } =
       keySampleBytes > 0
         ? sampleKeys(

@@ -20,7 +20,7 @@ export const LAST_STEP = 2;
 export const LEVELS = ["debug", "info", "warn", "error"] as const;
 export const EVENTS = ["checkout", "refund", "signup", "timeout", "shipment"];
 export const USERS = ["ada", "bob", "cyd", "Zoë"];
-/** Offsets in minutes. None has daylight saving time, whose repeated hour is ambiguous (docs/time-zones.md#the-repeated-hour). */
+/** Offsets in minutes. None has daylight saving time, whose repeated hour is ambiguous (docs/time-zones.md#the-repeated-hour-and-years). */
 export const ZONES = { UTC: 0, "Asia/Tokyo": 540, "Asia/Kolkata": 330, "-03:00": -180 } as const;
 
 export interface LogRecord {

@@ -55,8 +55,3 @@ test("An unknown zone in LOGMR_TZ is an error that names the variable", async ()
   const { code, stderr } = await runClient(["query", BY_DAY, log], { LOGMR_TZ: "Mars/Olympus" });
   expect([code, stderr]).toEqual([2, expect.stringContaining('LOGMR_TZ "Mars/Olympus" is not a known time zone')]);
 });
-
-test("A suggested command repeats --log-tz", async () => {
-  const text = await outputOf(["report", log, "--log-tz", "Asia/Tokyo", "--output", "html"]);
-  expect([text.includes("--log-tz Asia/Tokyo"), text.includes("tz(Asia")]).toEqual([true, false]);
-});

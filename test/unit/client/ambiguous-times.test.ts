@@ -1,4 +1,4 @@
-/** A timestamp that only its neighbors could resolve gets a note, but only if the query depends on it. */
+/** A timestamp that only its neighbors could resolve gets a note if a query depends on it, and their order is not applied. */
 
 import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ test.each([
   ["a fixed offset", AUTUMN, "+02:00", {}, false],
 ])("The repeated hour with %s", async (_, times, zone, range, hasNote) => {
   const lines = times.map((time) => JSON.stringify({ time, level: "info", msg: "placed" }));
-  const options = { files: [write("app.log", lines)], format: requestInZone(undefined, zone) ?? "", threads: 1 };
+  const options = { files: [write("app.log.gz", lines)], format: requestInZone(undefined, zone) ?? "", threads: 1 };
   expect(codesOf((await runLocalQuery({ ...options, ...range, sql: BY_HOUR })).notes)).toEqual(
     hasNote ? ["repeated-hour"] : [],
   );
@@ -59,8 +59,8 @@ const RESET = "Jan  1 00:00:07 web-1 kernel: finished booting";
 const DATED = `${new Date(+MODIFIED - 60_000).toISOString()} web-1 backup[7]: finished without errors`;
 
 test.each([
-  ["18 months", "syslog", syslogOf(546), true],
-  ["26 months", "syslog", syslogOf(790), true],
+  ["18 months", "syslog", syslogOf(546), false],
+  ["26 months", "syslog", syslogOf(790), false],
   ["18 compressed months", "syslog.gz", syslogOf(546), true],
   ["9 months", "syslog", syslogOf(270), false],
   ["a clock that was reset", "syslog", syslogOf(30).toSpliced(100, 0, RESET, RESET), false],

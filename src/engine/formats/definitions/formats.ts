@@ -124,6 +124,7 @@ export function applyPrefix(prefix: Prefix, inner: Format, spec: FormatSpec): Fo
     case "custom":
       return customFormat(prefix.name, prefix.sources, inner);
     case "computed":
+    case "steps":
       return inner;
     case "pairs":
       if (inner.takesPairs === true && FORMATS.includes(inner)) return pairsFormat(prefix.keys, inner);

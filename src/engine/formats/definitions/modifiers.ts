@@ -7,7 +7,7 @@
  */
 
 import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
-import { timeZoneNamed } from "../../time/time-zone.js";
+import { logZoneNamed } from "../../time/time-zone.js";
 import { CLEANUPS, type Cleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -22,7 +22,7 @@ export const cleanedFormat = (cleanup: Cleanup, inner: Format): Format =>
 
 /** Throws a {@link FormatError} for an unknown zone. */
 export function zonedFormat(zoneName: string, inner: Format): Format {
-  const zone = timeZoneNamed(zoneName);
+  const zone = logZoneNamed(zoneName);
   if (zone === undefined) throw new FormatError("bad-text", `"${zoneName}" is not a known time zone`);
   return { ...inner, name: withPrefix({ kind: "zone", zone: zoneName }, inner.name), zone };
 }

@@ -23,6 +23,8 @@ export type Prefix =
   | { readonly kind: "cleanup"; readonly cleanup: Cleanup }
   /** `tz(Europe/Berlin)`: the zone of timestamps that have none. */
   | { readonly kind: "zone"; readonly zone: string }
+  /** `steps(4711,9000@1761440400)`: where the timestamps of one file step back. See definitions/clock-steps.ts. */
+  | { readonly kind: "steps"; readonly steps: readonly ClockStep[] }
   /** `cisco`: a message code such as `%ASA-4-106023` supplies `_level`. */
   | { readonly kind: "cisco" }
   /** `own:worker?time=ts,ms`: the name and the field mappings of a user-defined format. `reads` are the keys of its computed fields. */
@@ -42,6 +44,13 @@ export type Prefix =
   | { readonly kind: "journal" }
   /** `or(["json:[…]","gin"])`: the formats of the other records in a mixed file. */
   | { readonly kind: "mixed"; readonly others: readonly FormatSpec[] };
+
+export interface ClockStep {
+  /** The byte offset of the first line after the step. */
+  readonly start: number;
+  /** The Unix time at which the clocks were set back. Without it, timestamps that have no year start the next twelve months. */
+  readonly setBackSeconds?: number;
+}
 
 export type BaseSpec =
   /** `combined`. The name may be unknown, or need a sample, as `json` does. */

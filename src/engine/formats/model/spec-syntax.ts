@@ -11,6 +11,7 @@ import { COMPUTED_MARK, decodeFieldSets, encodeFieldSets } from "./computed-fiel
 import { FormatError } from "./format-error.js";
 import {
   type BaseSpec,
+  type ClockStep,
   COLUMN_FORMATS,
   type FieldSource,
   type FormatSpec,
@@ -23,11 +24,11 @@ import {
 } from "./format-spec.js";
 import { parseRecordSpec, type RecordKind, recordFormatString } from "./record-spec.js";
 
-const MAX_PREFIXES = MAX_WRAPPERS + 9;
+const MAX_PREFIXES = MAX_WRAPPERS + 10;
 
 /** A prefix and its colon. `syslog:2024-11` without one is the syslog format, and `syslog:` still needs its month. */
 const PREFIX =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|audit-pairs|single-quotes|cisco|(?:tz|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|audit-pairs|single-quotes|cisco|(?:tz|steps|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
 
 /** Even thousands of files have few distinct format strings. */
 const parsed = new RecoveringCache<string, FormatSpec>({
@@ -67,6 +68,7 @@ function parsePrefix(text: string): Prefix {
   if (/^own:/i.test(text)) return parseCustom(text.startsWith("own:") ? text : text.toLowerCase());
   const [, call, argument = ""] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
   if (call === "tz") return { kind: "zone", zone: argument };
+  if (call === "steps") return { kind: "steps", steps: argument.split(",").map(parseStep) };
   if (call === "pairs") return { kind: "pairs", keys: argument };
   if (call === "embedded") {
     const { columns } = parseRecords("logfmt", argument).records;
@@ -84,6 +86,13 @@ function parsePrefix(text: string): Prefix {
   if (name === "journald") return { kind: "journal" };
   const cleanup = CLEANUPS.find((known) => known === name);
   return cleanup === undefined ? { kind: "wrapper", name, ...(month && { month }) } : { kind: "cleanup", cleanup };
+}
+
+/** Parses `4711` or `4711@1761440400`. */
+function parseStep(text: string): ClockStep {
+  const [, start, seconds] = /^(\d{1,15})(?:@(\d{1,10}))?$/.exec(text) ?? [];
+  if (start === undefined) throw syntaxError(`"${text}" is not a byte offset`);
+  return { start: Number(start), ...(seconds !== undefined && { setBackSeconds: Number(seconds) }) };
 }
 
 /** Separates the mappings of a custom format from the keys that its computed fields read. */
@@ -174,6 +183,8 @@ export function printPrefix(prefix: Prefix): string {
       return prefix.kind;
     case "zone":
       return `tz(${prefix.zone})`;
+    case "steps":
+      return `steps(${prefix.steps.map(({ start, setBackSeconds }) => [start, setBackSeconds ?? []].flat().join("@")).join()})`;
     case "custom": {
       const parameters = prefix.sources.map(({ field, from, unit, layout }) =>
         [`${field}=${encodeURIComponent(from)}`, unit ?? [], layout ? `@${encodeURIComponent(layout)}` : []]

@@ -28,7 +28,7 @@ const NOTES_ON_THE_SAMPLE = new Set([
 ]);
 
 /** These are about the times of all lines, which a wrapper or a modification time can supply. */
-const NOTES_ON_THE_FILE = new Set(["no-time", "read-as-plain", "year-guessed", "date-order"]);
+const NOTES_ON_THE_FILE = new Set(["no-time", "read-as-plain", "year-guessed", "date-order", "zone-unknown"]);
 
 /** With these, a scan reports records that it could not read. */
 const REPORTS = ["unparsed-lines", "unlike-sample"];
