@@ -18,9 +18,6 @@ export interface Totals extends Omit<FileFigures, "kept"> {
 
 export const listedTime = (timeMs: number | undefined): string | null => new Date(timeMs ?? Number.NaN).toJSON();
 
-/** Returns a time such as `2026-03-02 10:15:00`, or "" for null. */
-export const shortTime = (time: string | null): string => time?.replace("T", " ").replace(/[.]\d+Z$/, "") ?? "";
-
 export function totalsOf(files: readonly FileFigures[]): Totals {
   const sum = (some: readonly FileFigures[]): number => some.reduce((total, { bytes }) => total + bytes, 0);
   const ends = files.flatMap(({ lastTime }) => lastTime ?? []).sort();

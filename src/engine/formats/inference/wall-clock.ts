@@ -1,5 +1,6 @@
 /** Reads the first and the last timestamp of a log as they are written, if they do not determine their own offset. */
 
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
@@ -73,6 +74,15 @@ class ClockReader {
   }
 }
 
+/** A node reads the clock of a log after each append, and each new format must be prepared for the interpreter. */
+const readers = new WeakMap<Format, Map<string | undefined, ClockReader>>();
+
+function readerOf(text: string, abbreviation: string | undefined): ClockReader {
+  const format = formatByName(text);
+  const byName = getOrCreate(readers, format, () => new Map());
+  return getOrCreate(byName, abbreviation, () => new ClockReader(format, abbreviation));
+}
+
 /** Returns undefined if the log has no timestamps, or if each has its offset, as `10:15:30Z` and a Unix time do. */
 export function wallClockOf(
   format: string,
@@ -83,14 +93,14 @@ export function wallClockOf(
   const text = latin1Of(head) + (tail === undefined ? "" : latin1Of(tail));
   if (!WITHOUT_OFFSET.test(text) && CLOCK.test(text)) return undefined;
   const name = AMBIGUOUS_NAME.exec(text)?.[1];
-  const reader = new ClockReader(formatByName(format), name);
+  const reader = readerOf(format, name);
   const [firstLines, lastLines] = [head, tail ?? new Uint8Array()].map((part) =>
     splitLines(part).filter((line) => !isBlank(line)),
   ) as [Uint8Array[], Uint8Array[]];
   const [first, last] = [reader.find(firstLines), reader.find(lastLines.reverse())];
   if (first === undefined && last === undefined) return undefined;
   // The name may be that of a time in a message.
-  const nameless = name === undefined ? undefined : new ClockReader(formatByName(format), undefined);
+  const nameless = name === undefined ? undefined : readerOf(format, undefined);
   const isNamed = nameless !== undefined && (nameless.find(firstLines) ?? nameless.find(lastLines)) === undefined;
   return {
     firstMs: first?.localMs,
