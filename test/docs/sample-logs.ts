@@ -49,6 +49,8 @@ const LOGS: Readonly<Record<string, Content>> = {
 
 /** Later than the last line of each log, and old enough for a node to treat that line as complete. */
 const WRITTEN = new Date("2026-03-03T00:00:00Z");
+/** The time of its last line, which shows that the log is in UTC. */
+const ERROR_LOG_WRITTEN = new Date("2026-03-02T10:16:02Z");
 
 /** Writes the named logs, or all of them, to a directory. */
 export function writeSampleLogs(folder: string, names: readonly string[] = Object.keys(LOGS)): void {
@@ -56,6 +58,7 @@ export function writeSampleLogs(folder: string, names: readonly string[] = Objec
   for (const name of names) {
     const path = join(folder, name);
     writeFileSync(path, LOGS[name]?.() ?? "");
-    utimesSync(path, WRITTEN, WRITTEN);
+    const written = name === "error.log" ? ERROR_LOG_WRITTEN : WRITTEN;
+    utimesSync(path, written, written);
   }
 }

@@ -185,15 +185,7 @@ export const REMEDIES: Readonly<
   "duplicate-name": CLUSTER,
   "clock-skew": CLUSTER,
   "client-clock": CLUSTER,
-  "no-records-in-range": [
-    {
-      log: "2026-03-02 12:30:00 INFO paid\n",
-      words: query("count(*)", "--since", "2026-03-02 10:00", "--until", "2026-03-02 11:00"),
-      remedy: /(--log-tz) that of/,
-      apply: (flag) => query("count(*)", "--since", "2026-03-02 10:00", "--until", "2026-03-02 11:00", flag, "+02:00"),
-      output: value(1),
-    },
-  ],
+  "no-records-in-range": NO_TEXT,
   "not-a-field": [{ ...respelled(TOOK, "tok:5ms", /did you mean "(\w+)"/, 1), apply: (name) => count(`${name}:5ms`) }],
   "range-as-text": [respelled(ACCESS, "192.0.2.0/24", /as in (\S+)$/, 1)],
   "unknown-unit": [{ ...respelled(TOOK, "took:>2xs", / or (\w+)$/, 1), apply: (text) => count(`took:>${text}`) }],

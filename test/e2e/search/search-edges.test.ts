@@ -40,7 +40,7 @@ test("A time range is exact to the microsecond, locally and on a cluster", async
 
 test.each([
   [
-    ["--since", "2026-03-02 11:00"],
+    ["--since", "2026-03-02 11:00", "--tz", "UTC"],
     "since 2026-03-02 11:00:00 UTC; the logs that were read go from 2026-03-02 10:00:00 to 2026-03-02 10:00:00 UTC",
   ],
   [
