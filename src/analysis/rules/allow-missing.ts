@@ -1,7 +1,7 @@
 /** `allow-missing`, with which a rule fires and resolves while a few machines are down. */
 
 import type { AlertRule } from "../../job/alert-rule.js";
-import { absenceReason, shortfallOf } from "../shortfall.js";
+import { absenceReason, type KeptNode, shortfallOf } from "../shortfall.js";
 import type { Observer, RuleResult, RunRuleQuery } from "./rule-query.js";
 
 type Allowance = NonNullable<AlertRule["allowMissing"]>;
@@ -22,8 +22,8 @@ function isAllowed(status: RuleResult["status"], allowance: Allowance): boolean 
     : absentHolders.length * 100 <= allowance.percent * holdersTotal;
 }
 
-/** For each absent machine, the Unix time up to which its logs are included, if they are. */
-export type Absences = Map<string, number | undefined>;
+/** For each absent machine, how far its logs are included, if they are. */
+export type Absences = Map<string, KeptNode | undefined>;
 
 /** Returns a runner whose results count as complete within the allowance. It adds what they lack to `absent`. */
 export function allowingMissing(
@@ -37,7 +37,11 @@ export function allowingMissing(
     // The logs of a slow machine exist, so the tick is evaluated again.
     if (result.isLate || !isAllowed(result.status, allowance)) return result;
     const { absentNodes, keptUntil } = shortfallOf(result.status, result.status.typedNotes ?? []);
-    for (const name of absentNodes) absent.set(name, keptUntil?.find(({ node }) => node === name)?.timeMs);
+    for (const name of absentNodes)
+      absent.set(
+        name,
+        keptUntil?.find(({ node }) => node === name),
+      );
     return { ...result, status: { ...result.status, state: "COMPLETED" } };
   };
   return Object.assign(allowing, { scope: run.scope });
@@ -46,7 +50,7 @@ export function allowingMissing(
 /** Names the absent machines in each observation, and so in its notifications. */
 export function namingAbsent(observer: Observer, absent: Absences = new Map()): Observer {
   if (absent.size === 0) return observer;
-  const keptUntil = [...absent].flatMap(([node, timeMs]) => (timeMs === undefined ? [] : { node, timeMs }));
+  const keptUntil = [...absent.values()].flatMap((kept) => kept ?? []);
   const omitted = absenceReason({ missing: [], absentNodes: [...absent.keys()].sort(), keptUntil });
   return (tickMs) => {
     const observation = observer(tickMs);

@@ -7,6 +7,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { ID_SUFFIX_LENGTH, idSuffix, retirementEffects } from "../cluster/member-lines.js";
+import { isLastOfItsVersion, refuseToStrandItems } from "../cluster/stranded-items.js";
 import { nodeOption } from "../options/listing.js";
 import { confirm } from "../output/confirm.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -38,17 +39,17 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
     return;
   }
   const remaining = members.filter((member) => !chosen.has(member));
+  const includesSelf = [...chosen].some(({ id }) => id === self);
+  const other = remaining.find(({ state, ephemeral, restricted }) => state === "alive" && !ephemeral && !restricted);
+  const through = includesSelf ? other?.grpc : node;
+  if (other !== undefined) await refuseToStrandItems(through, [...chosen], remaining);
   if (!yes && !(await confirm([...chosen].map((member) => describeRemoval(member, remaining)).join("\n")))) return;
   const label = nameList([...chosen].map(({ name }) => safeText(name)));
-  const other = remaining.find(({ state, ephemeral, restricted }) => state === "alive" && !ephemeral && !restricted);
-  const includesSelf = [...chosen].some(({ id }) => id === self);
   if (includesSelf && other === undefined) {
     const problem = chosen.size === 1 ? "is the only member; stop it" : "are the only members; stop them";
     throw new CommandError(EXIT.usage, `${label} ${problem} instead`);
   }
-  const counts = await withNode(includesSelf ? other?.grpc : node, (client) =>
-    Promise.all([...chosen].map(({ id }) => client.retire(id))),
-  );
+  const counts = await withNode(through, (client) => Promise.all([...chosen].map(({ id }) => client.retire(id))));
   const copies = Math.min(...counts);
   const offline = remaining.filter(({ state, restricted }) => !restricted && (state === "dead" || state === "suspect"));
   const pending = offline.map(
@@ -103,5 +104,8 @@ function matchesOf(members: readonly ListedMember[], text: string): readonly Lis
 function describeRemoval(member: ListedMember, remaining: readonly ListedMember[]): string {
   const running = member.state === "alive" ? ", which is still running" : "";
   const removal = `This permanently removes ${safeText(member.name)} (${idSuffix(member)})${running}.`;
-  return [removal, ...retirementEffects(member, remaining)].join(" ");
+  const stranded = isLastOfItsVersion(member, remaining)
+    ? ["No other member has its version, so the rules and dashboards that only it has will be lost."]
+    : [];
+  return [removal, ...retirementEffects(member, remaining), ...stranded].join(" ");
 }

@@ -27,7 +27,7 @@ export function versionProblems(members: readonly ListedMember[]): readonly Prob
           : [
               `The upgrade is unfinished: ${member.name} has ${versionText(member)}.`,
               `It shares no work with the upgraded nodes, so queries and rules on each side lack the logs of the other (${others}).`,
-              "Upgrade it, or roll the others back.",
+              "Upgrade it and keep its data directory, which has its rules and dashboards, or roll the others back.",
             ],
       ),
     );

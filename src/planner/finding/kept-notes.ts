@@ -1,6 +1,6 @@
 /** The notes on absent nodes. Those that are gone accumulate, so they share one note. */
 
-import { watermarkText } from "../../analysis/shortfall.js";
+import { OTHER_VERSION, watermarkText } from "../../analysis/shortfall.js";
 import { nameOfKeeper } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
 import { type Note, noteOf } from "../../job/note.js";
@@ -9,14 +9,23 @@ import { type HolderListing, standInOf } from "./stand-ins.js";
 /** The name of a node, and the time up to which its logs are kept. That is 0 until it has copied the existing files. */
 export type Watermark = readonly [node: string, watermarkMs: number];
 
-function absenceText(source: string, [node, watermarkMs]: Watermark, state: "down" | "gone"): string {
+function absenceText(
+  source: string,
+  [node, watermarkMs]: Watermark,
+  state: "down" | "gone" | typeof OTHER_VERSION,
+): string {
   const time = watermarkText(watermarkMs);
   const kept = watermarkMs === 0 ? "were only partly kept" : `are kept up to ${time}; later lines are missing`;
   return `${nameOfKeeper(node)} is ${state}. Its "${source}" logs ${kept}.`;
 }
 
 /** `answers` are those of the stand-ins. The note names the one that reads the logs, because it holds only while that one responds. */
-export function downNodeNote(source: string, watermark: Watermark, answers: readonly HolderListing[]): Note {
+export function downNodeNote(
+  source: string,
+  watermark: Watermark,
+  answers: readonly HolderListing[],
+  isRunning: boolean,
+): Note {
   const [node, watermarkMs] = watermark;
   const standIn = standInOf(node, answers);
   const parameters = {
@@ -24,8 +33,9 @@ export function downNodeNote(source: string, watermark: Watermark, answers: read
     source,
     time: watermarkText(watermarkMs),
     ...(standIn && { standIn: standIn.name }),
+    ...(isRunning && { cause: "version" }),
   };
-  return noteOf("kept-until", absenceText(source, watermark, "down"), [], parameters);
+  return noteOf("kept-until", absenceText(source, watermark, isRunning ? OTHER_VERSION : "down"), [], parameters);
 }
 
 /** A restricted node inherits no segments by its name, so it may still have the files that its predecessor kept. */

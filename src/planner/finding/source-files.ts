@@ -294,7 +294,11 @@ export class SourceFinder {
         const listings = [...present, ...answers];
         const gaps = sourceGapsOf(source, listings.flatMap(gapsOf));
         const keptNotes = [
-          ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark, answers)),
+          ...cutOff
+            .filter(([node]) => isDead(node))
+            .map((watermark) =>
+              downNodeNote(source, watermark, answers, running.map(keeperName).includes(watermark[0])),
+            ),
           ...goneNodeNotes(source, gone),
           ...namesakeNotes(source, gone, present),
           ...gapNotes(gaps),

@@ -46,6 +46,10 @@ test.skipIf(RELEASED === undefined).each([
       await expect.poll(counts, { timeout: LONGEST_WAIT_MS }).toEqual(countsOf(300));
       const refused = await cluster.run(reader, ["query", COUNTS]);
       expect(refused).toMatchObject({ code: 5, stderr: expect.stringMatching(/old .*kept up to .*another version/s) });
+      const { stderr } = await cluster.run(reader, ["search", "paid", "web:"]);
+      expect(stderr).toContain("old is running another version, and included up to");
+      const retired = await cluster.run(reader, ["members", "retire", "old", "--yes"]);
+      expect(retired).toMatchObject({ code: 2, stderr: expect.stringContaining("only copies of rules") });
       // The other version has the only right to rewrite its segments.
       const forgotten = await cluster.run(reader, ["forget", "secret", "web:", "--yes"]);
       expect(forgotten).toMatchObject({ code: 4, stderr: expect.stringContaining("old: runs another version") });

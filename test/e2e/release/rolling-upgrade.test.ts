@@ -85,7 +85,14 @@ async function expectExactOrNamed(node: string): Promise<void> {
   const query = await cluster.run(["query", COUNTS, "--output", "json"], node);
   if (others.length === 0) expect(JSON.parse(query.stdout)).toEqual(countsOf(NAMES));
   else expect(query).toMatchObject({ code: 5, stdout: "", stderr: expect.stringMatching(/ (another|other) version/) });
-  for (const { stderr } of [search, query]) expect(NAMES.filter((name) => stderr.includes(name))).toEqual(others);
+  for (const { stderr } of [search, query]) {
+    // A node that restarts within seconds of a removal cannot know that the file got no more lines, and says so.
+    const text = stderr.replace(/^logmr: Lines of .*: a file was removed\..*$/gm, "");
+    expect(
+      NAMES.filter((name) => text.includes(name)),
+      stderr,
+    ).toEqual(others);
+  }
 }
 
 /** Checks a cluster whose nodes have both versions. */
@@ -98,6 +105,11 @@ async function expectTwoSides(): Promise<void> {
     const known = (await jsonOf(["jobs"], node)).map(({ id }) => id);
     expect(jobs.filter((id) => known.includes(id))).toEqual([jobs[side]]);
   }
+  const canceled = await cluster.run(["cancel", jobs[1]], entries[0]);
+  expect(
+    NAMES.filter((name) => canceled.stderr.includes(name)),
+    canceled.stderr,
+  ).toEqual(older);
   for (const entry of entries) {
     const { problems } = JSON.parse((await cluster.run(["doctor", "--output", "json"], entry)).stdout);
     expect(problems.flatMap(({ code, node }) => (code === "node-outdated" ? node : []))).toEqual(older);

@@ -152,7 +152,9 @@ export class Gate {
   #lookUp(id: string | undefined, permit: Permit, decide: Decide): Cancel | undefined {
     if (id === undefined || permit.allowsAllJobs) return void decide();
     if (!isJobId(id)) return void decide(notFound(id));
-    return this.#node?.status(id, (found, silent) => decide(found ? jobRefusal(permit, found) : notFound(id, silent)));
+    return this.#node?.status(id, (found, silent) =>
+      decide(found ? jobRefusal(permit, found) : notFound(id, silent, this.#node?.view())),
+    );
   }
 
   #refusalFor(access: Access, { submitter, allowsCode }: Permit): Refusal | undefined {

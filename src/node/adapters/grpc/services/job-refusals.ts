@@ -2,6 +2,8 @@
 
 import { status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
+import type { View } from "../../../../cluster/member.js";
+import { workViewOf } from "../../../../cluster/work-view.js";
 import type { JobStatus } from "../../../../job/status.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
 import { queryErrorToMetadata } from "../../../../wire/wire-query-error.js";
@@ -73,9 +75,16 @@ function unknownJob(id: string): Refusal {
 }
 
 /** Reports a job as unknown only if every member that might have it has responded. */
-export function notFound(id: string, silent: readonly NodeId[] = []): Refusal {
+export function notFound(id: string, silent: readonly NodeId[] = [], view?: View): Refusal {
   if (silent.length === 0) return unknownJob(id);
-  const details = `job "${id}" was not found, but ${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`;
+  const otherVersions = view && workViewOf(view).otherVersions;
+  const others = view?.members.filter((member) => silent.includes(member.id) && otherVersions?.has(member.id)) ?? [];
+  const addresses = others.slice(0, MAX_LISTED).map(({ name, grpc }) => `${name} (${grpc})`);
+  const reason =
+    others.length === 0
+      ? `${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`
+      : `it may be on the members with another version; send the request to one of them: ${addresses.join(", ")}`;
+  const details = `job "${id}" was not found, but ${reason}`;
   const metadata = { job_id: id, silent: silent.slice(0, MAX_LISTED).join(","), retry_ms: String(RETRY_MS) };
   return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
 }

@@ -76,23 +76,23 @@ export function jobsService(node: NodeService, admission: JobAdmission, gate: Ga
       slot.own(admission.admitJob(clientKey, request, guarded(call, submit)));
     },
     getStatus: (call, callback) =>
-      askAbout(call, { gate, refuse: callback, ask: node.status.bind(node) }, (found) =>
+      askAbout(call, { node, gate, refuse: callback, ask: node.status.bind(node) }, (found) =>
         callback(null, { status: statusToWire(found) }),
       ),
     watchStatus: (call) => {
       const [watch, refuse] = [new StatusStream(call), (refused: Refusal): unknown => call.emit("error", refused)];
-      askAbout(call, { gate, refuse, ask: node.watch.bind(node) }, (found) => watch.show(found));
+      askAbout(call, { node, gate, refuse, ask: node.watch.bind(node) }, (found) => watch.show(found));
     },
     getResult: (call) => {
       const refuse = (refused: Refusal): unknown => call.emit("error", refused);
       const ask = call.request.preview ? node.preview.bind(node) : node.result.bind(node);
-      askAbout(call, { gate, refuse, ask }, (job) => {
+      askAbout(call, { node, gate, refuse, ask }, (job) => {
         if (job.table === undefined) refuse(noResult(job.status));
         else writeResult(call, job.status, job.table, call.request.also);
       });
     },
     cancel: (call, callback) =>
-      askAbout(call, { gate, refuse: callback, ask: node.cancel.bind(node) }, (found: JobStatus) =>
+      askAbout(call, { node, gate, refuse: callback, ask: node.cancel.bind(node) }, (found: JobStatus) =>
         callback(null, { status: statusToWire(found) }),
       ),
     list: (call, callback) => {
@@ -108,6 +108,7 @@ export function jobsService(node: NodeService, admission: JobAdmission, gate: Ga
 }
 
 interface JobQuestion<Answer> {
+  readonly node: NodeService;
   readonly gate: Gate;
   /** May return a function that withdraws the question. */
   readonly ask: (id: JobId, onAnswer: JobCallback<Answer>) => unknown;
@@ -117,12 +118,12 @@ interface JobQuestion<Answer> {
 /** Asks the node about the job of a request, and passes the answers that the caller may see to `show` until the call ends. */
 function askAbout<Answer extends JobStatus | FinishedJob>(
   call: JobCall,
-  { gate, ask, refuse }: JobQuestion<Answer>,
+  { node, gate, ask, refuse }: JobQuestion<Answer>,
   show: (answer: Answer) => void,
 ): void {
   const [id, permit] = [call.request.jobId, gate.permit(call)];
   const onAnswer: JobCallback<Answer> = (answer, silent) => {
-    if (answer === undefined) return refuse(notFound(id, silent));
+    if (answer === undefined) return refuse(notFound(id, silent, node.view()));
     const refused = jobRefusal(permit, "status" in answer ? answer.status : answer);
     return refused === undefined ? show(answer) : refuse(refused);
   };
