@@ -18,7 +18,7 @@ export type QueryErrorCode = (typeof QUERY_ERROR_CODES)[number];
 
 export interface QueryErrorDetails {
   readonly code: QueryErrorCode;
-  /** Offset into the query, in UTF-16 code units. Absent if the error is from a node of 0.2. */
+  /** Offset into the query, in UTF-16 code units. */
   readonly position?: number;
   /** For `unknown-column`: the unknown name. */
   readonly column?: string;

@@ -52,7 +52,7 @@ export interface JobRequest {
   readonly allowIncomplete: boolean;
   /**
    * With `allowIncomplete`, continues without a holder that fails, instead of waiting until the deadline. It is not
-   * part of the request's digest, and a manifest has a revision in its place.
+   * part of the request's digest, and a manifest has `mayDropHolders` in its place.
    */
   readonly dropsHolders?: true;
   /** The job is canceled when no client waits for it. It is not part of the digest, and a manifest has it as a field of its own. */

@@ -5,7 +5,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** Files that match nothing run last. `CI=true npm test` lists the time of each file. */
 const LONGEST_FIRST = [
   /\/(?:docs|pack\.long|installed-commands\.long|chaos|simulation|keeper|mutations)\.test\.ts$/,
-  /\/e2e\/.*\/(?:rolling-upgrade|corpus-since-previous|parity|masks|stored-columns|[\w-]*beside-previous)\.test\.ts$/,
+  /\/e2e\/.*\/(?:rolling-upgrade|corpus-since-previous|parity|masks|stored-columns)\.test\.ts$/,
   /\/scripts\/test\/|\/test\/(?:e2e|browser|differential|property|fuzz)\//,
 ];
 

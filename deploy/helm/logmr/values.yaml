@@ -117,7 +117,7 @@ restricted:
   # label that a kubelet cannot set, such as node-restriction.kubernetes.io/logmr.
   fullNodes:
     replicas: 3
-    # The size of each volume claim. With "", the pods use an emptyDir, and rules and dashboards are lost if all stop at once.
+    # The size of each volume claim. With "", the pods use an emptyDir, and rules and dashboards are lost if all stop at once, and in an upgrade.
     storage: 10Gi
     storageClass: ""
     # The others are as for the nodes.
