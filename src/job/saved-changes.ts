@@ -56,6 +56,9 @@ export const itemNotFound = ({ kind, name }: ItemName): SavedRefusal => ({
   message: `there is no ${kind} named ${JSON.stringify(name.slice(0, 100))}; see logmr dashboards list`,
 });
 
+/** Names are global, so a user finds out that one is taken. The message reveals nothing else about a hidden rule or item. */
+export const nameUnavailable = (name: string): string => `the name ${name} is not available; choose another name`;
+
 /** `version` is that of an {@link ApplyRequest}. */
 export function applyRefusal(
   stored: readonly Saved[],

@@ -9,6 +9,7 @@ import {
   type ItemName,
   itemNotFound,
   nameOfItem,
+  nameUnavailable,
   type SavedChange,
   type SavedRefusal,
 } from "../../job/saved-changes.js";
@@ -60,7 +61,8 @@ export const visibleItems = (table: AlertTable, editor: Editor): readonly Saved[
 
 function ownerRefusal(entry: LiveItem | undefined, editor: Editor): ChangeRefusal | undefined {
   if (entry === undefined || editor.isAdmin) return undefined;
-  if (entry.value.owner === editor.applier?.name && isVisible(entry, editor)) return undefined;
+  if (!isVisible(entry, editor)) return { code: "forbidden", message: nameUnavailable(entry.name) };
+  if (entry.value.owner === editor.applier?.name) return undefined;
   const problem = `the ${entry.kind} ${entry.name} belongs to another user; only that user or an admin can change it`;
   return { code: "forbidden", message: `${problem}. Save a copy under another name` };
 }

@@ -6,6 +6,7 @@ import { shownLabels } from "../../job/alert-labels.js";
 import type { AlertRule, RuleSet } from "../../job/alert-rule.js";
 import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { type Mask, maskWithout } from "../../job/masks.js";
+import { nameUnavailable } from "../../job/saved-changes.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
 import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
@@ -62,6 +63,7 @@ function ownerRefusal(
   { applier, isAdmin }: Editor,
 ): ChangeRefusal | undefined {
   if (entry === undefined || isAdmin || isOwnRule(table, entry, applier)) return undefined;
+  if (!isVisible(table, entry, applier?.sources ?? "all", applier?.mask)) return forbidden(nameUnavailable(entry.name));
   return forbidden(`the rule ${entry.name} belongs to another user; only that user or an admin can change it`);
 }
 

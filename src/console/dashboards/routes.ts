@@ -9,7 +9,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openSavedStore } from "../../client/open-saved-store.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
 import type { Dashboard, Item, Saved, SavedKind } from "../../job/dashboard.js";
-import { findItem, type ItemName, nameOfItem } from "../../job/saved-changes.js";
+import { findItem, type ItemName, itemNotFound, nameOfItem, nameUnavailable } from "../../job/saved-changes.js";
 import { failureOf, HttpError } from "../../service/failure.js";
 import { choice, object, required, text } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
@@ -25,9 +25,11 @@ import { saveEdit } from "./save-edit.js";
 const storeOf = ({ dashboards, cluster }: Scope): Promise<SavedStore> =>
   openSavedStore({ file: dashboards, node: cluster?.addresses.join(), isLocal: cluster === undefined });
 
+const isConfined = ({ cluster, inputs }: Scope): boolean => cluster !== undefined && inputs.length > 0;
+
 /** A console for some sources of a cluster has only the items that read nothing else. */
 function isInScope(scope: Scope, item: Item): boolean {
-  if (scope.cluster === undefined || scope.inputs.length === 0) return true;
+  if (!isConfined(scope)) return true;
   const sources = sourcesOfItem(item);
   const limits = confinementOf(scope);
   return sources !== "all" && sources.every((name) => permitsSource(limits, name.includes(":") ? name : `${name}:`));
@@ -35,9 +37,17 @@ function isInScope(scope: Scope, item: Item): boolean {
 
 /** Throws an {@link HttpError} if an item with this name is stored, but the console does not show it. */
 async function checkStored(scope: Scope, store: SavedStore, name: ItemName): Promise<void> {
-  if (scope.cluster === undefined || scope.inputs.length === 0) return;
+  const stored = isConfined(scope) ? findItem(await store.list(), name) : undefined;
+  if (stored !== undefined && !isInScope(scope, stored)) {
+    throw new HttpError({ status: 403, code: "forbidden", message: nameUnavailable(name.name) });
+  }
+}
+
+/** Throws the same {@link HttpError} for an item that the console does not show, and for one that does not exist. */
+async function checkShown(scope: Scope, store: SavedStore, name: ItemName): Promise<void> {
+  if (!isConfined(scope)) return;
   const stored = findItem(await store.list(), name);
-  if (stored !== undefined && !isInScope(scope, stored)) throw outOfScope(name);
+  if (stored === undefined || !isInScope(scope, stored)) throw new HttpError({ status: 404, ...itemNotFound(name) });
 }
 
 const outOfScope = ({ kind, name }: ItemName): HttpError =>
@@ -168,7 +178,7 @@ const deleteRoute = (kind: SavedKind): Route =>
     isQuick: true,
     async run({ name, version }, scope) {
       const store = await storeOf(scope);
-      await checkStored(scope, store, { kind, name });
+      await checkShown(scope, store, { kind, name });
       return await store.delete({ kind, name, version });
     },
   });

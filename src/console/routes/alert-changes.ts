@@ -6,12 +6,13 @@ import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { fieldSetsOf } from "../../engine/front/format-spec.js";
 import { masksOf, withMasks } from "../../job/masks.js";
+import { nameUnavailable } from "../../job/saved-changes.js";
 import { HttpError } from "../../service/failure.js";
 import { integer, required, text, textsByName } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
 import { nodeOf, type Scope } from "../../service/scope.js";
 import { checkSources } from "../../sources/model/confinement.js";
-import { findRule, visibleRules } from "./alerts.js";
+import { findRule, isVisibleRule, visibleRules } from "./alerts.js";
 
 const FILE = "the console";
 const MAX_SILENCE_MINUTES = 365 * 24 * 60;
@@ -36,7 +37,8 @@ const saveRoute = jsonRoute({
     if (rule === undefined || another !== undefined || receivers.length > 0)
       throw usage("the console saves one rule at a time; use logmr alerts apply for receivers");
     checkSources(rule.sources);
-    const current = (await call(scope, (alerts) => alerts.list())).find(({ name }) => name === rule.name);
+    const stored = (await call(scope, (alerts) => alerts.list())).find(({ name }) => name === rule.name);
+    const current = stored && isVisibleRule(scope, stored) ? stored : undefined;
     if (current?.appliedAt !== appliedAt) {
       const change = current === undefined ? "was deleted" : `was changed by ${current.appliedBy ?? "someone else"}`;
       const message =
@@ -45,7 +47,8 @@ const saveRoute = jsonRoute({
           : `${rule.name} ${change} in the meantime; open it again`;
       throw new HttpError({ status: 409, code: "conflict", message });
     }
-    if (current !== undefined) findRule(await visibleRules(scope), rule.name);
+    if (stored !== current)
+      throw new HttpError({ status: 403, code: "forbidden", message: nameUnavailable(rule.name) });
     // The rule was written for the fields that the console shows.
     const format = withMasks(
       fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format,

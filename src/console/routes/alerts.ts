@@ -11,12 +11,11 @@ import { type Emit, eventRoute, jsonRoute } from "../../service/route.js";
 import { confinementOf, isMaskedEnough, nodeOf, type Scope } from "../../service/scope.js";
 import { permitsSource } from "../../sources/model/confinement.js";
 
+export const isVisibleRule = (scope: Scope, { rule }: ListedRule): boolean =>
+  isMaskedEnough(scope, rule.mask) && rule.sources.every((source) => permitsSource(confinementOf(scope), source));
+
 export async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
-  const limits = confinementOf(scope);
-  const rules = await listAlerts(nodeOf(scope));
-  return rules.filter(
-    ({ rule }) => isMaskedEnough(scope, rule.mask) && rule.sources.every((source) => permitsSource(limits, source)),
-  );
+  return (await listAlerts(nodeOf(scope))).filter((rule) => isVisibleRule(scope, rule));
 }
 
 /** Throws an {@link HttpError} if there is no such rule. */

@@ -13,6 +13,7 @@ const FILE = `pods:${SHOP}/app/0.log`;
 const LINK = `pods:${SHOP}/link/file.log`;
 const DENIED = /does not have permission/;
 const NO_FILE = /no file of/;
+const NAME_TAKEN = /the name ledger is not available/;
 const NO_RULE = /there is no rule/;
 const NO_ITEM = /no (dashboard|view) named/;
 const count = (n: number): RegExp => new RegExp(`^{"n":${n}}\n`);
@@ -90,13 +91,13 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   members: [[[], /pods/]],
   "members retire": [[["b", "--yes"], /permission|local|data directory/]],
   sources: [[[], /shop_cart/]],
-  "alerts apply": [[["$RULE"], /belongs to another user/]],
+  "alerts apply": [[["$RULE"], NAME_TAKEN]],
   "alerts list": [[["--output", "json"], /shop_cart/]],
   "alerts delete": [[["ledger"], NO_RULE]],
   "alerts silence": [[["ledger"], NO_RULE]],
   "alerts send-test": [[["ledger"], /no receiver named/]],
   "alerts test": [[["$RULE", "--since", "2m", "--output", "json"], /ledger/]],
-  "dashboards apply": [[["$SAVED"], /belongs to another user/]],
+  "dashboards apply": [[["$SAVED"], NAME_TAKEN]],
   "dashboards list": [[[], /for-shop/]],
   "dashboards show": [[["ledger"], NO_ITEM]],
   "dashboards delete": [[["ledger"], NO_ITEM]],
@@ -166,23 +167,20 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   "dashboards/panels": [
     [{ dashboard: { name: "all", sources: ["pods"], variables: ["namespace"], panels: PANELS } }, /shop_cart/],
   ],
-  "dashboards/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
+  "dashboards/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, NAME_TAKEN]],
   "dashboards/edit": [
     [{ base: { name: "ledger" }, definition: { name: "ledger", sources: ["pods"] } }, /"theirs":"deleted"/],
-    [
-      { base: { name: "ledger" }, definition: { name: "ledger", sources: ["pods"] }, side: "mine" },
-      /belongs to another user/,
-    ],
+    [{ base: { name: "ledger" }, definition: { name: "ledger", sources: ["pods"] }, side: "mine" }, NAME_TAKEN],
   ],
   "dashboards/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],
-  "views/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
+  "views/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, NAME_TAKEN]],
   "views/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],
   alerts: [[{}, /shop_cart/]],
   "alerts/backtest": [
     [{ name: "ledger" }, NO_RULE],
     [{ name: "own", since: "2m" }, /backtest/],
   ],
-  "alerts/save": [[{ rules: ruleOf("ledger", "pods") }, /belongs to another user/]],
+  "alerts/save": [[{ rules: ruleOf("ledger", "pods") }, NAME_TAKEN]],
   "alerts/silence": [[{ name: "ledger", minutes: 1 }, NO_RULE]],
   "alerts/delete": [[{ name: "ledger" }, NO_RULE]],
   "alerts/receivers": [[{}, /\[\]/]],
@@ -240,7 +238,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Jobs/List": [[{}, /pods/]],
   "/logmr.v1.Jobs/Cancel": ON_JOBS,
   "/logmr.v1.Tail/Follow": [[{ query: { inputs: ["pods:", "links:", "web:"] } }, /shop_live paid/]],
-  "/logmr.v1.Alerts/ApplyRules": [[{ file: "rules.yaml", yaml: ruleOf("ledger", "pods") }, /belongs to another user/]],
+  "/logmr.v1.Alerts/ApplyRules": [[{ file: "rules.yaml", yaml: ruleOf("ledger", "pods") }, NAME_TAKEN]],
   "/logmr.v1.Alerts/ListRules": [[{}, /shop_cart/]],
   "/logmr.v1.Alerts/ListReceivers": "lists the receivers, which all users share",
   "/logmr.v1.Alerts/TestReceiver": [[{ name: "ledger" }, /no receiver named/]],
@@ -248,9 +246,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", duration_ms: 1000 }, NO_RULE]],
   "/logmr.v1.Alerts/AddSilence": [[{ name: "ledger", duration_ms: 1000 }, NO_RULE]],
   "/logmr.v1.Alerts/EndSilence": [[{ name: "ledger", id: "0" }, NO_RULE]],
-  "/logmr.v1.Dashboards/ApplyDashboards": [
-    [{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, /belongs to another user/],
-  ],
+  "/logmr.v1.Dashboards/ApplyDashboards": [[{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, NAME_TAKEN]],
   "/logmr.v1.Dashboards/ListDashboards": [[{}, /for-shop/]],
   "/logmr.v1.Dashboards/DeleteDashboard": [[{ name: "ledger" }, NO_ITEM]],
   ...forbidden("Alerts", ["DeleteReceiver"]),
