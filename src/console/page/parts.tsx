@@ -61,6 +61,22 @@ export const Head = ({ names }: { readonly names: readonly string[] }): JSX.Elem
   </thead>
 );
 
+/** A table whose rows wrap on a phone, where each cell but the first has the name of its column. See {@link Head} for `names`. */
+export function WrappingGrid(
+  props: Children & { readonly label: string; readonly names: readonly string[] },
+): JSX.Element {
+  const { label, names, children } = props;
+  const labels = names.map((name, index) => [`--column-${index + 1}`, JSON.stringify(name.replace(/^>/, ""))]);
+  return (
+    <div class="grid-wraps" style={Object.fromEntries(labels)}>
+      <Grid label={label}>
+        <Head names={names} />
+        {children}
+      </Grid>
+    </div>
+  );
+}
+
 interface ButtonProps extends Children {
   readonly kind?: "primary" | "quiet" | "";
   readonly isExpanded?: boolean;

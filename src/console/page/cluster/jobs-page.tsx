@@ -8,7 +8,7 @@ import type { JobResultEvent } from "../../routes/jobs.js";
 import { messageOf, request, stream } from "../api.js";
 import { bytes, count, duration, listed } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, Caveats, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
+import { Button, Card, Caveats, CommandBox, Meter, Problem, ProgressText, WrappingGrid } from "../parts.js";
 import type { Polled } from "../requests.js";
 import { ResultTable } from "../result-table.js";
 import { clusterCommand, status } from "../status.js";
@@ -200,8 +200,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
   if (jobs.length === 0) return <Card title="Finished jobs" note="none" />;
   return (
     <Card title="Finished jobs" note={count(jobs.length)}>
-      <Grid label="Finished jobs">
-        <Head names={["Query", "Result", ">Size", ">Took", ">Submitted"]} />
+      <WrappingGrid label="Finished jobs" names={["Query", "Result", ">Size", ">Took", ">Submitted"]}>
         <tbody>
           {newest.map((job, index) => {
             const isOpen = job.id === openId;
@@ -237,7 +236,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
             );
           })}
         </tbody>
-      </Grid>
+      </WrappingGrid>
       {jobs.length > limit && (
         <p class="page-tools">
           <Button onClick={() => setLimit(limit * 4)}>Show older jobs</Button>

@@ -10,7 +10,7 @@ import type { ListedFile } from "../../../service/operations/sources.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
 import { bytes, counted, duration, listed } from "../format.js";
 import { href } from "../location.js";
-import { Card, CommandBox, Dot, Grid, Head, Verdict } from "../parts.js";
+import { Card, CommandBox, Dot, Grid, Head, Verdict, WrappingGrid } from "../parts.js";
 import { isReachable, status } from "../status.js";
 import { clock } from "../times.js";
 import { Findings, KeptLogs, toneOfProblem, useDiagnosis } from "./findings.js";
@@ -104,8 +104,7 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
       title="Nodes"
       note={isReachable.value ? `${members.length - absent.length} of ${members.length} up` : "state unknown"}
     >
-      <Grid label="Nodes">
-        <Head names={["Node", "State", ">Reads", ">Disk free", ">Threads", ">Version"]} />
+      <WrappingGrid label="Nodes" names={["Node", "State", ">Reads", ">Disk free", ">Threads", ">Version"]}>
         {zones.map((zone) => (
           <tbody key={zone}>
             {zones.join() !== "" && (
@@ -128,7 +127,7 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
             )}
           </tbody>
         ))}
-      </Grid>
+      </WrappingGrid>
       {usage.size > 0 && shown.some(({ id, state }) => state === "alive" && !usage.has(id)) && (
         <p class="page-empty">
           Figures are blank for the nodes that the console cannot connect to. With local access, it reaches only its own

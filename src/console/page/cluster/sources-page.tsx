@@ -6,7 +6,7 @@ import { groupByLog, type LogFiles, totalsOf } from "../../../base/log-totals.js
 import type { ListedFile, SourceListing } from "../../../service/operations/sources.js";
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";
+import { Button, Card, Caveats, Problem, WrappingGrid } from "../parts.js";
 import type { Polled } from "../requests.js";
 import { status } from "../status.js";
 import { stampOf, zoneName } from "../times.js";
@@ -105,8 +105,7 @@ function Logs({
   const { isLocal } = status.value;
   const figures = [">Files", ">Size", `>First line (${zoneName()})`, `>Last line (${zoneName()})`];
   return (
-    <Grid label={label}>
-      <Head names={["Log", "Format", ...(isLocal ? [] : ["Nodes"]), ...figures, ">Open in"]} />
+    <WrappingGrid label={label} names={["Log", "Format", ...(isLocal ? [] : ["Nodes"]), ...figures, ">Open in"]}>
       <tbody>
         {rows.map(({ current: { input }, holders, files, ...log }) => (
           <tr key={`${input} ${holders}`}>
@@ -123,6 +122,6 @@ function Logs({
           </tr>
         ))}
       </tbody>
-    </Grid>
+    </WrappingGrid>
   );
 }
