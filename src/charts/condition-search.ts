@@ -17,6 +17,10 @@ const ERROR_LEVEL = /^(?:error|fatal)$/i;
 /** For example, `status:`. */
 export const fieldPrefix = (field: string): string => fieldTerm(field, "x").slice(0, -1);
 
+/** In a search, `level:` tests `_level`. A log's own `level` may have other values, such as `WARNING` or `30`. */
+export const isSearchable = (field: string | null | undefined): field is string =>
+  typeof field === "string" && field.toLowerCase() !== "level";
+
 /** Returns the tone of a value of a level field. */
 export function toneOfLevel(field: string | null, value: string): "error" | "warn" | undefined {
   if (!LEVEL_FIELD.test(field ?? "")) return undefined;
@@ -34,13 +38,16 @@ interface Comparison {
   readonly operator: string;
   /** Alternatives. */
   readonly values: readonly string[];
+  /** Whether SQL orders the values as text, which a search cannot. */
+  readonly isText: boolean;
 }
 
 /** Recognizes `field OPERATOR literal`, its mirror image, and `field IN (literals)`. */
 function comparisonOf(condition: Expression, fieldOf: FieldOf): Comparison | undefined {
   const compare = (left: Expression, operator: string, right: readonly Expression[]): Comparison | undefined => {
     const [field, values] = [fieldOf(left), right.flatMap((one) => literalOf(one) ?? [])];
-    return field === null || values.length < right.length ? undefined : { field, operator, values };
+    const isText = right.some(({ kind }) => kind === "string");
+    return field === null || values.length < right.length ? undefined : { field, operator, values, isText };
   };
   if (condition.kind === "in") return compare(condition.operand, "=", condition.candidates);
   if (condition.kind !== "binary") return undefined;
@@ -52,7 +59,7 @@ const exactly = (...terms: readonly string[]): LineFilter => ({ terms, isExact: 
 
 /** Selects the records that have a field. */
 export const presentFilter = (field: string | undefined): LineFilter =>
-  field === undefined ? UNKNOWN_FILTER : exactly(`${fieldPrefix(field)}*`);
+  isSearchable(field) ? exactly(`${fieldPrefix(field)}*`) : UNKNOWN_FILTER;
 
 /** SQL compares text exactly, whereas a term without a capital also matches other spellings. Levels have only one. */
 export const mayHaveCaseTwins = (field: string, value: string): boolean =>
@@ -64,14 +71,15 @@ export const mayHaveCaseTwins = (field: string, value: string): boolean =>
 /** In SQL, a negated test is still false for NULL. */
 const negated = (field: string, term: string): LineFilter => exactly(`${fieldPrefix(field)}*`, `-${term}`);
 
-function comparisonFilter({ field, operator, values }: Comparison, isNegated: boolean): LineFilter {
+function comparisonFilter({ field, operator, values, isText }: Comparison, isNegated: boolean): LineFilter {
+  if (!isSearchable(field)) return UNKNOWN_FILTER;
   const prefix = fieldPrefix(field);
   const texts = values.map((value) => fieldTerm(field, value, mayHaveCaseTwins(field, value)).slice(prefix.length));
   if (operator === "=" || operator === "<>") {
     const term = prefix + (texts.length === 1 ? texts.join() : `(${texts.join(" OR ")})`);
     return isNegated === (operator === "=") ? negated(field, term) : exactly(term);
   }
-  if (MIRRORED[operator] === undefined || !/^-?\d+(?:\.\d+)?$/.test(values.join())) return UNKNOWN_FILTER;
+  if (MIRRORED[operator] === undefined || isText || !/^-?\d+(?:\.\d+)?$/.test(values.join())) return UNKNOWN_FILTER;
   const term = `${prefix}${operator}${values.join()}`;
   return isNegated ? negated(field, term) : exactly(term);
 }
@@ -89,7 +97,7 @@ export function filterOf(condition: Expression | null, fieldOf: FieldOf, isNegat
     return parts.every(({ isExact }) => isExact) ? exactly(`(${alternatives.join(" OR ")})`) : UNKNOWN_FILTER;
   }
   const field = "operand" in condition ? fieldOf(condition.operand) : null;
-  if (field === null) return UNKNOWN_FILTER;
+  if (!isSearchable(field)) return UNKNOWN_FILTER;
   if (condition.kind === "is-null") return exactly(`${isNegated ? "" : "-"}${fieldPrefix(field)}*`);
   const term = rangeOrPattern(condition);
   if (term === undefined) return UNKNOWN_FILTER;

@@ -11,7 +11,7 @@ import {
   type SeriesColor,
   UNKNOWN_FILTER,
 } from "./chart-model.js";
-import { fieldPrefix, mayHaveCaseTwins, toneOfLevel } from "./condition-search.js";
+import { fieldPrefix, isSearchable, mayHaveCaseTwins, toneOfLevel } from "./condition-search.js";
 
 export type Row = readonly Cell[];
 
@@ -74,7 +74,7 @@ export function labelerOf(shape: ChartShape, { columns }: ChartTable, groups: re
   };
   const filterAt = (cell: Cell, place: number): LineFilter => {
     const [field, conditions] = [shape.labels[place]?.field ?? null, conditionAt(cell, place)];
-    if (field === null) return { ...UNKNOWN_FILTER, conditions };
+    if (!isSearchable(field)) return { ...UNKNOWN_FILTER, conditions };
     const text = textOf(cell, place);
     // The result does not show the spellings of the groups that it has dropped.
     const matchesCase = hasCaseTwins[place] || (shape.dropsRows && mayHaveCaseTwins(field, text));

@@ -1,7 +1,7 @@
 /** The lines behind anything on the screen. Links, tabs, downloads, commands and new rules all derive from one selection. */
 
 import { sqlTime } from "../base/sql-text.js";
-import { NODE, parseSearch, withTerm } from "../engine/front/search.js";
+import { fieldTestsOf, NODE, parseSearch, withTerm } from "../engine/front/search.js";
 import type { ChartShape, LineFilter, Span } from "./chart-model.js";
 
 interface Scope {
@@ -35,6 +35,8 @@ export interface ChartOrigin {
   readonly range: Span | undefined;
   /** Whether the query skipped lines that do not parse, which a search finds. */
   readonly skipsLines?: boolean | undefined;
+  /** Whether values that do not fit their column's type became NULL. For a search, such a field is present. */
+  readonly dropsValues?: boolean | undefined;
 }
 
 /** A line that does not parse has only the fields of its file. */
@@ -43,10 +45,17 @@ function needsOwnField(term: string): boolean {
   return root.kind === "field" && !root.name.startsWith("_") && root.name !== NODE && root.name !== "level";
 }
 
+const testsPresence = (term: string): boolean =>
+  fieldTestsOf(parseSearch(term).root).some(({ value }) => value.kind === "word" && value.text === "*");
+
 /** Returns undefined if no search selects exactly the lines of the filter. */
-function searchOf({ search, skipsLines }: ChartOrigin, { terms, isExact }: LineFilter): string | undefined {
+function searchOf(
+  { search, skipsLines, dropsValues }: ChartOrigin,
+  { terms, isExact }: LineFilter,
+): string | undefined {
   try {
     if (!isExact || (skipsLines && !terms.some(needsOwnField))) return undefined;
+    if (dropsValues && terms.some(testsPresence)) return undefined;
     return parseSearch(terms.reduce((text, term) => withTerm(parseSearch(text), term), search)).text;
   } catch {
     // The search exceeds a limit of its syntax.

@@ -4,6 +4,7 @@ import type { Caller } from "../client/caller.js";
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import type { Credential } from "../credentials/certificates.js";
+import type { MaskChoice } from "../job/default-mask.js";
 import { type Mask, masksOf, maskWithout } from "../job/masks.js";
 import { listInputs } from "../sources/local/inputs.js";
 import { type Confinement, checkSources } from "../sources/model/confinement.js";
@@ -17,6 +18,8 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly inputs: readonly string[];
   /** Whether the user has chosen no mask, and `format` has the default one. Whole lines may then be masked after a search. */
   readonly hasOnlyDefaultMask?: boolean;
+  /** The value of `--mask`. `format` has its kinds, but not whether it turns off the default mask. */
+  readonly mask?: MaskChoice | undefined;
   /** The path of the user's country database. */
   readonly countries: string | undefined;
   /** The file with the dashboards and views. By default, a cluster stores them, or the user's configuration directory. */

@@ -236,6 +236,31 @@ describeInChromium("A number in the console", ({ visit }) => {
     );
   });
 
+  it("omits lines without a timestamp behind a chart that did, and masks secrets only in a saved report", async () => {
+    const file = join(processes.directory, "undated.log");
+    const secret = "cannot use postgres://shop:hunterhunter@db";
+    const undated = `${JSON.stringify({ level: "error", msg: secret, user: "ada" })}\n`;
+    const dated = LINES.slice(0, 60);
+    writeFileSync(file, [...dated.slice(0, 30).map(jsonOf), undated, ...dated.slice(30).map(jsonOf)].join(""));
+    const own = await startConsole(processes, [file]);
+    const tab = await visit(own.url);
+    page = tab.page;
+    const go = (path: string, values = {}) =>
+      page.goto(`${own.url.split("#")[0]}#/${path}?${new URLSearchParams(values)}`);
+    await go("query", { ...RANGE, sql: "SELECT user, count(*) GROUP BY 1" });
+    await page.locator(".label-bars").getByTitle("ada", { exact: true }).click();
+    await expect.poll(() => page.url(), { timeout: 60_000 }).toContain("_time%3A*");
+    const count = dated.filter(({ user }) => user === "ada").length;
+    await page.locator(".total", { hasText: new RegExp(`^${count} lines`) }).waitFor();
+    await go("report");
+    await page.frameLocator("iframe").getByText("hunterhunter").first().waitFor({ state: "attached" });
+    const { text } = await downloaded(button("Save"));
+    expect([text.includes("postgres://shop:"), text.includes("hunterhunter")]).toEqual([true, false]);
+    expect(tab.errors).toEqual([]);
+    await page.close();
+    await own.stop();
+  });
+
   it("counts the patterns that it marks as new, even without earlier lines", async () => {
     await open("explore", { tab: "patterns" });
     await page.locator(".pattern .pill").waitFor();

@@ -11,7 +11,7 @@ import { noteLocalFlags } from "../options/local-flags.js";
 import type { QueryFlags } from "../options/query-options.js";
 
 export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> &
-  Pick<Scope, "dashboards">;
+  Pick<Scope, "dashboards" | "mask">;
 
 const UNSEEN: ClusterView = { addresses: [], node: "", members: [], changes: [] };
 
@@ -25,7 +25,7 @@ export async function openScope(
   flags: ScopeFlags,
   hasOwnRights = true,
 ): Promise<() => Scope> {
-  const { format, threads, memory: memoryBytes, dashboards } = flags;
+  const { format, threads, memory: memoryBytes, dashboards, mask } = flags;
   const watch = hasOwnRights ? await checkInputs(inputs, flags) : undefined;
   if (watch !== undefined || !hasOwnRights) noteLocalFlags(flags);
   const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
@@ -37,6 +37,7 @@ export async function openScope(
       command,
       inputs,
       format,
+      mask,
       threads,
       memoryBytes,
       countries,

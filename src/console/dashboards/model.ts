@@ -133,6 +133,8 @@ export interface PanelEvent {
   readonly search: string;
   /** Whether the query skipped lines that do not parse. */
   readonly skipsLines: boolean;
+  /** Whether some values did not fit their column's type, and became NULL. */
+  readonly dropsValues: boolean;
   /** The fields of the filter and the variables that the panel's logs lack. Their terms are ignored. */
   readonly ignoredFields: readonly string[];
   /** The panel is partial if `missing` or `absentNodes` is not empty. */

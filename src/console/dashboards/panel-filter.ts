@@ -3,6 +3,7 @@
 import { allOf } from "../../analysis/search/matches.js";
 import { searchScopeOf } from "../../analysis/search/with-predicate.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
+import { mayHaveCaseTwins } from "../../charts/condition-search.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldTerm, NODE, parseSearch, type Search, SearchCompiler } from "../../engine/front/search.js";
 
@@ -25,6 +26,8 @@ export class PanelFilter {
   readonly #fields: Snapshot["fields"];
   /** The SQL of the node, or of the directory that stands for it among local files. */
   readonly #node: string;
+  /** All values of a variable in the range, if they are known. */
+  readonly valuesOf = new Map<string, readonly string[]>();
 
   private constructor(compiler: SearchCompiler, selection: Selection, fields: Snapshot["fields"], node: string) {
     this.compiler = compiler;
@@ -84,9 +87,17 @@ export class PanelFilter {
     ];
     return {
       condition: allOf(...kept.map(({ search }) => this.compiler.predicate(search)), ...tests),
-      terms: [...kept.map(({ text }) => text), ...set.map(([name, value]) => fieldTerm(this.columnOf(name), value))],
+      terms: [...kept.map(({ text }) => text), ...set.map(([name, value]) => this.#termOf(name, value))],
       ignoredFields: [...new Set(lacking)],
     };
+  }
+
+  /** A plain term is easier to read, but ignores case. It is used only if the value has no other spelling. */
+  #termOf(variable: string, value: string): string {
+    const column = this.columnOf(variable);
+    const isTwin = (other: string): boolean => other !== value && other.toLowerCase() === value;
+    const hasTwins = this.valuesOf.get(variable)?.some(isTwin) ?? true;
+    return fieldTerm(column, value, hasTwins && mayHaveCaseTwins(column, value));
   }
 }
 

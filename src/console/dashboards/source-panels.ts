@@ -68,8 +68,9 @@ export async function emitSourcePanels(
     const source = new SourcePanels({ snapshot, frame: zoned, filter, compareMs: request.compareMs, emit });
     const scan = new SharedScan(snapshot, zoned, filter.compiler);
     await scan.run([
-      ...own.flatMap((panel) => source.panelQueries(panel, "logs")),
+      // The searches of the panels' links depend on the values.
       ...(isViewers ? variables.map((name) => source.valuesQuery(name)) : []),
+      ...own.flatMap((panel) => source.panelQueries(panel, "logs")),
       ...(isViewers && markers !== undefined ? [source.markersQuery(markers)] : []),
     ]);
     await scan.run(source.recounted.flatMap((panel) => source.panelQueries(panel, "records()")));
@@ -126,6 +127,7 @@ class SourcePanels {
       shiftMs: 0,
       async onOutcome(outcome) {
         const all = "table" in outcome ? outcome.table.rows.map(([text]) => String(text)) : [];
+        if ("table" in outcome && all.length <= MAX_VALUES) filter.valuesOf.set(variable, all);
         await emit({ type: "values", variable, values: all.slice(0, MAX_VALUES), hasMore: all.length > MAX_VALUES });
       },
     };
@@ -182,6 +184,7 @@ class SourcePanels {
       inputs: snapshot.names,
       search: terms.reduce((text, term) => withTerm(parseSearch(text), term), search.text),
       skipsLines: panel.sql !== undefined && table.counters.unparsed > 0,
+      dropsValues: table.counters.malformedFields > 0,
       ignoredFields,
       coverage: coverageOf({ status, notes: allNotes, skippedBytes, bytes: table.counters.bytes }),
     };

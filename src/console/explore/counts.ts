@@ -85,7 +85,7 @@ export async function countLines(
     .map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
 
   return {
-    counts: { ...totals, facets: orderedFacets(facets, totals.lines) },
+    counts: { ...totals, facets: orderedFacets(facets, totals.lines), ...(timeless > 0 && { hasUndated: true }) },
     origins: also[columns.length]?.table,
   };
 }

@@ -79,6 +79,8 @@ export interface Counts {
   /** Null if no match has a timestamp and there is no time range. */
   readonly histogram: Histogram | null;
   readonly facets: readonly Facet[];
+  /** Set if some matches have no timestamp, and the time range applies to their neighbors. SQL excludes them from a range. */
+  readonly hasUndated?: true;
   /** Set while only the newest part of the range has been counted. */
   readonly partialSinceMs?: number;
 }

@@ -4,13 +4,23 @@ import type { JSX, TargetedEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ReportMessage } from "../../base/report-message.js";
 import type { ReportEvent } from "../../service/operations/report.js";
+import { messageOf, stream } from "./api.js";
 import { params, setParams } from "./location.js";
-import { Button, Caveats, Problem, ProgressText, SelectionControls, selection, selectionWords } from "./parts.js";
+import {
+  Button,
+  Caveats,
+  Problem,
+  ProgressText,
+  type Selection,
+  SelectionControls,
+  selection,
+  selectionWords,
+} from "./parts.js";
 import { save } from "./save.js";
 import { linkOf } from "./selection-links.js";
 import { commandLine, status } from "./status.js";
 import { zoneName } from "./times.js";
-import { copy } from "./toast.js";
+import { copy, toast } from "./toast.js";
 import { useEvents } from "./use-stream.js";
 
 export function ReportPage(): JSX.Element {
@@ -22,7 +32,7 @@ export function ReportPage(): JSX.Element {
     if (shownKey.current !== undefined) setParams({ filters: undefined }, { replace: true });
     shownKey.current = key;
   }, [key]);
-  const { events, isRunning, elapsedMs, error } = useEvents<ReportEvent>("report", selected);
+  const { events, isRunning, elapsedMs, error } = useEvents<ReportEvent>("report", { ...selected, showSecrets: true });
   const html = events.report?.html;
   const { doneBytes = 0, totalBytes = 0 } = events.progress ?? {};
   const inputs = selected.inputs.length > 0 ? selected.inputs : status.value.inputs;
@@ -38,7 +48,7 @@ export function ReportPage(): JSX.Element {
       <div class="page-tools">
         <h1 class="grow">Report</h1>
         <SelectionControls />
-        {html !== undefined && <Button onClick={() => void save("report.html", new Blob([html]))}>Save</Button>}
+        {events.report !== undefined && <SaveButton selected={selected} shown={events.report} />}
         <Button onClick={() => copy(command(), "Command")}>Copy command</Button>
       </div>
       <Problem text={error} />
@@ -56,6 +66,34 @@ export function ReportPage(): JSX.Element {
       {html !== undefined && <Frame key={html} html={html} onLines={openLines} />}
     </div>
   );
+}
+
+interface SaveProps {
+  readonly selected: Selection;
+  readonly shown: Extract<ReportEvent, { readonly type: "report" }>;
+}
+
+/** A saved report is shared, so it is built again with the default mask. Throws like `request`. */
+async function saveReport({ selected, shown }: SaveProps): Promise<void> {
+  const write = (html: string): Promise<void> => save("report.html", new Blob([html]));
+  if (!shown.showsSecrets) return await write(shown.html);
+  for await (const event of stream<ReportEvent>("report", { ...selected, since: shown.since, until: shown.until })) {
+    if (event.type !== "report") continue;
+    await write(event.html);
+    toast("Secrets are masked in the saved report.");
+  }
+}
+
+function SaveButton(props: SaveProps): JSX.Element {
+  const [isSaving, setSaving] = useState(false);
+  const start = (): void => {
+    if (isSaving) return;
+    setSaving(true);
+    void saveReport(props)
+      .catch((error: unknown) => toast(messageOf(error)))
+      .finally(() => setSaving(false));
+  };
+  return <Button onClick={start}>{isSaving ? "Saving…" : "Save"}</Button>;
 }
 
 function Frame({ html, onLines }: { readonly html: string; onLines(sql: string): void }): JSX.Element {

@@ -83,6 +83,8 @@ export interface QueryOutcome extends ShownTable {
   readonly sql?: string;
   readonly bytes: number;
   readonly unparsed: number;
+  /** Whether some values did not fit their column's type, and became NULL. */
+  readonly dropsValues: boolean;
   readonly missing: string | undefined;
   readonly notes: readonly string[];
   readonly noteLines: NoteLines;
@@ -132,6 +134,7 @@ export const queryEventsRoute = eventRoute({
         ...(sql !== body.sql && { sql }),
         ...shownTable(table),
         bytes: table.counters.bytes,
+        dropsValues: table.counters.malformedFields > 0,
         ...caveats,
         noteLines: noteLines(notes),
         inputs,

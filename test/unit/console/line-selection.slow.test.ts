@@ -23,7 +23,7 @@ const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2, 10, 0, 
 const USERS = ["ada", "Ada", 'o\'k "x"', "a\tb", null, "*", ""];
 const records = Array.from({ length: 420 }, (_, index) => ({
   time: timeOf(index),
-  level: index % 9 ? "info" : "error",
+  level: index % 9 ? ["info", "NOTICE"][index % 2] : "error",
   msg: "done",
   status: [200, 404, 200, 503, 200][index % 5],
   user: USERS[index % 7],
@@ -47,6 +47,9 @@ async function countOf(selection: LineSelection): Promise<number | undefined> {
 it.each([
   "SELECT status_class(status), count(*) GROUP BY 1",
   "SELECT user, count(*) GROUP BY 1",
+  "SELECT level, count(*) GROUP BY 1",
+  "SELECT status, count(*) WHERE level = 'info' GROUP BY 1",
+  "SELECT status, count(*) WHERE user > '5' GROUP BY 1",
   "SELECT user, count(*) GROUP BY 1 ORDER BY 1 DESC LIMIT 3",
   "SELECT status, count(user) WHERE user = 'ada' OR status = 404 GROUP BY 1",
   "SELECT upper(user) AS u, count(*) WHERE (length(user) > 1 OR status > 400) AND u <> 'X' -- short\nGROUP BY u",
@@ -58,7 +61,8 @@ it.each([
 ])("every value leads to its own lines: %s", async (sql) => {
   const outcome = await lastEvent<QueryOutcome>("query/events", { sql, chart: true });
   const input = outcome.chart as ChartInput;
-  const origin = { shape: input.shape, inputs: outcome.inputs, search: "", range: undefined };
+  const { dropsValues } = outcome;
+  const origin = { shape: input.shape, inputs: outcome.inputs, search: "", range: undefined, dropsValues };
   const values = buildCharts(input, { topBars: 10, top: 2 }).charts.flatMap((chart) =>
     isTimeChart(chart)
       ? chart.series.flatMap(({ filter, values: all }) =>
@@ -81,6 +85,48 @@ it.each([
   expect(await countOf({ inputs: [], text: excluded })).toBe(records.length - lines);
   expect(withValue(parseSearch(selected), term, true)).toBe(excluded);
   expect(withValue(parseSearch(excluded), term, true)).toBe("msg:done");
+});
+
+it.each([
+  ["user", "ada", 60],
+  ["user", "Ada", 60],
+  ["user", 'o\'k "x"', 60],
+  ["user", "*", 60],
+  ["request_id", "req-5", 7],
+])("links a panel to the lines of its variable %s = %s", async (name, value, lines) => {
+  const dashboard = { name: "users", variables: [name], panels: [{ title: "Lines", search: "", chart: "bar" }] };
+  const body = { dashboard, since: "all", variables: { [name]: value } };
+  const events = (await call("dashboards/panels", body)).trim().split("\n");
+  const { table, search } = events.map((line) => JSON.parse(line)).find(({ type }) => type === "panel");
+  expect([Number(table.rows[0][0]), await countOf({ inputs: [], text: search })]).toEqual([lines, lines]);
+});
+
+it("omits the values that did not fit their type from a negated test, as SQL does", async () => {
+  const access = join(directory, "access.log");
+  writeFileSync(access, '10.0.0.1 - - [02/Mar/2026:10:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "curl"\n'.repeat(9));
+  const mixed = join(directory, "mixed.log");
+  writeFileSync(mixed, jsonLines(records.map((record, at) => ({ ...record, status: [200, "broken", 404][at % 3] }))));
+  const sql = "SELECT msg, count(*) WHERE status <> 200 GROUP BY 1";
+  const { chart, dropsValues } = await lastEvent<QueryOutcome>("query/events", { sql, chart: true }, [access, mixed]);
+  const input = chart as ChartInput;
+  const origin = { shape: input.shape, inputs: [access, mixed], search: "", range: undefined, dropsValues };
+  const figures = buildCharts(input, {}).charts.flatMap((one) => (isTimeChart(one) ? [] : one.figures));
+  expect(figures.map(({ value }) => value)).toEqual([140]);
+  for (const { value, filter } of figures) expect(await countOf(selectionOf(origin, filter))).toBe(value);
+});
+
+it("masks secrets in a report, unless the page only shows it", async () => {
+  const leaky = join(directory, "leaky.log");
+  writeFileSync(
+    leaky,
+    jsonLines(records.map((record) => ({ ...record, msg: "cannot use postgres://a:hunterhunter@db" }))),
+  );
+  const reportOf = async (body: object) => {
+    const { html, showsSecrets } = await lastEvent<{ html: string; showsSecrets: boolean }>("report", body, [leaky]);
+    return [html.includes("hunterhunter"), showsSecrets];
+  };
+  expect(await reportOf({})).toEqual([false, false]);
+  expect(await reportOf({ showSecrets: true })).toEqual([true, true]);
 });
 
 it("finds a trace by its whole ID", async () => {

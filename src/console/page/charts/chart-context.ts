@@ -19,8 +19,7 @@ export interface ChartContext extends ChartOrigin {
 /** Returns the link to the lines that match `filter` within `span`, or within the whole range. */
 export function linesLink(context: ChartContext, filter: LineFilter, span?: Span | null): string {
   const selection = selectionOf(context, filter, span);
-  return linkOf(
-    selection,
-    "sql" in selection ? { gaps: context.allowsGaps ? "1" : undefined, zone: context.zone } : {},
-  );
+  if ("sql" in selection) return linkOf(selection, { gaps: context.allowsGaps ? "1" : undefined, zone: context.zone });
+  // See useDatedLines.
+  return linkOf(selection, { dated: selection.since && "1" });
 }

@@ -108,6 +108,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
     search: event.search,
     range: frame?.range,
     skipsLines: event.skipsLines,
+    dropsValues: event.dropsValues,
     allowsGaps: isPartial(event),
     zone: panel.tz === zoneName() ? undefined : panel.tz,
     shiftMs: event.earlier?.shiftMs,

@@ -129,6 +129,7 @@ function Drawn({ sql, search: { text, ...selection } }: DrawnProps): JSX.Element
     inputs,
     search: text,
     range,
+    dropsValues: outcome.dropsValues,
     allowsGaps,
     shiftMs: undefined,
     markers: [],

@@ -22,6 +22,7 @@ import { SearchBar } from "./search-bar.js";
 import { Share } from "./share.js";
 import { ColumnsMenu, DownloadMenu } from "./table-tools.js";
 import { Timeline } from "./timeline.js";
+import { useDatedLines } from "./use-dated-lines.js";
 import { incidentKey, intervalIn, useIncidents } from "./use-incidents.js";
 import { type SearchResult, useSearch } from "./use-search.js";
 import { type Table, useTable } from "./use-table.js";
@@ -146,6 +147,7 @@ function incidentToExplain(incidents: readonly Incident[]): Incident | undefined
 
 export function ExplorePage(): JSX.Element {
   const result = useSearch();
+  useDatedLines(result);
   const { tab } = view.value;
   const [showsFacets, setShowsFacets] = useState(false);
   useEffect(() => {

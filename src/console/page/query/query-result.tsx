@@ -117,6 +117,7 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
     shape: input.shape,
     inputs,
     skipsLines: outcome.unparsed > 0,
+    dropsValues: outcome.dropsValues,
     allowsGaps: missing !== undefined,
     zone: params.value.get("zone") ?? undefined,
     search: "",
