@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import type { ListedRule } from "../../src/cluster/alerts/listed-rule.js";
@@ -310,22 +311,22 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     expect((await downloaded(page.getByRole("button", { name: "CSV" }))).text).toBe(stdout);
   });
 
-  it("does not offer to repeat a job in another time zone, and shows its arguments", async () => {
+  it("repeats a job in its own time zone, and shows its arguments", async () => {
     await go("Jobs");
     const job = page.locator(".job", { hasText: "zoned" });
     await job.getByText("Waiting for web-1.").waitFor();
-    expect(await job.getByRole("link").count()).toBe(0);
+    expect(await job.getByRole("link").getAttribute("href")).toContain("zone=Asia%2FTokyo");
     await job.getByRole("button", { name: "Preview" }).click();
     await job.getByText(/^Preview: .* of the input was read so far\./).waitFor();
     await job.getByText(/^--since \S+Z --until \S+Z --tz Asia\/Tokyo$/).waitFor();
   });
 
   it("cancels a job from the Jobs page, and when its connection closes", async () => {
-    const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log' WHERE ${SLOW}`;
-    // A query is small at first, and only a job has copies.
+    const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log.gz' WHERE ${SLOW}`;
+    // A query is small at first, and only a job has copies. An archive of this size always needs a job.
     const stateOf = async (name: string): Promise<string | undefined> =>
       (await jobs()).find((job) => job.sql === sql(name) && job.copies > 0)?.state;
-    writeFileSync(at("odd/slow.log"), slowLog());
+    writeFileSync(at("odd/slow.log.gz"), gzipSync(slowLog(), { level: 1 }));
     const controller = new AbortController();
     const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
     await expect.poll(() => stateOf("closed"), LONG_POLL).toBe("RUNNING");
@@ -334,7 +335,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await expect.poll(() => stateOf("closed"), LONG_POLL).toBe("CANCELLED");
     await go("Jobs");
     const both = `SELECT count(*) AS clicked WHERE ${SLOW}`;
-    const clicked = ui.call("query", { sql: both, inputs: ["odd:slow.log", "web:syslog"], allowIncomplete: true });
+    const clicked = ui.call("query", { sql: both, inputs: ["odd:slow.log.gz", "web:syslog"], allowIncomplete: true });
     const job = page.locator(".job", { hasText: "clicked" });
     // It was planned without web-1, so it does not wait.
     await job.getByText("Without web-1").waitFor();

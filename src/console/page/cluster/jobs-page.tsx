@@ -41,9 +41,9 @@ const rangeOf = ({ sinceMs, untilMs }: JobSelection): Readonly<Record<"since" | 
 
 /** Returns the link that runs a job again and allows gaps, or undefined if the Query page would compute something else. */
 function rerunLink({ sql, selection, title, format }: JobStatus): string | undefined {
-  if (selection === undefined || selection.timeZone !== undefined || title !== null || format !== status.value.format)
-    return undefined;
-  return href("query", { sql, in: selection.inputs, ...rangeOf(selection), gaps: "1" });
+  if (selection === undefined || title !== null || format !== status.value.format) return undefined;
+  const { inputs, timeZone: zone = "UTC" } = selection;
+  return href("query", { sql, in: inputs, ...rangeOf(selection), zone, gaps: "1" });
 }
 
 /** Returns the arguments that a job had besides its SQL, such as `web: app: --since 2026-03-02T10:00:00.000Z`. */

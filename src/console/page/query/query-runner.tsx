@@ -16,7 +16,7 @@ export interface QueryRun extends Streamed<QueryEvent> {
 
 /**
  * Returns the options in the URL. A link from an access report reads only the logs that the report has read, and one from a
- * panel keeps the panel's zone.
+ * panel or a job keeps its zone.
  */
 export function queryOptions() {
   const selected = selection();
