@@ -3,7 +3,7 @@
 import { safeText } from "../../base/safe-text.js";
 import { sqlString } from "../../base/sql-text.js";
 import type { Cube, CubeTable } from "../cube/cube.js";
-import { clock, IS_BOT } from "../report-queries.js";
+import { IS_BOT, clock as localClock } from "../report-queries.js";
 import { wallTimeText } from "../verdict/times.js";
 import { isWhole, type Selection } from "./selection.js";
 
@@ -17,6 +17,9 @@ export function quoted(text: string): string {
   if (isPrinted(text)) return literal;
   return `(${[...literal].map((one) => (isPrinted(one) ? one : `' || chr(${one.codePointAt(0)}) || '`)).join("")})`;
 }
+
+/** Names the zone even if it is UTC, because a command runs in the zone of the reader's machine. */
+export const clock = ({ timeZone = "UTC" }: Pick<Cube, "timeZone">): string => localClock({ timeZone });
 
 /** Collapses SQL to one line, removing comments, which would hide the rest of the line. */
 const oneLine = (sql: string): string =>

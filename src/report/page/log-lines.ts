@@ -2,9 +2,8 @@
 
 import { LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { isWholeTime, LEVELS, type LogCells, type LogSelection, type RowMember } from "../logs/log-cells.js";
-import { clock } from "../report-queries.js";
 import { wallTimeText } from "../verdict/times.js";
-import { quoted } from "./commands.js";
+import { clock, quoted } from "./commands.js";
 
 const LEVEL_TESTS = { error: "IN ('error', 'fatal')", warning: "= 'warn'", other: "NOT IN ('error', 'fatal', 'warn')" };
 

@@ -10,6 +10,8 @@ import type { LinesEvent } from "../../../src/console/explore/model.js";
 import { traceSearch } from "../../../src/console/explore/trace-search.js";
 import { ROUTES } from "../../../src/console/routes.js";
 import { parseSearch, withValue } from "../../../src/engine/front/search.js";
+import type { Cube } from "../../../src/report/cube/cube.js";
+import { linesSql } from "../../../src/report/page/commands.js";
 import type { QueryOutcome } from "../../../src/service/operations/query.js";
 import type { SourceListing } from "../../../src/service/operations/sources.js";
 import type { Route } from "../../../src/service/route.js";
@@ -127,6 +129,13 @@ it("masks secrets in a report, unless the page only shows it", async () => {
   };
   expect(await reportOf({})).toEqual([false, false]);
   expect(await reportOf({ showSecrets: true })).toEqual([true, true]);
+});
+
+it.each(["UTC", "America/New_York"])("lists the lines of a report in UTC for a reader in %s", async (tz) => {
+  const cube = { start: Date.parse(timeOf(0)) / 1000, slotSeconds: 60, slotCount: 7 } as Cube;
+  const selection = { from: 1, to: 2, classes: new Set<number>(), who: "", section: "", find: "" } as const;
+  const sql = linesSql(cube, selection, { sql: "msg" }, "done");
+  expect((await lastEvent<QueryOutcome>("query/events", { sql, tz })).totalRows).toBe(60);
 });
 
 it("finds a trace by its whole ID", async () => {
