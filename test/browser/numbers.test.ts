@@ -87,7 +87,9 @@ describeInChromium("A number in the console", ({ visit }) => {
       ["app", logs],
       ["access", access],
     ] as const) {
-      const started = await startConsole(processes, [input, "--dashboards", join(processes.directory, "saved.yaml")]);
+      const flags = [input, "--dashboards", join(processes.directory, "saved.yaml")];
+      // The server and the copied commands run in another zone than the browser.
+      const started = await startConsole(processes, flags, { TZ: "America/New_York", LOGMR_TZ: undefined });
       sites.set(name, { ui: started, tab: await visit(started.url, { timezoneId: "Asia/Kolkata" }) });
     }
     const panels = GROUPINGS.map(({ sql }, index) => ({ title: `Panel ${index}`, sql, chart: "bar", width: 4 }));
@@ -259,6 +261,16 @@ describeInChromium("A number in the console", ({ visit }) => {
     expect(tab.errors).toEqual([]);
     await page.close();
     await own.stop();
+  });
+
+  it("keeps the selected incident on the way from a pattern to its lines", async () => {
+    await open("explore", { tab: "patterns" });
+    await button(/^web-3/).click();
+    await page.locator(".narrowing", { hasText: "The last lines of" }).waitFor();
+    const test: Test = ({ node }) => node === "web-3";
+    await page.locator(".pattern", { hasText: LINES.filter(test).length.toLocaleString("en-US") }).click();
+    await button("Show these lines").click();
+    await expectLines(test);
   });
 
   it("counts the patterns that it marks as new, even without earlier lines", async () => {

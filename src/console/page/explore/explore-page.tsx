@@ -15,7 +15,7 @@ import { onShortcut } from "./keys.js";
 import { keyOf, type RowStyle } from "./line-row.js";
 import { LinesTab } from "./lines-tab.js";
 import { LiveTab } from "./live-tab.js";
-import { NarrowingBar, narrowingOf } from "./narrowing.js";
+import { type Narrowing, NarrowingBar, narrowingOf } from "./narrowing.js";
 import { Choice, Mark, Pending } from "./parts.js";
 import { PatternsTab } from "./patterns-tab.js";
 import { SearchBar } from "./search-bar.js";
@@ -85,6 +85,7 @@ interface PanesProps {
   readonly spikes: readonly Spike[];
   readonly question: WhyQuestion | undefined;
   readonly table: Table;
+  readonly narrowing: Narrowing | undefined;
   nameOfFile(file: string): string;
 }
 
@@ -96,7 +97,7 @@ function filesOf({ start, lines, counts }: SearchResult): readonly string[] {
 }
 
 /** The tab stays in place under the lines around a record, so that Esc returns to the same row. */
-function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX.Element {
+function Panes({ result, spikes, question, table, narrowing, nameOfFile }: PanesProps): JSX.Element {
   const { tab, isLive, anchor, trace } = view.value;
   const { search, start, counts } = result;
   const range = start?.range ?? (counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined);
@@ -111,7 +112,8 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
     if (isLive && result.isCurrent && search !== undefined) return <LiveTab key={result.key} {...{ search, style }} />;
     if (hasNoResult) return <Pending request={result} doing="" />;
     if (tab === "lines" || result.mistake !== undefined) return <LinesTab {...{ result, table, style }} />;
-    if (tab === "patterns" && table.search !== undefined) return <PatternsTab search={table.search} />;
+    if (tab === "patterns" && table.search !== undefined)
+      return <PatternsTab search={table.search} narrowing={narrowing} />;
     if (tab === "chart") return <ChartTab {...{ result, table }} />;
     if (question === undefined && result.isCounted) return <p class="aside">Comparing…</p>;
     return question ? (
@@ -209,7 +211,7 @@ export function ExplorePage(): JSX.Element {
         {isList && selected?.search === null && (
           <p class="notice">No search selects the lines of this incident, so all lines are shown.</p>
         )}
-        <Panes {...{ result, spikes, question, table, nameOfFile }} />
+        <Panes {...{ result, spikes, question, table, narrowing, nameOfFile }} />
       </section>
     </div>
   );

@@ -4,13 +4,14 @@ import type { JSX } from "preact";
 import type { Incident } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { SearchSelection } from "../../../charts/line-selection.js";
+import { parseSearch, withTerm } from "../../../engine/front/search.js";
 import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { rangeParams } from "../time-range.js";
 import { spanOf, timeIn } from "../times.js";
 import { routeOf } from "./incident-text.js";
 import { intervalIn } from "./use-incidents.js";
-import { selectIncident, zoom } from "./view.js";
+import { type Changes, go, narrowed, selectIncident, zoom } from "./view.js";
 
 export interface Narrowing {
   readonly incident: Incident;
@@ -32,6 +33,12 @@ export function narrowingOf(incident: Incident, { inputs }: SearchSelection, ran
       ? { sinceMs: Math.min(range.sinceMs, onsetMs - HOUR_MS), untilMs: onsetMs + 1000 }
       : intervalIn(range, incident);
   return { incident, interval, search: { text: terms.filter(Boolean).join(" "), inputs, ...rangeParams(interval) } };
+}
+
+/** Adds a term to the search. A view with a search has no incidents, so the selected one becomes the search and the range. */
+export function addTerm(term: string, narrowing: Narrowing | undefined, changes: Changes = {}): void {
+  if (narrowing === undefined) go({ q: narrowed(term), ...changes });
+  else zoom(narrowing.interval, { q: withTerm(parseSearch(narrowing.search.text), term), ...changes });
 }
 
 function titleOf({ incident: { kind, end, scope }, interval }: Narrowing, total: number | undefined): string {

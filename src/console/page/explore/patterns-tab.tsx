@@ -11,8 +11,9 @@ import { Sparkline } from "../charts/sparkline.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clockOf } from "../times.js";
 import { useAnswer } from "../use-stream.js";
+import { addTerm, type Narrowing } from "./narrowing.js";
 import { Gap, Level, Pending, Template } from "./parts.js";
-import { go, narrowed, openAround } from "./view.js";
+import { openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;
 
@@ -20,10 +21,12 @@ function PatternRow({
   pattern,
   total,
   index,
+  narrowing,
 }: {
   readonly pattern: Pattern;
   readonly total: number;
   readonly index: number;
+  readonly narrowing: Narrowing | undefined;
 }): JSX.Element {
   const { level, lines, firstSeen, counts, first, search } = pattern;
   const [isOpen, setOpen] = useState(false);
@@ -54,10 +57,10 @@ function PatternRow({
       {isOpen && first !== null && terms !== undefined && (
         <div class="detail">
           <div class="actions">
-            <button type="button" class="btn" onClick={() => go({ q: narrowed(terms), tab: undefined })}>
+            <button type="button" class="btn" onClick={() => addTerm(terms, narrowing, { tab: undefined })}>
               Show these lines
             </button>
-            <button type="button" class="btn" onClick={() => go({ q: narrowed(`-${terms}`) })}>
+            <button type="button" class="btn" onClick={() => addTerm(`-${terms}`, narrowing)}>
               Hide this pattern
             </button>
             <button type="button" class="btn" onClick={() => openAround({ ...first, timeMs })}>
@@ -71,7 +74,12 @@ function PatternRow({
   );
 }
 
-export function PatternsTab({ search }: { readonly search: SearchSelection }): JSX.Element {
+interface PatternsProps {
+  readonly search: SearchSelection;
+  readonly narrowing: Narrowing | undefined;
+}
+
+export function PatternsTab({ search, narrowing }: PatternsProps): JSX.Element {
   const request = useAnswer<PatternsEvent>("explore/patterns", search);
   const [shown, setShown] = useState(PAGE_PATTERNS);
   if (request.answer === undefined) return <Pending request={request} doing="Finding patterns" />;
@@ -93,7 +101,7 @@ export function PatternsTab({ search }: { readonly search: SearchSelection }): J
       <div class="scroller">
         <ol>
           {patterns.slice(0, shown).map((pattern, index) => (
-            <PatternRow key={pattern.search} {...{ pattern, index, total: lines }} />
+            <PatternRow key={pattern.search} {...{ pattern, index, narrowing, total: lines }} />
           ))}
         </ol>
         {shown < patterns.length && (

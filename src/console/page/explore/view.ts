@@ -84,7 +84,7 @@ export function membersOfView(): readonly ListedMember[] {
   return status.value.cluster?.members.filter(({ sources }) => sources.some(({ name }) => isRead(name))) ?? [];
 }
 
-type Changes = Readonly<Record<string, string | undefined>>;
+export type Changes = Readonly<Record<string, string | undefined>>;
 
 const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
 const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "idfield", "during");
