@@ -76,7 +76,7 @@ export const ROUTE_CASES: Readonly<Record<string, object>> = {
 
 /** These return no text of logs, or only that of tails, jobs and rules, which have their own tests. */
 export const OTHER_ROUTES =
-  /^(?:status|doctor|usage|sources|openapi\.json|explore\/tail|dashboards(?:\/save|\/delete)?|(?:jobs|views|alerts)(?:\/\w+)?)$/;
+  /^(?:status|doctor|usage|sources|openapi\.json|explore\/tail|dashboards(?:\/save|\/edit|\/delete)?|(?:jobs|views|alerts)(?:\/\w+)?)$/;
 
 export const TOOL_CASES: Readonly<Record<string, object>> = {
   sources: {},
