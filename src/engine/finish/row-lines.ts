@@ -1,16 +1,8 @@
 /** Formats rows as CSV and JSON lines. The kernels handle the common cases: see assembly/write-rows.ts. */
 
+import { csvText } from "../../base/spreadsheet-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { jsonText, plainText } from "./cell-text.js";
-
-/** Matches text that a spreadsheet may treat as a formula. A leading tab or line break does not prevent that. A lone dash is text. */
-const FORMULA = /^(?!-$)[=+\-@\t\r\n]/;
-
-/** Quotes a field per RFC 4180. Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
-function csvText(text: string): string {
-  const harmless = FORMULA.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
-}
 
 /** CSV readers skip blank lines, so a single empty value is written as "". */
 const csvLineOf = (cells: readonly string[]): string => `${cells.join(",") || '""'}\r\n`;

@@ -1,5 +1,6 @@
 /** Exports a panel's rows as a file. */
 
+import { csvText } from "../../base/spreadsheet-text.js";
 import { WEEKDAYS } from "../verdict/times.js";
 import { hoursOfWeek } from "./heat-map.js";
 import { listedIn } from "./panel-view.js";
@@ -25,14 +26,8 @@ function rowsOf({ sums, view, cube, periods }: ReportPage, id: string): readonly
   }));
 }
 
-/** Spreadsheets evaluate cells that start with these characters, except for a lone dash. */
-const FORMULA = /^(?!-$)[=+\-@\t\r\n]/;
-
 function csvOf(rows: readonly Cells[]): string {
-  const cell = (value: string | number | null): string => {
-    const text = typeof value === "string" && FORMULA.test(value) ? `'${value}` : String(value ?? "");
-    return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-  };
+  const cell = (value: string | number | null): string => csvText(String(value ?? ""));
   return [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]
     .map((cells) => `${cells.map(cell).join(",")}\r\n`)
     .join("");

@@ -61,11 +61,20 @@ describe("output", () => {
     );
   });
 
+  it("writes a string that is a number to CSV as it is", () => {
+    const [numbers, formulas] = [
+      ["-5", "-2.50", "+.5", "-1e-3"],
+      ["-1+1", "-5 EUR", "+1e", "-."],
+    ];
+    const cells = written(strings(...[...numbers, ...formulas].map((text) => [text])), "csv").split("\r\n");
+    expect(cells.slice(1, -1)).toEqual([...numbers, ...formulas.map((text) => `'${text}`)]);
+  });
+
   it("writes a lone dash to CSV as it is", () => {
     expect(written(strings(["-"]), "csv")).toMatch(/\n-\r\n$/);
   });
 
-  it.each(["=1", "+1", "-1", "@x", "\t=1", "\r=1"])("prefixes the CSV text %j", (text) => {
+  it.each(["=1", "+1+1", "-1+1", "@x", "\t=1", "\r=1"])("prefixes the CSV text %j", (text) => {
     expect(written(strings([text]), "csv")).toContain(`'${text}`);
   });
 

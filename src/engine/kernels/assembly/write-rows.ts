@@ -255,7 +255,17 @@ function beginsFormula(byte: u32): bool {
   return byte == 0x3d || byte == 0x2b || byte == 0x2d || byte == 0x40 || byte == 9 || byte == 10 || byte == 13;
 }
 
+/** Whether text starts with a sign and then a digit or a point. If it is a number, it is no formula. */
+@inline
+function mayBeSignedNumber(text: usize, length: u32): bool {
+  if (length < 2) return false;
+  const first = u32(load<u8>(text));
+  const second = u32(load<u8>(text, 1));
+  return (first == 0x2b || first == 0x2d) && (second - 0x30 < 10 || second == 0x2e);
+}
+
 function writeCsv(top: usize, text: usize, length: u32): usize {
+  if (mayBeSignedNumber(text, length)) return 0;
   const end = text + length;
   let quotes: u32 = 0;
   let isQuoted = false;
