@@ -204,6 +204,14 @@ test("a USING column has the right side's values if the left side has only a syn
   expect(await rowsOf(`SELECT order_no FROM '${empty}' a RIGHT JOIN '${orders}' b USING (order_no)`)).toBe("x\ny");
 });
 
+test.each(["", "LEFT", "FULL"])("table.* has the USING column of each side of a %s JOIN", async (kind) => {
+  const [left, right] = [write("asked.csv", ["id,path", "1,/a"]), write("owners.csv", ["owner,id", "ada,1"])];
+  for (const table of [`'${right}'`, `(SELECT * FROM '${right}')`]) {
+    const from = `FROM '${left}' r ${kind} JOIN ${table} k USING (id)`;
+    expect(await rowsOf(`SELECT k.*, r.* ${from}`)).toBe(textOf([["ada", 1, 1, "/a"]]));
+  }
+});
+
 test("an unqualified name that both logs have means what it did in 0.1", async () => {
   const [left, right] = [small("left", "id", "x"), small("right", "id", "y", "x")];
   expect(await rowsOf(`SELECT msg, _file FROM '${left}' JOIN '${right}' b USING (id)`)).toBe(`right 1,${left}`);

@@ -4,7 +4,7 @@ import { synonymsOf } from "../../formats/model/synonyms.js";
 import { type Expression, isInnerName, type OutputColumn } from "../../plan.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
-import type { FieldName } from "../scope.js";
+import { type FieldName, FieldNames } from "../scope.js";
 import { tableNamed } from "../tree/table-names.js";
 import { isCommon } from "./relation.js";
 
@@ -35,9 +35,9 @@ export function expandStars(
     )) {
       const left = new Set(excluded.map((name) => name.toLowerCase()));
       const starred = qualifier === null ? null : starredTable(binder, source, qualifier, start);
-      for (const { name, table = null } of shown) {
+      const selected = starred === null ? shown : ofTable(shown, starred, binder.context.fields);
+      for (const { name, table = null } of selected) {
         if (left.has(name.toLowerCase())) continue;
-        if (starred !== null && table !== null && table.toLowerCase() !== starred) continue;
         const expression: SyntaxExpression = { kind: "name", qualifier: qualifier ?? table, name, start, end };
         const replacement = replaced.find(({ alias }) => alias?.toLowerCase() === name.toLowerCase());
         if (items.push(replacement ?? { expression, alias: null, start, end }) <= MAX_STAR_COLUMNS) continue;
@@ -57,6 +57,15 @@ export function expandStars(
     if (item !== undefined) items.push(item);
   }
   return items;
+}
+
+/** Returns the columns of `table.*`. Among the columns of `*`, a USING column belongs only to the left table. */
+function ofTable(shown: readonly FieldName[], starred: string, fields: FieldNames): readonly FieldName[] {
+  const selected = shown.filter(({ table = null }) => table === null || table.toLowerCase() === starred);
+  const own = fields.ofTable(starred);
+  const candidates = new FieldNames([...selected, ...shown.filter(({ isShared }) => isShared)]);
+  const withShared = shownFields(own.all()).filter(({ name }) => candidates.get(name) !== undefined);
+  return own !== fields && withShared.length >= selected.length ? withShared : selected;
 }
 
 /** Returns the lowercase name that the columns of `qualifier.*` carry in a JOIN, which is the last name of their table. */
