@@ -352,6 +352,12 @@ SELECT sensitive_kinds(method) AS a, sensitive_kinds('8.8.8.8 token=' || method)
 a | b | c | d
 NULL | secrets,ips | NULL | NULL
 
+-- Letters whose capital has several characters, or that share their lowercase letter.
+SELECT regexp_matches(method || 'STRAẞE', '(?i)straße') AS a, regexp_matches(method || 'straße', '(?i)STRAẞE') AS b, regexp_matches(method || 'Ω', '(?i)ω') AS c, regexp_matches(method || 'strasse', '(?i)straße') AS d LIMIT 1
+----
+a | b | c | d
+true | true | true | false
+
 -- Case follows Unicode, in columns that also have ASCII values.
 SELECT s, lower(s) AS l, upper(s) AS u, s ILIKE '%éCHE_' AS a, regexp_matches(s, '(?i)ошибка') AS b, 'ÉCHEC' ILIKE s AS c, s ILIKE 'é%' ESCAPE '!' AS d FROM (SELECT DISTINCT CASE status WHEN 200 THEN 'Échec' WHEN 302 THEN 'ОШИБКА Straße' WHEN 400 THEN 'İ ΟΔΟΣ' WHEN 404 THEN 'Plain' END AS s FROM logs)
 ----

@@ -21,14 +21,22 @@ const CASED_BLOCKS: readonly CodeRange[] = [
   [0x1e922, 0x1e943],
 ];
 
+const singleOr = (text: string, fallback: string): string => ([...text].length === 1 ? text : fallback);
+
+/** A letter such as `ß` has no capital of one character, so it stands for its cases itself: `ẞ` maps to it. */
+function capitalOf(letter: string): string {
+  const small = singleOr(letter.toLowerCase(), letter);
+  return singleOr(small.toUpperCase(), small);
+}
+
 /** Maps each letter outside ASCII to all letters with the same capital, such as `σ`, `ς` and `Σ`. */
 const casesByLetter = lazy((): ReadonlyMap<number, readonly string[]> => {
   const byCapital = new Map<string, string[]>();
   for (const [first, last] of CASED_BLOCKS) {
     for (let point = first; point <= last; point += 1) {
       const letter = String.fromCodePoint(point);
-      const capital = letter.toUpperCase();
-      if (capital !== letter && [...capital].length === 1) getOrCreate(byCapital, capital, () => []).push(letter);
+      const capital = capitalOf(letter);
+      if (capital !== letter) getOrCreate(byCapital, capital, () => []).push(letter);
     }
   }
   const groups = Array.from(byCapital, ([capital, letters]) => [...letters, capital]);
