@@ -96,13 +96,14 @@ nodes:
     - operator: Exists
   nodeSelector:
     kubernetes.io/os: linux
-  # Fargate runs no DaemonSets, so a pod for such a node would stay pending.
+  # Fargate and the virtual nodes of AKS run no DaemonSets, so a pod for such a node would stay pending.
   affinity:
     nodeAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:
         nodeSelectorTerms:
           - matchExpressions:
               - { key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate] }
+              - { key: type, operator: NotIn, values: [virtual-kubelet] }
   podAnnotations: {}
 
 # Runs the DaemonSet as restricted nodes, which mount no Secret and serve only their own logs. See docs/install.md#restricted-pods.

@@ -34,22 +34,20 @@ export interface AwsFiles {
 
 const NO_FILES: AwsFiles = { configFile: {}, credentialsFile: {} };
 
-const endpointIn = (environment: NodeJS.ProcessEnv) => environment.AWS_ENDPOINT_URL_S3 || environment.AWS_ENDPOINT_URL;
-const regionIn = (environment: NodeJS.ProcessEnv) => environment.AWS_REGION || environment.AWS_DEFAULT_REGION;
-
 /** Variables take precedence over the profile. Throws a {@link FetchError} instead of falling back to Amazon S3. */
 export function s3SettingsOf(environment: NodeJS.ProcessEnv, files: AwsFiles = NO_FILES): S3Settings {
   const name = environment.AWS_PROFILE || "default";
   const profile = { ...files.configFile[name], ...files.credentialsFile[name] };
-  const region = regionIn(environment) || profile.region || "us-east-1";
+  const region = environment.AWS_REGION || environment.AWS_DEFAULT_REGION || profile.region || "us-east-1";
   if (!/^[\w-]+$/.test(region)) throw new FetchError("refused", `"${region}" is not a valid AWS region`);
-  const given = endpointIn(environment);
-  if (given) return { region, endpoint: parseEndpoint(given, "AWS_ENDPOINT_URL or AWS_ENDPOINT_URL_S3") };
+  const isOn = (key: string): boolean =>
+    (environment[`AWS_${key.toUpperCase()}`] || profile[key])?.toLowerCase() === "true";
+  const given = environment.AWS_ENDPOINT_URL_S3 || environment.AWS_ENDPOINT_URL;
+  if (given && !isOn("ignore_configured_endpoint_urls"))
+    return { region, endpoint: parseEndpoint(given, "AWS_ENDPOINT_URL or AWS_ENDPOINT_URL_S3") };
   if (name !== "default" && Object.keys(profile).length === 0 && !environment.AWS_ACCESS_KEY_ID) {
     throw new FetchError("refused", `the AWS profile "${name}" does not exist. Check AWS_PROFILE`);
   }
-  const isOn = (key: string): boolean =>
-    (environment[`AWS_${key.toUpperCase()}`] || profile[key])?.toLowerCase() === "true";
   const amazon: S3Settings = {
     region,
     endpoint: undefined,
@@ -70,9 +68,8 @@ function parseEndpoint(text: string, setting: string): URL {
   throw new FetchError("refused", `${setting} is not a URL such as http://host:9000`);
 }
 
-/** Reads the AWS files, unless the environment decides everything. Throws a {@link FetchError}. */
+/** Reads the AWS files. Throws a {@link FetchError}. */
 export async function loadS3Settings(environment: NodeJS.ProcessEnv): Promise<S3Settings> {
-  if (endpointIn(environment) && regionIn(environment)) return s3SettingsOf(environment);
   const { loadSharedConfigFiles } = await import("@smithy/core/config");
   const { AWS_CONFIG_FILE: configFilepath, AWS_SHARED_CREDENTIALS_FILE: filepath } = environment;
   const paths = { ...(configFilepath && { configFilepath }), ...(filepath && { filepath }) };

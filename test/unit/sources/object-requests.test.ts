@@ -35,6 +35,7 @@ test.each([
   [{ AWS_PROFILE: "minio", AWS_REGION: "r", AWS_ACCESS_KEY_ID: "k" }, "r", "minio:9000"],
   [{ AWS_PROFILE: "minio", AWS_ENDPOINT_URL: "http://given" }, "lab", "given"],
   [{ AWS_PROFILE: "minio", AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "true" }, "lab", undefined],
+  [{ AWS_ENDPOINT_URL: "http://given", AWS_REGION: "r", AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "true" }, "r", undefined],
   [{ AWS_PROFILE: "split" }, "us-east-1", "s3:9000"],
 ])("With %j, the region is %s and the endpoint is %s", async (environment, region, host) => {
   const settings = await loadS3Settings({ ...FILES, ...environment });
