@@ -19,6 +19,7 @@ const ids = Array.from({ length: 500 }, (_, index) => `web-${index}`);
 
 /** Ten members each are dead, silent and too old, and a hundred have paused. */
 const diagnosis = diagnose({
+  outdated: [],
   members: ids.map((id, index) =>
     memberFromWire({
       ...Member.decode(EMPTY),
