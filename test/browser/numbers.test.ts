@@ -265,7 +265,7 @@ describeInChromium("A number in the console", ({ visit }) => {
 
   it("keeps the selected incident on the way from a pattern to its lines", async () => {
     await open("explore", { tab: "patterns" });
-    await button(/^web-3/).click();
+    await page.locator(".incident", { hasText: "web-3" }).click();
     await page.locator(".narrowing", { hasText: "The last lines of" }).waitFor();
     const test: Test = ({ node }) => node === "web-3";
     await page.locator(".pattern", { hasText: LINES.filter(test).length.toLocaleString("en-US") }).click();
