@@ -243,6 +243,19 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     expect(await statusOf("SELECT count(*) FROM 'web:access.log' WHERE _raw IN (SELECT _raw FROM 'odd:*')")).toBe(403);
     for (const route of ["status", "sources", "jobs"])
       expect(await (await limited.call(route)).text()).not.toMatch(/odd|app\.log/);
+    await ui.call("views/save", { definition: { name: "odd", sources: ["odd"] } });
+    const errorsFor = async (name: string): Promise<readonly string[]> => {
+      const rules = `rules: [{name: ${name}, sources: ["web:access.log"], search: a, above: 1}]`;
+      const responses = [
+        await limited.call("alerts/save", { rules, appliedAt: "2026-03-02T10:00:00Z" }),
+        await limited.call("alerts/delete", { name }),
+        await limited.call("views/delete", { name, version: "1" }),
+      ];
+      return await Promise.all(responses.map(async (one) => `${one.status} ${await one.text()}`.replaceAll(name, "X")));
+    };
+    expect(await errorsFor("odd")).toEqual(await errorsFor("nothing-at-all"));
+    const taken = await limited.call("views/save", { definition: { name: "odd", sources: ["web:access.log"] } });
+    expect(await taken.text()).toContain("the name odd is not available");
     await limited.stop();
   });
 
