@@ -103,7 +103,8 @@ describeInChromium("One dashboard in two tabs", ({ visit }) => {
         await save(isMine ? "Keep mine" : "Keep theirs");
         choices += 1;
       }
-      await page.getByText("Saved.").waitFor();
+      await page.getByText(/^Saved\./).waitFor();
+      await page.locator(".conflicts").waitFor({ state: "detached" });
       await page.locator("dialog").waitFor({ state: "detached" });
       if (isMine) expected = { ...(expected ?? seen), [cell]: value };
       expect(await stored(), `step ${step}`).toEqual(expected);
