@@ -29,7 +29,8 @@ export function checkPull(
   }
   const forbidden = forbiddenReading(manifest);
   if (forbidden !== undefined) return { failure: "declined", detail: forbidden };
-  if (!computes(manifest)(self)) return { failure: "declined", detail: "this node cannot run the job" };
+  if (!computes(manifest)(self))
+    return { failure: "declined", detail: "the job needs another semantics version, or --allow-code" };
   if (vertexKey !== undefined && vertexKey !== vertexKeysOf(manifest).keyOf(vertex)) {
     return {
       failure: "failed",

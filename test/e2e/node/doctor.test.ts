@@ -203,7 +203,9 @@ test.skipIf(RELEASED === undefined)(
     cluster.checkout = undefined;
     await cluster.start("b", KEEP);
     await cluster.converge();
-    const { problems, nodes, keeping } = await finds("node-outdated a");
+    await finds("node-outdated a");
+    // Only an upgraded node asks the members of both versions for their health.
+    const { problems, nodes, keeping } = await untilProblems(["--node", cluster.node("b").grpc], ["node-outdated a"]);
     expect(problems[0].summary).toMatch(/^The upgrade is unfinished: a has version /);
     expect([nodes, keeping.length]).toEqual([{ total: 2, healthy: 1 }, 2]);
     await cluster.kill("a", "SIGTERM");
