@@ -40,7 +40,10 @@ export interface Draft {
 const sourceOf = (input: string): string => input.replace(/:(?:\*\*)?$/, "");
 
 export const newDraft = (text: string, isSql: boolean, inputs: readonly string[]): Draft => ({
-  ...{ name: isSql ? "my-alert" : nameFor(text, "my-alert"), sources: inputs.map(sourceOf), isSql, text },
+  name: isSql ? "my-alert" : nameFor(text, "my-alert"),
+  sources: inputs.map(sourceOf),
+  isSql,
+  text,
   ...{
     test: "above",
     limit: "",

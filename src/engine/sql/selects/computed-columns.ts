@@ -192,7 +192,10 @@ class SetBinder {
       throw new Error("Assertion failed: a computed field has no subqueries or windows");
     };
     const binder = new ExpressionBinder({
-      ...{ sql: text, nowMs: 0, zone: undefined, budget: new ExpansionBudget(text) },
+      sql: text,
+      nowMs: 0,
+      zone: undefined,
+      budget: new ExpansionBudget(text),
       ...{ fields: new FieldNames(columns), qualifiers: new Set(), aliases: new Map(), aggregates: [], windows: [] },
       ...{ windowNamed: refuse, subqueries: { value: refuse, list: refuse, exists: refuse } },
       ...{ countries: countries?.toString(), mayBeColumn: undefined, onAlias: undefined },

@@ -32,7 +32,11 @@ const REQUEST: Disclosure<JobRequest> = {
 };
 
 const MANIFEST: Disclosure<Manifest> = {
-  ...{ jobId: true, planner: true, semanticsVersion: true, isClusterJob: true, nowMs: true },
+  jobId: true,
+  planner: true,
+  semanticsVersion: true,
+  isClusterJob: true,
+  nowMs: true,
   ...{ spanLevel: true, planDigest: true, seek: true, extent: true, readsStoredView: true },
   // These are replaced.
   ...{

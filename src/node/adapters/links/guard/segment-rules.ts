@@ -50,8 +50,13 @@ const frame = object<stored.Frame>({
 });
 
 const streamFormat = object<stored.StreamFormat>({
-  ...{ format, encoding, requested: optional(format), sampledBytes: amount, timedFrom: amount },
-  ...{ offsetMinutes: optional(rule.count(1_440, -1_440)), zoneReason: optional(rule.oneOf(ZONE_REASONS)) },
+  format,
+  encoding,
+  requested: optional(format),
+  sampledBytes: amount,
+  timedFrom: amount,
+  offsetMinutes: optional(rule.count(1_440, -1_440)),
+  zoneReason: optional(rule.oneOf(ZONE_REASONS)),
   ...{ isFullySampled: rule.flag, hasInvalidUtf8: rule.flag, doubts: optional(words), mask: rule.oneOf([undefined]) },
 });
 
