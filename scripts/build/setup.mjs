@@ -11,7 +11,12 @@ import { fileURLToPath } from "node:url";
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), "../..");
 
-const MINIMUM_NODE = [20, 19];
+/**
+ * The oldest minor version of each older line, as in `engines` of package.json. Node.js 21 and 22.2 lack
+ * `process.getBuiltinModule`, and the build and test tools support neither 22.12 nor 23.
+ */
+const MIN_NODE_MINORS = { 20: 19, 22: 13 };
+const RECOMMENDED_NODE = 24;
 
 /** Runs a command with its output on stderr. If it fails, exits with the same code. */
 export function run(command, args) {
@@ -30,8 +35,11 @@ export function run(command, args) {
 
 function requireNode() {
   const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major > MINIMUM_NODE[0] || (major === MINIMUM_NODE[0] && minor >= MINIMUM_NODE[1])) return;
-  process.stderr.write(`logmr needs Node ${MINIMUM_NODE.join(".")} or newer; this is ${process.versions.node}.\n`);
+  if (major >= RECOMMENDED_NODE || minor >= (MIN_NODE_MINORS[major] ?? Infinity)) return;
+  const older = Object.entries(MIN_NODE_MINORS).map(([line, first]) => `${line} from ${line}.${first}`);
+  process.stderr.write(
+    `logmr does not support Node.js ${process.versions.node}. Install ${RECOMMENDED_NODE} or newer; ${older.join(" and ")} also work.\n`,
+  );
   process.exit(1);
 }
 
