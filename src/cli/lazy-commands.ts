@@ -87,7 +87,7 @@ export const COMMANDS: readonly LazyCommand[] = [
     name: "demo",
     usage: "[DIR]",
     description: "write sample logs with an incident, and open the web console on them",
-    examples: ["logmr demo", "logmr demo /tmp/shop --no-open", "logmr demo --logs-only"],
+    examples: ["logmr demo", "logmr demo /tmp/shop --no-open", "logmr demo --logs-only", "logmr demo --why"],
     load: async () => (await import("./commands/demo.js")).demoCommand(),
   },
   {

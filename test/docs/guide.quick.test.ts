@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 import { type Step, sessionsOf, stepsOf } from "./page-steps.js";
 
-/** `git clone` and `cd`, which precede the README's commands. */
+/** `git clone` and `cd`, which precede the guide's commands. */
 const CLONING = 2;
 /** The `mv` of the recovery key, which the guide describes in words. */
 const MOVING_THE_KEY = 1;
@@ -14,14 +14,17 @@ const MOVING_THE_KEY = 1;
 const read = (page: string): string => readFileSync(join(packageRoot(), page), "utf8");
 const visibleSteps = (page: string): readonly Step[] => stepsOf(page, read(page).replace(/^<!-- run: .*$/gm, ""));
 
-test("The README answers a search and a query within five commands, and then why, all of which are tested", () => {
-  const steps = visibleSteps("README.md");
-  const typed = steps.slice(0, steps.findIndex(({ command }) => command.startsWith("npm start -- why")) + 1);
-  const answers = typed.filter(({ output }) => output !== undefined);
-  expect(answers.map(({ command }) => /^npm start -- (\w+)/.exec(command)?.[1])).toEqual(["search", "query", "why"]);
-  const query = typed.findIndex(({ command }) => command.startsWith("npm start -- query"));
-  expect(CLONING + query + 1).toBeLessThanOrEqual(5);
-  expect(typed.filter(({ notRun }) => notRun !== undefined)).toEqual([]);
+test("The README shows an incident's origin, runs the tests, and then answers a search and a query, in four commands", () => {
+  const steps = visibleSteps("README.md").slice(0, 4);
+  expect(steps.map(({ command }) => /^npm (?:start -- )?(\w+)/.exec(command)?.[1])).toEqual([
+    "demo",
+    "test",
+    "search",
+    "query",
+  ]);
+  expect(steps[0]?.output?.lines).toContainEqual(expect.stringContaining("The origin is"));
+  const untested = steps.filter(({ notRun, output }) => notRun !== undefined || output === undefined);
+  expect(untested.map(({ command }) => command)).toEqual(["npm test"]);
 });
 
 test("The guide sets up three secured nodes with kept logs and an alert within 20 commands", () => {

@@ -25,6 +25,7 @@ import { standardOutput } from "../output/standard-streams.js";
 interface Flags extends Pick<ConsoleFlags, "listen" | "tokenFile" | "open"> {
   readonly logsOnly?: boolean;
   readonly until?: string;
+  readonly why?: boolean;
 }
 
 const APPEND_INTERVAL_MS = 500;
@@ -35,6 +36,11 @@ export function demoCommand(): Command {
   return new Command("demo")
     .argument("[dir]", "a new or empty directory, or that of an earlier demo", "logmr-demo")
     .option("--logs-only", "write the logs and exit")
+    .addOption(
+      new Option("--why", "write the logs, run logmr why on them and exit")
+        .implies({ logsOnly: true })
+        .conflicts(["listen", "tokenFile"]),
+    )
     .addOption(
       new Option("--until <time>", "end the logs at this time instead of now; implies --logs-only").implies({
         logsOnly: true,
@@ -47,7 +53,7 @@ export function demoCommand(): Command {
     .action(runDemo);
 }
 
-async function runDemo(given: string, { logsOnly, until, ...flags }: Flags): Promise<void> {
+async function runDemo(given: string, { logsOnly, until, why, ...flags }: Flags): Promise<void> {
   const path = localPath(given);
   const incident = demoIncident(until === undefined ? Date.now() : parseTime(until, Date.now(), "--until"));
   const directory = new DemoDirectory(path, [...incident.textUntil()]);
@@ -56,6 +62,10 @@ async function runDemo(given: string, { logsOnly, until, ...flags }: Flags): Pro
   const commands = [`  logmr search timeout ${input}`, `  logmr why ${input}`];
   if (logsOnly === true) {
     directory.close();
+    if (why === true) {
+      print([written, `This is the output of: logmr why ${input}`, ""]);
+      return runWhy(path);
+    }
     return print([written, "They contain an incident. To investigate it, try:", "", ...commands]);
   }
   keepAppending(directory, incident);
@@ -67,6 +77,11 @@ async function runDemo(given: string, { logsOnly, until, ...flags }: Flags): Pro
     "The logs keep growing until you press Ctrl-C.",
   ]);
   await closed;
+}
+
+async function runWhy(path: string): Promise<void> {
+  const { whyCommand } = await import("./why.js");
+  await whyCommand().parseAsync([path], { from: "user" });
 }
 
 const print = (lines: readonly string[]): void => void standardOutput().write(`${lines.join("\n")}\n`);

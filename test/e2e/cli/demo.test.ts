@@ -39,6 +39,13 @@ test("The findings are the same whenever and wherever the logs are written, and 
   expect(own.map((path) => readFileSync(path, "utf8"))).toEqual(["mine", "mine"]);
 });
 
+test("With --why, the demo prints what why finds in its logs, and exits", async () => {
+  const demo = await runClient(["demo", directory, "--why"]);
+  const why = await runClient(["why", directory]);
+  expect(why.stdout).toContain("The origin is likely db-pool instance web-2");
+  expect(demo).toMatchObject({ code: 0, stdout: expect.stringContaining(why.stdout) });
+});
+
 test("A directory with other files is refused and unchanged", async () => {
   mkdirSync(join(directory, "web-1"));
   writeFileSync(join(directory, "web-1/app.log"), "mine\n");
