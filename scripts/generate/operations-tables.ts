@@ -58,8 +58,10 @@ async function metricsTable(): Promise<readonly string[]> {
   return ["| metric | type | meaning |", "|---|---|---|", ...rows];
 }
 
+/** Lists the largest caches, whose limits follow `--memory`. */
 function cachesTable(): readonly string[] {
-  const rows = Object.values(CACHES).map((cache) => {
+  const scaled = Object.values(CACHES).filter(({ maxBytes }) => typeof maxBytes === "function");
+  const rows = scaled.map((cache) => {
     const limits = [256 * 2 ** 20, 2 ** 30].map((memoryBytes) => {
       scaleCaches(memoryBytes);
       return formatByteSize(maxBytesOf(cache));

@@ -1,6 +1,6 @@
 /**
  * The limit of every in-memory cache. A cache spreads its row into its options: `new Cache({ ...CACHES.patterns, bytesOf })`.
- * docs/reference/caches.md is generated from this table.
+ * docs/reference/caches.md is generated from the rows whose limit depends on `--memory`.
  */
 
 const KIB = 2 ** 10;
@@ -14,7 +14,7 @@ export interface CacheLimit {
 }
 
 export interface CacheDefinition extends CacheLimit {
-  /** A noun phrase for the manual. */
+  /** A noun phrase, as the manual prints it. */
   readonly holds: string;
   /** What has a cache of its own. Scan threads have only those of a `thread`. */
   readonly per: "node" | "thread" | "source" | "small object";

@@ -632,7 +632,7 @@ logmr expects SQL; to find the lines that contain this text, write SELECT _raw W
 SELECT xyzzy(url)
 ----
 error unknown-function
-unknown function "xyzzy"; common functions are count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, round, url_host, country and is_bot; see docs/functions.md for the full list
+unknown function "xyzzy"; common functions are count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, round, url_host, country and is_bot; see docs/reference/functions.md for the full list
   SELECT xyzzy(url)
          ^
 

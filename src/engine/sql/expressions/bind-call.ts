@@ -159,7 +159,7 @@ function lackingLogsOf(
 /** Listed when an unknown function resembles no known one. */
 const COMMON_FUNCTIONS =
   "count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, " +
-  "round, url_host, country and is_bot; see docs/functions.md for the full list";
+  "round, url_host, country and is_bot; see docs/reference/functions.md for the full list";
 
 function functionHint(name: string): string {
   const form = replacementFor(name);
