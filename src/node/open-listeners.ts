@@ -11,6 +11,7 @@ import type { Identity } from "../transport/libp2p/identity.js";
 import { GrpcExchange } from "./adapters/grpc/peers/exchange.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/peers/member-check.js";
 import { type Audit, writeAudit } from "./adapters/grpc/services/audit-calls.js";
+import type { Gate } from "./adapters/grpc/services/gate.js";
 import { openGrpcServer } from "./adapters/grpc/services/server.js";
 import { openStatusServer } from "./adapters/http/status-server.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
@@ -26,6 +27,7 @@ import type { Connections } from "./connections.js";
 import type { AuditEntry } from "./data-dir/audit-log.js";
 import { PodAdmission } from "./kubernetes/pod-admission.js";
 import { openKubernetesApi } from "./kubernetes/start-kubernetes.js";
+import { type LocalUsers, openLocalUsers } from "./security/local-users.js";
 import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
@@ -43,6 +45,15 @@ interface ListenerOptions {
   readonly audit: Audit | undefined;
   readonly log: Log;
   readonly kubernetes?: KubernetesSettings | undefined;
+  readonly insecure: boolean;
+}
+
+/** Returns undefined, with a warning, if the system cannot name the user behind a connection. */
+async function limitToLocalUsers(listeners: Listeners, log: Log): Promise<LocalUsers | undefined> {
+  const users = await explainListenError("grpc", listeners, openLocalUsers(parseHostPort(listeners.grpc).host));
+  const problem = "This system does not name the user behind a connection, so all its users can read this node's logs";
+  if (users === undefined) log.warn({}, `${problem}; to prevent that, start the node with --new-cluster`);
+  return users;
 }
 
 function openPodAdmission(
@@ -58,11 +69,12 @@ function openPodAdmission(
 /** Adds a cleanup function to `closers` for each listener. Throws an error that names the flag if a port is in use. */
 export async function openListeners(
   listeners: Listeners,
-  { identity, trust, audit, log, kubernetes }: ListenerOptions,
+  { identity, trust, audit, log, kubernetes, insecure }: ListenerOptions,
   advertisedGrpc: () => string,
   closers: (() => unknown)[],
 ): Promise<Connections> {
-  const exchange = new GrpcExchange(trust);
+  const localUsers = trust === undefined && !insecure ? await limitToLocalUsers(listeners, log) : undefined;
+  const exchange = new GrpcExchange(trust, localUsers);
   closers.push(() => exchange.close());
   const gateway = new Gateway(log);
   const segments = new SegmentService(gateway);
@@ -72,17 +84,11 @@ export async function openListeners(
     exchange.server.who(call, callback);
     if (call.request.twin !== undefined) twins?.meet(call.request.twin);
   };
+  const links = trust && ((gate: Gate) => linkService(gateway, segments, gate));
   const grpc = await explainListenError(
     "grpc",
     listeners,
-    openGrpcServer(
-      listeners.grpc,
-      { ...exchange.server, who },
-      trust,
-      audit,
-      log,
-      trust && ((gate) => linkService(gateway, segments, gate)),
-    ),
+    openGrpcServer(listeners.grpc, { ...exchange.server, who }, trust, { audit, log, links, localUsers }),
   );
   closers.push(
     () => grpc.stop(STOP_GRACE_MS),
@@ -97,7 +103,11 @@ export async function openListeners(
   const admission = trust &&
     relay &&
     sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso, roster: gateway, pods };
-  const network = await explainListenError("listen", listeners, openPeerNetwork(identity, listeners.listen, admission));
+  const network = await explainListenError(
+    "listen",
+    listeners,
+    openPeerNetwork(identity, listeners.listen, admission, localUsers),
+  );
   closers.push(() => network.stop());
   const enveloped = withVersionEnvelope(network, SEMANTICS_VERSION);
   const shared = relay && sso ? sso.attach(relay.attach(enveloped)) : enveloped;

@@ -223,7 +223,12 @@ const connect = (
 ): Promise<Connections> =>
   opened.enrollment
     ? openUplinks(config, opened.enrollment, opened, closers)
-    : openListeners(wanted, { ...opened, kubernetes: config.kubernetes }, advertisedGrpc, closers);
+    : openListeners(
+        wanted,
+        { ...opened, kubernetes: config.kubernetes, insecure: config.insecure },
+        advertisedGrpc,
+        closers,
+      );
 
 const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
   clock: processClock,

@@ -15,7 +15,7 @@ import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
 import type { JobStatus } from "../../job/status.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 
-/** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
+/** `local` is a caller on the admin socket or, on a node without credentials, any caller that it serves. */
 export type Caller = { readonly kind: "local" } | Principal;
 
 /** What a call may access: everything, the caller's permitted sources, or the caller's own jobs. */

@@ -277,7 +277,7 @@ export const NODE_SETTINGS = {
   insecure: setting(
     "switch",
     "",
-    "allow non-loopback listeners without credentials; anyone who can connect can read the logs",
+    "allow other users and non-loopback listeners without credentials; anyone who can connect can read the logs",
   ),
 } as const satisfies Record<string, Setting>;
 

@@ -8,7 +8,7 @@ import type { Socket } from "node:net";
 import { SERVER_KEEPALIVE } from "./channel.js";
 
 /** grpc-js does not expose its sockets. See https://nodejs.org/api/diagnostics_channel.html#event-netserversocket. */
-const ACCEPTED = "net.server.socket";
+export const ACCEPTED_SOCKETS = "net.server.socket";
 const SWEEP_MS = 5_000;
 /** A live client answers a ping sooner. Counting sweeps instead of time spares the clients of a node that was frozen. */
 const MAX_SILENT_SWEEPS = Math.ceil((SERVER_KEEPALIVE.intervalMs + SERVER_KEEPALIVE.timeoutMs) / SWEEP_MS) + 1;
@@ -31,9 +31,9 @@ export function closeSilentConnections(port: number): () => void {
       socket.destroy();
     }
   }, SWEEP_MS).unref();
-  subscribe(ACCEPTED, onAccepted);
+  subscribe(ACCEPTED_SOCKETS, onAccepted);
   return () => {
     clearInterval(timer);
-    unsubscribe(ACCEPTED, onAccepted);
+    unsubscribe(ACCEPTED_SOCKETS, onAccepted);
   };
 }

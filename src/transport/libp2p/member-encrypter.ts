@@ -9,6 +9,7 @@ import { formatHostPort } from "../../base/host-port.js";
 import { nodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { HandshakeChannel } from "../../credentials/handshake.js";
+import { hostPortOf } from "./addresses.js";
 import { coalescingNoise, type EncrypterFactory } from "./coalesced-writes.js";
 import { MEMBER_PROTOCOL } from "./dial-problem.js";
 import { encodeFrame, PREFIX_BYTES } from "./framing.js";
@@ -64,7 +65,6 @@ function channelOn(
 
 /** Returns the remote `HOST:PORT`. */
 function addressOf(connection: MessageStream): string {
-  const text = "remoteAddr" in connection ? String(connection.remoteAddr) : "";
-  const [, host, port] = /^\/ip[46]\/([^/]+)\/tcp\/(\d+)/.exec(text) ?? [];
-  return host === undefined ? "an unknown address" : formatHostPort({ host, port: Number(port) });
+  const address = "remoteAddr" in connection ? hostPortOf(String(connection.remoteAddr)) : undefined;
+  return address === undefined ? "an unknown address" : formatHostPort(address);
 }

@@ -24,15 +24,17 @@ import {
   type PeerNetwork,
   type PeerNetworkHandlers,
 } from "../../../ports/peer-network.js";
-import { resolveMultiaddrs } from "../../../transport/libp2p/addresses.js";
+import { hostPortOf, resolveMultiaddrs } from "../../../transport/libp2p/addresses.js";
 import { coalescingNoise } from "../../../transport/libp2p/coalesced-writes.js";
-import { dialProblem } from "../../../transport/libp2p/dial-problem.js";
+import { dialProblem, LACKS_CREDENTIALS } from "../../../transport/libp2p/dial-problem.js";
 import { FrameDecoder } from "../../../transport/libp2p/framing.js";
 import type { Identity } from "../../../transport/libp2p/identity.js";
 import { memberEncrypter } from "../../../transport/libp2p/member-encrypter.js";
 import { type Admission, admit } from "../../security/admission.js";
+import type { LocalUsers } from "../../security/local-users.js";
 import type { Trust } from "../../security/trust.js";
 import { CONTROL_PROTOCOL, ControlStreams } from "./control-streams.js";
+import { LocalUserGater } from "./local-user-gater.js";
 import { safeYamux } from "./safe-yamux.js";
 
 const TOPIC = "/logmr/1/gossip";
@@ -109,14 +111,16 @@ export interface Libp2pPeerNetwork extends PeerNetwork {
 }
 
 /**
- * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `admission`, accepts any peer. Throws if the
- * address cannot be bound.
+ * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `admission` or `localUsers`, accepts any peer. Throws
+ * if the address cannot be bound.
  */
 export async function openPeerNetwork(
   identity: Identity,
   listen: string,
   admission?: Admission,
+  localUsers?: LocalUsers,
 ): Promise<Libp2pPeerNetwork> {
+  const gater = localUsers && new LocalUserGater(localUsers);
   const addresses = (await resolveMultiaddrs(listen)).slice(0, 1).map((address) => address.toString());
   const node = await createLibp2p({
     privateKey: identity.privateKey,
@@ -126,6 +130,7 @@ export async function openPeerNetwork(
       admission === undefined ? coalescingNoise() : memberEncrypter((channel) => admit(admission, channel)),
     ],
     streamMuxers: [safeYamux()],
+    ...(gater && { connectionGater: gater }),
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
       addressDialTimeout: HANDSHAKE_TIMEOUT_MS,
@@ -160,12 +165,9 @@ export async function openPeerNetwork(
   }).catch((error: unknown) => {
     throw listenError(error);
   });
-  const network = new PeerNetworkOverLibp2p(
-    identity.id,
-    node,
-    listenAddressOf(node, listen),
-    topicOf(admission?.trust),
-  );
+  gater?.listenOn(node.getMultiaddrs());
+  const bound = listenAddressOf(node, listen);
+  const network = new PeerNetworkOverLibp2p(identity.id, node, bound, topicOf(admission?.trust), gater);
   admission?.trust.onRenewed(() => {
     for (const connection of node.getConnections()) connection.abort(new Error("the cluster has a new issuer"));
     network.changeTopic(topicOf(admission.trust));
@@ -207,6 +209,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
   readonly self: NodeId;
   readonly listen: string;
   readonly #node: Node;
+  readonly #gater: LocalUserGater | undefined;
   readonly #connections = new Map<string, Connection>();
   readonly #streams: ControlStreams;
   readonly #stale = new StaleConnections(
@@ -217,11 +220,12 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
   #handlers: PeerNetworkHandlers | undefined;
   #stopped = false;
 
-  constructor(self: NodeId, node: Node, listen: string, topic: string) {
+  constructor(self: NodeId, node: Node, listen: string, topic: string, gater: LocalUserGater | undefined) {
     this.self = self;
     this.listen = listen;
     this.#node = node;
     this.#topic = topic;
+    this.#gater = gater;
     this.#streams = new ControlStreams((peer) => this.#openConnection(peer));
   }
 
@@ -290,8 +294,8 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
   }
 
   hostOf(peer: NodeId): string | undefined {
-    const address = this.#openConnection(peer)?.remoteAddr.toString();
-    return address && /^\/ip[46]\/([^/]+)/.exec(address)?.[1];
+    const address = this.#openConnection(peer)?.remoteAddr;
+    return address && hostPortOf(address)?.host;
   }
 
   send(to: NodeId, message: Uint8Array): void {
@@ -328,6 +332,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
         if ((await loopbackAliasOf(host)) !== undefined) throw new Error(DIALED_SELF);
       }
       const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [];
+      if (!errors.some((each) => dialProblem(each) === LACKS_CREDENTIALS)) this.#gater?.explainFailedDial(targets);
       throw errors.find((each) => dialProblem(each) !== DIALED_SELF) ?? errors[0] ?? error;
     }
   }

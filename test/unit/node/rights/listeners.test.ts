@@ -73,7 +73,7 @@ beforeAll(async () => {
   exchange.start({ ...refuseAll, onWho: () => ({ id: nodeId("server"), cluster: "c" }) });
   const gateway = new Gateway(console);
   const links = (gate) => linkService(gateway, new SegmentService(gateway), gate);
-  grpc = await openGrpcServer("127.0.0.1:0", exchange.server, trust, undefined, undefined, links);
+  grpc = await openGrpcServer("127.0.0.1:0", exchange.server, trust, { links });
   http = await openStatusServer("127.0.0.1:0", trust);
   answerWith(grpc, {
     submit: (_key, { submitter }, done, terms) => {

@@ -23,6 +23,7 @@ import type { FeedBatch, FollowFeedRequest } from "../../../../generated/logmr/v
 import type { Cancel } from "../../../../ports/clock.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import type { LocalUsers } from "../../../security/local-users.js";
 import type { Trust } from "../../../security/trust.js";
 import { SAME_VERSION } from "./same-version.js";
 import { Tunnel } from "./tunnel.js";
@@ -44,11 +45,13 @@ export interface RestrictedCalls {
 export class Dialer {
   #restricted: RestrictedCalls | undefined;
   readonly #trust: Trust | undefined;
+  readonly #localUsers: LocalUsers | undefined;
   readonly #tunnels = new Map<NodeId, Tunnel>();
   #obstacles: ReadonlyMap<NodeId, Obstacle> = new Map();
 
-  constructor(trust: Trust | undefined) {
+  constructor(trust: Trust | undefined, localUsers?: LocalUsers) {
     this.#trust = trust;
+    this.#localUsers = localUsers;
   }
 
   get restricted(): RestrictedCalls {
@@ -66,7 +69,7 @@ export class Dialer {
       if (obstacles.get(id)?.relay === undefined && this.#tunnels.delete(id)) tunnel.close();
     for (const [id, { relay }] of obstacles)
       if (relay !== undefined && !this.#tunnels.has(id))
-        this.#tunnels.set(id, new Tunnel(id, () => this.#openRelay(id)));
+        this.#tunnels.set(id, new Tunnel(id, () => this.#openRelay(id), this.#localUsers));
   }
 
   #openRelay(target: NodeId): ExchangeClient | undefined {

@@ -18,6 +18,7 @@ import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
 import { listingFromBytes, listingRequestToBytes } from "../../../../wire/listing-messages.js";
+import type { LocalUsers } from "../../../security/local-users.js";
 import type { Trust } from "../../../security/trust.js";
 import { watchCall } from "./call-watch.js";
 import { cancelUnlessConnected, Dialer, isConnected } from "./dialer.js";
@@ -56,8 +57,8 @@ export class GrpcExchange implements Exchange {
   readonly dialer: Dialer;
   #handlers: ExchangeHandlers | undefined;
 
-  constructor(trust?: Trust) {
-    this.dialer = new Dialer(trust);
+  constructor(trust?: Trust, localUsers?: LocalUsers) {
+    this.dialer = new Dialer(trust, localUsers);
     trust?.onRenewed(() => this.#closeChannels());
   }
 

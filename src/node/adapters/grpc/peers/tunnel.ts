@@ -6,6 +6,7 @@ import { status } from "@grpc/grpc-js";
 import type { NodeId } from "../../../../base/ids.js";
 import type { CarryRequest, ExchangeClient, ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import { connectOptions } from "../../../../transport/grpc/node-address.js";
+import type { LocalUsers } from "../../../security/local-users.js";
 
 /** A connection that has received nothing by then is closed, so that the next one can use another relay. */
 const FIRST_BYTE_MS = 10_000;
@@ -16,10 +17,13 @@ const MAX_CONNECTIONS = 1024;
 export class Tunnel {
   readonly #server: Server;
 
-  /** `openRelay` is called for each connection, and returns a new client of the current relay. */
-  constructor(member: NodeId, openRelay: () => ExchangeClient | undefined) {
+  /**
+   * `openRelay` is called for each connection, and returns a new client of the current relay. The member sees the relay's user, so
+   * `localUsers` must be checked here.
+   */
+  constructor(member: NodeId, openRelay: () => ExchangeClient | undefined, localUsers?: LocalUsers) {
     this.#server = createServer((socket) => {
-      const relay = openRelay();
+      const relay = localUsers?.permitsClient(socket) === false ? undefined : openRelay();
       if (relay === undefined) return void socket.destroy();
       const call = relay.carry();
       call.write({ member, data: Buffer.alloc(0) });

@@ -13,6 +13,7 @@ import { TailService } from "../../../../generated/logmr/v1/tail.js";
 import type { Log } from "../../../../ports/log.js";
 import { GuardedServer } from "../../../../transport/grpc/guarded-server.js";
 import { closeSilentConnections } from "../../../../transport/grpc/silent-connections.js";
+import type { LocalUsers } from "../../../security/local-users.js";
 import type { Trust } from "../../../security/trust.js";
 import { pullManyResponseToBytes, pullResponseToBytes } from "../peers/pull-messages.js";
 import { alertsService } from "./alerts-service.js";
@@ -21,6 +22,7 @@ import { clusterService, type ServedNode } from "./cluster-service.js";
 import { dashboardsService } from "./dashboards-service.js";
 import { Gate } from "./gate.js";
 import { jobsService } from "./jobs-service.js";
+import { OtherUsers } from "./other-users.js";
 import { queryHandler } from "./query-call.js";
 import { addReflection } from "./reflection.js";
 import { NodeServerCredentials } from "./server-credentials.js";
@@ -49,22 +51,28 @@ export interface GrpcServer {
   stop(graceMs: number): Promise<void>;
 }
 
+interface ServerOptions {
+  readonly audit?: Audit | undefined;
+  readonly log?: Log;
+  readonly links?: ((gate: Gate) => LinkServer) | undefined;
+  readonly localUsers?: LocalUsers | undefined;
+}
+
 /**
- * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `trust`, accepts any client. Throws if the
- * address cannot be bound.
+ * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `trust` or `localUsers`, accepts any client. Throws
+ * if the address cannot be bound.
  */
 export async function openGrpcServer(
   listen: string,
   exchange: ExchangeServer,
   trust?: Trust,
-  audit?: Audit,
-  log?: Log,
-  links?: (gate: Gate) => LinkServer,
+  { audit, log, links, localUsers }: ServerOptions = {},
 ): Promise<GrpcServer> {
   // Errors are thrown anyway, and the library's own output would break the log format on stderr.
   if (process.env.GRPC_VERBOSITY === undefined) setLogVerbosity(logVerbosity.NONE);
   const gate = new Gate(trust, audit);
-  const server = new GuardedServer(gate.interceptors, log);
+  const otherUsers = localUsers && new OtherUsers(localUsers);
+  const server = new GuardedServer(otherUsers ? [otherUsers.refuse, ...gate.interceptors] : gate.interceptors, log);
   const health = new HealthImplementation({ "": "NOT_SERVING" });
   const setHealth = (state: "SERVING" | "NOT_SERVING"): void => {
     for (const service of ["", ...SERVICES]) health.setStatus(service, state);
@@ -93,6 +101,7 @@ export async function openGrpcServer(
     stop: (graceMs) => {
       setHealth("NOT_SERVING");
       stopSweeping();
+      otherUsers?.close();
       return stopServer(server, graceMs);
     },
   };
