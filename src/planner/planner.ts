@@ -23,11 +23,12 @@ import { forbiddenReading } from "../job/job-sources.js";
 import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing, type ManifestListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
-import { listedExtentOf } from "../job/request.js";
+import { type JobRequest, listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { rightsKeyOf } from "../job/source-rights.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
+import { isAlerting } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
@@ -264,6 +265,12 @@ function viewForListing({ view, request, earlier }: PlanJob): View {
   return { ...view, members };
 }
 
+/** Rules, dashboards and searches of a time range run often, and read much less than a comparison of whole files would. */
+const presumesAppends = (request: JobRequest): boolean =>
+  isAlerting(request.submitter?.name) ||
+  request.repeats === true ||
+  (request.dropsHolders === true && (request.seek ?? listedExtentOf(request)) !== undefined);
+
 function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Extent | undefined): DescribeRequest {
   const { submitter, format, seek } = request;
   const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
@@ -275,6 +282,7 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
     detail: "versions",
     ...(format !== undefined && input.isJoined !== true && { format }),
     ...(samplesKeys && { samplesKeys }),
+    ...(presumesAppends(request) && { presumesAppends: true }),
     ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
     ...(extent && !mayBeTable && { extent }),
     ...(submitter && { submitter }),

@@ -132,6 +132,8 @@ export interface DescribeRequest {
   readonly detail: "versions" | "sizes" | "names";
   /** Whether the detail `sizes` includes generations, which can key what is known about the text of a growing file. */
   readonly needsLineage?: boolean;
+  /** Whether a file that has grown may keep its generation for `MAX_PRESUMED_MS` without a comparison of its text. */
+  readonly presumesAppends?: boolean;
   /** A time to seek to in each file, in Unix milliseconds. */
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */

@@ -9,7 +9,9 @@ import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { readerAt } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
+import type { TextProof, TextProver } from "./text-proofs.js";
 
 export const GENERATIONS_FILE = "generations.json";
 /** For the shared sources of a node that keeps logs, which the inspector describes. */
@@ -24,12 +26,16 @@ interface Observation extends FileTimes {
   /** Digest of the last page. Inserting or deleting bytes anywhere before it changes that page. */
   readonly tail: string;
   readonly generation: string;
+  /** Absent until a job lists the file with a whole leaf. */
+  readonly proof?: TextProof | undefined;
 }
 
 export class FileGenerations implements DerivedState {
   readonly #statePath: string;
   /** By absolute path. */
   #files: Map<string, Observation>;
+  /** The last comparison of each file that has not ended, by absolute path. */
+  readonly #proving = new Map<string, Promise<string>>();
   #isDirty = false;
 
   constructor(statePath: string) {
@@ -50,11 +56,13 @@ export class FileGenerations implements DerivedState {
     this.#isDirty = this.#files.delete(path) || this.#isDirty;
   }
 
-  /** Returns the generation of a file that has not changed since it was last seen. */
-  unchanged(path: string, now: FileTimes): string | undefined {
+  /** Returns the generation of a file that has not changed since it was last seen. With `prover`, it is that of {@link proven}. */
+  unchanged(path: string, now: FileTimes, prover?: TextProver): string | undefined {
     const before = this.#files.get(path);
     const isSame = before !== undefined && isSameInode(before, now) && now.size === before.size;
-    return isSame && now.mtimeMs === before.mtimeMs && now.ctimeMs === before.ctimeMs ? before.generation : undefined;
+    if (!isSame || now.mtimeMs !== before.mtimeMs || now.ctimeMs !== before.ctimeMs) return undefined;
+    if (prover === undefined || leavesIn(now.size) === 0) return before.generation;
+    return before.proof && prover.accepts(before.proof, now) ? withEpoch(before.generation, before.proof) : undefined;
   }
 
   /**
@@ -68,12 +76,44 @@ export class FileGenerations implements DerivedState {
     const before = this.#files.get(path);
     const isSameFile = before !== undefined && isSameInode(before, now);
     const isAppended = isSameFile && size > before.size && tailOf(descriptor, before.size) === before.tail;
-    const generation = isAppended ? before.generation : digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
-    this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail: tailOf(descriptor, size), generation });
+    const generation = isAppended ? before.generation : firstGenerationOf(now);
+    const [tail, proof] = [tailOf(descriptor, size), isAppended ? before.proof : undefined];
+    this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail, generation, proof });
     // Only whole leaves outlive an append in the stored cache, so the saved page need only follow the last of them.
     const [was, is] = [leavesIn(before?.size ?? 0), leavesIn(size)];
     this.#isDirty ||= (isAppended ? is !== was : is + was > 0) || this.#files.size > 2 * MAX_FILES;
     return generation;
+  }
+
+  /**
+   * Returns the generation of a plain file for a job's cache keys, given the result of {@link generationOf}. An earlier job got
+   * the same one only if the text that it listed is unchanged.
+   */
+  async proven(path: string, descriptor: number, now: FileTimes, seen: string, prover: TextProver): Promise<string> {
+    if (leavesIn(now.size) === 0) return seen;
+    const prove = (): Promise<string> => this.#prove(path, descriptor, now, seen, prover);
+    const proving = this.#proving.get(path)?.then(prove, prove) ?? prove();
+    this.#proving.set(path, proving);
+    return await proving.finally(() => this.#proving.get(path) === proving && this.#proving.delete(path));
+  }
+
+  async #prove(path: string, descriptor: number, now: FileTimes, seen: string, prover: TextProver): Promise<string> {
+    const current = (): Observation | undefined =>
+      this.#files.get(path)?.generation === seen ? this.#files.get(path) : undefined;
+    const before = current()?.proof;
+    if (before !== undefined && prover.accepts(before, now)) return withEpoch(seen, before);
+    const read = readerAt(descriptor);
+    const proof = await (before === undefined ? prover.begin(read, now) : prover.renew(before, read, now));
+    const file = current();
+    // Another listing has seen a change, so only this version of the file may share the keys.
+    if (file === undefined) return firstGenerationOf(now);
+    if (proof === undefined) {
+      this.forget(path);
+      return await this.#prove(path, descriptor, now, this.generationOf(path, descriptor, now), prover);
+    }
+    this.#files.set(path, { ...file, proof });
+    this.#isDirty ||= proof.epoch !== before?.epoch || leavesIn(proof.size) !== leavesIn(before?.size ?? 0);
+    return withEpoch(seen, proof);
   }
 
   /** Call before a generation is used in a job: outdated state could mistake a rewrite for an append after a restart. */
@@ -103,6 +143,12 @@ export class FileGenerations implements DerivedState {
     }
   }
 }
+
+const firstGenerationOf = ({ ino, size, mtimeMs, ctimeMs }: FileTimes): string =>
+  digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
+
+const withEpoch = (generation: string, { epoch }: TextProof): string =>
+  epoch === undefined ? generation : digestOf(generation, epoch);
 
 /** Returns the number of leaves that are followed by more text. */
 const leavesIn = (size: number): number => Math.max(0, Math.ceil(size / LEAF_BYTES) - 1);

@@ -26,6 +26,7 @@ import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
 import type { FileGenerations } from "./file-generations.js";
 import type { DescribedRow, FileRows, RowRequest } from "./file-rows.js";
+import { TextProver } from "./text-proofs.js";
 
 export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
   readonly wallMs: number;
@@ -55,6 +56,8 @@ export class TableSource implements Source<DirectoryFile> {
   readonly #request: DirectoryRequest;
   readonly #rows: FileRows;
   readonly #generations: FileGenerations;
+  /** Only a job reuses cached results. */
+  readonly #prover: TextProver | undefined;
   #newestPaths: ReadonlySet<string> = new Set();
   readonly #rotatedLogs = new Set<string>();
   #isDirect = false;
@@ -65,6 +68,8 @@ export class TableSource implements Source<DirectoryFile> {
     this.#request = request;
     this.#rows = rows;
     this.#generations = generations;
+    const { detail, needles, wallMs, presumesAppends = false } = request;
+    if (detail === "versions" && needles === undefined) this.#prover = new TextProver(wallMs, presumesAppends);
   }
 
   async list(glob: string): Promise<Listing> {
@@ -97,7 +102,9 @@ export class TableSource implements Source<DirectoryFile> {
     if (row === undefined || file === undefined || file instanceof InputError) return undefined;
     const additions = examiner(file, row);
     if (typeof additions === "function") return undefined;
-    const generation = this.#needsGeneration ? this.#generations.unchanged(request.location, stat) : undefined;
+    const generation = this.#needsGeneration
+      ? this.#generations.unchanged(request.location, stat, this.#proverFor(request.path, row))
+      : undefined;
     if (this.#needsGeneration && generation === undefined) return undefined;
     return this.#filesOf(request.path, stat, row, generation, () => additions);
   }
@@ -111,10 +118,11 @@ export class TableSource implements Source<DirectoryFile> {
     const isPinned = this.#needsPin(path, identityOf(stats));
     if (isPinned) this.opened.set(identityOf(stats), descriptor);
     try {
-      const generation = this.#needsGeneration
-        ? this.#generations.generationOf(location, descriptor, stats)
-        : undefined;
+      const seen = this.#needsGeneration ? this.#generations.generationOf(location, descriptor, stats) : undefined;
       const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request, this.#checksSamples);
+      const prover = this.#proverFor(path, row);
+      const generation =
+        seen && prover ? await this.#generations.proven(location, descriptor, stats, seen, prover) : seen;
       return this.#filesOf(path, stats, row, generation, (found) => {
         const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
         const additions = found.path === path ? examiner(found, row) : {};
@@ -161,6 +169,12 @@ export class TableSource implements Source<DirectoryFile> {
         ...definedOnly({ encoding, note, prefix }),
       };
     });
+  }
+
+  /** No cached result of an encoded file or an archive outlives a change of its size. */
+  #proverFor(path: string, { files: [file] }: DescribedRow): TextProver | undefined {
+    const isPlain = file?.path === path && !(file instanceof InputError) && file.encoding === undefined;
+    return isPlain ? this.#prover : undefined;
   }
 
   get #needsGeneration(): boolean {

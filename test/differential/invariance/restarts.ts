@@ -181,8 +181,8 @@ export async function runRestarts<Case extends Subject>(
       log.edit();
       log.append();
     }
-    // Cached results may now be stale (docs/inputs.md#edited-logs-and-the-cache), but formats may not.
-    const edited = draw().flatMap((one) => (one.check.number === FIRST_NUMBER ? { ...one, asJob: false } : []));
+    // What is known of a log's times may now be stale (docs/inputs.md#edited-logs-and-the-cache), but formats and results may not.
+    const edited = draw().flatMap((one) => (one.check.number === FIRST_NUMBER ? one : []));
     const beforeClear = await repliesTo(edited, node);
     await withNode(node.grpc, (client) => client.clearCache(true));
     const cleared = draw();

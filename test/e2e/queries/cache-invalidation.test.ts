@@ -77,6 +77,7 @@ describe("On one node", () => {
     ["replaced", (path) => replace(path, MASKED)],
     ["replaced-and-appended", (path) => replace(path, MASKED + FILLER)],
     ["overwritten", (path) => overwrite(path, MASKED)],
+    ["overwritten-and-appended", (path) => overwrite(path, MASKED + FILLER)],
     ["shortened", (path) => writeFileSync(path, MASKED.slice(0, -FILLER.length))],
     ["shifted-and-appended", (path) => overwrite(path, LOG.replace("/secret", "/x") + FILLER)],
     [
@@ -107,7 +108,7 @@ describe("On one node", () => {
     expect([await secrets(node, "web:grown.log"), await secrets(node, "web:edited.log")]).toEqual([1, 1]);
     await stop(node);
     appendFileSync(grown, lineOf("/secret"));
-    overwrite(edited, MASKED);
+    overwrite(edited, MASKED + FILLER);
     node = await start();
     expect(await secrets(node, "web:grown.log")).toBe(2);
     expect(await scannedBytes(node)).toBeLessThan(LOG.length / 2);
@@ -172,17 +173,18 @@ describe("On two nodes with their own copies of a shared source", () => {
     expect(await secrets(one, "app:b.log")).toBe(0);
   });
 
-  test("cache clear removes what cannot be detected, and --results removes finished jobs", async () => {
-    const copies = copiesOf("c.log");
+  test("cache clear keeps finished jobs, and --results removes finished jobs", async () => {
+    copiesOf("c.log");
     const job = (await runClient(["submit", secretsSql("app:c.log"), "--node", one.grpc])).stdout.trim();
     const result = (node: NodeProcess) => runClient(["result", job, "--node", node.grpc]);
     expect(await result(two)).toMatchObject({ code: 0, stdout: '{"n":1}\n' });
-    for (const path of copies) overwrite(path, MASKED + FILLER);
+    const before = await scannedBytes(...nodes);
     expect(await runClient(["cache", "clear", "--node", two.grpc])).toMatchObject({
       code: 0,
       stdout: expect.stringContaining("Cleared the cache on 2 of 2 nodes."),
     });
-    expect(await secrets(one, "app:c.log")).toBe(0);
+    expect(await secrets(one, "app:c.log")).toBe(1);
+    expect((await scannedBytes(...nodes)) - before).toBeGreaterThanOrEqual(LOG.length);
     expect(await result(one)).toMatchObject({ code: 0, stdout: '{"n":1}\n' });
     expect(await runClient(["cache", "clear", "--results", "--node", two.grpc])).toMatchObject({ code: 0 });
     for (const node of nodes) expect(await result(node)).toMatchObject({ code: 3, stdout: "" });

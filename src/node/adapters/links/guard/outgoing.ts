@@ -63,6 +63,7 @@ const QUESTION: Disclosure<PruneRequest & StandInRequest> = {
   ...{ source: true, glob: true, detail: true, needsLineage: true, seekMs: true, extent: true, summary: true },
   ...{ selections: true, format: true, samplesKeys: true, bundlesLogs: true, submitter: true },
   ...{ needles: true, keptGenerations: true, listing: true, keptEntries: false, standIn: false },
+  presumesAppends: true,
 };
 
 const disclosed = <Shape extends object>(whole: Shape, fields: Readonly<Record<string, boolean>>): Shape =>
