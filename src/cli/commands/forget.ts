@@ -25,8 +25,7 @@ interface ForgetFlags extends TimeFlags {
 
 const MAX_EXAMPLES = 5;
 const UNCHANGED =
-  "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.\n" +
-  "Restart the nodes to erase the deleted results from the free pages of their stores.";
+  "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.";
 
 export function forgetCommand(): SearchCommand {
   const command = new SearchCommand("forget")

@@ -1,5 +1,6 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { open } from "lmdb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { JobId, VertexKey } from "../../../src/base/ids.js";
@@ -44,15 +45,47 @@ const fill = (): Promise<void> =>
     for (let index = 0; index < 50; index += 1) await putRecord(store, `job${index}`, "record".repeat(2_000));
   });
 
-test("The next start erases deleted values on request, and keeps the others", async () => {
-  const isOnDisk = () => [readFileSync(storePath()).includes("secret"), readFileSync(verticesPath()).includes(PARTIAL)];
+const isOnDisk = () => [readFileSync(storePath()).includes("secret"), readFileSync(verticesPath()).includes(PARTIAL)];
+
+test("An open store erases deleted values, and loses no write that overlaps with that", async () => {
+  await fill();
+  await withStore(async ({ store }) => {
+    for (const round of [1, 2]) {
+      await putRecord(store, "gone", "secret".repeat(20_000));
+      store.putVertex(VERTEX, PARTIAL);
+      expect(isOnDisk()).toEqual([true, true]);
+      store.deleteRecord("gone" as JobId);
+      const writes = [putRecord(store, `before${round}`, "kept")];
+      let isErasing = true;
+      const erasing = Promise.all([store.eraseDeleted(), store.eraseDeleted()]).finally(() => {
+        isErasing = false;
+      });
+      for (let count = 0; isErasing; count += 1) {
+        writes.push(putRecord(store, `during${round}`, String(count)));
+        expect(Object.keys(recordsOf(store)).length).toBeGreaterThanOrEqual(50);
+        await setImmediate();
+      }
+      await Promise.all([erasing, ...writes]);
+      expect(isOnDisk()).toEqual([false, false]);
+      expect(Buffer.from(store.loadRecords().get(`during${round}` as JobId)).toString()).toBe(
+        String(writes.length - 2),
+      );
+    }
+    store.putVertex(VERTEX, Buffer.from("new"));
+  });
+  await withStore(async ({ store, damaged }) => {
+    expect([damaged, Object.keys(recordsOf(store)).length, store.hasVertex(VERTEX)]).toEqual([[], 54, true]);
+  });
+});
+
+test("The next start finishes an erasure, and keeps the other values", async () => {
   await fill();
   await withStore(async ({ store }) => {
     await putRecord(store, "gone", "secret".repeat(20_000));
     store.deleteRecord("gone" as JobId);
     store.clearVertices();
-    store.eraseAtNextStart();
   });
+  writeFileSync(join(dirname(storePath()), "erase-free-pages"), "");
   expect(isOnDisk()).toEqual([true, true]);
   await withStore(async ({ store }) => {
     expect(Object.keys(recordsOf(store))).toHaveLength(50);

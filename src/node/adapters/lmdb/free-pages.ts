@@ -1,33 +1,27 @@
 /**
- * LMDB keeps deleted values in free pages until it reuses them, and an open file cannot be replaced. So a node that has deleted
- * results on request erases them at its next start.
+ * LMDB keeps deleted values in free pages until it reuses them, so erasing them takes a new file. The old file stays open, without
+ * a name, until its replacement is in use.
  */
 
-import { existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import type { Key } from "../../../runtime/encryption.js";
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { replaceFile } from "../../../runtime/replace-file.js";
-import { closeEnvironment, type Environment, openEnvironment } from "./environment.js";
-import { convertRecords } from "./record-tables.js";
+import { createLockFile, type Environment, openEnvironment } from "./environment.js";
 
+/** Exists while an erasure is unfinished, so that the next start repeats it. */
 const markerIn = (dataDir: string): string => join(dataDir, "erase-free-pages");
 
 /** Throws on I/O errors. */
-export const requestErasure = (dataDir: string): void => replaceFile(markerIn(dataDir), new Uint8Array(), 0o600);
+export const beginErasure = (dataDir: string): void => replaceFile(markerIn(dataDir), new Uint8Array(), 0o600);
 
-export const isErasureRequested = (dataDir: string): boolean => existsSync(markerIn(dataDir));
+export const endErasure = (dataDir: string): void => rmSync(markerIn(dataDir), { force: true });
 
-/** Replaces the records file at `path` with a copy of its values, and opens that. If the disk is full, the next start retries. */
-export async function withoutFreePages(
-  dataDir: string,
-  path: string,
-  records: Environment,
-  key: Key | undefined,
-): Promise<Environment> {
-  await convertRecords(records, path, { key, oldKey: key }).then(
-    () => rmSync(markerIn(dataDir)),
-    () => undefined,
-  );
-  await closeEnvironment(records);
-  return openEnvironment(path, false);
+export const hasUnfinishedErasure = (dataDir: string): boolean => existsSync(markerIn(dataDir));
+
+/** Removes the cache file at `path`, its lock and its damaged copies, and opens an empty one. Throws on I/O errors. */
+export function recreateCache(path: string): Environment {
+  const related = readdirSync(dirname(path)).filter((name) => name.startsWith(basename(path)));
+  for (const name of related) rmSync(join(dirname(path), name));
+  createLockFile(path);
+  return openEnvironment(path, true);
 }

@@ -67,36 +67,47 @@ export function removeCopy(path: string): void {
 }
 
 /**
- * Replaces the file at `path` atomically with a copy under `key`. A conversion in place would leave
- * the old values in free pages. Throws on I/O errors, and the original is then unchanged. The caller must close `source` and open the file again.
+ * Replaces the file at `path` atomically with a copy under `key`, and returns the open copy. A conversion in place would leave the old
+ * values in free pages. Throws on I/O errors, and the original is then unchanged. Nothing may write to `source` meanwhile. The caller
+ * must sync the directory, and close `source`.
  */
-export async function convertRecords(source: Environment, path: string, { key, oldKey }: DataKeys): Promise<void> {
+export async function convertRecords(source: Environment, path: string, keys: DataKeys): Promise<Environment> {
   const copyPath = copyPathOf(path);
+  let converted: Environment | undefined;
   try {
-    createLockFile(copyPath);
-    const copy = openEnvironment(copyPath, true);
-    try {
-      const [from, to] = [openRecordTables(source, oldKey), openRecordTables(copy, key)];
-      const put = (table: Table, name: string, value: Uint8Array | undefined): void => {
-        if (value === undefined) return;
-        copy.preallocator.extendFor(value.length);
-        table.putSync(name, storedValue(name, value, key));
-      };
-      for (const table of ["records", "states"] as const) {
-        for (const name of from[table].getKeys()) {
-          if (name !== KEY_CHECK) put(to[table], name, readSealed(from[table], name, oldKey));
-        }
-      }
-      if (key !== undefined) put(to.states, KEY_CHECK, new Uint8Array());
-    } finally {
-      await closeEnvironment(copy);
-    }
-    syncToDisk(copyPath);
+    await writeCopy(source, copyPath, keys);
+    converted = openEnvironment(copyPath, false);
     // The other files must be durably converted or removed before the new format takes effect.
     syncToDisk(dirname(path));
+    renameSync(`${copyPath}-lock`, `${path}-lock`);
     renameSync(copyPath, path);
-    syncToDisk(dirname(path));
+    return converted;
+  } catch (error) {
+    if (converted !== undefined) await closeEnvironment(converted);
+    throw error;
   } finally {
     removeCopy(path);
   }
+}
+
+async function writeCopy(source: Environment, copyPath: string, { key, oldKey }: DataKeys): Promise<void> {
+  createLockFile(copyPath);
+  const copy = openEnvironment(copyPath, true);
+  try {
+    const [from, to] = [openRecordTables(source, oldKey), openRecordTables(copy, key)];
+    const put = (table: Table, name: string, value: Uint8Array | undefined): void => {
+      if (value === undefined) return;
+      copy.preallocator.extendFor(value.length);
+      table.putSync(name, storedValue(name, value, key));
+    };
+    for (const table of ["records", "states"] as const) {
+      for (const name of from[table].getKeys()) {
+        if (name !== KEY_CHECK) put(to[table], name, readSealed(from[table], name, oldKey));
+      }
+    }
+    if (key !== undefined) put(to.states, KEY_CHECK, new Uint8Array());
+  } finally {
+    await closeEnvironment(copy);
+  }
+  syncToDisk(copyPath);
 }

@@ -10,6 +10,7 @@ import type { JobId, VertexKey } from "../../../base/ids.js";
 import type { Store } from "../../../ports/store.js";
 import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
 import { dataKey, type Key } from "../../../runtime/encryption.js";
+import { syncToDisk } from "../../../runtime/replace-file.js";
 import { convertFiles } from "../../data-dir/convert-files.js";
 import { UnusableDataDirError } from "../../data-dir/data-dir-lock.js";
 import type { DataKeys } from "../../data-dir/key-file.js";
@@ -24,12 +25,17 @@ import {
   openEnvironment,
   readSealed,
   storedValue,
-  type Table,
   UncheckedStoreError,
 } from "./environment.js";
-import { isErasureRequested, requestErasure, withoutFreePages } from "./free-pages.js";
-import type { Preallocator } from "./preallocator.js";
-import { convertRecords, keyInUse, openRecordTables, RECORD_TABLE_NAMES, removeCopy } from "./record-tables.js";
+import { beginErasure, endErasure, hasUnfinishedErasure, recreateCache } from "./free-pages.js";
+import {
+  convertRecords,
+  keyInUse,
+  openRecordTables,
+  RECORD_TABLE_NAMES,
+  type RecordTables,
+  removeCopy,
+} from "./record-tables.js";
 import { VertexCache, type VertexCacheOptions } from "./vertex-cache.js";
 import { VertexFiles } from "./vertex-files.js";
 
@@ -69,20 +75,19 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
   try {
     const isStoreFile = (name: string): boolean => name.startsWith(RECORDS_FILE) || name.startsWith(VERTICES_DIRECTORY);
     for (const name of readdirSync(dataDir).filter(isStoreFile)) hideFromOthers(join(dataDir, name));
-    const erases = isErasureRequested(dataDir);
-    if (erases) rmSync(vertices, { force: true });
     const damaged = await Promise.all([
       clearDamaged(records, RECORD_TABLE_NAMES),
       clearDamaged(vertices, ["vertices"]),
     ]);
     const keys = { key: dataKey(), oldKey: options.oldKey };
     const movedAside = damaged[0]?.movedTo;
-    const { durable: found, wasConverted } = await openRecords(dataDir, keys, movedAside);
-    const durable = erases ? await withoutFreePages(dataDir, records, found, keys.key) : found;
+    const { durable, wasConverted } = await openRecords(dataDir, keys, movedAside);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
     const store = new LmdbStore(dataDir, durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
+    // If the disk is full, the next start tries again.
+    if (hasUnfinishedErasure(dataDir)) await store.eraseDeleted().catch(() => undefined);
     return {
       store,
       damaged: damaged.filter((file) => file !== null),
@@ -119,12 +124,13 @@ async function openRecords(
         (name.startsWith(`${RECORDS_FILE}.damaged`) && name !== basename(movedAside ?? ""));
       for (const name of readdirSync(dataDir).filter(isObsolete)) rmSync(join(dataDir, name), { recursive: true });
       convertFiles(dataDir, keys, change.oldKey !== undefined);
-      await convertRecords(found, path, change);
+      durable = await convertRecords(found, path, change);
+      syncToDisk(dataDir);
     }
   } finally {
-    if (durable === undefined) await closeEnvironment(found);
+    if (durable !== found) await closeEnvironment(found);
   }
-  return { durable: durable ?? openEnvironment(path, false), wasConverted: durable === undefined && !isNew };
+  return { durable, wasConverted: durable !== found && !isNew };
 }
 
 /** The stores have log text and the URLs of alert receivers. Earlier releases let others read them, as the data directory may allow. */
@@ -138,15 +144,17 @@ function hideFromOthers(path: string): void {
 
 class LmdbStore implements Store {
   readonly #dataDir: string;
-  readonly #environments: readonly Environment[];
-  readonly #preallocator: Preallocator;
+  #durable: Environment;
+  #cached: Environment;
   readonly #key = dataKey();
-  readonly #records: Table;
-  readonly #states: Table;
+  #tables: RecordTables;
   readonly #vertices: VertexCache;
   readonly #disk: () => DiskSpace;
   /** Bytes of uncommitted writes to the records file. */
   #pendingBytes = 0;
+  /** Set while the records file is being replaced. Writes wait for it. Never rejects. */
+  #erasing: Promise<unknown> | undefined;
+  readonly #writes = new Set<Promise<unknown>>();
 
   constructor(
     dataDir: string,
@@ -156,49 +164,54 @@ class LmdbStore implements Store {
     disk: () => DiskSpace,
   ) {
     this.#dataDir = dataDir;
-    this.#environments = [durable, cached];
-    this.#preallocator = durable.preallocator;
-    const { records, states } = openRecordTables(durable, this.#key);
-    this.#records = records;
-    this.#states = states;
+    this.#durable = durable;
+    this.#cached = cached;
+    this.#tables = openRecordTables(durable, this.#key);
     this.#vertices = vertices;
     this.#disk = disk;
   }
 
   loadRecords(): ReadonlyMap<JobId, Uint8Array> {
     const records = new Map<JobId, Uint8Array>();
-    for (const key of this.#records.getKeys()) {
-      const record = readSealed(this.#records, key, this.#key);
+    for (const key of this.#tables.records.getKeys()) {
+      const record = readSealed(this.#tables.records, key, this.#key);
       if (record !== undefined) records.set(key as JobId, record);
     }
     return records;
   }
 
   putRecord(id: JobId, record: Uint8Array, done: (durable: boolean) => void): void {
-    this.#write(record.length, () => this.#records.put(id, storedValue(id, record, this.#key))).then(done);
+    this.#write(record.length, () => this.#tables.records.put(id, storedValue(id, record, this.#key))).then(done);
   }
 
   deleteRecord(id: JobId): void {
     // If this fails, the record is loaded and deleted again at the next start.
-    void this.#write(0, () => this.#records.remove(id));
+    void this.#write(0, () => this.#tables.records.remove(id));
   }
 
   getState(name: string): Uint8Array | undefined {
-    return readSealed(this.#states, name, this.#key);
+    return readSealed(this.#tables.states, name, this.#key);
   }
 
   putState(name: string, value: Uint8Array, done?: (durable: boolean) => void): void {
     // On a full disk, the state is not persisted and the node keeps running.
-    void this.#write(value.length, () => this.#states.put(name, storedValue(name, value, this.#key))).then(done);
+    void this.#write(value.length, () => this.#tables.states.put(name, storedValue(name, value, this.#key))).then(done);
   }
 
   /** Resolves with whether the write succeeded. */
   async #write(valueBytes: number, write: () => Promise<boolean>): Promise<boolean> {
+    while (this.#erasing !== undefined) await this.#erasing;
+    const writing = this.#commit(valueBytes, write);
+    this.#writes.add(writing);
+    return await writing.finally(() => this.#writes.delete(writing));
+  }
+
+  async #commit(valueBytes: number, write: () => Promise<boolean>): Promise<boolean> {
     const bytes = valueBytes + PATH_BYTES;
     this.#pendingBytes += bytes;
     try {
       if (this.#disk().freeBytes < valueBytes + SPARE_BYTES) return false;
-      this.#preallocator.extendFor(this.#pendingBytes);
+      this.#durable.preallocator.extendFor(this.#pendingBytes);
       await write();
       return true;
     } catch {
@@ -233,18 +246,44 @@ class LmdbStore implements Store {
     this.#vertices.clear();
   }
 
-  /** Makes the next start erase what has been deleted. Throws if the disk fails. */
-  eraseAtNextStart(): void {
-    requestErasure(this.#dataDir);
+  /** Clears the cache, and removes all deleted values from the files. Rejects if the disk fails; the next start then tries again. */
+  async eraseDeleted(): Promise<void> {
+    while (this.#erasing !== undefined) await this.#erasing;
+    const erasing = this.#erase();
+    this.#erasing = erasing
+      .catch(() => undefined)
+      .then(() => {
+        this.#erasing = undefined;
+      });
+    await erasing;
+  }
+
+  async #erase(): Promise<void> {
+    const [durable, cached] = [this.#durable, this.#cached];
+    beginErasure(this.#dataDir);
+    this.#vertices.clear();
+    const empty = recreateCache(join(this.#dataDir, VERTICES_FILE));
+    this.#vertices.moveTo(empty);
+    this.#cached = empty;
+    await Promise.all([closeEnvironment(cached), ...this.#writes]);
+    this.#durable = await convertRecords(durable, join(this.#dataDir, RECORDS_FILE), {
+      key: this.#key,
+      oldKey: this.#key,
+    });
+    this.#tables = openRecordTables(this.#durable, this.#key);
+    await closeEnvironment(durable);
+    syncToDisk(this.#dataDir);
+    endErasure(this.#dataDir);
   }
 
   /** Returns the disk usage and the size of the store. Throws on I/O errors. */
   diskUse(): DiskSpace & { readonly storeBytes: Record<"records" | "vertices", number> } {
-    const storeBytes = { records: this.#preallocator.fileBytes, vertices: this.#vertices.storedBytes };
+    const storeBytes = { records: this.#durable.preallocator.fileBytes, vertices: this.#vertices.storedBytes };
     return { ...this.#disk(), storeBytes };
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#environments.map(closeEnvironment));
+    while (this.#erasing !== undefined) await this.#erasing;
+    await Promise.all([this.#durable, this.#cached].map(closeEnvironment));
   }
 }

@@ -58,8 +58,8 @@ export class VertexCache implements VertexFilesPort {
   readonly #disk: VertexCacheOptions["disk"];
   /** The disk space still available to the cache, and when it was measured. */
   #diskBudget: { bytes: number; readonly seenAtMs: number } | undefined;
-  readonly #preallocator: Preallocator;
-  readonly #table: Table;
+  #preallocator: Preallocator;
+  #table: Table;
   readonly #files: VertexFiles;
   readonly #dataKey = dataKey();
   /** Recently used vertices, oldest first. Their checksums have been verified. */
@@ -75,7 +75,7 @@ export class VertexCache implements VertexFilesPort {
     this.#lruSize = lruSize ?? DEFAULT_LRU_SIZE;
     this.#disk = disk;
     this.#preallocator = environment.preallocator;
-    this.#table = environment.root.openDB({ name: "vertices", encoding: "binary" });
+    this.#table = openTable(environment);
   }
 
   /** Total size of the cache's files. */
@@ -185,6 +185,12 @@ export class VertexCache implements VertexFilesPort {
     this.#table.clearSync();
   }
 
+  /** Continues in an empty environment, after {@link clear}. The caller closes the previous one. */
+  moveTo(environment: Environment): void {
+    this.#table = openTable(environment);
+    this.#preallocator = environment.preallocator;
+  }
+
   /** Returns a buffer that is valid until the next call. Writes are synchronous, so it can be reused. */
   #bufferFor(bytes: number): Buffer {
     if (bytes > MAX_SEALING_BYTES) return Buffer.allocUnsafe(bytes);
@@ -287,6 +293,8 @@ export class VertexCache implements VertexFilesPort {
     return this.#diskBudget;
   }
 }
+
+const openTable = ({ root }: Environment): Table => root.openDB({ name: "vertices", encoding: "binary" });
 
 /** Keys are slices of longer strings, which V8 would otherwise keep alive at more than twice the key's size. */
 const copyOf = (key: VertexKey): VertexKey => Buffer.from(key, "latin1").toString("latin1") as VertexKey;

@@ -20,7 +20,7 @@ export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResp
 
 /** The caches in the data directory. Those in memory register themselves; see `base/derived-state.ts`. */
 interface StoredCaches {
-  readonly store: { clearVertices(): void; eraseAtNextStart(): void };
+  readonly store: { clearVertices(): void; eraseDeleted(): Promise<void> };
   readonly kept: { clearColumns(): Promise<void> };
   readonly files: { clearGenerations(): Promise<void>; clearIndexes(): Promise<void> };
 }
@@ -35,9 +35,9 @@ export function cacheClearer(
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
     node.clearCacheHints();
-    if (results) store.eraseAtNextStart();
     await Promise.all([kept.clearColumns(), files.clearGenerations(), results && !keepIndexes && files.clearIndexes()]);
     await resetDerivedState();
+    if (results) await store.eraseDeleted();
     log.info({ results }, "Cache cleared");
   };
   return async (request) => {
