@@ -155,10 +155,12 @@ function meaningOfCall(expression: Expression, call: Call, select: Select): Mean
     const isCount = COUNTS.test(name);
     const conditions = [call.filter, name === "count_if" ? (first ?? null) : null];
     const isDistinct = call.distinct || name === "approx_count_distinct";
-    const subject = call.arguments.length === 1 && call.filter === null ? argument.field : undefined;
+    const percentile = percentileOf(name, second);
+    const hasOneValue = call.arguments.length === 1 || percentile !== undefined;
+    const subject = hasOneValue && call.filter === null ? argument.field : undefined;
     const present = name === "count" && first !== undefined && first.kind !== "number" ? [first] : [];
     const hasValue = present.length === 0 ? allOf() : presentFilter(argument.field);
-    const title = subject && (isDistinct && isCount ? `distinct ${subject}` : `${name} of ${subject}`);
+    const title = subject && (isDistinct && isCount ? `distinct ${subject}` : `${percentile ?? name} of ${subject}`);
     return {
       isMeasured: true,
       isAdditive: (isCount || name === "sum") && !isDistinct,
@@ -176,6 +178,12 @@ function meaningOfCall(expression: Expression, call: Call, select: Select): Mean
     return { bucket: { width, of: meaningOf(second, select).field, call: expression } };
   }
   return { isMeasured: call.arguments.some((one) => meaningOf(one, select).isMeasured) };
+}
+
+/** Returns `p95` for a quantile with the fraction 0.95. */
+function percentileOf(name: string, fraction: Expression | undefined): string | undefined {
+  if (!name.includes("quantile") || fraction?.kind !== "number") return undefined;
+  return `p${Number((100 * Number(fraction.text)).toPrecision(12))}`;
 }
 
 function widthOf(name: string, argument: Expression | undefined): BucketWidth | undefined {

@@ -246,7 +246,7 @@ function totalsQuery(parameters: QueryParameters, now: string, before: string): 
     "count(*) AS hits",
     "count_if(status BETWEEN 400 AND 499) AS client_errors",
     "count_if(status >= 500) AS server_errors",
-    ...(parameters.fields.has("request_time") ? ["p95(request_time) AS p95"] : []),
+    ...(parameters.fields.has("request_time") ? ["approx_quantile(request_time, 0.95) AS p95"] : []),
   ];
   return select(parameters, columns, { where: `(${now}) OR (${before})`, tail: "GROUP BY 1" });
 }

@@ -139,7 +139,7 @@ const QUERIES = {
       "count(*) AS hits",
       `sum(${sent(parameters)}) AS bytes`,
       "avg(request_time) AS average",
-      "p95(request_time) AS p95",
+      "approx_quantile(request_time, 0.95) AS p95",
       "max(request_time) AS longest",
     ];
     const tail = `GROUP BY 1 HAVING hits >= ${MIN_TIMED_REQUESTS} ORDER BY p95 DESC, 1 LIMIT ${parameters.top}`;

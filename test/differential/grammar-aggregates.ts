@@ -114,6 +114,7 @@ const approximateQuantile: Maker = (grammar, [ours, theirs]) => {
     call.replace("?", () => argument.ours) + ours,
     `quantile_disc(${argument.theirs}, ${share})${theirs}`,
   ] as const;
+  if (!call.startsWith("approx")) return exactly(termOf(type, parts, [argument]));
   return { term: termOf(type, parts, [argument], { isExact: false, isTame: false }), tolerance: QUANTILE_ERROR };
 };
 

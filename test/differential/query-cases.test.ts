@@ -51,7 +51,9 @@ const textOf = (row: readonly Cell[]): string => row.map((cell) => (cell === nul
 const KNOWN: ReadonlyMap<string, string> = new Map([
   ["Without rows, distinct counts are 0 and other aggregates are NULL.", "p99 is ours"],
   ["A histogram is a JSON object ordered by value.", "a histogram is a MAP there"],
-  ["Approximate quantiles are within one percent of the value.", "p50 and p99 are ours"],
+  ["Approximate quantiles are within one percent of the value.", "the estimates differ"],
+  ["Named percentiles are exact.", "p50 and p99 are ours"],
+  ["A named percentile is also a window function.", "p99 is ours"],
   ["A regular expression matches anywhere in the text.", "~ matches all of the text there"],
   ["A regular expression filters and groups.", "~ matches all of the text there"],
   ["A pattern with non-ASCII bytes.", "~ matches all of the text there"],

@@ -16,7 +16,7 @@ const QUERIES = [
   "SELECT status, count(*) GROUP BY status",
   "SELECT url, status, sum(bytes), min(bytes), max(time) GROUP BY 1, 2",
   "SELECT method, count(DISTINCT remote_addr), mode(url), median(bytes), approx_count_distinct(url) GROUP BY 1",
-  "SELECT histogram(status), stddev(bytes), p99(bytes), first(url), last(bytes), sum(bytes::double)",
+  "SELECT histogram(status), stddev(bytes), approx_quantile(bytes, 0.99), first(url), last(bytes), sum(bytes::double)",
   "SELECT url, bytes ORDER BY bytes DESC LIMIT 5",
 ];
 const LOG = Buffer.from(

@@ -137,7 +137,7 @@ const CORPUS = [
   "SELECT _node, _raw ORDER BY _time DESC LIMIT 5",
   "SELECT _node, level, count(*), avg(amount), min(message), max(time) GROUP BY ALL",
   "SELECT _node, count(DISTINCT message), mode(level), median(amount), approx_count_distinct(level) GROUP BY 1",
-  "SELECT _node, histogram(amount), stddev(amount), p99(amount), first(level), last(amount), sum(amount::double) GROUP BY 1",
+  "SELECT _node, histogram(amount), stddev(amount), approx_quantile(amount, 0.99), first(level), last(amount), sum(amount::double) GROUP BY 1",
   "SELECT _node, list(amount), string_agg(level, ','), arg_max(level, amount) GROUP BY 1",
 ].map((sql) => {
   const plan = compileQuery(sql, { nowMs: 0, ...fieldsOfFiles([FORMAT]) });

@@ -63,10 +63,28 @@ median(bytes) | half | most | least
 660.5 | 321 | 2500 | 0
 
 -- Approximate quantiles are within one percent of the value.
-SELECT p50(bytes), p99(bytes), approx_quantile(bytes, 0.5) AS half WHERE status = 200
+SELECT approx_quantile(bytes, 0.5) AS half WHERE status = 200
 ----
-p50(bytes) | p99(bytes) | half
-1495 | 2511 | 1495
+half
+1495
+
+-- An approximate quantile lies between the minimum and the maximum.
+SELECT approx_quantile(bytes, 0.99) AS high, approx_quantile(bytes, 0) FILTER (WHERE bytes >= 1500) AS low WHERE status = 200
+----
+high | low
+2500 | 1500
+
+-- Named percentiles are exact.
+SELECT p50(bytes), p99(bytes) WHERE status = 200
+----
+p50(bytes) | p99(bytes)
+1500 | 2500
+
+-- A named percentile is also a window function.
+SELECT DISTINCT p99(bytes) OVER () AS high WHERE status = 200
+----
+high
+2500
 
 -- stddev is the sample standard deviation.
 SELECT status, stddev(bytes) WHERE status IN (200, 404, 500) GROUP BY status

@@ -152,7 +152,7 @@ only one statement at a time is supported
 SELECT p99(url)
 ----
 error type-mismatch
-p99() takes numbers, but url is text
+p99() takes numbers or timestamps, but url is text
   SELECT p99(url)
              ^
 

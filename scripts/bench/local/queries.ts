@@ -154,9 +154,9 @@ export const QUERIES: readonly Query[] = [
   },
   {
     id: "sizes",
-    title: "p99 of bytes by status",
+    title: "approximate p99 of bytes by status",
     input: "combined",
-    sql: "SELECT status, p99(bytes) FROM logs GROUP BY status",
+    sql: "SELECT status, approx_quantile(bytes, 0.99) FROM logs GROUP BY status",
     clickhouse: `WITH ${CLICKHOUSE_ANSWER}, position(answer, ' ', 5) AS behind
       SELECT substring(answer, 1, 3) AS status, quantileTDigest(0.99)(toUInt64OrNull(substring(answer, 5, behind - 5)))
       FROM ${CLICKHOUSE_LINES} GROUP BY status`,
@@ -168,9 +168,9 @@ export const QUERIES: readonly Query[] = [
   },
   {
     id: "latency",
-    title: "JSON: p99 of latency by level",
+    title: "JSON: approximate p99 of latency by level",
     input: "json",
-    sql: "SELECT level, p99(latency_ms) FROM logs GROUP BY level",
+    sql: "SELECT level, approx_quantile(latency_ms, 0.99) FROM logs GROUP BY level",
     clickhouse: `SELECT ${clickhouseText("level")} AS level,
         quantileTDigest(0.99)(simpleJSONExtractFloat(line, 'latency_ms'))
       FROM ${CLICKHOUSE_LINES} GROUP BY level`,

@@ -16,7 +16,7 @@ function uniquePredicate(): string {
  */
 export function mapHeavy(files: string): string {
   return `SELECT split_part(split_part(_raw, '"', 6), '/', 1) AS product,
-      count(*) AS hits, sum(bytes) AS bytes, p50(bytes) AS p50, p99(bytes) AS p99,
+      count(*) AS hits, sum(bytes) AS bytes, approx_quantile(bytes, 0.5) AS p50, approx_quantile(bytes, 0.99) AS p99,
       max(length(split_part(_raw, ' ', 7))) AS longest,
       max(length(regexp_extract(_raw, '"([^"]*)"$', 1))) AS agent,
       max(length(split_part(_raw, '"', 4))) AS referer

@@ -34,7 +34,8 @@ const MAX_BUCKETS = 10_000;
 
 /** Returns the query for {@link seriesOf}. */
 export function seriesQuery(scope: SeriesScope): string {
-  const latency = scope.duration === undefined ? "" : `, count(${scope.duration}), p95(${scope.duration})`;
+  const latency =
+    scope.duration === undefined ? "" : `, count(${scope.duration}), approx_quantile(${scope.duration}, 0.95)`;
   const columns = `${bucketsOf(scope).sql}, count(*), min(_time), max(_time)${latency}`;
   return `SELECT ${columns} FROM logs ${whereClause(scope.where)} GROUP BY 1 ORDER BY 1 DESC LIMIT ${MAX_BUCKETS}`;
 }

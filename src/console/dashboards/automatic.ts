@@ -100,7 +100,7 @@ function latencyOf(columns: readonly ResultColumn[]): { by(labels: string): Pick
   const value = unit === undefined ? duration.sql : sqlName(duration.name);
   return {
     by: (labels) => ({
-      sql: `SELECT $time, ${labels}p95(${value}) WHERE ${sqlName(duration.name)} IS NOT NULL GROUP BY ALL`,
+      sql: `SELECT $time, ${labels}approx_quantile(${value}, 0.95) WHERE ${sqlName(duration.name)} IS NOT NULL GROUP BY ALL`,
       unit: unit ?? "ms",
     }),
   };

@@ -160,7 +160,7 @@ export const durationsRoute = eventRoute({
       const { search, sinceMs = 0, untilMs = 0 } = query.request;
       if (sinceMs >= untilMs) throw new CommandError(EXIT.usage, "the time range must start before it ends");
       const { startMs, stepMs, buckets } = gridOf({ sinceMs, untilMs });
-      const columns = `floor((epoch_ms(_time) - ${startMs}) / ${stepMs}), p95(${duration.sql})`;
+      const columns = `floor((epoch_ms(_time) - ${startMs}) / ${stepMs}), approx_quantile(${duration.sql}, 0.95)`;
       const condition = allOf(rangeCondition(query.request), withoutErrors ? `(${IS_ERROR}) IS NOT TRUE` : "");
       const name = `CAST(${sqlName(routeField ?? "")} AS VARCHAR)`;
       const byRoute = {

@@ -91,7 +91,7 @@ const AGGREGATES: readonly Documented[] = [
     same,
     [
       "approx_quantile(x, fraction)",
-      "Like `quantile`, accurate to within 1%, in bounded memory.",
+      "An estimate of `quantile`, within 1% and between the minimum and the maximum. It is faster for many distinct values.",
       "approx_quantile(bytes, 0.5)",
       "100",
     ],
@@ -198,8 +198,8 @@ const REWRITTEN: readonly FunctionManual[] = [
   ]),
   manualOf([
     "p50(x), p90(x), p95(x), p99(x), p999(x)",
-    "Shorthand for `approx_quantile` with 0.5, 0.9, 0.95, 0.99 and 0.999.",
-    "round(p95(took), 1)",
+    "Shorthand for `quantile` with 0.5, 0.9, 0.95, 0.99 and 0.999.",
+    "p95(took)",
     "2.5",
   ]),
 ];
@@ -227,7 +227,7 @@ export const COUNT_DISTINCT: AggregateFunction = {
   takesFraction: false,
 };
 
-/** Shorthands for `approx_quantile`, with their fractions. */
+/** Shorthands for `quantile`, with their fractions. */
 export const NAMED_QUANTILES: ReadonlyMap<string, number> = new Map([
   ["p50", 0.5],
   ["p90", 0.9],

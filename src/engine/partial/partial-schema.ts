@@ -79,6 +79,16 @@ export function isOnlyCounted({ results }: PartialSchema, side: number): boolean
   return users.every(({ sideValue }) => sideValue === SIDE_VALUE.rowCount);
 }
 
+/** Returns the 0-based ranks that the aggregates of a side table read, in a group of `total` values. */
+export type RanksOf = (total: number) => readonly number[];
+
+/** Returns undefined unless all aggregates of the side table are exact quantiles. */
+export function ranksOfSide({ results }: PartialSchema, side: number): RanksOf | undefined {
+  const users = results.flatMap((result) => (result.kind === "listed" && result.side === side ? [result] : []));
+  if (users.some(({ aggregate }) => aggregate.ranks === undefined)) return undefined;
+  return (total) => users.flatMap(({ aggregate, parameters }) => aggregate.ranks?.(total, parameters) ?? []);
+}
+
 type BoundAggregate =
   | {
       readonly kind: "fixed";

@@ -7,7 +7,9 @@ import { assert } from "../../base/assert.js";
 import { formatByteSize } from "../../base/byte-size.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { type MemoryBudget, SpillError } from "../spill-space.js";
+import type { RanksOf } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
+import { QuantileLoader } from "./quantile-loader.js";
 import { type RegroupContext, SideRegrouper, type SideRowCounter } from "./regrouped-side.js";
 import type { RowSchema } from "./row-schema.js";
 import type { RangedTable } from "./seal-partial.js";
@@ -136,24 +138,35 @@ export class PartialSpill {
   /**
    * Reloads the groups with their side-table rows, one hash range at a time. The spilled data is kept. Each group has
    * `listedCount` values of listed aggregates. If a side table has a counter, the counter's table is loaded instead.
-   * `pruners` shrink the side tables first. Throws a SpillError if the side-table rows of one group do not fit in memory.
+   * `pruners` shrink the side tables first. `ranks` are set for the side tables that only quantiles read. Throws a SpillError
+   * if the rows of one group in any other side table do not fit in memory.
    */
   *ranges(
     groupSchema: RowSchema,
     listedCount: number,
     counters: readonly (SideRowCounter | undefined)[],
     pruners: readonly (Pruner | undefined)[],
+    ranks: readonly (RanksOf | undefined)[],
   ): Iterable<void> {
     const [groups, ...sides] = this.#tables.map((table, index) => ({ table, spilled: this.#spilledOf(index) }));
     if (groups === undefined) return;
     const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
     const regrouped = sides.map((side, index) => this.#regroup(side, context, counters[index], pruners[index]));
     const { bytes } = this.#budget;
-    refuseLargeParts(regrouped, bytes);
+    refuseLargeParts(
+      regrouped.filter((_, index) => ranks[index] === undefined),
+      bytes,
+    );
+    const loaders = regrouped.map(({ table }, index) => ranks[index] && new QuantileLoader(table, ranks[index]));
     for (const range of rangesOf([groups, ...regrouped], bytes, listedCount * LISTED_VALUE_BYTES)) {
       // Release all tables first, so that each can reuse memory that the others no longer need.
       for (const { table } of [groups, ...regrouped]) table.groups.release();
-      for (const stored of [groups, ...regrouped]) reload(stored, range);
+      reload(groups, range);
+      for (const [index, side] of regrouped.entries()) {
+        const loader = loaders[index];
+        if (loader === undefined) reload(side, range);
+        else reloadQuantiles(side, range, loader, bytes / regrouped.length);
+      }
       yield;
     }
   }
@@ -221,6 +234,20 @@ function reload({ table, spilled }: StoredTable, { from, end }: PartRange): void
   spilled.mergePartitions(from, end, table.merger);
 }
 
+/** Like {@link reload}, but passes each partition that would take more than `maxBytes` to `loader`. */
+function reloadQuantiles(side: StoredTable, range: PartRange, loader: QuantileLoader, maxBytes: number): void {
+  const { table, spilled } = side;
+  table.groups.reset();
+  let { from } = range;
+  for (let part = from; part < range.end; part += 1) {
+    if (heldBytesOf(side, part) <= maxBytes) continue;
+    spilled.mergePartitions(from, part, table.merger);
+    loader.load(spilled.inputsOf(part, part + 1));
+    from = part + 1;
+  }
+  spilled.mergePartitions(from, range.end, table.merger);
+}
+
 const heldBytesOf = ({ spilled }: StoredTable, part: number, extraRowBytes = 0): number => {
   const { bytes, rows } = spilled.sizeOf(part);
   return bytes + rows * (ROW_OVERHEAD_BYTES + extraRowBytes);
@@ -258,7 +285,7 @@ function refuseLargeParts(sides: readonly StoredTable[], capacityBytes: number):
       if (neededBytes <= capacityBytes) continue;
       throw new SpillError(
         "memory",
-        `An aggregate needs ${formatByteSize(neededBytes)} for the values of one group, but a thread has only ${formatByteSize(capacityBytes)}: raise --memory, lower --threads, or use an approximate aggregate`,
+        `An aggregate needs ${formatByteSize(neededBytes)} for the values of one group, but a thread has only ${formatByteSize(capacityBytes)}: raise --memory, lower --threads, or GROUP BY the value`,
       );
     }
   }

@@ -9,6 +9,7 @@ import { SORT_COUNTER_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { SpillHandle, SpillSpace } from "../spill-space.js";
 import type { RowMerger } from "./row-merger.js";
+import type { TableInput } from "./row-window.js";
 
 /** Partitions per run, which is the fan-out of one radix sort pass. */
 export const SPILL_PARTITIONS = 2048;
@@ -169,16 +170,21 @@ export class SpilledTable {
 
   /** Merges the rows of partitions [from, end) into a table. */
   mergePartitions(from: number, end: number, merger: RowMerger): void {
-    for (const run of this.#runs) {
+    for (const input of this.inputsOf(from, end)) merger.mergeFrom(input);
+  }
+
+  /** Returns the rows of partitions [from, end) in each run. */
+  inputsOf(from: number, end: number): readonly TableInput[] {
+    return this.#runs.map((run) => {
       const start = endOf(run, from - 1);
       const length = endOf(run, end - 1) - start;
-      merger.mergeFrom({
+      return {
         rows: {
           length,
           copyTo: (target, offset) => this.#space.read(run.handle, target, run.position + start + offset),
         },
-      });
-    }
+      };
+    });
   }
 }
 

@@ -15,7 +15,7 @@ import { finishedSchemaOf } from "../partial/finished-rows.js";
 import { ALL_GROUPS, type GroupBucket } from "../partial/group-bucket.js";
 import type { GroupRow, GroupRowList, GroupRows } from "../partial/group-rows.js";
 import type { PartialHead } from "../partial/partial-format.js";
-import { isOnlyCounted, type PartialSchema, partialSchemaOf } from "../partial/partial-schema.js";
+import { isOnlyCounted, type PartialSchema, partialSchemaOf, ranksOfSide } from "../partial/partial-schema.js";
 import { PartialSpill, type SpilledRuns } from "../partial/partial-spill.js";
 import { PartialTable } from "../partial/partial-table.js";
 import { SideRowCounter } from "../partial/regrouped-side.js";
@@ -249,12 +249,13 @@ export class PlanGroups {
     const sides = this.#sides.map((side, index) => counters[index]?.index ?? side);
     const rows = (): GroupRows => new TableRows(this.#kernels, this.schema, this.#groups, sides);
     const pruners = this.code === undefined ? this.#pruners : [];
+    const ranks = this.schema.sides.map((_, side) => ranksOfSide(this.schema, side));
     const finished = finishedSchemaOf(this.plan, this.schema);
     const { groups } = this.schema;
     return {
       count: () => spill.rangedTable(0, groups).size.rowCount,
       *ranges() {
-        for (const _range of spill.ranges(groups, finished.listed.length, counters, pruners)) yield rows();
+        for (const _range of spill.ranges(groups, finished.listed.length, counters, pruners, ranks)) yield rows();
       },
       sorted: new SortedGroups(this.#kernels, budget.space, finished, this.#groups.groups),
     };

@@ -47,7 +47,11 @@ export function rankingQueries(parameters: QueryParameters): ReadonlyMap<Ranking
     }
   }
   if (parameters.fields.has("request_time")) {
-    const columns = [`${MEMBERS.route.sql(scanParameters)} AS label`, "count(*) AS hits", "p95(request_time) AS p95"];
+    const columns = [
+      `${MEMBERS.route.sql(scanParameters)} AS label`,
+      "count(*) AS hits",
+      "approx_quantile(request_time, 0.95) AS p95",
+    ];
     const tail = tailOf("p95", `hits >= ${MIN_TIMED_REQUESTS} AND p95 IS NOT NULL`);
     queries.set("route by p95", select(parameters, columns, { tail }));
   }

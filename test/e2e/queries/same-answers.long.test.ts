@@ -26,7 +26,7 @@ const ZONED = "zoned.log";
 const QUERIES = [
   "SELECT status, count(*), sum(bytes), avg(bytes), min(url), max(time) {from} GROUP BY status",
   "SELECT url, count(*) AS hits {from} GROUP BY url ORDER BY hits DESC LIMIT 20",
-  `SELECT date_trunc('hour', time) AS hour, p99(bytes), median(bytes), stddev(bytes), count(DISTINCT remote_addr),
+  `SELECT date_trunc('hour', time) AS hour, approx_quantile(bytes, 0.99), median(bytes), stddev(bytes), count(DISTINCT remote_addr),
      approx_count_distinct(url) {from} GROUP BY hour`,
   "SELECT time, url, status {from} WHERE status >= 500 LIMIT 50",
   "SELECT * {from} ORDER BY bytes DESC, time, url, remote_addr LIMIT 10",

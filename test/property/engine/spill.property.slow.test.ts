@@ -101,7 +101,7 @@ describe.each([
   "SELECT count(*), count(DISTINCT url), count(DISTINCT status)",
   "SELECT url, count(DISTINCT status) AS kinds, count(DISTINCT referer) GROUP BY url ORDER BY kinds DESC",
   "SELECT user_agent, status, count(DISTINCT url), max(url), mode(bytes) GROUP BY 1, 2",
-  "SELECT status, median(bytes), p90(bytes), stddev(bytes), sum(bytes / 3), first(url), histogram(status) GROUP BY 1",
+  "SELECT status, median(bytes), approx_quantile(bytes, 0.9), stddev(bytes), sum(bytes / 3), first(url), histogram(status) GROUP BY 1",
   "SELECT url, first(user_agent) AS f, count(*) GROUP BY url ORDER BY f NULLS FIRST, 1 DESC LIMIT 4",
   "SELECT bytes, url, _raw",
   "SELECT url, status WHERE status = 200 ORDER BY bytes DESC, url LIMIT 5 OFFSET 1",

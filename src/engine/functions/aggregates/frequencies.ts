@@ -1,6 +1,6 @@
 /**
- * Aggregates that count each distinct value: `mode`, `histogram`, `quantile` and `median`. They are exact, at a cost in
- * memory.
+ * Aggregates that count each distinct value: `mode`, `histogram`, `quantile` and `median`. They are exact. `mode` and
+ * `histogram` need all values of a group in memory; see partial/quantile-loader.ts for the others.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -38,6 +38,12 @@ export function indexOfRank(rows: SideRows, rank: number): number {
 /** Returns the rank of the `q` quantile of `total` values, rounded as in DuckDB. */
 export const rankOfQuantile = (total: number, q: number): number =>
   Math.max(1, total - Math.floor(total - total * q)) - 1;
+
+/** Returns the two ranks between which the continuous `q` quantile of `total` values lies. */
+const ranksAround = (total: number, q: number): readonly number[] => [
+  Math.floor((total - 1) * q),
+  Math.ceil((total - 1) * q),
+];
 
 /** Returns the most frequent value, or the lowest of several. */
 function mode(rows: SideRows): Value {
@@ -86,6 +92,7 @@ export const QUANTILE: ListedAggregate = {
   argumentTypes: [...NUMBERS, "timestamp"],
   tableKind: COUNTS,
   sideValue: SIDE_VALUE.quantile,
+  ranks: (total, [q = 0.5]) => [rankOfQuantile(total, q)],
   value(rows, _type, [q = 0.5]) {
     if (rows.count === 0) return null;
     return rows.key(indexOfRank(rows, rankOfQuantile(totalCount(rows), q)));
@@ -98,6 +105,7 @@ export const MEDIAN: ListedAggregate = {
   argumentTypes: NUMBERS,
   tableKind: COUNTS,
   sideValue: SIDE_VALUE.median,
+  ranks: (total) => ranksAround(total, 0.5),
   value(rows) {
     if (rows.count === 0) return null;
     const last = totalCount(rows) - 1;
@@ -112,6 +120,7 @@ export const QUANTILE_CONT: ListedAggregate = {
   name: "quantile_cont",
   argumentTypes: NUMBERS,
   tableKind: COUNTS,
+  ranks: (total, [q = 0.5]) => ranksAround(total, q),
   value(rows, _type, [q = 0.5]) {
     if (rows.count === 0) return null;
     const rank = (totalCount(rows) - 1) * q;

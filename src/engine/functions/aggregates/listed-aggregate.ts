@@ -55,6 +55,8 @@ export interface ListedAggregate {
   readonly sideValue?: number;
   /** Whether the value is never compared, so that caching it would only waste memory. */
   readonly isReadOnce?: true;
+  /** Returns the 0-based ranks among `total` sorted values that determine the value. Undefined if other values matter too. */
+  ranks?(total: number, parameters: readonly number[]): readonly number[];
   /** `type` is the argument's type, and `parameters` are the call's. */
   value(rows: SideRows, type: ValueType, parameters: readonly number[]): Value;
 }

@@ -2,7 +2,7 @@
  * Caches recent side-table lookups by group row and extra key. When groups have few side-table rows, most lookups can
  * skip building and hashing a composite key. An entry is {i64 key, u32 group, u32 row}, and is empty if `row` is 0.
  * Rows never move, so an entry stays valid until its table is reset. This saves 7% of the CPU time of
- * `p99(latency) GROUP BY level`.
+ * `approx_quantile(latency, 0.99) GROUP BY level`.
  */
 
 import { i64At, Vector } from "./vector";

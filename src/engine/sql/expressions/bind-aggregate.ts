@@ -1,5 +1,6 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
+import { assert } from "../../../base/assert.js";
 import {
   type AggregateFunction,
   aggregateFunction,
@@ -44,16 +45,14 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
     throw binder.failure("not-supported", node.start, `ORDER BY inside ${name}() ${problem}`);
   }
   const fraction = NAMED_QUANTILES.get(name);
-  const definition = definitionOf(binder, node, fraction === undefined ? name : "approx_quantile");
+  const definition = definitionOf(binder, node, fraction === undefined ? name : "quantile");
   const operands = argumentsOf(binder, node, name, definition.takesFraction && fraction === undefined, inside);
   const aggregated = (argument: Expression | null): Expression => {
     if (name === "avg" && argument !== null) return average(binder, argument, filter);
     const parameters = definition.takesFraction ? [fraction ?? fractionOf(binder, name, operands?.[1])] : [];
-    return aggregateReference(
-      binder,
-      { definition, argument, parameters, order: defaultOrderOf(binder, name) },
-      filter,
-    );
+    const target = { definition, argument, parameters, order: defaultOrderOf(binder, name) };
+    const value = aggregateReference(binder, target, filter);
+    return name === "approx_quantile" ? withinExtremes(binder, value, argument, filter) : value;
   };
   if (operands === null) return aggregated(null);
   const [operand] = operands;
@@ -166,8 +165,8 @@ function typedArgument(binder: Binder, name: string, definition: AggregateFuncti
   }
   if (isNull(expression)) return literalOf("i64", null);
   const quoted = quoteOperand(binder.context.sql, operand);
-  const wanted =
-    definition.takes.includes("string") || definition.takes.includes("timestamp") ? typeNames(definition) : "numbers";
+  const numbers = definition.takes.includes("timestamp") ? "numbers or timestamps" : "numbers";
+  const wanted = definition.takes.includes("string") ? typeNames(definition) : numbers;
   const problem = `${name}() takes ${wanted}, but ${quoted} is ${TYPE_NAMES[expression.type]}`;
   throw binder.failure(
     "type-mismatch",
@@ -197,6 +196,21 @@ export function fractionOf(binder: Binder, name: string, operand: Operand | unde
     operand.start,
     `the fraction of ${name}() must be a constant from 0 to 1, not ${quoted}`,
   );
+}
+
+/** Clamps an estimate to the range of the aggregated values, because the midpoint of a bin can lie outside it. */
+function withinExtremes(
+  binder: Binder,
+  estimate: Expression,
+  argument: Expression | null,
+  filter: Expression | null,
+): Expression {
+  const extreme = (name: "min" | "max"): Expression => {
+    const definition = aggregateFunction(name);
+    assert(definition !== undefined, `the catalog has ${name}`);
+    return aggregateReference(binder, { definition, argument, parameters: [] }, filter);
+  };
+  return call("greatest", estimate.type, call("least", estimate.type, estimate, extreme("max")), extreme("min"));
 }
 
 /** Binds `avg` as the exact sum divided by the count. It is NULL without values, because the sum is. */

@@ -91,7 +91,15 @@ export function bindWindow(binder: Binder, node: CallNode, name: string, scope: 
   };
   const target = { name: SAME_AS.get(name) ?? name, operands: operandsOf(binder, node, name, inside) };
   if (target.name === "avg") return average(binder, node, target.operands, window);
-  return reference(binder, node, target, window);
+  const fraction = NAMED_QUANTILES.get(name);
+  return reference(binder, node, fraction === undefined ? target : asQuantile(binder, node, target, fraction), window);
+}
+
+/** Rewrites `p99(x)` as `quantile(x, 0.99)`. */
+function asQuantile(binder: Binder, { start, end }: CallNode, { name, operands }: Target, fraction: number): Target {
+  if (operands.length !== 1)
+    throw binder.failure("type-mismatch", start, `${name}() takes 1 argument, not ${operands.length}`);
+  return { name: "quantile", operands: [...operands, { expression: literalOf("f64", fraction), start, end }] };
 }
 
 type WindowSpec = Pick<BoundWindow, "partition" | "order" | "frame">;
@@ -145,7 +153,7 @@ function reference(binder: Binder, node: CallNode, { name, operands }: Target, s
   const definition = windowFunction(called);
   if (definition === undefined || (node.call.distinct && !isDistinct && name !== "min" && name !== "max")) {
     const written = node.call.distinct ? `${name}(DISTINCT …)` : `${name}()`;
-    const isApproximate = name === "approx_quantile" || NAMED_QUANTILES.has(name);
+    const isApproximate = name === "approx_quantile";
     const help = isApproximate ? "write quantile(x, fraction) OVER" : "compute it in a subquery with GROUP BY";
     const problem = `${written} OVER is not supported; ${help}`;
     throw binder.failure("not-supported", node.start, problem);
