@@ -325,15 +325,23 @@ export class KeptCatalog implements SourceCatalog {
     const moved = own.files.filter(hasMoved).flatMap(({ identity }) => identity ?? []);
     const files = own.files
       .filter((file) => !hasMoved(file))
-      .map(({ path, size, scanSize, mtimeMs, identity, generation }) => ({
+      .map(({ path, size, scanSize, mtimeMs, identity, generation, encoding }) => ({
         path,
         size,
         scanSize,
         mtimeMs,
         ...(identity && { identity }),
         ...(generation && { generation }),
+        ...(encoding && { encoding }),
       }));
-    const listing = { files, seenChange, startedMs, moved, duplicates: own.duplicates ?? [] };
+    const listing = {
+      files,
+      seenChange,
+      startedMs,
+      moved,
+      duplicates: own.duplicates ?? [],
+      copiedPaths: own.copiedPaths,
+    };
     // Send pending pod changes first, because notes use their workloads.
     if (this.#podsTimer !== undefined) this.#sendPods();
     const kept = await this.#call("describe", { ...this.#ownRequest(request), ...listing });

@@ -42,10 +42,12 @@ import { keeperHealth } from "./keeper-health.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
 import type { OwnerSettings } from "./segments/segment-format.js";
+import { withoutArchived } from "./serving/archived-streams.js";
 import { describeKept } from "./serving/describe-kept.js";
 import type { DirectoryListing } from "./serving/file-snapshot.js";
 import { describeKeptGaps } from "./serving/kept-gaps.js";
 import { contentOf, parseGeneration } from "./serving/kept-version.js";
+import { membersIn } from "./serving/member-text.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
@@ -210,18 +212,17 @@ export class KeptSources {
     const { archive } = keeper.options;
     await archive.noticeRestores();
     await unpackStreams(archive.set, this.#filterOf(request), CLOCK.pause);
-    const { streams, replaced, recovered, streamIds, notes, unfinished, isStale } = await planSource(
-      keeper,
-      this.#filterOf(request),
-      listing,
-    );
+    const plan = await planSource(keeper, this.#filterOf(request), listing);
+    const { replaced, recovered, streamIds, unfinished, isStale } = plan;
+    const { directory = "" } = keeperIn(this.#settings, request.source);
+    const { streams, notes } = await withoutArchived(plan.streams, plan.members, membersIn(directory));
     // Retention must not delete the segments before the job opens them.
     if (request.detail !== "names" && streams.length > 0) archive.usedAtMs = archive.clock.nowMs();
     const unread = new Set(replaced);
     const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
     const kept = {
       files: await describeKept(streams, request, { needsColumns, zoneOf: this.#zonesIn(request.source) }),
-      notes: notes.map((text) => ({ text })),
+      notes: [...plan.notes, ...notes].map((text) => ({ text })),
       unreadable: unfinished.map((part) => ({
         part,
         problem: "it was removed, and is still being copied. Run the query again",

@@ -79,6 +79,8 @@ export interface Listing {
   readonly notes?: readonly OfNode<{ readonly text: string }>[];
   /** The identities of the files that were skipped because another has their lines. They do not leave the holder. */
   readonly duplicates?: readonly string[];
+  /** For those that are uncompressed copies, the identity and the path that is read instead. They do not leave the holder either. */
+  readonly copiedPaths?: readonly (readonly [identity: string, original: string])[];
   /** The response to `PruneRequest.keptGenerations`. */
   readonly narrowed?: readonly NarrowedFile[];
 }

@@ -11,8 +11,9 @@ import { FormatError } from "../engine/front/formats.js";
 import { binaryLogNote } from "../job/containers.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { CompressedCopies } from "./duplicates/compressed-copies.js";
-import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
+import { duplicateNotes, findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
 import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
+import { PlainCopies } from "./duplicates/plain-copies.js";
 import { identityOf } from "./files/file-identity.js";
 import { readerAt, readRange } from "./files/read-at.js";
 import { existedAt, mayMissFiles } from "./files/snapshot.js";
@@ -31,7 +32,7 @@ export interface DiscoveryRequest<File extends DescribedFile> {
   readonly sourceOf: (name: string) => Source<File>;
   /** The time when discovery starts, in milliseconds since the epoch. */
   readonly wallMs: number;
-  /** Keeps second names and compressed copies, for a caller that examines each file separately. */
+  /** Keeps second names and copies, for a caller that examines each file separately. */
   readonly keepsDuplicates?: boolean | undefined;
 }
 
@@ -42,6 +43,8 @@ export interface Discovered<File> {
   readonly problems: readonly InputError[];
   /** The identities of the files that were skipped because another file has their lines. */
   readonly duplicates: readonly string[];
+  /** For those that are uncompressed copies, or archives with one, the identity and the path that is read instead. */
+  readonly copiedPaths: readonly (readonly [identity: string, original: string])[];
 }
 
 /** A file that was still moving when discovery gave up. */
@@ -62,6 +65,7 @@ interface Described<File> extends Discovered<File> {
 /** Caches file comparisons between calls, so a node keeps one instance. */
 export class Discovery {
   readonly #copies: Pick<CompressedCopies, "compare">;
+  readonly #plainCopies = new PlainCopies();
   readonly #mirrors = new Set<string>();
 
   constructor(copies: Pick<CompressedCopies, "compare"> = new CompressedCopies()) {
@@ -92,7 +96,7 @@ export class Discovery {
     const listedMs = Date.now();
     const before = listing.files;
     const described = await this.#describeAll(request, before);
-    const { files, problems, failedPaths, duplicates } = described;
+    const { files, problems, failedPaths, duplicates, copiedPaths } = described;
     // This precedes the second listing, which then detects a log that was truncated during the comparison.
     const copy = findGrowingCopy(files, before, request, (candidates) =>
       growing.find(candidates, request.wallMs, attempt),
@@ -118,6 +122,7 @@ export class Discovery {
       files: unsettledPaths.size === 0 ? files : files.filter(({ path }) => !unsettledPaths.has(path)),
       problems: [...listing.problems, ...problems, ...unsettled, ...missed],
       duplicates,
+      copiedPaths,
     };
   }
 
@@ -129,28 +134,47 @@ export class Discovery {
       [...new Set(patterns.map(sourceOf))].map((source) => [source, source.describeBatch?.(snapshot)]),
     );
     const batched = (path: string): File | undefined => batches.get(sourceOf(path))?.get(path);
-    const duplicates = keepsDuplicates
-      ? NO_DUPLICATES
-      : await findDuplicates(snapshot, {
-          open: (path) => sourceOf(path).open(path),
-          headChecksumOf: (path) => batched(path)?.version?.headCrc32 ?? 0,
-          copies: this.#copies,
-          wallMs,
-        });
+    const options = {
+      open: (path: string) => sourceOf(path).open(path),
+      headChecksumOf: (path: string) => batched(path)?.version?.headCrc32 ?? 0,
+      copies: this.#copies,
+      wallMs,
+    };
+    const duplicates = keepsDuplicates ? NO_DUPLICATES : await findDuplicates(snapshot, options);
     const files: File[] = [];
     const problems = [...duplicates.unfinished];
     const failedPaths: string[] = [];
     for (const path of snapshot.keys()) {
       if (duplicates.skipped.has(path)) continue;
-      const [known, note, count] = [batched(path), duplicates.notes.get(path) ?? binaryLogNote(path), files.length];
+      const [known, count] = [batched(path), files.length];
       for (const found of known ? [known] : await describeOrFail(sourceOf(path), path, snapshot)) {
         if (found instanceof InputError) problems.push(found);
-        else
-          files.push(note === undefined ? found : Object.assign(found, { note: `${note} ${found.note ?? ""}`.trim() }));
+        else files.push(found);
       }
       if (files.length === count) failedPaths.push(path);
     }
-    return { files, problems, failedPaths, duplicates: skippedIdentities(duplicates.skipped, failedPaths, snapshot) };
+    const copies = keepsDuplicates ? [] : await this.#plainCopies.find(files, sourceOf, wallMs);
+    const copyPaths = copies.map(({ copy, original }) => ({ copy: copy.path, original: original.path }));
+    const notes = keepsDuplicates ? undefined : duplicateNotes(snapshot, duplicates, copyPaths, options);
+    for (const file of files) {
+      const listedPath = file.versionPath ?? file.path;
+      const note = notes?.get(listedPath) ?? binaryLogNote(listedPath);
+      if (note !== undefined) file.note = `${note} ${file.note ?? ""}`.trim();
+    }
+    const skipped = new Set(copies.map(({ copy }) => copy));
+    const copiedPaths = copies.flatMap(({ copy, original }) =>
+      identitiesOf([copy.versionPath ?? copy.path], snapshot).map((identity) => [identity, original.path] as const),
+    );
+    return {
+      files: skipped.size === 0 ? files : files.filter((file) => !skipped.has(file)),
+      problems,
+      failedPaths,
+      duplicates: [
+        ...skippedIdentities(duplicates.skipped, failedPaths, snapshot),
+        ...copiedPaths.map(([identity]) => identity),
+      ],
+      copiedPaths,
+    };
   }
 }
 

@@ -18,7 +18,7 @@ export const listingRequestFromBytes = (bytes: Uint8Array): CatalogRequest | und
   decodeValidJson(bytes, (value): value is CatalogRequest => hasRequestShape(value));
 
 /** Leaves out what means something only to the holder. */
-export const listingForOthers = ({ duplicates: _, files, ...listing }: Listing): Listing => ({
+export const listingForOthers = ({ duplicates: _, copiedPaths: _copied, files, ...listing }: Listing): Listing => ({
   ...listing,
   files: files.map(({ identity: _identity, ...file }) => file),
 });

@@ -54,6 +54,7 @@ const LISTING: Readonly<Record<keyof Listing, Check>> = {
   watermarks: optional(listOf(objectWith({ keptNode: isText }))),
   notes: optional(listOf(objectWith({ text: isText }))),
   duplicates: optional(texts),
+  copiedPaths: optional(texts),
   narrowed: optional(listOf(objectWith({ generation: isText, ruledOutBytes: isNumber }))),
 };
 

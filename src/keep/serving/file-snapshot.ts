@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "../../base/message-of.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
+import type { FileDescription, Listing } from "../../ports/source-catalog.js";
 import { DecodingError } from "../../sources/decoding/decoding-error.js";
 import { originalNamesOf } from "../../sources/duplicates/find-duplicates.js";
 import { existedAt } from "../../sources/files/snapshot.js";
@@ -12,7 +12,10 @@ import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
 
-export type ListedFile = Pick<FileDescription, "path" | "identity" | "size" | "scanSize" | "mtimeMs" | "generation">;
+export type ListedFile = Pick<
+  FileDescription,
+  "path" | "identity" | "size" | "scanSize" | "mtimeMs" | "generation" | "encoding"
+>;
 
 export interface DirectoryListing {
   readonly files: readonly ListedFile[];
@@ -23,6 +26,7 @@ export interface DirectoryListing {
   /** The identities of the files that it skipped as duplicates, and of those that it missed because they were moving. */
   readonly duplicates: readonly string[];
   readonly moved: readonly string[];
+  readonly copiedPaths?: Listing["copiedPaths"];
 }
 
 /** A listed file that has the start of a stream. */
@@ -63,7 +67,7 @@ function damageOf(file: TrackedFile): string | undefined {
 /** `isSelected` tests whether the glob and the rights of the query include a file. */
 export function snapshotFiles(
   { tracker, changes, isPaused }: SourceCopier,
-  { files, seenChange, startedMs, duplicates, moved }: DirectoryListing,
+  { files, seenChange, startedMs, duplicates, copiedPaths, moved }: DirectoryListing,
   isSelected: (file: TrackedFile) => boolean,
 ): FileSnapshot {
   const since = (change: keyof typeof changes, file: TrackedFile): boolean =>
@@ -115,10 +119,12 @@ export function snapshotFiles(
     });
   }
   const readPaths = new Set(files.flatMap(({ path }) => (dropped.has(path) ? [] : path)));
-  const [skipped, missed] = [new Set(duplicates), new Set(moved)];
+  const [skipped, missed, originals] = [new Set(duplicates), new Set(moved), new Map(copiedPaths)];
   // If the original has been removed since the listing, only the segments have the lines.
   const isDuplicate = ({ identity, path }: TrackedFile): boolean =>
-    skipped.has(identity) && originalNamesOf(path).some((original) => readPaths.has(original));
+    skipped.has(identity) &&
+    (originalNamesOf(path).some((original) => readPaths.has(original)) ||
+      readPaths.has(originals.get(identity) ?? path));
   // A listing can miss a file that moves, so a selected file is omitted only as a duplicate, as new, or for the file at its path.
   const wasMissed = (file: TrackedFile): boolean => {
     if (missed.has(file.identity)) return true;

@@ -8,7 +8,7 @@ import type { Inspection, Keeper } from "../keeper.js";
 import { coverageOf, subtract } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
-import { archivedStreamNotes } from "./archived-streams.js";
+import { type ListedMember, membersOf } from "./archived-streams.js";
 import { type DirectoryListing, snapshotFiles } from "./file-snapshot.js";
 import { hasOnlyGrown, notePolled } from "./polled-generations.js";
 import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
@@ -18,6 +18,8 @@ export interface SourcePlan extends Selection {
   readonly streamIds: ReadonlyMap<string, string>;
   /** Those of `DirectoryListing.moved` whose whole text the segments supply. */
   readonly recovered: readonly string[];
+  /** The listed members of archives, if they can repeat a stream. */
+  readonly members: readonly ListedMember[];
   /** The removed files whose text has not been copied in time. */
   readonly unfinished: readonly string[];
   /** A file has moved since the listing, and the segments lack some of its text. Another listing would find those lines. */
@@ -72,10 +74,6 @@ export async function planSource(
     const doubts = [...undecided, ...postponed].map(
       ({ path }) => `"${path}" is still being compared with the kept logs, so its lines may count twice.`,
     );
-    const served = selection.streams.map(({ kept, ranges }) => ({
-      stream: kept.stream,
-      bytes: ranges?.at(-1)?.end ?? 0,
-    }));
     const filePaths = (): ReadonlySet<string> => new Set([...copier.tracker.files].map(({ path }) => path));
     // One poll can miss a file that is being renamed.
     const dropped = new Set(
@@ -85,7 +83,8 @@ export async function planSource(
       isListed || snapshot.dropped.has(path) || dropped.has(identity);
     return {
       ...selection,
-      notes: [...selection.notes, ...doubts, ...archivedStreamNotes(listing.files, served, filePaths)],
+      notes: [...selection.notes, ...doubts],
+      members: selection.streams.length === 0 ? [] : membersOf(listing.files, filePaths()),
       streamIds: new Map(
         [...snapshot.holders].flatMap(([id, { path, kind }]) => (kind === "plain" ? [[path, id] as const] : [])),
       ),

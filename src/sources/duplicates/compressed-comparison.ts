@@ -46,6 +46,10 @@ export class CompressedComparison {
     return this.#state;
   }
 
+  get comparedBytes(): number {
+    return this.#comparedBytes;
+  }
+
   /** Whether the comparison still holds for a plain file that has changed. Throws a system error. */
   isStillValidFor(plain: number): boolean {
     if (this.#state === "different") return false;

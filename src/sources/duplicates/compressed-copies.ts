@@ -9,14 +9,16 @@ import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import { partsOf, readPrefix } from "../decoding/parts.js";
 import { exactFstat } from "../files/file-identity.js";
+import { readerAt } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { compressionOf, isAge } from "../reading/known-bytes.js";
 import { CompressedComparison } from "./compressed-comparison.js";
+import { hasTwoTimes } from "./witness-times.js";
 
 /**
  * - `unfinished`: the compressed file is incomplete, and the plain file has all of its content.
- * - `copy`: it is complete and has the plain file's time.
+ * - `copy`: it is complete, and has the plain file's time or two different timestamps.
  * - `other-time`: it is complete but has a different time, so the equal lines may be from different days.
  * - `different`: it has other content.
  */
@@ -92,7 +94,8 @@ export class CompressedCopies {
     if (encoding === "age" && headerMs !== 0) return "copy";
     const hasSameTime = [headerMs, compressedNow.mtimeMs].some((timeMs) => isSameSecond(timeMs, plainNow.mtimeMs));
     // Some tools leave MTIME unset, and copy the plain file's time only at the very end.
-    return hasSameTime || (headerMs === 0 && isWritten) ? "copy" : "other-time";
+    if (hasSameTime || (headerMs === 0 && isWritten)) return "copy";
+    return hasTwoTimes(readerAt(plain), comparison.comparedBytes) ? "copy" : "other-time";
   }
 
   /** Returns the cached comparison if it is still valid. */

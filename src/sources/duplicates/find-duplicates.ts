@@ -1,4 +1,4 @@
-/** Finds listed files that have the same lines: second names, compressed copies and plain copies. */
+/** Finds listed files that have the same lines: second names and compressed copies. Writes the notes on all kinds of duplicates. */
 
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
@@ -7,6 +7,7 @@ import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
+import type { PlainCopy } from "./plain-copies.js";
 
 /** Matches `access.log.1.gz` and captures `access.log.1`. */
 export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2|age)$/s;
@@ -23,13 +24,12 @@ const COMPARED_BYTES = 4096;
 export interface Duplicates {
   /** Paths that must not be read. */
   readonly skipped: ReadonlySet<string>;
-  /** Notes on the files that are read, by path. */
-  readonly notes: ReadonlyMap<string, string>;
+  readonly notes: readonly FileNote[];
   /** Compressed files that were skipped because they are still being written, and whose original is not listed. */
   readonly unfinished: readonly InputError[];
 }
 
-export const NO_DUPLICATES: Duplicates = { skipped: new Set(), notes: new Map(), unfinished: [] };
+export const NO_DUPLICATES: Duplicates = { skipped: new Set(), notes: [], unfinished: [] };
 
 interface DuplicateOptions {
   /** As `Source.open`. */
@@ -77,22 +77,36 @@ export async function findDuplicates(snapshot: Snapshot, options: DuplicateOptio
       );
     }
   }
+  return { skipped, notes, unfinished };
+}
+
+/** Returns the notes by the path of the file that is read. `copies` are the paths of the plain copies and their originals. */
+export function duplicateNotes(
+  snapshot: Snapshot,
+  found: Duplicates,
+  copies: readonly PlainCopy<string>[],
+  options: Pick<DuplicateOptions, "open" | "headChecksumOf">,
+): ReadonlyMap<string, string> {
+  const notes = [...found.notes];
+  for (const { copy, original } of copies)
+    notes.push({ kind: "plain-copy", path: original, text: `"${copy}" was skipped: "${original}" has all its lines.` });
+  const skipped = new Set([...found.skipped, ...copies.map(({ copy }) => copy)]);
   const sizeAndHead = (path: string, { isRegular, size }: FileStat): number =>
     isRegular && size >= COMPARED_BYTES && !skipped.has(path)
       ? size * 2 ** 32 + options.headChecksumOf(path)
       : Number.NaN;
-  for (const [first, ...copies] of groupsOf(snapshot, sizeAndHead, (path, { size }) =>
+  for (const [first, ...others] of groupsOf(snapshot, sizeAndHead, (path, { size }) =>
     endsOf(options.open(path), size),
   )) {
-    const names = nameList(copies.map((path) => `"${path}"`));
+    const names = nameList(others.map((path) => `"${path}"`));
     const text = `"${first}" has the same lines as ${names}, and all of them are counted.`;
-    notes.push({ kind: "plain-copy", path: first, text });
+    notes.push({ kind: "equal-files", path: first, text });
   }
-  return { skipped, notes: summarize(notes), unfinished };
+  return summarize(notes);
 }
 
 interface FileNote {
-  readonly kind: CopyVerdict | "alias" | "plain-copy";
+  readonly kind: CopyVerdict | "alias" | "plain-copy" | "equal-files";
   /** The file that is read. */
   readonly path: string;
   readonly text: string;

@@ -70,6 +70,10 @@ export class FileSource implements Source<InputFile> {
     return await listWithin(limits, pattern);
   }
 
+  async locateMember({ locator }: InputFile): Promise<InputFile["locator"]> {
+    return locator;
+  }
+
   async describe(path: string, snapshot: Snapshot): Promise<readonly (InputFile | InputError)[]> {
     const { format, findsDoubts = true, isTable = false } = this.#options;
     if (snapshot.get(path)?.isRegular !== true) return [specialFile(path, format)];

@@ -17,7 +17,9 @@ export function callCatalog(
   else catalog.describe(request, done);
 }
 
-export const joinListings = (parts: readonly Partial<Listing>[]): Required<Omit<Listing, "duplicates" | "lists">> => ({
+export const joinListings = (
+  parts: readonly Partial<Listing>[],
+): Required<Omit<Listing, "duplicates" | "copiedPaths" | "lists">> => ({
   files: parts.flatMap(({ files = [] }) => files),
   unreadable: parts.flatMap(({ unreadable = [] }) => unreadable),
   gaps: parts.flatMap(({ gaps = [] }) => gaps),

@@ -24,6 +24,8 @@ export interface Source<File extends DescribedFile> {
    * the file cannot be read or the source has no descriptors.
    */
   open(path: string): number | undefined;
+  /** Locates a member of an archive so that discovery can compare it with other files. */
+  locateMember?(member: File): Promise<Locator | undefined>;
   /** Describes whichever files it can in one batch, if that is faster than calling `describe` for each. */
   describeBatch?(snapshot: Snapshot): ReadonlyMap<string, File>;
 }

@@ -35,12 +35,14 @@ export interface DescribedDirectory extends Pick<Listing, "duplicates"> {
 export class FileTable {
   readonly #rows: FileRows;
   readonly #generations: FileGenerations;
+  readonly #slow: SlowReads;
   readonly #discovery: Discovery;
   readonly #indexDirectory: string;
   readonly #loans = new Map<string, readonly number[]>();
 
   /** `generationsFile` is a name in `dataDir`. */
   constructor(dataDir: string, generationsFile: string, slow: SlowReads, onEvent?: (event: TableEvent) => void) {
+    this.#slow = slow;
     this.#rows = new FileRows(slow, onEvent);
     this.#generations = new FileGenerations(join(dataDir, generationsFile));
     this.#discovery = new Discovery({ compare: rememberingVerdicts(slow) });
@@ -50,7 +52,7 @@ export class FileTable {
 
   /** Describes the files that match a glob now. */
   async describe(request: DirectoryRequest): Promise<DescribedDirectory> {
-    const source = new TableSource(request, this.#rows, this.#generations);
+    const source = new TableSource(request, this.#rows, this.#generations, this.#slow);
     const id = randomUUID();
     try {
       const listing = await this.#list(source, request);
@@ -79,7 +81,7 @@ export class FileTable {
       return { files: ruledOut.map(({ description, identity }) => ({ ...description, identity })) };
     }
     const request = { patterns: [glob], sourceOf: () => source, wallMs };
-    const { files, problems, duplicates } = await this.#discovery.discover(request);
+    const { files, problems, duplicates, copiedPaths } = await this.#discovery.discover(request);
     this.#generations.save();
     const descriptions = [
       ...files.map(({ description, identity, note }) => ({ ...description, identity, ...definedOnly({ note }) })),
@@ -89,7 +91,7 @@ export class FileTable {
         ...(error instanceof MovedFileError && definedOnly({ identity: error.identity })),
       })),
     ];
-    return { files: descriptions, ...(duplicates.length > 0 && { duplicates }) };
+    return { files: descriptions, ...(duplicates.length > 0 && { duplicates, copiedPaths }) };
   }
 }
 

@@ -6,8 +6,10 @@
 import type { Digest } from "../../base/ids.js";
 import { orElse } from "../../base/or-else.js";
 import { FormatError } from "../../engine/front/formats.js";
+import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { BufferPool } from "../../runtime/buffer-pool.js";
+import { memberLocator } from "../archives/open-archive.js";
 import type { OpenArchives } from "../archives/open-archives.js";
 import { CompressedCopies, type CopyVerdict } from "../duplicates/compressed-copies.js";
 import { pathOfOpen } from "../files/descriptor-path.js";
@@ -43,9 +45,16 @@ export interface FileRequest extends Pick<DescribeRequest, "detail"> {
 /** An {@link InputError} for one member of an archive. */
 export type MemberProblem = Pick<InputError, "code" | "path" | "message">;
 
+/** A member of the open archive `descriptor`. `path` is `archive`, a slash and the member's name. */
+interface MemberPlace extends Pick<FileRequest, "descriptor" | "path" | "location" | "wallMs"> {
+  readonly archive: string;
+}
+
 export interface SlowReads {
   /** Returns a file, or the members of an archive. Rejects if it cannot be read. */
   describeFile(request: FileRequest): Promise<readonly (FileDescription | MemberProblem)[]>;
+  /** Returns undefined if the archive has no such member. Rejects if it cannot be read. */
+  locateMember(request: MemberPlace): Promise<Locator | undefined>;
   /** See `CompressedCopies.compare`. */
   compare(request: Parameters<CompressedCopies["compare"]>): Promise<CopyVerdict | undefined>;
   /** Computes the digests of each range. They are undefined for a file that is shorter or unreadable. */
@@ -87,6 +96,11 @@ export function directReads(archives: OpenArchives): SlowReads {
         if (!(error instanceof FormatError)) throw error;
         return [formatProblem(path, error)];
       }
+    },
+    async locateMember({ descriptor, location, archive, path, wallMs }) {
+      const open = await archives.open(archive, location, descriptor, wallMs);
+      const member = open.members.find(({ name }) => `${archive}/${name}` === path);
+      return member && memberLocator(open, member);
     },
     compare: (request) => copies.compare(...request),
     digests: digestRanges,

@@ -41,6 +41,7 @@ export function tableOperations(
 ): TableOperations {
   const slow: SlowReads = {
     describeFile: (request) => callParent<SlowReads, "describeFile">("describeFile", request),
+    locateMember: (request) => callParent<SlowReads, "locateMember">("locateMember", request),
     compare: (request) => callParent<SlowReads, "compare">("compare", request),
     digests: (ranges) => callParent<SlowReads, "digests">("digests", ranges),
   };

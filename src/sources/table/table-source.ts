@@ -26,6 +26,7 @@ import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
 import type { FileGenerations } from "./file-generations.js";
 import type { DescribedRow, FileRows, RowRequest } from "./file-rows.js";
+import type { SlowReads } from "./slow-reads.js";
 import { TextProver } from "./text-proofs.js";
 
 export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
@@ -55,6 +56,7 @@ export class TableSource implements Source<DirectoryFile> {
   readonly #directory: ConfinedDirectory;
   readonly #request: DirectoryRequest;
   readonly #rows: FileRows;
+  readonly #slow: SlowReads;
   readonly #generations: FileGenerations;
   /** Only a job reuses cached results. */
   readonly #prover: TextProver | undefined;
@@ -63,10 +65,11 @@ export class TableSource implements Source<DirectoryFile> {
   #isDirect = false;
   #checksSamples = false;
 
-  constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations) {
+  constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations, slow: SlowReads) {
     this.#directory = new ConfinedDirectory(request);
     this.#request = request;
     this.#rows = rows;
+    this.#slow = slow;
     this.#generations = generations;
     const { detail, needles, wallMs, presumesAppends = false } = request;
     if (detail === "versions" && needles === undefined) this.#prover = new TextProver(wallMs, presumesAppends);
@@ -206,6 +209,15 @@ export class TableSource implements Source<DirectoryFile> {
     this.#rows.countComparison();
     const file = this.#directory.open(path);
     return file instanceof InputError ? undefined : file?.descriptor;
+  }
+
+  async locateMember({ path, versionPath: archive = path }: DirectoryFile): Promise<Locator | undefined> {
+    const descriptor = this.open(archive);
+    if (descriptor === undefined) return undefined;
+    const [location, { wallMs }] = [this.#directory.locate(archive), this.#request];
+    return await this.#slow
+      .locateMember({ descriptor, location, archive, path, wallMs })
+      .finally(() => closeSync(descriptor));
   }
 
   readonly #timesOf: Examiner = (file, { seeks }) => {

@@ -1,16 +1,54 @@
+import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
-import { archivedStreamNotes } from "../../../src/keep/serving/archived-streams.js";
+import { membersOf, withoutArchived } from "../../../src/keep/serving/archived-streams.js";
+import { readerOfBytes } from "../../../src/sources/files/read-at.js";
 
-const SERVED = [{ stream: { log: "web/app.log", mtimeMs: 50_000 }, bytes: 900 }];
+const TEXT = "a".repeat(300) + "b".repeat(300) + "c".repeat(300);
+const ALL = [{ start: 0, end: 900 }];
+
+function streamOf(timesAt = (offset) => [offset, offset + 1]) {
+  const frames = [0, 300, 600].map((offset) => ({
+    offset,
+    bytes: 300,
+    textCrc32: crc32(TEXT.slice(offset, offset + 300)),
+    times: timesAt(offset),
+  }));
+  return {
+    path: "app.log-20260302T101500Z",
+    ranges: ALL,
+    kept: { frames, stream: { log: "web/app.log", mtimeMs: 50_000 } },
+  };
+}
+
+async function read(stream, path, text, mtimeMs) {
+  const members = membersOf([{ path, size: text.length, mtimeMs }], new Set(["old.tgz", "app.log.1"]));
+  const { streams, notes } = await withoutArchived([stream], members, (_, use) =>
+    use(readerOfBytes(Buffer.from(text))),
+  );
+  return [streams[0].ranges, notes];
+}
+
+const NOTE = [expect.stringContaining('"old.tgz" seems to contain')];
 
 test.each([
-  ["old.tgz/app.log.1", 900, 0, 1],
-  ["old.tgz/web/app.log.1.gz", 70, 51_000, 1],
-  ["old.tgz/app.log.2", 901, 0, 0],
-  ["old.tgz/other.log", 900, 50_000, 0],
-  ["app.log.1", 900, 50_000, 0],
-])("%s with %i bytes, modified at %i ms, has %i notes", (path, size, mtimeMs, count) => {
-  const listed = [{ path, size, scanSize: size, mtimeMs }];
-  const notes = archivedStreamNotes(listed, SERVED, () => new Set(["old.tgz", "app.log.1"]));
-  expect(notes).toEqual(Array.from({ length: count }, () => expect.stringContaining('"old.tgz"')));
+  ["the same text", "old.tgz/app.log.1", TEXT, 0, [], []],
+  ["the same text and more", "old.tgz/web/app.log", `${TEXT}d`, 51_000, [], []],
+  ["an edit", "old.tgz/app.log.1", TEXT.replace("b", "x"), 0, [{ start: 300, end: 600 }], NOTE],
+  ["other bytes at the same time", "old.tgz/web/app.log.1.gz", "z".repeat(70), 51_000, ALL, NOTE],
+  ["another size and time", "old.tgz/app.log.2", `${TEXT}d`, 0, ALL, []],
+  ["another name", "old.tgz/other.log", TEXT, 50_000, ALL, []],
+  ["no archive", "app.log.1", TEXT, 50_000, ALL, []],
+])("A member with %s", async (_, path, text, mtimeMs, ranges, notes) => {
+  expect(await read(streamOf(), path, text, mtimeMs)).toEqual([ranges, notes]);
+});
+
+test("The same text without timestamps counts twice, with a note", async () => {
+  expect(
+    await read(
+      streamOf(() => undefined),
+      "old.tgz/app.log",
+      TEXT,
+      0,
+    ),
+  ).toEqual([ALL, NOTE]);
 });

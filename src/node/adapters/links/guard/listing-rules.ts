@@ -135,6 +135,7 @@ const listing = object<Listing>({
   narrowed: optional(list(narrowed, MAX_ITEMS)),
   watermarks: dropped,
   duplicates: dropped,
+  copiedPaths: dropped,
 });
 
 const reply = object<ListingReply>({

@@ -40,7 +40,15 @@ const withBoundedTimes = (summary: GapSummary): GapSummary => ({
 });
 
 /** A file that is missing from `narrowed` is read in full. */
-function withShortLists({ gaps, notes, unreadable, narrowed, duplicates: _, ...listing }: Listing): Listing {
+function withShortLists({
+  gaps,
+  notes,
+  unreadable,
+  narrowed,
+  duplicates: _,
+  copiedPaths: _copied,
+  ...listing
+}: Listing): Listing {
   const omitted = (notes?.length ?? 0) - (LISTING_LIMITS.notes - 1);
   const rest = omitted > 1 ? [{ text: `${omitted} more notes about these logs were omitted.` }] : [];
   return {
