@@ -210,7 +210,7 @@ async function assemble(
   closers.push(startJournal(journal, driver, store.diskUse.bind(store)), twins.start());
   const running = { ...opened, ...catalogs, ...shared, ...planning, driver, small, alerts, clocks, revocations };
   await serveClients({ ...running, ...settings, config, metrics, connections, memory, onUnusable }, closers);
-  if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
+  if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, small, opened, log));
   return { self, founded: isFounder ? trust : undefined, reload: reloader(config, connections, catalogs, driver) };
 }
 

@@ -6,6 +6,7 @@ import { jobIdOf } from "../../src/job/request.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
 import { VertexKeys } from "../../src/job/vertex-key.js";
 import { HOLDER_LIMITS, MAX_BACKLOG, QUERY_LIMITS } from "../../src/node/small/limits.js";
+import { QueryAdmission } from "../../src/node/small/query-admission.js";
 import { FleetSearch } from "./fleet-search.js";
 import { SimulatedFleet } from "./simulated-fleet.js";
 import { searchRequest } from "./simulated-snapshot.js";
@@ -224,4 +225,31 @@ test("Under overload, a rule goes first, the queue is bounded, and every answer 
   expect(results.findIndex(({ isRule }) => isRule)).toBeLessThan(2 * slots);
   expect(results.length).toBeGreaterThan(maxWaiting / 2);
   for (const job of results) fleet.checkResult({ job }, []);
+});
+
+test("Under strain, only a job of admitted work skips the queue, whatever its request claims", () => {
+  const fleet = warmFleet(3);
+  const as = (name, changes = {}) => ({ ...searchRequest(COUNT), submitter: { name, sources: "all" }, ...changes });
+  const small = smallOf(fleet);
+  small.run({ clientKey: "search", request: as("ada") }, () => undefined);
+  pass(fleet, 1000);
+  // This refuses whatever queues.
+  const enterJob = vi.spyOn(QueryAdmission.prototype, "enterJob").mockImplementation((_, job) => job.onRefused());
+  const isAdmitted = (key, request) => {
+    const done = vi.fn();
+    small.admitJob(key, request, done);
+    return done.mock.calls[0][0] === undefined;
+  };
+  const after = (key) => ({ continues: jobIdOf(key, "ada") });
+  const outcomes = {
+    claimed: isAdmitted("new", as("ada", { endsWithCaller: true })),
+    unknown: isAdmitted("new", as("ada", after("nothing"))),
+    borrowed: isAdmitted("new", as("bob", after("search"))),
+    handedOver: isAdmitted("search", as("ada", { endsWithCaller: true })),
+    second: isAdmitted("second", as("ada", after("search"))),
+    third: isAdmitted("third", as("ada", after("second"))),
+    endless: Array.from({ length: 100 }, (_, n) => isAdmitted(`more ${n}`, as("ada", after("third")))).every(Boolean),
+  };
+  enterJob.mockRestore();
+  expect(Object.keys(outcomes).filter((name) => outcomes[name])).toEqual(["handedOver", "second", "third"]);
 });

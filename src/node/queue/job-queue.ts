@@ -10,16 +10,18 @@ import { isoTime } from "../../base/iso-time.js";
 import { messageOf } from "../../base/message-of.js";
 import { type JobRequest, jobIdOf } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
-import type { Clock } from "../../ports/clock.js";
+import type { Cancel, Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type { Broker, QueueMessage } from "../../transport/nats/broker.js";
 import type { AuditEntry } from "../data-dir/audit-log.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { QueueConfig } from "../settings/config.js";
+import type { JobAdmission } from "../small/small-service.js";
 import { errorText, QueueError, requestOf, requestOfRetry, resultText, subjectToken } from "./queue-messages.js";
 
 export interface QueuePorts {
   readonly node: Pick<NodeService, "submit" | "status" | "result" | "isReady">;
+  readonly admission: JobAdmission;
   readonly openBroker: () => Promise<Broker>;
   readonly isRevoked: (user: string) => boolean;
   readonly audit: (entry: AuditEntry) => void;
@@ -31,6 +33,7 @@ export interface QueuePorts {
 const MAX_RUNNING = 4;
 const EXTEND_MS = 3_000;
 const RECONNECT_MS = 2_000;
+const ADMISSION_RETRY_MS = 5_000;
 /** A message that cannot run is retried for about a quarter of an hour. */
 const MAX_DELIVERIES = 35;
 const MAX_RETRY_MS = 30_000;
@@ -163,9 +166,10 @@ export class JobQueue {
 
   async #runJob(clientKey: string, request: JobRequest): Promise<FinishedJob> {
     const { node, audit, clock } = this.#ports;
+    const leave = await this.#admit(clientKey, request);
     const outcome = await new Promise<Submitted | SubmitRefusal>((resolve) => {
       node.submit(clientKey, request, resolve, { maxJobs: Number.POSITIVE_INFINITY });
-    });
+    }).finally(leave);
     const { name, sources } = this.#config.submitter;
     audit({
       time: isoTime(clock.wallMs()),
@@ -181,6 +185,19 @@ export class JobQueue {
     const job = await new Promise<FinishedJob | undefined>((resolve) => node.result(outcome.jobId, resolve));
     if (job === undefined) throw new QueueError("job-lost", "no reachable node has the job", outcome.jobId);
     return job;
+  }
+
+  /** Waits until the node admits the job, and returns the function that frees its slot. Overload does not use up deliveries. */
+  async #admit(clientKey: string, request: JobRequest): Promise<Cancel> {
+    while (!this.#isStopped) {
+      let leave: Cancel = () => undefined;
+      const refusal = await new Promise<SubmitRefusal | undefined>((resolve) => {
+        leave = this.#ports.admission.admitJob(clientKey, request, resolve);
+      });
+      if (refusal === undefined) return leave;
+      await this.#sleep(ADMISSION_RETRY_MS);
+    }
+    throw new QueueError("leaving", "the node is stopping");
   }
 
   #sleep(ms: number): Promise<void> {

@@ -5,12 +5,14 @@ import type { NodeService } from "../node-service.js";
 import type { Trust } from "../security/trust.js";
 import type { QueueConfig } from "../settings/config.js";
 import { readTokenFile } from "../settings/credentials.js";
+import type { JobAdmission } from "../small/small-service.js";
 import { JobQueue } from "./job-queue.js";
 
 /** Starts to consume the queue, and returns a function that stops it. Throws a ConfigError for unreadable credentials. */
 export function startQueue(
   config: QueueConfig,
   node: NodeService,
+  admission: JobAdmission,
   { trust, audit }: { readonly trust: Trust | undefined; readonly audit: Audit | undefined },
   log: Log,
 ): () => Promise<void> {
@@ -18,6 +20,7 @@ export function startQueue(
   trust?.users.record(config.submitter.name);
   const queue = new JobQueue(config, {
     node,
+    admission,
     clock: processClock,
     log,
     openBroker: async () =>

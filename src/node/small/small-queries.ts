@@ -21,6 +21,7 @@ import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js
 import { LEAVING, tooManyJobsRefusal } from "../driver/job-effects.js";
 import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
 import type { SubmitRefusal } from "../node-service.js";
+import { AdmittedSeries } from "./admitted-series.js";
 import { Forecasts } from "./forecasts.js";
 import { HolderTree } from "./holder-tree.js";
 import { LateHolders } from "./late-holders.js";
@@ -51,6 +52,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
   readonly #admission: QueryAdmission;
   readonly #running: RunningQueries;
   readonly #turns: Turns;
+  readonly #series: AdmittedSeries;
 
   constructor(ports: SmallPorts) {
     this.#handovers = new IdleCache(ports.clock, HANDOVERS);
@@ -65,6 +67,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     const strain = new Strain(ports.clock, () => ports.driver.view(), ports.isShortOfCpu);
     this.#running = new RunningQueries(ports, (elapsedMs) => strain.countEnd(elapsedMs));
     this.#turns = new Turns(ports);
+    this.#series = new AdmittedSeries(ports.clock);
     this.#admission = new QueryAdmission({ ...this.#context, running: this.#running, strain, turns: this.#turns });
   }
 
@@ -121,6 +124,7 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     const start = lifetime.guard(() => new SmallQuery(this.#context, terms, lifetime, end).start());
     const onAdmitted = (): void => {
       admit();
+      if (!isAlerting(user)) this.#series.begin(user, opening ? [terms.id, opening.id] : [terms.id]);
       driver.whenCaughtUp(start);
     };
     const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
@@ -132,22 +136,22 @@ export class SmallQueries implements SmallService, JobAdmission, SmallQueryHooks
     return () => stop();
   }
 
-  /** The later jobs of a search or report were admitted before. */
   admitJob(clientKey: string, request: JobRequest, done: (refusal?: SubmitRefusal) => void): Cancel {
     const { trouble } = this.#context;
-    const [slot, user] = [new Lifetime(), request.submitter?.name];
+    const [slot, user] = [new Lifetime(), request.submitter?.name ?? ""];
+    const id = jobIdOf(clientKey, request.submitter?.name);
     const onRefused = (): void => {
       slot.end();
       trouble.countRefusal();
       done(OVERLOADED);
     };
-    if (request.continues !== undefined || request.endsWithCaller) done();
-    else
-      this.#admission.enterJob(
-        jobIdOf(clientKey, user),
-        { user: user ?? "", onAdmitted: () => done(), onRefused },
-        slot,
-      );
+    const onAdmitted = (): void => {
+      this.#series.begin(user, [id]);
+      done();
+    };
+    const earlier = [request.continues, request.series].filter((one) => one !== undefined);
+    if (this.#series.extend(user, id, earlier)) done();
+    else this.#admission.enterJob(id, { user, onAdmitted, onRefused }, slot);
     return slot.end;
   }
 

@@ -20,10 +20,13 @@ interface Case {
   readonly deliveries?: number;
   readonly isRevoked?: boolean;
   readonly canPublish?: boolean;
+  /** How often the node refuses to admit the job. */
+  readonly refusals?: number;
 }
 
 /** Delivers one message, and returns its result or `released`, with the client keys that were submitted. */
-async function deliver({ outcomes = [], deliveries = 1, isRevoked = false, canPublish = true }: Case) {
+async function deliver({ outcomes = [], deliveries = 1, isRevoked = false, canPublish = true, refusals = 0 }: Case) {
+  let admissions = 0;
   const keys: string[] = [];
   const audit = vi.fn();
   let end = (_: string): void => undefined;
@@ -54,11 +57,18 @@ async function deliver({ outcomes = [], deliveries = 1, isRevoked = false, canPu
           return () => undefined;
         },
       },
+      admission: {
+        admitJob(_key, _request, done) {
+          admissions += 1;
+          done(admissions > refusals ? undefined : { code: "full", message: "too many queries" });
+          return () => undefined;
+        },
+      },
       openBroker: async () => ({ maxResultBytes: 10_000, next, close: async () => undefined }),
       ...{
         isRevoked: () => isRevoked,
         audit,
-        clock: processClock,
+        clock: { ...processClock, setTimer: (ms, fire) => processClock.setTimer(ms / 1000, fire) },
         log: { info: vi.fn(), warn: vi.fn(), error: vi.fn() },
       },
     },
@@ -67,6 +77,7 @@ async function deliver({ outcomes = [], deliveries = 1, isRevoked = false, canPu
   const result = await ended;
   await queue.stop();
   expect(audit.mock.calls).toMatchObject(keys.map(() => [{ name: "ci", call: "Queue.Submit", sql: "SELECT 1" }]));
+  expect(admissions).toBe(refusals + keys.length);
   return { result, keys };
 }
 
@@ -83,6 +94,7 @@ test.each<[string, Case, string, readonly string[]]>([
   ["a message that keeps killing nodes is not run again", { deliveries: 36 }, "too-many-deliveries", []],
   ["a failed job is run again", { outcomes: [FAILED, COMPLETED] }, "COMPLETED", ["m", "m\n2"]],
   ["the third failure is final", { outcomes: [FAILED, FAILED, FAILED] }, "a file changed", ["m", "m\n2", "m\n3"]],
+  ["a job waits for admission", { outcomes: [COMPLETED], refusals: 3, deliveries: 35 }, "COMPLETED", ["m"]],
   ["a revoked user runs nothing", { isRevoked: true }, "forbidden", []],
 ])("%s", async (_, given, result, keys) => {
   expect(await deliver(given)).toEqual({ result: expect.stringContaining(result), keys });
