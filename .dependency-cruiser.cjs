@@ -55,7 +55,7 @@ module.exports = {
     ...orderRules(
       "sources",
       "src/sources",
-      "model files decoding objects kept reading archives duplicates sampling index blocks journal local follow gaps catalog",
+      "model files decoding objects kept reading archives sampling duplicates index blocks journal local follow gaps catalog",
     ),
     {
       name: "planner-foundations",

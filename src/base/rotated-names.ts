@@ -30,6 +30,15 @@ export const uncompressedPath = (path: string): string => path.replace(COMPRESSI
 
 export const isCompressedPath = (path: string): boolean => COMPRESSION_SUFFIX.test(path);
 
+/** Matches `access.log.1.gz` and captures `access.log.1`. */
+export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2|age)$/s;
+
+/** Returns the names of which `path` may be a copy: `a.log` and `a.log.gz` for `a.log.gz.age`. */
+export function originalNamesOf(path: string): readonly string[] {
+  const inner = COMPRESSED_NAME.exec(path)?.[1];
+  return inner === undefined ? [] : [...originalNamesOf(inner), inner];
+}
+
 /** Sorts a log before its rotated files, and those before their archives, so that originals precede their copies. */
 export const rotationRankOf = (path: string): number => Number(isRotatedPath(path)) + Number(isCompressedPath(path));
 

@@ -4,9 +4,9 @@
  */
 
 import { messageOf } from "../../base/message-of.js";
+import { originalNamesOf } from "../../base/rotated-names.js";
 import type { FileDescription, Listing } from "../../ports/source-catalog.js";
 import { DecodingError } from "../../sources/decoding/decoding-error.js";
-import { originalNamesOf } from "../../sources/duplicates/find-duplicates.js";
 import { existedAt } from "../../sources/files/snapshot.js";
 import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";

@@ -5,11 +5,11 @@
 
 import { groupBy } from "../../base/group-by.js";
 import type { NodeId } from "../../base/ids.js";
+import { originalNamesOf } from "../../base/rotated-names.js";
 import { type Note, noteOf } from "../../job/note.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
-import { originalNamesOf } from "../../sources/duplicates/find-duplicates.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 
 /** One holder's file list. */

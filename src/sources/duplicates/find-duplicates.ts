@@ -2,21 +2,13 @@
 
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
+import { originalNamesOf } from "../../base/rotated-names.js";
 import { identityOf } from "../files/file-identity.js";
 import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
 import type { PlainCopy } from "./plain-copies.js";
-
-/** Matches `access.log.1.gz` and captures `access.log.1`. */
-export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2|age)$/s;
-
-/** Returns the names of which `path` may be a copy: `a.log` and `a.log.gz` for `a.log.gz.age`. */
-export function originalNamesOf(path: string): readonly string[] {
-  const inner = COMPRESSED_NAME.exec(path)?.[1];
-  return inner === undefined ? [] : [...originalNamesOf(inner), inner];
-}
 
 /** Plain files are compared by this many bytes at each end. Smaller files are ignored: they are often equal by chance. */
 const COMPARED_BYTES = 4096;

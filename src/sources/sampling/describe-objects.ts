@@ -6,9 +6,9 @@
  */
 
 import { extname } from "node:path";
+import { COMPRESSED_NAME, originalNamesOf } from "../../base/rotated-names.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import type { OpenArchive } from "../archives/open-archive.js";
-import { COMPRESSED_NAME, originalNamesOf } from "../duplicates/find-duplicates.js";
 import { InputError } from "../model/input-error.js";
 import { displayName, type ListedObject, type RemoteObject } from "../model/object-url.js";
 import type { InputFile } from "../model/source.js";
