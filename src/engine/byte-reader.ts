@@ -16,3 +16,18 @@ export interface ByteReader {
   read(target: Uint8Array, position: number): number;
   close(): void;
 }
+
+const CHUNK_BYTES = 1024 * 1024;
+
+/** Reads an input in order, to its end. Returns undefined if it has more than `maxBytes`. Throws like `read`. */
+export function readToEnd(read: ByteReader["read"], maxBytes = Number.POSITIVE_INFINITY): Buffer | undefined {
+  const chunks: Buffer[] = [];
+  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  for (let position = 0; position <= maxBytes; ) {
+    const count = read(chunk, position);
+    if (count === 0) return Buffer.concat(chunks);
+    chunks.push(Buffer.from(chunk.subarray(0, count)));
+    position += count;
+  }
+  return undefined;
+}

@@ -10,7 +10,7 @@ import type { ScanCounters } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
 import type { ByteRange } from "../job/tree.js";
 import type { Batch } from "./batches/batch.js";
-import type { ByteReader } from "./byte-reader.js";
+import { type ByteReader, readToEnd } from "./byte-reader.js";
 import { BlockScan, type ScanTally } from "./columns/block-scan.js";
 import type { FilePart } from "./columns/columnar-file.js";
 import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
@@ -120,6 +120,13 @@ export class RangeScanner {
 
   /** Scans each part of a range in the format that dates its records. A range of several parts gets no zone map. */
   #scanBetweenSteps(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
+    if (!Number.isFinite(range.scanSize)) {
+      // Only a short stream has steps, and each part looks at the text around it.
+      const text = readToEnd((target, position) => reader.read(target, position)) ?? Buffer.alloc(0);
+      const read: ByteReader["read"] = (target, position) => text.copy(target, 0, Math.min(position, text.length));
+      const whole = { ...range, end: text.length, scanSize: text.length };
+      return this.#scanBetweenSteps({ read, close: () => undefined }, whole, events);
+    }
     const parts = steppedSegmentsOf(range.format).flatMap(({ start, format }, index, all) => {
       const part = {
         start: Math.max(range.start, start),

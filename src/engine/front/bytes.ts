@@ -1,7 +1,7 @@
 /** Byte streams, spill files and the WebAssembly kernels. Decoder threads load only this part of the engine. */
 
 export { markBytes } from "../byte-order-mark.js";
-export type { ByteReader } from "../byte-reader.js";
+export { type ByteReader, readToEnd } from "../byte-reader.js";
 export {
   BLOCK_LEAVES,
   BLOCK_REACH_BYTES,

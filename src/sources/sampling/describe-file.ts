@@ -27,9 +27,14 @@ import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { isBinary, isParquet } from "../reading/known-bytes.js";
 import { fileLocator, withReader } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
-import { formatWithSteps, type PlainText } from "../zones/find-clock-steps.js";
+import {
+  encodedFormatWithSteps,
+  formatOfWholeText,
+  formatWithSteps,
+  type PlainText,
+} from "../zones/find-clock-steps.js";
 import { inferredZoneOf } from "../zones/log-zone.js";
-import { endOfText } from "./end-of-text.js";
+import { endOfText, shortText } from "./end-of-text.js";
 import { startOf } from "./seek-time.js";
 import { firstTimeOf } from "./time-span.js";
 
@@ -140,7 +145,11 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
       );
       // The first row of a table need not be its oldest.
       if (columns !== undefined) return sampled;
-      return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };
+      const decode = () => (readEnd ? shortText({ ...origin, size, encoding }) : undefined);
+      const stepped = isWhole
+        ? formatOfWholeText(sampled, bytes, file.mtimeMs)
+        : encodedFormatWithSteps(sampled, { ...firstTimeOf(sampled.format, bytes), mtimeMs: file.mtimeMs }, decode);
+      return { ...sampled, format: stepped, ...startOf(stepped, bytes), ...firstTimeOf(stepped, bytes) };
     };
     const detected = columns === undefined ? detectOrDefer(sample, options, detect) : detect();
     const decoded = text && keepText?.(text);

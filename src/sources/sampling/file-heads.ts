@@ -14,11 +14,10 @@ import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtim
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
 import { jsonFormOf } from "../decoding/json-form.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
-import { readerOfBytes } from "../files/read-at.js";
 import { ZONE_REASONS, type ZoneReason } from "../model/source.js";
 import { isArchive, stepOf } from "../reading/known-bytes.js";
 import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
-import { formatWithSteps } from "../zones/find-clock-steps.js";
+import { formatOfWholeText } from "../zones/find-clock-steps.js";
 
 export interface FileHead {
   readonly format: string;
@@ -171,7 +170,7 @@ function headOf({ path, size, mtimeMs, birthtimeMs }: ListedFile, buffer: Buffer
       false,
     );
     const { hasInvalidUtf8, zoneReason = "own", doubts } = sampled;
-    const format = formatWithSteps(sampled, { size, mtimeMs, open: (use) => use(readerOfBytes(text)) });
+    const format = formatOfWholeText(sampled, text, mtimeMs);
     return hasInvalidUtf8 || blankDoubtsOf(format, doubts).length > 0
       ? undefined
       : { format, zoneReason, crc32: crc32(text.subarray(0, CHECKED_BYTES)) };

@@ -1,5 +1,5 @@
 /**
- * Finds where the timestamps of a plain file step back: at the end of daylight saving time, and after twelve months without a year.
+ * Finds where the timestamps of a file step back: at the end of daylight saving time, and after twelve months without a year.
  * A scan reports a step that this search misses in a note.
  */
 
@@ -15,7 +15,7 @@ import {
   withSteps,
 } from "../../engine/front/formats.js";
 import { offsetsOf, timeZoneNamed } from "../../engine/front/time.js";
-import type { ReadAt } from "../files/read-at.js";
+import { type ReadAt, readerOfBytes } from "../files/read-at.js";
 import type { SampledFormat } from "../model/source.js";
 import { LineTimes, type TimedLine } from "./line-times.js";
 
@@ -73,6 +73,23 @@ export function formatWithSteps(sampled: SampledFormat, { size, mtimeMs, open }:
   if (steps.length === 0) steplessAtMs.set(sampled, mtimeMs);
   return steps.length > MAX_STEPS ? format : withSteps(format, steps);
 }
+
+/**
+ * Like {@link formatWithSteps}, for a text that must be decoded. `decode` returns all of it, or undefined if it is too long. It is
+ * called only if the clocks were set back between the first timestamp, `firstMs`, and the last write.
+ */
+export function encodedFormatWithSteps(
+  sampled: SampledFormat,
+  { firstMs, mtimeMs }: { readonly firstMs?: number | undefined; readonly mtimeMs: number },
+  decode: () => Uint8Array | undefined,
+): string {
+  const isWithin = ({ atMs }: SetBack): boolean => firstMs !== undefined && atMs >= firstMs && atMs <= mtimeMs;
+  const text = setBacksOf(splitZone(sampled.format).zone).some(isWithin) ? orElse(decode, undefined) : undefined;
+  return text === undefined ? sampled.format : formatOfWholeText(sampled, text, mtimeMs);
+}
+
+export const formatOfWholeText = (sampled: SampledFormat, text: Uint8Array, mtimeMs: number): string =>
+  formatWithSteps(sampled, { size: text.length, mtimeMs, open: (use) => use(readerOfBytes(text)) });
 
 function findSteps(read: ReadAt, size: number, format: string, setBacks: readonly SetBack[]): readonly ClockStep[] {
   const years = isYearless(format) ? yearSteps(read, size, format) : [];

@@ -27,7 +27,8 @@ function write(name: string, lines: readonly string[]): string {
 const codesOf = (notes: readonly Note[]): readonly string[] =>
   notes.map(({ code }) => code).filter((code) => code === "repeated-hour" || code === "several-years");
 
-const AUTUMN = ["01:30", "02:10", "02:50", "02:10", "03:10"].map((time) => `2025-10-26 ${time}:00`);
+/** The time steps back twice, so the order of the lines decides nothing. */
+const AUTUMN = ["01:30", "02:10", "02:50", "02:10", "02:50", "02:10", "03:10"].map((time) => `2025-10-26 ${time}:00`);
 
 test.each([
   ["both occurrences", AUTUMN, "Europe/Berlin", {}, true],

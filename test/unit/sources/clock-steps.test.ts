@@ -2,6 +2,7 @@
 
 import { appendFileSync, mkdtempSync, realpathSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time-units.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
@@ -24,9 +25,9 @@ const SET_BACKS = {
   "Australia/Sydney": Date.parse("2025-04-05T16:00Z"),
 } as const;
 
-function write(text: string, mtimeMs: number): string {
-  const path = join(mkdtempSync(join(root, "logs-")), "app.log");
-  writeFileSync(path, text);
+function write(text: string, mtimeMs: number, name = "app.log"): string {
+  const path = join(mkdtempSync(join(root, "logs-")), name);
+  writeFileSync(path, name.endsWith(".gz") ? gzipSync(text) : text);
   utimesSync(path, mtimeMs / 1000, mtimeMs / 1000);
   return path;
 }
@@ -58,7 +59,8 @@ test.each([1, 2, 3, 4, 5, 6])("Each record of an autumn night has its own time (
   const [fromMs, toMs] = [setBackMs - random.between(0.5, 3) * HOUR_MS, setBackMs + random.between(0.1, 3) * HOUR_MS];
   const times = timesBetween(random, fromMs, toMs, [MINUTE_MS, 5000, 500][seed % 3] ?? 0);
   const text = times.map((ms) => pythonLine(ms, zone) + (random.chance(0.05) ? TRACEBACK : "")).join("");
-  await expectTimes(write(text, toMs), zone, times, setBackMs + MINUTE_MS);
+  for (const name of ["app.log", "app.log.2.gz"])
+    await expectTimes(write(text, toMs, name), zone, times, setBackMs + MINUTE_MS);
 });
 
 test.each([
