@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
@@ -102,6 +102,7 @@ const RULES = {
   leaked: {
     sql: "SELECT password, _message, count(*) AS value WHERE sensitive_kinds(_raw) LIKE '%secrets%' GROUP BY ALL",
   },
+  novel: { search: "level:error", "new-pattern": true },
   original: { search: "level:error", above: 0, mask: "none", notify: ["original"] },
 };
 
@@ -114,13 +115,24 @@ test("No kind of receiver gets a secret, unless its rule has mask: none", async 
   onTestFinished(() => void server.close());
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const urlOf = (name: string): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}/${name}/`;
+  // The part of the NATS protocol that a publisher needs.
+  const nats = createTcpServer((socket) => {
+    socket.on("error", () => undefined).write('INFO {"version":"2.10.0","headers":true,"max_payload":1048576}\r\n');
+    socket.on("data", (data) => {
+      posted.push({ path: "/nats/", body: String(data) });
+      if (data.includes("PING\r\n")) socket.write("PONG\r\n");
+    });
+  });
+  onTestFinished(() => void nats.close());
+  await new Promise<void>((resolve) => nats.listen(0, "127.0.0.1", resolve));
   const kinds = ["webhook", "slack", "google-chat", "discord", "teams", "alertmanager"];
   const receivers = [
     ...kinds.map((kind) => ({ name: kind, [kind]: urlOf(kind) })),
     { name: "pagerduty", pagerduty: { routing_key: "a".repeat(32), url: urlOf("pagerduty") } },
+    { name: "nats", nats: { url: `nats://127.0.0.1:${(nats.address() as AddressInfo).port}`, subject: "alerts" } },
     { name: "original", webhook: urlOf("original") },
   ];
-  const notify = [...kinds, "pagerduty"];
+  const notify = [...kinds, "pagerduty", "nats"];
   const rules = Object.entries(RULES).map(([name, rule]) => ({
     name,
     sources: ["web:requests.log"],
@@ -138,7 +150,7 @@ test("No kind of receiver gets a secret, unless its rule has mask: none", async 
   await until(
     () =>
       bodiesOf("original") !== "" &&
-      notify.every((kind) => ["counted", "grouped", "leaked"].every((name) => bodiesOf(kind).includes(name))),
+      notify.every((kind) => ["counted", "grouped", "leaked", "novel"].every((name) => bodiesOf(kind).includes(name))),
     () => posted,
   );
   expect(notify.filter((kind) => bodiesOf(kind).includes(SECRET))).toEqual([]);
