@@ -128,7 +128,7 @@ export class FileStore implements SavedStore {
     } catch {
       // Another item refers to an anchor in a changed one, so the file is written without its comments.
     }
-    const mode = statSync(this.file, { throwIfNoEntry: false })?.mode ?? 0o644;
+    const mode = statSync(this.file, { throwIfNoEntry: false })?.mode ?? 0o600;
     this.#attempt("write", () => replaceFile(this.#target, content, mode & 0o777));
   }
 
