@@ -21,8 +21,6 @@ export interface AnalysisRequest {
   readonly selectedFiles?: ReadonlySet<string>;
   /** Marks a query with LIMIT 0, which is run for its columns or notes. The runner need not open any file. */
   readonly needsNoRows?: boolean;
-  /** Marks an aggregate query `FROM records()` whose time range later queries read in parts. The runner may index that range. */
-  readonly isOverview?: boolean;
 }
 
 export interface QueryAnswer {

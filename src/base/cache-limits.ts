@@ -79,8 +79,9 @@ export const CACHES = {
     "node",
     "about 10,000 versions of files that scans have verified",
   ),
-  liveBlocks: row("live-blocks", 16 * MIB, "node", "the filters and times of the blocks of live files"),
-  recentZones: row("recent-zones", 8 * MIB, "node", "the zone maps of recent scans"),
+  liveBlocks: row("live-blocks", 16 * MIB, "node", "the filters of the blocks of live files"),
+  summarizedFiles: row("time-summaries", 4 * MIB, "thread", "the state of the local files that have summaries"),
+  timeSummaries: row("time-summaries", 8 * MIB, "node", "the earliest and latest time of each block of a file"),
 
   listings: row("listings", 8 * MIB, "node", "the file lists of jobs; 200 files take about 15 KiB"),
   lastListings: row(

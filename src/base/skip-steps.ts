@@ -15,15 +15,9 @@ export interface SkipStepDefinition {
 }
 
 export const SKIP_STEPS = {
-  "segment-times": {
-    skips: "kept streams and frames whose times are outside the range",
-    condition: "the query has a time range, and reads the format in which the times were computed",
-    thread: "table",
-    code: "keep/serving/describe-kept.ts",
-  },
   seeking: {
     skips:
-      "old archives, and the older part of a file, found by probing. It assumes that a log is roughly in time order",
+      "files that were last modified a day before the range, and with `--seek`, the older part of a file, found by binary search",
     condition: "a search or a page has a start time",
     thread: "table",
     code: "planner/seek-offsets.ts",
@@ -40,30 +34,17 @@ export const SKIP_STEPS = {
     thread: "table",
     code: "node/small/narrow-to-blocks.ts",
   },
-  "block-times": {
-    skips: "the leading blocks of a plain file that are older than the range",
-    condition: "such a query seeks and filters by `_time`, and half of the text may have its needles",
-    thread: "table",
-    code: "node/small/narrow-to-blocks.ts",
-  },
   "pod-filter": {
     skips: "the logs of pods and containers that the filter excludes",
     condition: "the filter tests a column that follows from the path or from a pod's metadata",
     thread: "main",
     code: "node/driver/excluded-pods.ts",
   },
-  "zone-maps": {
-    skips: "chunks that an earlier scan has found outside the range. Their counters are still added",
-    condition: "the filter limits the time, and no earlier step has narrowed the vertex",
+  "time-summary": {
+    skips: "blocks and kept frames that a scan has found to be outside the range",
+    condition: "the query has a time range",
     thread: "main",
-    code: "node/driver/zone-maps.ts",
-  },
-  "old-zones": {
-    skips: "the part of seeking's margin that an earlier scan has found to be older",
-    condition:
-      "a small query seeks and filters by time, and zone maps do not apply. Masked queries have no block times",
-    thread: "main",
-    code: "node/driver/zone-maps.ts",
+    code: "node/driver/times/time-summaries.ts",
   },
   prefilter: {
     skips:

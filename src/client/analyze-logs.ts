@@ -5,15 +5,15 @@ import { withPredicate } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
 import { checkSearch, type Search } from "../engine/front/search.js";
 import { distinctNotes, type Note } from "../job/note.js";
+import { seekTo } from "../job/request.js";
 import { COMPLETE, combinedStatus } from "./combined-status.js";
 import { withoutLostColumns } from "./lost-columns.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
-import { withTimeIndex } from "./time-index.js";
 
 export interface AnalysisOptions {
   readonly search?: Search | undefined;
-  /** Whether the files may be assumed to be in time order, so that old parts can be skipped. The default is true. */
+  /** See {@link seekTo}. */
   readonly seeks?: boolean | undefined;
 }
 
@@ -45,7 +45,7 @@ export function analyzeLogs<Value>(
 /** @public Like {@link analyzeLogs}, for inputs that are already open. */
 export async function analyzeSnapshot<Value>(
   snapshot: Snapshot,
-  { search, seeks = true }: AnalysisOptions,
+  { search, seeks }: AnalysisOptions,
   analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
   const notes: Note[] = [];
@@ -57,14 +57,18 @@ export async function analyzeSnapshot<Value>(
     skippedBytes: 0,
   };
   const absences = new Set<string>();
-  const query = withTimeIndex(snapshot);
-  const run: RunQuery = async ({ newestBytes, ...request }) => {
-    const { sinceMs } = request;
+  const { query } = snapshot;
+  const paths = new Set(snapshot.paths);
+  const run: RunQuery = async ({ newestBytes, selectedFiles, needsNoRows, ...request }) => {
+    const selected = needsNoRows === true ? new Set<string>() : selectedFiles;
+    // The value of `_file` is not always the path, for example for an object.
+    const readFiles =
+      paths.size > 0 && selected && [...selected].every((file) => paths.has(file)) ? selected : undefined;
     // The notes of a part of the logs would be repeated, with other figures.
     if (newestBytes !== undefined) return await query({ ...request, seek: { newestBytes } });
     const result = await query({
       ...request,
-      ...definedOnly({ seek: seeks && sinceMs !== undefined ? { sinceMs } : undefined }),
+      ...definedOnly({ seek: seekTo(request.sinceMs, seeks), readFiles }),
     });
     const { leftOut, patterns, table, stats } = result;
     notes.push(...result.notes);

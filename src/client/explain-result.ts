@@ -34,7 +34,7 @@ export async function explainedQuery<Output>(
     const isEmpty = !result.isWritten && looksEmpty(result.table);
     const notes = [
       ...result.notes,
-      ...seekNotes(result.stats.skippedBytes),
+      ...(request.seek?.bisects === true ? seekNotes(result.stats.skippedBytes) : []),
       ...(await networkNotes(request.sql)),
       ...(isEmpty ? await conditionNotes(request.sql, result) : []),
       ...(isEmpty && explainsRange ? await rangeNotes({ ...options, node: client.node }, request, result) : []),
@@ -50,9 +50,9 @@ function looksEmpty({ rows }: LazyResultTable): boolean {
   return first.every((value) => value === null || value === 0n);
 }
 
-/** Says what seeking skipped, because a log that is out of order may have records there. `remedy` names the command's flag. */
-export function seekNotes(skippedBytes: number, remedy = "omit --seek to read everything"): readonly Note[] {
-  const text = `skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; ${remedy}`;
+/** Says what `--seek` skipped, because a log that is out of order may have records there. */
+export function seekNotes(skippedBytes: number): readonly Note[] {
+  const text = `skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; omit --seek for an exact answer`;
   return skippedBytes > 0 ? [noteOf("seek-skipped", text)] : [];
 }
 

@@ -60,8 +60,8 @@ export interface FollowEvents {
 export type InputScreen =
   /** A line that satisfies this SQL condition on `_raw`. */
   | { readonly lineCondition: string }
-  /** Records at or after this time, assuming that the logs are in time order. */
-  | { readonly sinceMs: number };
+  /** Text that this does not skip. */
+  | { readonly seek: Seek };
 
 /** Settings that apply to all queries of a client. */
 export interface ClientOptions {
@@ -81,8 +81,8 @@ export interface ClientOptions {
   readonly observer?: QueryObserver | undefined;
   /** The times that the queries of a snapshot need. A single query needs only its own time range. */
   readonly extent?: Extent | undefined;
-  /** The time to which most queries of a snapshot seek, in Unix milliseconds. A cluster then lists the files only once. */
-  readonly seekMs?: number | undefined;
+  /** The `seek` of most queries of a snapshot. A cluster then lists the files only once. */
+  readonly usualSeek?: Seek | undefined;
   /** No query names a field, so a cluster need not search the files for rare keys. */
   readonly needsNoKeys?: boolean | undefined;
   /**
@@ -149,7 +149,7 @@ export interface TimeRange {
   readonly timeZone?: string;
   /** See `JobRequest.returnsUtc`. */
   readonly returnsUtc?: boolean;
-  /** Skips the old parts of the files, assuming that they are roughly in time order. */
+  /** Lets the query skip the old parts of the files without counting their lines. */
   readonly seek?: Seek;
 }
 
@@ -165,8 +165,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
   readonly countsNearMisses?: boolean | undefined;
   /** The only values of `_file` that `sql` can match. A local snapshot then plans the query over these files alone. */
   readonly onlyFiles?: ReadonlySet<string>;
-  /** Replaces `seek` for local files: the offset of the first record to read, by path. Other files are skipped. */
-  readonly starts?: ReadonlyMap<string, number>;
+  /** The paths of the only local files that must be read. Unlike with `onlyFiles`, the others still supply their columns. */
+  readonly readFiles?: ReadonlySet<string>;
   /** User code, whose `map` receives the rows of `sql`. See `run/run-job.ts`. */
   readonly code?: JobCode;
   /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */
@@ -180,7 +180,7 @@ export interface QueryResult<Table extends LazyResultTable = LazyResultTable> {
     Partial<
       Pick<JobStatus, "absentHolders" | "hasUnreadableInput" | "hasSeveralAccessLogs" | "countsNearMisses" | "sources">
     >;
-  /** `skippedBytes` are the stored bytes that seeking skipped. */
+  /** `skippedBytes` are the stored bytes that `seek` has ruled out. */
   readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>> & {
     /** The decompressed size of the files that an index ruled out. Absent if there are none. */
     readonly ruledOutBytes?: number;
@@ -257,7 +257,7 @@ export interface Snapshot {
   readonly files?: number | undefined;
   /** What was read to find the files that satisfy `InputScreen.lineCondition`, if the others are omitted. */
   readonly screened?: { readonly lines: number; readonly bytes: number; readonly ruledOutBytes: number } | undefined;
-  /** The stored size of the files that were omitted because of `InputScreen.sinceMs`. */
+  /** The stored size of the files that were omitted because of `InputScreen.seek`. */
   readonly skippedBytes?: number | undefined;
   readonly query: BufferedQuery;
   /** Like `query`, but streams the rows as {@link QueryClient.query} does. */

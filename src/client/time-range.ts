@@ -5,6 +5,7 @@ import { orElse } from "../base/or-else.js";
 import { DAY_MS } from "../base/time-units.js";
 import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
+import { seekTo } from "../job/request.js";
 import { machineZone } from "../runtime/machine-zone.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import { isLoggedIso, isPastedWithoutZone, pastedTime } from "./pasted-time.js";
@@ -33,7 +34,7 @@ export function timesOf(flags: TimeFlags, logZone?: string, prefix = "--"): Time
   const zoneOf = (text: string): TimeZone | undefined => zoneOfTime(text, named, flags);
   const sinceMs = since === undefined ? undefined : parseTime(since, nowMs, `${prefix}since`, zoneOf(since));
   const untilMs = until === undefined ? undefined : parseTime(until, nowMs, `${prefix}until`, zoneOf(until), sinceMs);
-  const seek = flags.seek === true && sinceMs !== undefined ? { sinceMs } : undefined;
+  const seek = seekTo(sinceMs, flags.seek === true);
   return definedOnly({ sinceMs, untilMs, timeZone, seek });
 }
 

@@ -3,9 +3,11 @@
  * counters.
  */
 
+import { getOrCreate } from "../base/get-or-create.js";
 import type { DroppedValues } from "../job/dropped-values.js";
-import { isTimeCanonical, RECORD_TIME } from "./formats/canonical/canonical-fields.js";
-import { formatByName } from "./formats/definitions/formats.js";
+import { isTimeCanonical, RECORD_TIME, withCanonicalFields } from "./formats/canonical/canonical-fields.js";
+import { canonicalOrigins } from "./formats/canonical/sources.js";
+import { fieldOf, formatByName } from "./formats/definitions/formats.js";
 import { conjunctsOf, mayFail } from "./operators/conditions.js";
 import { fieldsOfMap } from "./operators/expressions.js";
 import { prefilterOf } from "./operators/line-prefilter.js";
@@ -45,6 +47,8 @@ export interface RangeStats {
   readonly coverageBytes: number;
   /** The range of the rows' timestamps, or null if no row has one. */
   readonly times: TimeSpan | null;
+  /** False only if every row has a time. */
+  readonly hasUndated: boolean;
 }
 
 /** The full range of an i64. */
@@ -77,29 +81,83 @@ function ownLimitsOf({ filter, ofUnparsed }: MapPlan, time: string): TimeSpan | 
   return min === ANY_TIME.min && max === ANY_TIME.max ? undefined : { min, max };
 }
 
-/** Whether no plan of the scan can match a row whose time is before this one. It may still match rows without a time. */
-export function excludesBefore(map: MapPlan, micros: bigint): boolean {
+/** Returns a range that contains the time of every row that a plan of the scan can match. Rows without a time may match too. */
+export function datedLimitsOf(map: MapPlan): TimeSpan {
   const time = timeFieldOf(fieldsOfMap(map));
-  const earliestOf = (condition: Expression): bigint => {
-    if (condition.kind !== "call") return ANY_TIME.min;
+  const spanOf = (condition: Expression): TimeSpan => {
+    if (condition.kind !== "call") return ANY_TIME;
     const [first] = condition.arguments;
-    if (condition.function === "is_null" && first?.kind === "field" && first.name === time) return ANY_TIME.max;
-    if (condition.function !== "and" && condition.function !== "or") return limitsOf(condition, time).min;
-    const bounds = condition.arguments.map(earliestOf).sort((left, right) => Number(left - right));
-    return (condition.function === "and" ? bounds.at(-1) : bounds[0]) ?? ANY_TIME.min;
+    if (condition.function === "is_null" && first?.kind === "field" && first.name === time) return NO_TIME;
+    if (condition.function === "and") return condition.arguments.map(spanOf).reduce(intersection);
+    return condition.function === "or" ? condition.arguments.map(spanOf).reduce(hull) : limitsOf(condition, time);
   };
-  return [map, ...(map.also ?? [])].every(
-    ({ filter, ofUnparsed }) => filter !== null && ofUnparsed !== true && earliestOf(filter) >= micros,
-  );
+  return [map, ...(map.also ?? [])]
+    .map(({ filter, ofUnparsed }) => (filter === null || ofUnparsed === true ? ANY_TIME : spanOf(filter)))
+    .reduce(hull);
 }
+
+const NO_TIME: TimeSpan = { min: ANY_TIME.max, max: ANY_TIME.min };
+
+const sorted = (one: bigint, other: bigint): readonly [bigint, bigint] => (one < other ? [one, other] : [other, one]);
+
+const intersection = (left: TimeSpan, right: TimeSpan): TimeSpan => ({
+  min: sorted(left.min, right.min)[1],
+  max: sorted(left.max, right.max)[0],
+});
+
+const hull = (left: TimeSpan, right: TimeSpan): TimeSpan => ({
+  min: sorted(left.min, right.min)[0],
+  max: sorted(left.max, right.max)[1],
+});
+
+/** Whether no plan of the scan can match a row whose time is before this one. It may still match rows without a time. */
+export const excludesBefore = (map: MapPlan, micros: bigint): boolean => datedLimitsOf(map).min >= micros;
+
+/** Whether a plan reads a timestamp from every file of a format, which a zone map can then describe. */
+export const hasZoneMap = (map: MapPlan, format: string): boolean =>
+  getOrCreate(
+    getOrCreate(zoneMapFormats, map, () => new Map<string, boolean>()),
+    format,
+    () => {
+      const fields = fieldsOfMap(map);
+      const time = timeFieldOf(fields);
+      if (map.input?.files !== undefined || map.ofUnparsed === true || !fields.has(time)) return false;
+      const parsed = formatByName(format);
+      const isRecordTime = timeSourceOf(fields, format) === RECORD_TIME;
+      if (isRecordTime) return canonicalOrigins(parsed)._time.length > 0;
+      return fieldOf(withCanonicalFields(parsed), time)?.type === "timestamp";
+    },
+  );
+
+const zoneMapFormats = new WeakMap<MapPlan, Map<string, boolean>>();
+
+/** Returns a plan that reads only the time of every record, or undefined unless `map` reads that time from all of its files. */
+export function timesPlanOf(map: MapPlan): MapPlan | undefined {
+  const name = timeFieldOf(fieldsOfMap(map));
+  if (name === "time" || map.input?.files !== undefined || map.ofUnparsed === true) return undefined;
+  return getOrCreate(timesPlans, `${name} ${map.isAdaptive}`, (): MapPlan => {
+    const time: Expression = { kind: "field", type: "timestamp", name };
+    return {
+      // A scan of `records()` reports a timestamp that contradicts the format only if its filter tests the time.
+      filter: { kind: "call", type: "bool", function: "is_null", arguments: [time] },
+      keys: [],
+      aggregates: [{ function: "count", argument: null, filter: null }],
+      withUnparsed: true,
+      ...(map.isAdaptive && { isAdaptive: true }),
+    };
+  });
+}
+
+/** By the time column and `isAdaptive`, which makes four at most. */
+const timesPlans = new Map<string, MapPlan>();
 
 /** A scan that searches for needles parses few lines, and therefore builds no zone map. */
 export const parsesAllLines = (map: MapPlan, format: string): boolean =>
   map.also !== undefined || prefilterOf(map, formatByName(format)) === undefined;
 
 /** Tests whether no row in `times` can be within the limits. */
-export const isOutside = (times: TimeSpan | null, limits: TimeSpan): boolean =>
-  times === null || times.max < limits.min || times.min > limits.max;
+export const isOutside = (times: TimeSpan, limits: TimeSpan): boolean =>
+  times.max < limits.min || times.min > limits.max;
 
 /**
  * Returns the sorted names of the fields that a plan reads, including the time. They determine the malformed-field

@@ -242,9 +242,9 @@ export class RangeScanner {
     );
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
     if (program.zoneMap !== undefined && !tally.isPartial && failures.findings.length === 0) {
-      const { times, malformedFields } = program.zoneMap;
+      const { times, hasUndated, malformedFields } = program.zoneMap;
       const parsed = droppedField(program.zoneMap.dropped);
-      events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times, ...parsed });
+      events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times, hasUndated, ...parsed });
     }
     return answered;
   }

@@ -82,6 +82,8 @@ export interface LocalRunResult {
     readonly threads: number;
     readonly groups: number;
     readonly spilledBytes: number;
+    /** See `ScanTask.oldBytes`. */
+    readonly oldBytes: number;
     /** Wall time of the scan. */
     readonly scanMs: number;
     /** Wall time of merging the threads' groups. */
@@ -98,6 +100,7 @@ export class LocalPool implements Executor {
   groupStore: GroupStore | undefined;
   #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
   #scanStats = { threads: 1, scanMs: 0 };
+  #oldBytes = 0;
   #lastFound: ThreadGroups | undefined;
   #observer: PoolObserver | undefined;
   readonly #kernels: WebAssembly.Module;
@@ -171,6 +174,8 @@ export class LocalPool implements Executor {
   }
 
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
+    if (task.needsZones === "only") return this.#scanForZones(task, events);
+    this.#oldBytes = task.oldBytes ?? 0;
     const { map } = task;
     const grown = this.#grownFor(task);
     if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
@@ -195,6 +200,14 @@ export class LocalPool implements Executor {
         },
         (error: Error) => this.#fail(events, error),
       );
+    return () => scan.cancel();
+  }
+
+  /** Such a scan is not the query's, so it writes no rows and caches no groups. The query's own scan reports any error. */
+  #scanForZones(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
+    const { threads, chunks } = scanShape(task.ranges, this.threads);
+    const scan = new ParallelScan({ ...this.#scanContext(task, threads, events), output: undefined }, task, chunks);
+    scan.run(threads).then(events.onDone, events.onFailed);
     return () => scan.cancel();
   }
 
@@ -240,7 +253,7 @@ export class LocalPool implements Executor {
         const mergeMs = this.#lastFound?.mergeMs ?? 0;
         this.#observer?.onFinished({
           also,
-          stats: { ...this.#scanStats, groups, spilledBytes: this.#spilledBytes, mergeMs },
+          stats: { ...this.#scanStats, groups, spilledBytes: this.#spilledBytes, mergeMs, oldBytes: this.#oldBytes },
         });
         events.onDone(table);
       },

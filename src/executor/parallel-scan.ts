@@ -20,7 +20,7 @@ import type { ThreadDied } from "./isolation/thread-died.js";
 import { isOperatingError, type ThreadReply, type ThreadRequest } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
 import { makeQuota, quotaOf, type RowQuota } from "./row-quota.js";
-import { ChunkScanner, TYPICAL_COMPRESSION_RATIO } from "./scanning.js";
+import { ChunkScanner, collectZones, TYPICAL_COMPRESSION_RATIO } from "./scanning.js";
 import { ThreadGroups, type ThreadGroupsContext } from "./thread-groups.js";
 
 const MIB = 1024 * 1024;
@@ -62,6 +62,8 @@ export class ParallelScan {
   readonly #context: ParallelScanContext;
   /** Omits the task's ranges, which use more memory than the chunks. */
   readonly #task: Pick<ScanTask, "map">;
+  readonly #passedOver: ScanTask["passedOver"];
+  readonly #needsZones: boolean;
   readonly #chunks: readonly Chunk[];
   readonly #totalBytes: number;
   readonly #groups: ThreadGroups;
@@ -73,6 +75,8 @@ export class ParallelScan {
   constructor(context: ParallelScanContext, task: ScanTask, chunks: readonly Chunk[]) {
     this.#context = context;
     this.#task = { map: task.map };
+    this.#passedOver = task.passedOver;
+    this.#needsZones = task.needsZones !== undefined;
     this.#chunks = chunks;
     this.#totalBytes = task.ranges.reduce((sum, range) => sum + range.end - range.start, 0);
     this.#recovery = new CrashRecovery(task, {
@@ -109,7 +113,12 @@ export class ParallelScan {
       if (this.#ledger.awaitAnswer(1 + index, SOON_MS)) helper.receivePending();
     if (own !== undefined) this.#groups.loseOwn();
     await this.#collect(chunks, own === undefined ? helped : [own, ...helped]);
+    this.#countPassedOver();
     return this.#groups;
+  }
+
+  #countPassedOver(): void {
+    if (this.#passedOver) this.#groups.own.addCounters(this.#passedOver.counters, this.#passedOver.coverageBytes);
   }
 
   #begin(chunks: readonly Chunk[], threads: number): Int32Array {
@@ -136,6 +145,7 @@ export class ParallelScan {
         chunks,
         quota,
         {
+          ...(this.#needsZones && { onSeen: collectZones(this.#groups.seen) }),
           onDone: (chunk) => {
             ownBytes += bytesOf(chunk);
             this.#context.onProgress(Math.min(this.#totalBytes, ownBytes + ledger.scannedMib * MIB));
@@ -186,6 +196,7 @@ export class ParallelScan {
       ledger: ledger.shared,
       thread,
       quota,
+      needsZones: this.#needsZones,
       ...(output === undefined ? {} : { output }),
     };
     // The output's reader may block indefinitely, so stall detection is disabled while streaming.
@@ -223,6 +234,7 @@ export class ParallelScan {
   /** Repeats the whole scan after a thread died during the parallel finish. */
   async #scanAgain(death: ThreadDied): Promise<void> {
     await this.#rescan(this.#chunks);
+    this.#countPassedOver();
     // The driver has already recorded the skipped ranges, so it would not report new ones.
     if (this.#recovery.skipped.length > 0) throw death;
   }

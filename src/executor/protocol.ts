@@ -69,6 +69,7 @@ export type ThreadRequest =
   /** Like `scan`, but keeps the groups in this thread's memory. */
   | {
       readonly kind: "scan-shared";
+      readonly needsZones?: boolean;
       readonly map: MapPlan;
       readonly chunks: readonly Chunk[];
       readonly ledger: Int32Array;
@@ -134,6 +135,7 @@ export type ThreadReply =
       readonly counters: ScanCounters;
       readonly coverageBytes: number;
       readonly firstUnparsed: UnparsedLine | undefined;
+      readonly seen: readonly ZoneStats[];
     } & ThreadRows)
   | { readonly kind: "finish-output"; readonly output: FinishOutput<ThreadRows> }
   /** The result is encoded, so that a node's event loop receives bytes rather than row objects. */

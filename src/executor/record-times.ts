@@ -10,13 +10,11 @@ import type { QueryPlan } from "../engine/plan.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import type { ByteRange } from "../job/tree.js";
 import { compileStage } from "../planner/compile-stage.js";
-import type { LatestTimeOf } from "../sources/blocks/block-search.js";
 import type { ReadAt } from "../sources/files/read-at.js";
 import { hasTime } from "../sources/model/format-fields.js";
 import { ThreadAccumulator } from "./scanning.js";
 
-/** The keeper and the blocks of live files use the same query, so that the thread builds one program for each format. */
-const SQL = "SELECT min(_time), max(_time), count(*) - count(_time) FROM records()";
+const SQL = "SELECT min(_time), max(_time) FROM records()";
 /** An estimate of the memory of a plan. */
 const PLAN_BYTES = 4096;
 
@@ -24,8 +22,6 @@ export interface RecordTimes {
   /** In Unix microseconds. */
   readonly min: bigint;
   readonly max: bigint;
-  /** Whether every record has a time, and none contradicts the sample. */
-  readonly isComplete: boolean;
 }
 
 const accumulators = lazy(() => new ThreadAccumulator(Kernels.instantiate()));
@@ -58,13 +54,8 @@ export function recordTimesOf(
   if (plan === undefined) return undefined;
   const accumulator = accumulators().begin(plan.map);
   accumulator.scan({ read, close: () => undefined }, { start, end, scanSize, format, fileName: "", nodeName: null });
-  const { rows, counters }: ResultTable = inMemory(answerOf(plan, accumulator).table);
-  const [min, max, timeless] = rows[0] ?? [];
+  const { rows }: ResultTable = inMemory(answerOf(plan, accumulator).table);
+  const [min, max] = rows[0] ?? [];
   if (typeof min !== "bigint" || typeof max !== "bigint") return undefined;
-  return { min, max, isComplete: timeless === 0n && !counters.findings?.length };
+  return { min, max };
 }
-
-export const latestTimeOf: LatestTimeOf = (...range) => {
-  const times = recordTimesOf(...range);
-  return times?.isComplete === true ? times.max : null;
-};

@@ -12,7 +12,7 @@ import {
 } from "../engine/front/execution.js";
 import type { MapPlan } from "../engine/plan.js";
 import type { RangeStats } from "../engine/plan-time.js";
-import type { ScanRange } from "../ports/executor.js";
+import type { ScanRange, ZoneStats } from "../ports/executor.js";
 import { expectChunks } from "../sources/objects/read-ahead.js";
 import { isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
 import { ParquetReader } from "../sources/reading/parquet-reader.js";
@@ -109,6 +109,12 @@ export interface ChunkEvents {
   onSeen?(chunk: ScanRange, stats: RangeStats): void;
 }
 
+/** Returns a {@link ChunkEvents.onSeen} that appends to `seen`. */
+export const collectZones =
+  (seen: ZoneStats[]) =>
+  ({ fileIndex, start, end }: ScanRange, stats: RangeStats): void =>
+    void seen.push({ fileIndex, start, end, ...stats });
+
 /** Scans chunks on one thread. Keeps a file open across consecutive chunks. */
 export class ChunkScanner {
   readonly #accumulator: ScanAccumulator;
@@ -161,7 +167,8 @@ export class ChunkScanner {
       }
       events.onBegin?.(chunk);
       expectChunks(chunks, index, this.#ledger.endOfRun(this.#thread));
-      const { onSeen } = events;
+      // Files that share a chunk are too small for a summary.
+      const onSeen = chunk.following === undefined ? events.onSeen : undefined;
       const rows = this.#scanChunk(chunk, (doneBytes) => events.onProgress?.(chunk, doneBytes), {
         ...(onSeen === undefined ? {} : { onSeen: (stats) => onSeen(chunk, stats) }),
         ...(quota === undefined ? {} : { isEnough: (answered) => quota.isEnough(index, answered) }),

@@ -21,7 +21,7 @@ import {
 import type { SpilledRuns } from "../engine/front/partials.js";
 import type { QueryPlan } from "../engine/plan.js";
 import type { SkippedRange } from "../job/skipped.js";
-import type { PartialHandle } from "../ports/executor.js";
+import type { PartialHandle, ZoneStats } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
 import type { HelperThread } from "./helper-thread.js";
 import { ThreadDied } from "./isolation/thread-died.js";
@@ -38,6 +38,7 @@ export interface ThreadGroupsContext {
 
 export class ThreadGroups implements PartialHandle {
   readonly skipped: readonly SkippedRange[];
+  readonly seen: ZoneStats[] = [];
   readonly #context: ThreadGroupsContext;
   readonly #scanAgain: (death: ThreadDied) => Promise<void>;
   readonly #unmerged: (HelperGroups & { readonly helper: HelperThread })[] = [];
@@ -77,6 +78,7 @@ export class ThreadGroups implements PartialHandle {
     assert(reply.kind === "rows", "a helper replies with its groups");
     this.#own.addCounters(reply.counters, reply.coverageBytes);
     this.#own.noteUnparsed(reply.firstUnparsed);
+    for (const zone of reply.seen) this.seen.push(zone);
     const { blocks, groups, spilled } = reply;
     const isDivisible = this.#own.isDivisible || this.#own.families.length > 0;
     if (isWorthParallelFinish(reply) && spilled === undefined && isDivisible)

@@ -38,7 +38,7 @@ import {
   type VetRequest,
 } from "./protocol.js";
 import { makeQuota, quotaOf } from "./row-quota.js";
-import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
+import { ChunkScanner, collectZones, reportStep, ThreadAccumulator } from "./scanning.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
 import { absorbAll, writePartial } from "./stored-partials.js";
 import { vetFormats } from "./vet-formats.js";
@@ -157,7 +157,7 @@ class RequestHandler {
             stoppedAt = stops.places.find(({ end }) => end === chunk.end);
         },
         isStopped: () => stoppedAt !== undefined,
-        onSeen: ({ fileIndex, start, end }, stats) => seen.push({ fileIndex, start, end, ...stats }),
+        onSeen: collectZones(seen),
       });
     } finally {
       scanner.close();
@@ -177,8 +177,10 @@ class RequestHandler {
     const ledger = new ChunkLedger(request.ledger);
     const scanner = new ChunkScanner(accumulator, ledger, request.thread, undefined, request.output);
     let unreportedBytes = 0;
+    const seen: ZoneStats[] = [];
     try {
       scanner.scan(request.chunks, quotaOf(request.map, request.quota), {
+        ...(request.needsZones === true && { onSeen: collectZones(seen) }),
         onDone: (chunk) => {
           unreportedBytes += bytesOf(chunk);
           const wholeMib = Math.floor(unreportedBytes / MIB);
@@ -191,7 +193,8 @@ class RequestHandler {
     }
     const { counters, coverageBytes, firstUnparsed } = accumulator;
     const rows = threadRowsOf(accumulator);
-    this.#reply({ kind: "rows", ...rows, groups: accumulator.groupCount, counters, coverageBytes, firstUnparsed });
+    const groups = accumulator.groupCount;
+    this.#reply({ kind: "rows", ...rows, groups, counters, coverageBytes, firstUnparsed, seen });
     ledger.noteAnswer(request.thread);
   }
 

@@ -59,6 +59,12 @@ export const KEPT_PREFIX = "kept:";
 export const isKeptGeneration = (generation: string | undefined): generation is string =>
   generation?.startsWith(KEPT_PREFIX) === true;
 
+/** Marks the generation of a whole file on a disk, such as `3f9a` or `3f9a/epoch`. See `FileGenerations`. */
+export const fileGeneration = (generation: string): string => `file/${generation}`;
+
+/** Returns the part of a {@link fileGeneration} that survives appends and renames, or undefined for any other generation. */
+export const lineageOf = (generation: string): string | undefined => /^file\/([^\s/]+)\S*$/.exec(generation)?.[1];
+
 /** Requested files that are omitted from the manifest because the client allowed an incomplete result. */
 export interface MissingFileSet {
   readonly source: string;

@@ -94,12 +94,23 @@ export const MAX_CODE_BYTES = 2 * 1024 * 1024;
 /** Identifies the code in job listings and in the audit log. */
 export const codeDigest = ({ bundle }: Pick<JobCode, "bundle">): Digest => digestOf(bundle);
 
-/** What a query may skip, assuming that the logs are roughly in time order. If both are set, either excludes data. */
+/** What a query may skip without counting it. If both bounds are set, either excludes data. */
 export interface Seek {
-  /** Skips the data before this time, in Unix milliseconds. */
+  /**
+   * The query needs no record before this time, in Unix milliseconds. A record without a time counts at that of its neighbors.
+   * Time summaries and old modification times then rule out data.
+   */
   readonly sinceMs?: number;
+  /** Finds `sinceMs` by binary search instead, which assumes that the logs are roughly in time order. */
+  readonly bisects?: boolean;
   /** Reads at most this much from the end of each plain file, and of the newest archives together. */
   readonly newestBytes?: number;
+}
+
+/** `seeks` is true for `--seek`, false for `--no-seek`, and undefined by default. */
+export function seekTo(sinceMs: number | undefined, seeks: boolean | undefined): Seek | undefined {
+  if (sinceMs === undefined || seeks === false) return undefined;
+  return seeks === true ? { sinceMs, bisects: true } : { sinceMs };
 }
 
 /**

@@ -35,10 +35,8 @@ const feeds: FeedOperations = {
   addPods: async (entries) => (await loadFeeds()).addPods(entries),
 };
 
-const loadLatestTimeOf = lazy(async () => (await import("../executor/record-times.js")).latestTimeOf);
-
 returnGarbage();
 const { dataDir, eventCounts } = workerData as TableStart;
 saveRootsIn(dataDir);
 const onEvent = (event: TableEvent): void => void Atomics.add(eventCounts[event], 0, 1);
-serveCalls({ ...tableOperations(dataDir, loadLatestTimeOf, onEvent), ...keeping, ...feeds });
+serveCalls({ ...tableOperations(dataDir, onEvent), ...keeping, ...feeds });

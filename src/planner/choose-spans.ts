@@ -11,7 +11,7 @@ import { seekOffsets } from "./seek-offsets.js";
 
 /** The cost of a stored byte, relative to that of a plain file. */
 const BYTE_COST = { kept: 4, encoded: 40 };
-/** Zone maps leave little for a rule that looks back less than this. */
+/** Time summaries leave little for a rule that looks back less than this. */
 const SHORT_WINDOW_MS = 30 * 60_000;
 /** The last leaf or two of a growing file are read again in any case, so caching those of a smaller file saves nothing. */
 const MIN_DIVIDED_BYTES = 2 * LEAF_BYTES;

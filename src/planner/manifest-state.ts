@@ -145,7 +145,7 @@ export function withFormats({ parts: _, ...before }: ManifestDraft, formats: rea
 
 /**
  * The rows of a row query contain their file's index in the manifest, so they are valid only for the same list of files.
- * The partials of a job that seeks are valid only for the same offsets, and those of pod fields for the same labels.
+ * The partials of a job that seeks are valid only for the same offsets and time, and those of pod fields for the same labels.
  */
 export function jobPlanDigest(map: MapPlan, files: readonly ManifestEntry[], draft: ManifestDraft): Digest {
   const hasRows = [map, ...(map.also ?? [])].some(({ rows }) => rows !== undefined);
@@ -161,7 +161,9 @@ export function jobPlanDigest(map: MapPlan, files: readonly ManifestEntry[], dra
   if (!hasRows && draft.request.seek === undefined) return digest;
   const names = files.map((file) => [file.source, file.node, pathOf(file), seekOffsetOf(draft, file)]);
   const counts = hasRows && draft.kinds ? canonicalJson([draft.precedingFiles ?? 0, ...files.map(fileCountOf)]) : "";
-  return digestOf(digest, canonicalJson(names) + counts);
+  // Time summaries skip what is older than `sinceMs`, even if the filter accepts it.
+  const { sinceMs = "" } = draft.request.seek ?? {};
+  return digestOf(digest, `${canonicalJson(names)}${counts}${sinceMs}`);
 }
 
 /** The key of a file has its format, but that of a listed entry has only the formats as they were listed. */

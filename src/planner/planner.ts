@@ -284,6 +284,7 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
     ...(samplesKeys && { samplesKeys }),
     ...(presumesAppends(request) && { presumesAppends: true }),
     ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
+    ...(seek?.bisects === true && { bisects: true }),
     ...(extent && !mayBeTable && { extent }),
     ...(submitter && { submitter }),
   };

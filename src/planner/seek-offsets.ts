@@ -3,10 +3,9 @@
 import { definedOnly } from "../base/defined-only.js";
 import { rotationOf } from "../base/rotated-names.js";
 import { maySkip } from "../base/skip-steps.js";
-import { DAY_MS } from "../base/time-units.js";
 import type { Seek } from "../job/request.js";
 import type { InputFile } from "../sources/model/source.js";
-import { MARGIN_BYTES, type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
+import { agreesWithMtime, isStale, MARGIN_BYTES, type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
 
 export interface SeekableFile extends SeekResult {
   /** Includes the holder, so that only the files of one machine are compared. */
@@ -28,9 +27,13 @@ const COMPRESSION_RATIO = 10;
 const NEWEST_KEPT_FILES = 16;
 
 /** Returns the number of bytes to skip at the start of each file. */
-export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestBytes }: Seek): readonly number[] {
+export function seekOffsets(files: readonly SeekableFile[], seek: Seek): readonly number[] {
+  const { sinceMs, bisects = false, newestBytes } = seek;
   const maySeek = maySkip("seeking");
-  const old = new Set(sinceMs === undefined || !maySeek ? [] : oldArchives(files, sinceMs));
+  const isOld = ({ isEncoded, startMs, mtimeMs }: SeekableFile): boolean =>
+    isEncoded && sinceMs !== undefined && isStale(mtimeMs, sinceMs) && agreesWithMtime(startMs, mtimeMs);
+  const superseded = sinceMs !== undefined && bisects ? supersededArchives(files, sinceMs) : [];
+  const old = new Set(maySeek ? [...files.filter(isOld), ...superseded] : []);
   const newest = newestBytes === undefined ? undefined : new Set(newestArchives(files, newestBytes));
   const kept = newestBytes === undefined ? [] : files.filter(({ isKept }) => isKept);
   const oldKept = new Set(kept.sort((left, right) => right.mtimeMs - left.mtimeMs).slice(NEWEST_KEPT_FILES));
@@ -42,8 +45,8 @@ export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestByt
   });
 }
 
-/** An archive is old if it starts before `sinceMs`, and its modification time or its successor shows that it also ends before. */
-function oldArchives(files: readonly SeekableFile[], sinceMs: number): readonly SeekableFile[] {
+/** Returns the archives that start before `sinceMs`, and also end before it if each ends where its successor starts. */
+function supersededArchives(files: readonly SeekableFile[], sinceMs: number): readonly SeekableFile[] {
   /** For each log, the newest file that starts early enough. */
   const boundaries = new Map<string, { readonly age: number; readonly startMs: number }>();
   for (const { path, startMs } of files) {
@@ -57,8 +60,7 @@ function oldArchives(files: readonly SeekableFile[], sinceMs: number): readonly 
     if (mtimeMs + MTIME_PRECISION_MS > sinceMs) return false;
     const { log, age } = rotationOf(path);
     const successor = boundaries.get(log);
-    if (successor !== undefined && successor.age < age && successor.startMs > startMs) return true;
-    return mtimeMs < sinceMs - DAY_MS && startMs < mtimeMs + DAY_MS;
+    return successor !== undefined && successor.age < age && successor.startMs > startMs;
   });
 }
 
@@ -77,13 +79,13 @@ function newestArchives(files: readonly SeekableFile[], bytes: number): readonly
 /** Seeks in local files. Throws an InputError if one cannot be read. */
 export function seekInputs(inputs: readonly InputFile[], seek: Seek | undefined): readonly number[] {
   if (seek === undefined) return [];
-  const { sinceMs } = seek;
+  const { sinceMs, bisects = false } = seek;
   const rotated = new Set(inputs.flatMap(({ path, encoding }) => (encoding === undefined ? [] : rotationOf(path).log)));
   const files = inputs.map((input): SeekableFile => {
     const { path, size, mtimeMs, startMs, encoding } = input;
     // A small file is read whole. Its start matters only for the archives of its log.
-    const isNeeded = (size ?? 0) > MARGIN_BYTES || (rotated.size > 0 && rotated.has(rotationOf(path).log));
-    const found = sinceMs !== undefined && isNeeded ? seekTime(input, sinceMs) : {};
+    const isNeeded = (size ?? 0) > MARGIN_BYTES || (bisects && rotated.has(rotationOf(path).log));
+    const found = sinceMs !== undefined && isNeeded ? seekTime(input, sinceMs, bisects) : {};
     return { path, size, mtimeMs, isEncoded: encoding !== undefined, ...definedOnly({ startMs }), ...found };
   });
   return seekOffsets(files, seek);

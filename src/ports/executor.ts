@@ -117,6 +117,10 @@ export interface ScanTask {
   readonly map: MapPlan;
   readonly ranges: readonly ScanRange[];
   readonly passedOver?: PrunedCounters;
+  /** The stored size of the input that a time summary has ruled out without counting it. */
+  readonly oldBytes?: number;
+  /** Set if the caller uses `PartialHandle.seen`. With `only`, it discards the partial. */
+  readonly needsZones?: "also" | "only";
   /** The file to which a large partial may be written. */
   readonly draft?: PartialDraft;
 }

@@ -136,8 +136,9 @@ export interface DescribeRequest {
   readonly needsLineage?: boolean;
   /** Whether a file that has grown may keep its generation for `MAX_PRESUMED_MS` without a comparison of its text. */
   readonly presumesAppends?: boolean;
-  /** A time to seek to in each file, in Unix milliseconds. */
+  /** See `Seek.sinceMs` and `Seek.bisects`. */
   readonly seekMs?: number;
+  readonly bisects?: boolean;
   /** The source may omit the records outside this range. */
   readonly extent?: Extent;
   readonly summary?: SummaryRequest;
@@ -215,15 +216,11 @@ export interface KeptBlock extends ByteRange {
 export interface BlockQuestion extends Pick<DescribeRequest, "source" | "submitter"> {
   readonly files: readonly BlockFile[];
   readonly needles?: IndexNeedles;
-  /** If set, no record matches whose time is before this one, in Unix microseconds. */
-  readonly sinceMicros?: bigint;
 }
 
 export interface NarrowedBlocks {
   /** Where a matching record can start, in order. */
   readonly ranges: readonly ByteRange[];
-  /** How much is left out at the start because it is too old. */
-  readonly oldBytes: number;
 }
 
 export interface SourceCatalog {

@@ -16,7 +16,7 @@ export interface Store {
   /** Calls `done(true)` only once the record would survive a power loss. */
   putRecord(id: JobId, record: Uint8Array, done: (durable: boolean) => void): void;
   deleteRecord(id: JobId): void;
-  /** Returns a cached vertex or a zone map. They share one key space. */
+  /** Returns a cached vertex or a time summary. They share one key space. */
   getVertex(key: VertexKey): Uint8Array | undefined;
   hasVertex(key: VertexKey): boolean;
   /** Returns a small metadata value, such as the member list. */

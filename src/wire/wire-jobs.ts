@@ -66,6 +66,7 @@ export function requestToWire(request: JobRequest): WireRequest {
     series: request.series,
     inputs: [...(request.inputs ?? [])],
     seekSinceMs: request.seek?.sinceMs === undefined ? undefined : BigInt(Math.floor(request.seek.sinceMs)),
+    seekBisects: request.seek?.bisects,
     seekNewestBytes: request.seek?.newestBytes === undefined ? undefined : BigInt(request.seek.newestBytes),
     ...extentToWire(request.extent),
   };
@@ -162,9 +163,10 @@ function offsetsFromWire({ sinceOffsetMicros: since = 0, untilOffsetMicros: unti
   return definedOnly({ sinceOffsetMicros: since || undefined, untilOffsetMicros: until || undefined });
 }
 
-function seekFromWire({ seekSinceMs, seekNewestBytes }: WireRequest): Pick<JobRequest, "seek"> {
+function seekFromWire({ seekSinceMs, seekBisects, seekNewestBytes }: WireRequest): Pick<JobRequest, "seek"> {
   const seek = {
     ...(seekSinceMs !== undefined && { sinceMs: safeNumber("seek_since_ms", seekSinceMs) }),
+    ...(seekSinceMs !== undefined && seekBisects === true && { bisects: true }),
     ...(seekNewestBytes !== undefined && { newestBytes: positive("seek_newest_bytes", seekNewestBytes) }),
   };
   return Object.keys(seek).length === 0 ? {} : { seek };

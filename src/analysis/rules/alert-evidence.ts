@@ -55,7 +55,7 @@ export async function* collectEvidence(
   runRule: RunRuleQuery,
 ): AsyncGenerator<Evidence> {
   const { condition: test, sources: inputs } = rule;
-  // These queries read other fields than the rule, so its zone maps do not spare them a full scan.
+  // These queries read other fields than the rule, so they can skip old blocks only if they need no counters of them.
   const run: RunQuery = ({ sinceMs, ...request }) =>
     runRule({ ...request, inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
   const window = windowOf(rule, tickMs);

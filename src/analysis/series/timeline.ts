@@ -153,9 +153,8 @@ export async function readTimeline(
   given?: Answers<TimelineQueries>,
   stepMs = MINUTE_MS,
 ): Promise<Timeline | undefined> {
-  const { table = "logs", detailedMs } = measures;
-  const overview: RunQuery = (request) => run({ ...request, ...(table !== "logs" && { isOverview: true }) });
-  const answers = given ?? (await runNamed(overview, timelineQueries(measures, stepMs)));
+  const { detailedMs } = measures;
+  const answers = given ?? (await runNamed(run, timelineQueries(measures, stepMs)));
   const { buckets, words, origins, kinds } = answers;
   const { grid, kept, isTruncated } = gridOf(coarsened(buckets.table.rows, stepMs, BUCKET_MERGES), stepMs);
   if (grid === undefined) return undefined;

@@ -70,7 +70,7 @@ export async function readOverview(
   const guess = durations && timingOf(durations, requests, inText);
   const guessed = { ...given, table: "records()", detailedMs: timeMs, durationSql: guess?.sql } as const;
   const queries = { timeline: timelineQueries(guessed), magnitudes: magnitudesSql(fields) };
-  const answers = await runNamed((request) => run({ ...request, isOverview: true }), queries);
+  const answers = await runNamed(run, queries);
   // During an incident, the durations at the end of a log can suggest another unit.
   const timed = answers.magnitudes && timedFieldsOf(fields, answers.magnitudes.table);
   const timing = timed ? timingOf(timed, requests, inText) : guess;

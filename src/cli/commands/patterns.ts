@@ -2,6 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
+import { seekNotes } from "../../client/explain-result.js";
 import { logPatterns } from "../../client/log-patterns.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
@@ -18,6 +19,7 @@ import {
   OPTIONAL_INPUTS_HELP,
   verboseOption,
 } from "../options/query-options.js";
+import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { wrappedFor } from "../output/print-message.js";
@@ -34,7 +36,6 @@ import {
   searchTextOption,
   splitOptionalText,
 } from "../search/search-arguments.js";
-import { skippedNotes } from "../search/search-summary.js";
 
 interface Flags extends Omit<SearchFlags, "output"> {
   readonly output?: ListingFormat;
@@ -59,7 +60,8 @@ export function patternsCommand(): Command {
       wholeNumber(0, MAX_LIMIT),
     )
     .addOption(new Option("--all", "print all patterns").conflicts("lines"))
-    .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+    .addOption(seekOption())
+    .addOption(noSeekOption());
   addInputOptions(command)
     .addOption(listingOutputOption())
     .optionsGroup(GROUP.output)
@@ -89,7 +91,11 @@ async function runPatterns(first: string | undefined, others: readonly string[],
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));
   else printTable(result.value, flags, times.timeZone);
   noteWarnings(result.value.includesUnparsed ? { ...result, leftOut: undefined } : result, flags);
-  printNotes(skippedNotes(result.skippedBytes), flags);
+  if (flags.seek === true)
+    printNotes(
+      seekNotes(result.skippedBytes).map(({ text }) => text),
+      flags,
+    );
 }
 
 function printTable(result: PatternResult, { lines, all, quiet }: Flags, timeZone: string | undefined): void {

@@ -338,9 +338,7 @@ class SearchOutput implements SearchEvents {
       const rise = footer?.riseFooter(this.#counts ?? [], this.#request, inputs, this.#flags) ?? "";
       errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines, rise].join(""));
     }
-    // The summary has said what seeking skipped.
-    const unsaid = summary.notes.filter(({ code }) => code !== "seek-skipped" || printsNoRecords(this.#flags));
-    const notes = noteWarnings({ ...summary, notes: unsaid }, this.#flags, "brief");
+    const notes = noteWarnings(summary, this.#flags, "brief");
     if (stats !== true) return;
     const { matches, lines, bytes, skippedBytes, ruledOutBytes = 0, cursor, status } = summary;
     const line = {

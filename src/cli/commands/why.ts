@@ -15,6 +15,7 @@ import {
   verboseOption,
 } from "../options/query-options.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
+import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { oneOf, outputOf } from "../options/value-parsers.js";
 import { withLogZone } from "../options/with-log-zone.js";
 import { reportTerminal } from "../output/report-terminal.js";
@@ -65,7 +66,8 @@ export function whyCommand(): Command {
         (input: string, earlier: readonly string[] = []) => [...earlier, input],
       ),
     )
-    .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+    .addOption(seekOption())
+    .addOption(noSeekOption());
   const output = new Option("--output <format>", "print text or json (default: text)");
   addInputOptions(command)
     .optionsGroup(GROUP.output)

@@ -26,7 +26,7 @@ const MAX_STAT_CALLS = 100;
 const NO_LOCAL_SCAN = /^--(?:explain|node|help)$/;
 /** This flag must be parsed before threads start, because they inherit its value. */
 const IDENTITY = /^--age-identity/;
-/** Flags with which a search usually reads little. */
+/** Flags with which a search usually reads little, once its files have time summaries. */
 const SEEKING = /^(?:-n|--lines|--since)/;
 
 /** Starts the predicted threads from the bundles in `directory`. They do not keep the process alive. */

@@ -17,6 +17,7 @@ import { stderrObserver } from "../output/stderr-observer.js";
 import { parseDuration } from "./durations.js";
 import { noteLocalFlags } from "./local-flags.js";
 import { GROUP } from "./option-groups.js";
+import { noSeekOption, seekOption } from "./seek-options.js";
 import { zoneOfEnvironment } from "./user-zone.js";
 import { oneOf, outputOf, wholeNumber } from "./value-parsers.js";
 
@@ -178,7 +179,9 @@ export const noIndexOption = (): Option =>
 export const addSeekOption = (command: Command): Command =>
   command
     .optionsGroup(GROUP.input)
-    .option("--seek", "skip the data before --since without reading it, assuming that each file is in time order")
+    .addOption(seekOption())
+    // These commands always read old files.
+    .addOption(noSeekOption().hideHelp())
     .hook("preAction", (_program, action) => {
       const { seek, since } = action.opts<QueryFlags>();
       if (seek === true && since === undefined)

@@ -22,6 +22,7 @@ import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
 import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
 import { RepeatableOption } from "../options/repeatable-option.js";
+import { noSeekOption, seekOption } from "../options/seek-options.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
 import { combinedFlagsHint, foreignFlagHint, misusedFlagHint } from "./foreign-flags.js";
@@ -32,8 +33,8 @@ export interface SearchFlags extends Omit<QueryFlags, "output">, GrepFlags {
   readonly filesWithMatches?: boolean;
   readonly lines?: number;
   readonly output?: RecordOutput;
-  /** False with `--no-seek`. */
-  readonly seek: boolean;
+  /** True with `--seek`, and false with `--no-seek`. */
+  readonly seek?: boolean;
 }
 
 /** A negated term such as `-healthz`, as opposed to an option such as `-n5`. */
@@ -131,7 +132,8 @@ export function addSearchOptions(command: Command, defaultLines: string, moreOut
       `print only the newest matches (default: ${defaultLines})`,
       wholeNumber(0, MAX_LIMIT),
     )
-    .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+    .addOption(seekOption())
+    .addOption(noSeekOption());
   const outputs = [...RECORD_OUTPUTS, ...moreOutputs];
   const output = new Option(
     "--output <format>",
@@ -226,5 +228,5 @@ export function inputWords(
     value === undefined ? [] : [`--${name}`, value],
   );
   const paths = inputs.map((input) => (/^-./.test(input) ? `./${input}` : displayName(input)));
-  return [...paths, ...flags, ...(seek === false ? ["--no-seek"] : [])].map(shellWord);
+  return [...paths, ...flags, ...(seek === undefined ? [] : [seek ? "--seek" : "--no-seek"])].map(shellWord);
 }

@@ -39,14 +39,9 @@ export function histogramLine(counts: readonly MatchCount[], range: TimeRange, p
 
 const number = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
 
-export const skippedNotes = (bytes: number): readonly string[] =>
-  bytes === 0
-    ? []
-    : [`Skipped ${formatByteSize(bytes)}, assuming that the logs are in time order; --no-seek reads everything.`];
-
 /** Returns lines with newlines, wrapped at `width`. `counts` are those of all matches, if known. */
 export function summaryLines(
-  { matches, cursor, bytes, skippedBytes, ruledOutBytes = 0 }: SearchSummary,
+  { matches, cursor, bytes, ruledOutBytes = 0 }: SearchSummary,
   counts: readonly MatchCount[] | undefined,
   elapsedMs: number,
   { prefix, width, showsCursor }: { readonly prefix: string; readonly width: number; readonly showsCursor: boolean },
@@ -56,10 +51,9 @@ export function summaryLines(
   const newest = total === undefined ? noun(matches) : `${number(matches)} of ${noun(total)}`;
   const found = cursor !== null ? `Newest ${newest}` : matches === 0 ? "No matches" : noun(matches);
   const indexed = ruledOutBytes === 0 ? "" : `; the index ruled out ${formatByteSize(ruledOutBytes)}`;
-  const lines = [
-    `${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s${indexed}.`,
-    ...skippedNotes(skippedBytes),
-  ].map((line) => `${wrapWords(prefix + line, width, prefix.length)}\n`);
+  const lines = [`${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s${indexed}.`].map(
+    (line) => `${wrapWords(prefix + line, width, prefix.length)}\n`,
+  );
   if (cursor === null) return lines;
   if (!showsCursor) return [...lines, `${prefix}For older matches, add --all or -n COUNT.\n`];
   // The flag stays with its value, so that both can be copied at once.

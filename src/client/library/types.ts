@@ -79,7 +79,7 @@ export interface SearchOptions extends Omit<QueryOptions, "files"> {
   readonly before?: number;
   /** The number of context records after each match. */
   readonly after?: number;
-  /** Set to false to read everything, instead of assuming that each file is in time order. */
+  /** True finds the start time by binary search, as `--seek` does. False also reads files with an old modification time. */
   readonly seek?: boolean;
 }
 
@@ -109,7 +109,7 @@ export interface SearchSummary {
   readonly matches: number;
   /** The decompressed size of the text that was searched. */
   readonly bytes: number;
-  /** The stored size of the text that seeking skipped. */
+  /** The stored size of the text that was skipped by time. */
   readonly skippedBytes: number;
   /** Continues the search with older matches. Null if there are none. */
   readonly cursor: string | null;

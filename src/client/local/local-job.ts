@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { nodeId } from "../../base/ids.js";
+import { lazy } from "../../base/lazy.js";
 import type { NodeDescription } from "../../cluster/member.js";
 import { protocolWith } from "../../cluster/protocol.js";
 import type { LocalPool, LocalRunResult } from "../../executor/local-pool.js";
@@ -11,6 +12,7 @@ import { boundsOf } from "../../job/time-bounds.js";
 import { MemoryExchanges } from "../../node/adapters/memory/exchange.js";
 import { MemoryStore } from "../../node/adapters/memory/store.js";
 import { NodeDriver } from "../../node/driver/node-driver.js";
+import { TimeSummaries } from "../../node/driver/times/time-summaries.js";
 import type { FinishedJob } from "../../node/node-service.js";
 import { GIVEN_FILES } from "../../planner/local/given-files.js";
 import type { LocalPlanner } from "../../planner/local/local-planner.js";
@@ -19,6 +21,7 @@ import type { InputFile } from "../../sources/local/inputs.js";
 import { ownPseudonymKey } from "../pseudonym-key.js";
 import type { QueryResult } from "../query-client.js";
 import type { LocalQueryOptions } from "./local-options.js";
+import { LOCAL_SUMMARY_STORE } from "./local-summaries.js";
 
 export const SELF: NodeDescription = {
   id: nodeId("embedded"),
@@ -39,8 +42,14 @@ const PROTOCOL = protocolWith({ maxResultBytes: Number.MAX_SAFE_INTEGER });
 /** The member runs only one job, so a constant key is enough. */
 const CLIENT_KEY = "local";
 
+/** The later queries of this thread share them, even if the cache is not writable. */
+const localSummaries = lazy(() => new TimeSummaries(LOCAL_SUMMARY_STORE));
+
 export interface LocalJobResult extends Pick<QueryResult, "table" | "also" | "status"> {
-  readonly stats: LocalRunResult["stats"] & { readonly coverage: number; readonly skippedBytes: number };
+  readonly stats: Omit<LocalRunResult["stats"], "oldBytes"> & {
+    readonly coverage: number;
+    readonly skippedBytes: number;
+  };
 }
 
 /** A valid query over readable input produced no result. */
@@ -86,6 +95,8 @@ export async function runLocalJob(
       catalog: GIVEN_FILES,
       pseudonymKeyOf: () => pseudonymKey,
       planner,
+      // Cached groups can grow only by whole ranges, whereas a scan that counts what it skips divides them.
+      summaries: options.kept === undefined || options.seek?.sinceMs !== undefined ? localSummaries() : undefined,
     },
     { self: SELF, seeds: [], protocol: PROTOCOL, scanSlots: 1, isDurable: false },
   );
@@ -101,8 +112,9 @@ export async function runLocalJob(
     if (table === undefined || result === undefined) {
       throw new FailedJobError(status.error ?? "the job ended without a result");
     }
-    const { coverage, bytesSkipped: skippedBytes = 0 } = status;
-    return { table, also: result.also, status, stats: { ...result.stats, coverage, skippedBytes } };
+    const { coverage, bytesSkipped = 0 } = status;
+    const { oldBytes, ...stats } = result.stats;
+    return { table, also: result.also, status, stats: { ...stats, coverage, skippedBytes: bytesSkipped + oldBytes } };
   } finally {
     signal?.removeEventListener("abort", cancel);
     driver.stop(() => undefined);

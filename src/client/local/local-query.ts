@@ -33,6 +33,7 @@ import { leftOutOf } from "./left-out.js";
 import { type RuledOut, ruleOutInputs } from "./local-indexes.js";
 import { type LocalJobResult, runLocalJob, SELF } from "./local-job.js";
 import type { LocalQueryOptions } from "./local-options.js";
+import { hasStoredSummary } from "./local-summaries.js";
 import { MissingInputs } from "./missing-inputs.js";
 import { ownCountries } from "./own-countries.js";
 
@@ -65,9 +66,6 @@ type Pass =
 
 /** Maximum number of attempts if files are rotated while they are read. */
 const MAX_ATTEMPTS = 5;
-/** A seek offset varies a little as its file grows, but cached groups fit only the same offset. */
-const KEPT_SEEK_BYTES = 32 * 2 ** 20;
-const FOLLOW_UP_BYTES_PER_THREAD = 96 * 2 ** 20;
 const PLAN_CHANGED: Pass = { kind: "plan-changed" };
 const CANNOT_REREAD =
   "this query reads its input more than once, but standard input could not be copied because the disk is full; read from a file instead";
@@ -88,7 +86,7 @@ export async function streamLocalQuery<Output>(
   const { threads = availableCpus(), memoryBytes = defaultMemoryBytes() } = options;
   let attempt = await startAttempt(options, threads);
   let attempts = 1;
-  const scanThreads = threadsWithin(memoryBytes, Math.min(threads, followUpThreads(options)), options.also?.length);
+  const scanThreads = threadsWithin(memoryBytes, threads, options.also?.length);
   for (;;) {
     const hasSteps = options.code !== undefined || hasStages(options.sql);
     const pool = new LocalPool(scanThreads, memoryBytes, hasSteps, undefined, options.spare?.take());
@@ -181,7 +179,8 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   };
   const ruledOut = await ruleOutInputs(options, inputs, () => (sources ? undefined : plannerOf().needlesOf(options)));
   // Threads start before planning, so that they are ready when the scan begins.
-  if (pool.groupStore === undefined) expectScan(pool, inputs, seekOffsets, ruledOut);
+  if (pool.groupStore === undefined)
+    expectScan(pool, inputs, seekOffsets, ruledOut, (options.seek ?? extentOf(options)) !== undefined);
   const planner = plannerOf();
   planner.ruledOut = ruledOut;
   pool.output = directOutput(options, planner);
@@ -228,45 +227,34 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   return { kind: "done", result };
 }
 
-/** The calling thread has optimized its code in the scan that found the `starts`. A helper has not, so it needs more work to pay off. */
-function followUpThreads({ starts, inputs = [] }: LocalQueryOptions): number {
-  if (starts === undefined || inputs.some(({ path, encoding }) => encoding !== undefined && starts.has(path)))
-    return Number.POSITIVE_INFINITY;
-  const bytes = inputs.reduce((sum, { path, size = 0 }) => sum + size - (starts.get(path) ?? size), 0);
-  return Math.max(1, Math.floor(bytes / FOLLOW_UP_BYTES_PER_THREAD));
-}
-
 function seekOffsetsOf(
-  { sql, seek, starts, kept }: LocalQueryOptions,
+  { sql, seek, readFiles, kept }: LocalQueryOptions,
   { inputs, sources }: Attempt,
 ): readonly number[] {
-  if (starts !== undefined && kept === undefined) {
-    // A compressed file is either read or skipped as a whole.
-    return inputs.map(({ path, encoding, size = 0 }) =>
-      encoding !== undefined && starts.has(path) ? 0 : (starts.get(path) ?? size),
-    );
-  }
   const tables = joinedTables(sql, sources, (file) => (inputs[file]?.isEmpty ? undefined : inputs[file]?.format));
-  const isRounded = kept !== undefined && seek?.newestBytes === undefined;
-  return seekInputs(inputs, seek).map((offset, file) => {
-    if (tables.has(file)) return 0;
-    return isRounded && offset !== inputs[file]?.size ? offset - (offset % KEPT_SEEK_BYTES) : offset;
-  });
+  const offsets = seekInputs(inputs, seek).map((offset, file) => (tables.has(file) ? 0 : offset));
+  // Cached groups cover all files.
+  if (readFiles === undefined || kept !== undefined) return offsets;
+  return inputs.map(({ path, size = 0 }, file) => (readFiles.has(path) ? (offsets[file] ?? 0) : size));
 }
 
+/** `isNarrow` says that the query has a start or an end time, so that a summary probably rules out most of its file. */
 function expectScan(
   pool: LocalPool,
   inputs: readonly InputFile[],
   seekOffsets: readonly number[],
   ruledOut: RuledOut,
+  isNarrow: boolean,
 ): void {
-  if (seekOffsets.length === 0 && ruledOut.size === 0) {
+  if (seekOffsets.length === 0 && ruledOut.size === 0 && !isNarrow) {
     pool.expect(inputs, scanSourceOf);
     return;
   }
   const rests = inputs.flatMap((input, index) => {
     const start = seekOffsets[index] ?? 0;
-    return start === input.size || ruledOut.has(index) ? [] : { ...scanSourceOf(input), start };
+    const isLeftOut =
+      start === input.size || ruledOut.has(index) || (isNarrow && start === 0 && hasStoredSummary(input));
+    return isLeftOut ? [] : { ...scanSourceOf(input), start };
   });
   pool.expect(rests, (rest) => rest);
 }

@@ -7,6 +7,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import { TEMPLATE_KEYS } from "../../engine/front/formats.js";
 import { TYPICAL_COMPRESSION_RATIO } from "../../executor/scanning.js";
+import type { Seek } from "../../job/request.js";
 import { type SeekableFile, seekOffsets } from "../../planner/seek-offsets.js";
 import { type InputFile, withFormat } from "../../sources/model/source.js";
 import { startOf } from "../../sources/sampling/seek-time.js";
@@ -28,13 +29,11 @@ export async function screenInputs(
   screen: InputScreen,
   query: BufferedQuery,
 ): Promise<ScreenedInputs> {
-  return "sinceMs" in screen
-    ? screenByTime(inputs, screen.sinceMs)
-    : await screenByText(inputs, screen.lineCondition, query);
+  return "seek" in screen ? screenByTime(inputs, screen.seek) : await screenByText(inputs, screen.lineCondition, query);
 }
 
 /** Omits the archives that seeking would skip. Their first timestamps are read in the format of their log's newest plain file. */
-function screenByTime(inputs: readonly InputFile[], sinceMs: number): ScreenedInputs {
+function screenByTime(inputs: readonly InputFile[], seek: Seek): ScreenedInputs {
   const files = inputs.map((input) => (input.encoding === undefined ? withFormat(input) : input));
   const newestFirst = files.toSorted((left, right) => rotationOf(left.path).age - rotationOf(right.path).age || 0);
   const formats = new Map<string, string>();
@@ -47,7 +46,7 @@ function screenByTime(inputs: readonly InputFile[], sinceMs: number): ScreenedIn
       head === undefined || likelyFormat === undefined ? definedOnly({ startMs }) : startOf(likelyFormat, head);
     return { path, size, mtimeMs, isEncoded: encoding !== undefined, ...start };
   });
-  const offsets = seekOffsets(seekable, { sinceMs });
+  const offsets = seekOffsets(seekable, seek);
   const old = new Set(files.filter(({ deferred, note }, index) => deferred && !note && (offsets[index] ?? 0) > 0));
   const skippedBytes = [...old].reduce((sum, { size = 0 }) => sum + size, 0);
   return { inputs: files.filter((file) => !old.has(file)).map(withFormat), skippedBytes };

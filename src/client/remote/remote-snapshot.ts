@@ -47,11 +47,11 @@ export async function withRemoteSnapshot<Output>(
   use: (snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
   const title = titleOf(label, options.inputs.join(" "));
-  const { needsNoKeys = false, seekMs: sinceMs } = options;
+  const { needsNoKeys = false, usualSeek: seek } = options;
   const listing = {
     sql: `SELECT ${needsNoKeys ? "1" : "*"} FROM logs LIMIT 1`,
     title,
-    ...(sinceMs !== undefined && { seek: { sinceMs } }),
+    ...(seek !== undefined && { seek }),
   };
   const calls = new SnapshotCalls(client, options, await jobRequestOf(client, options, listing));
   for (;;) {

@@ -5,11 +5,13 @@ import { definedOnly } from "../../base/defined-only.js";
 import { microsOf } from "../../base/unix-time.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { type Note, noteOf } from "../../job/note.js";
+import { seekTo } from "../../job/request.js";
 import type { Snapshot, TimeRange } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
-/** Of a larger input, only the records that the query has read are read again. */
+/** Of a larger input, only the ends of the files are read again. */
 const MAX_SCANNED_BYTES = 64 * 1024 * 1024;
+const END_BYTES = 4 * 1024 * 1024;
 
 /** Returns no note if the range has records, or if the logs have no timestamps. */
 export async function emptyRangeNotes(
@@ -18,16 +20,14 @@ export async function emptyRangeNotes(
 ): Promise<readonly Note[]> {
   if (!hasRange(request) || !snapshot.fields.has("_time")) return [];
   const { sinceMs, untilMs, timeZone = "UTC" } = request;
-  const seek = request.seeks === false || sinceMs === undefined ? undefined : { sinceMs };
+  const seek = seekTo(sinceMs, request.seeks);
   const sql = `SELECT _time FROM records() WHERE ${rangeCondition(request)} LIMIT 1`;
   if ((await snapshot.query({ sql, ...definedOnly({ seek }) })).table.rows.length > 0) return [];
-  const ends = snapshot.bytes > MAX_SCANNED_BYTES && seek !== undefined && { seek };
-  // Seeking may have skipped records that are out of order.
-  const span = `SELECT min(_time), max(_time), count_if(${rangeCondition(request)}), count(*) FROM records()`;
-  const [[first, last, inRange, records] = []] = (await snapshot.query({ sql: span, ...ends })).table.rows;
-  // Seeking skips only the files that end before the range.
-  const isAllSkipped = ends && Number(records) === 0;
-  if (Number(inRange) > 0 || (typeof last !== "bigint" && !isAllSkipped)) return [];
+  const ends = snapshot.bytes > MAX_SCANNED_BYTES && seek !== undefined && { seek: { newestBytes: END_BYTES } };
+  // `--seek` may have skipped records that are out of order.
+  const span = `SELECT min(_time), max(_time), count_if(${rangeCondition(request)}) FROM records()`;
+  const [[first, last, inRange] = []] = (await snapshot.query({ sql: span, ...ends })).table.rows;
+  if (Number(inRange) > 0 || typeof last !== "bigint") return [];
   const zone = timeZoneNamed(timeZone);
   const textOf = (micros: bigint): string => {
     const { date, time } = timestampParts(
@@ -39,7 +39,6 @@ export async function emptyRangeNotes(
   const range = since && until ? `from ${since} to ${until}` : since ? `since ${since}` : `before ${until}`;
   const [start, end] = [first, last].map((time) => (typeof time === "bigint" ? textOf(time) : undefined));
   const read = ends ? `end at ${end}` : `go from ${start} to ${end}`;
-  const logs = isAllSkipped ? "all logs end earlier" : `the logs that were read ${read} ${timeZone}`;
-  const text = `there are no records ${range} ${timeZone}; ${logs}`;
+  const text = `there are no records ${range} ${timeZone}; the logs that were read ${read} ${timeZone}`;
   return [noteOf("no-records-in-range", text, [], definedOnly({ since, until, last: end, timeZone }))];
 }

@@ -17,7 +17,7 @@ import {
 import { CONTAINER_NAME, NAMES_SQL } from "../../job/containers.js";
 import { nearMissesOf } from "../../job/near-miss-notes.js";
 import { type Note, type NoteCode, noteOf } from "../../job/note.js";
-import type { Seek } from "../../job/request.js";
+import { type Seek, seekTo } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { COMPLETE, combinedStatus } from "../combined-status.js";
 import type { QueryRequest, QueryResult, Snapshot } from "../query-client.js";
@@ -40,7 +40,7 @@ export interface SearchCoverage extends Pick<QueryResult, "status" | "notes"> {
   readonly lines: number;
   /** The decompressed size of those lines. */
   readonly bytes: number;
-  /** Stored bytes that seeking skipped. */
+  /** Stored bytes that were skipped by time. */
   readonly skippedBytes: number;
   /** The decompressed size of the files that an index ruled out. */
   readonly ruledOutBytes?: number;
@@ -114,9 +114,9 @@ export class MatchQuery {
 
   /** The rows are valid only until `consume` returns. */
   async stream<Output>(selection: MatchSelection, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
-    const { search, seeks = true } = this.request;
+    const { search, seeks } = this.request;
     const { sinceMs, newestBytes } = selection.seek;
-    const seek = seeks && (sinceMs ?? newestBytes) !== undefined ? definedOnly({ sinceMs, newestBytes }) : undefined;
+    const seek = newestBytes !== undefined && seeks !== false ? { newestBytes } : seekTo(sinceMs, seeks);
     const onArrived = selection.columns === undefined ? this.onArrived : undefined;
     const { onPreview = onArrived && (({ rows }: ResultTable) => onArrived(rows.map((row) => recordOf(row)))) } =
       selection;

@@ -2,7 +2,8 @@
  * Finds the newest matches of a search without reading old data:
  *
  * 1. Search the end of each file, and ever more of it, until there are enough matches.
- * 2. No match that is older than all of those can be in the result, so seek to that time and search from there.
+ * 2. No match that is older than all of those can be in the result, so search from that time on. Time summaries rule out
+ *    the older blocks, and the others are read wherever they are.
  */
 
 import {

@@ -12,6 +12,7 @@ import {
 } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
 import type { Note } from "../../job/note.js";
+import { seekTo } from "../../job/request.js";
 import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { withDefaultInputs } from "../default-inputs.js";
@@ -100,11 +101,10 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   };
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
-  const seekMs = seekOf(request);
   const needsNoKeys = request.isRawOnly === true && !/[:<>=]/.test(request.search.text);
   const needs = {
     memoryBytes,
-    seekMs,
+    usualSeek: seekTo(request.sinceMs, request.seeks),
     needsNoKeys,
     findsDoubts: fieldTestsOf(request.search.root).some(({ name }) => /^_(?:client|user)$/i.test(name)),
     mayRepeatUse: true,
@@ -125,13 +125,11 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   }
 }
 
-const seekOf = ({ seeks, sinceMs }: SearchRequest): number | undefined => (seeks === false ? undefined : sinceMs);
-
 function screenFor(request: SearchRequest): InputScreen | undefined {
-  const { search, sinceMs, seeks = true } = request;
+  const { search } = request;
+  const seek = seekTo(request.sinceMs, request.seeks);
   // Whether another name is a field depends on the formats of all files.
-  if (sinceMs !== undefined && seeks && fieldTestsOf(search.root).every(({ name }) => name === "level"))
-    return { sinceMs };
+  if (seek !== undefined && fieldTestsOf(search.root).every(({ name }) => name === "level")) return { seek };
   // To suggest another spelling, or to recognize a subscript of a field, the search needs the files that do not match this one.
   const hasOtherReading = (respelledSearch(search, () => false) ?? regexReadingOf(search)) !== undefined;
   const needsAllFiles = hasRange(request) || /\]\S*[:<>]\S/.test(search.text) || hasOtherReading;
@@ -268,7 +266,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const notes = [
     ...withoutNeedlessPlain(query.coverage.notes, request.search, snapshot, hasMatches),
     ...advice,
-    ...(explainsRange && sinceMs !== undefined ? seekNotes(skippedBytes, "--no-seek reads everything") : []),
+    ...(explainsRange && request.seeks === true ? seekNotes(skippedBytes) : []),
   ];
   const read = { skippedBytes, ...(skippedBytes === 0 && snapshot.screened) };
   return {

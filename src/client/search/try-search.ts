@@ -2,7 +2,9 @@
 
 import { allOf, rangeCondition } from "../../analysis/search/matches.js";
 import { withPredicate } from "../../analysis/search/with-predicate.js";
+import { definedOnly } from "../../base/defined-only.js";
 import type { Search } from "../../engine/front/search.js";
+import { seekTo } from "../../job/request.js";
 import type { QueryRequest, Snapshot } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
@@ -12,7 +14,7 @@ export interface SearchedScope extends Pick<SearchRequest, "sinceMs" | "untilMs"
 
 /** Returns the option with which a query skips the same text as the search. */
 export const seekOf = ({ sinceMs, seeks }: SearchedScope): Pick<QueryRequest, "seek"> =>
-  seeks !== false && sinceMs !== undefined ? { seek: { sinceMs } } : {};
+  definedOnly({ seek: seekTo(sinceMs, seeks) });
 
 /** Returns the value of `shown` in the first matches. `shown` must consist of terms that `search` has, or of tests of the same fields. */
 export async function firstMatches(

@@ -149,7 +149,7 @@ export class SharedScan {
     span: Interval,
   ): Promise<Answer["result"]> {
     const { bytes, traits } = this.#snapshot;
-    // A cluster skips old data by its zone maps, and would cache nothing of a growing file in which it seeks.
+    // A cluster skips old data by its time summaries, and would cache nothing of a growing file in which it seeks.
     const seek = bytes > SEEK_BYTES && !traits.hasNodes ? { sinceMs: span.sinceMs } : undefined;
     return this.#snapshot.query({ ...queries, ...span, ...definedOnly({ seek, timeZone: this.#frame.timeZone }) });
   }

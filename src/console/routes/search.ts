@@ -33,7 +33,7 @@ export const searchRoute = route({
     cursor: text("The Logmr-Cursor of an earlier response, to get the next page of older matches."),
     before: integer("The number of context records before each match.", 0, MAX_CONTEXT),
     after: integer("The number of context records after each match.", 0, MAX_CONTEXT),
-    seek: flag("Assume that each file is in time order, and skip its old parts. The default is true."),
+    seek: flag("True finds the start time by binary search, and false also reads files with an old modification time."),
     allowIncomplete: flag("Return a partial result if some input is unavailable."),
     output: OUTPUT,
   },

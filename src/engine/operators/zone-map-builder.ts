@@ -7,6 +7,7 @@
 import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
+import { VECTOR } from "../kernels/layout.js";
 import type { TimeSpan } from "../plan-time.js";
 
 const INITIAL_MIN = 2n ** 63n - 1n;
@@ -18,6 +19,8 @@ export class ZoneMapBuilder {
   readonly #time: Column;
   readonly #bounds: Address;
   #isEnabled = false;
+  /** False only if every row since {@link begin} has a time. */
+  hasUndated = false;
   /** Number of malformed fields since {@link begin}. */
   malformedFields = 0;
   /** The values that the parser has dropped since {@link begin}. */
@@ -35,6 +38,7 @@ export class ZoneMapBuilder {
     const { view } = this.#batch.kernels.memory;
     view.setBigInt64(this.#bounds, INITIAL_MIN, true);
     view.setBigInt64(this.#bounds + MAX_OFFSET, INITIAL_MAX, true);
+    this.hasUndated = false;
     this.malformedFields = 0;
     this.dropped = [];
   }
@@ -50,11 +54,14 @@ export class ZoneMapBuilder {
     if (!this.#isEnabled) return;
     const { kernels, live } = this.#batch;
     kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
+    const nulls = kernels.memory.view.getUint32(this.#time.vector + VECTOR.nulls, true);
+    this.hasUndated ||= this.#time.isConstant === true || kernels.call.countNulls(nulls, rows) > 0;
   }
 
   /** Adds rows that were not read. `boundsOf` returns limits on their values in a column, which need not be tight. */
   addSkipped(boundsOf: (time: Column) => TimeSpan): void {
     const { view } = this.#batch.kernels.memory;
+    this.hasUndated = true;
     const [known, { min, max }] = [this.times, boundsOf(this.#time)];
     if (known === null || min < known.min) view.setBigInt64(this.#bounds, min, true);
     if (known === null || max > known.max) view.setBigInt64(this.#bounds + MAX_OFFSET, max, true);

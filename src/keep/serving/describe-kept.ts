@@ -50,7 +50,7 @@ export function mayBeInRange(
   const isTimed = format !== undefined && format.requested === withoutMasks(request.format) && format.timedFrom === 0;
   return (
     !isTimed ||
-    !maySkip("segment-times") ||
+    !maySkip("time-summary") ||
     overlaps(lacksZone(format) ? inAnyZone(times, mtimeMs) : times, request.extent)
   );
 }
@@ -69,7 +69,7 @@ export async function describeKept(
   const files: FileDescription[] = [];
   const unreachable = new UnreachableFrames();
   const inRange = streams.filter(({ kept }) => mayBeInRange(kept, request));
-  countSkipped("segment-times", textBytesOf(streams) - textBytesOf(inRange));
+  countSkipped("time-summary", textBytesOf(streams) - textBytesOf(inRange));
   // `forget` identifies each stream by its entry in the manifest.
   const mayBundle =
     request.detail !== "names" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
@@ -102,10 +102,10 @@ async function neededFrames(
   { extent, format: requested }: DescribeRequest,
 ): Promise<readonly KeptFrame[]> {
   // An encoded text can only be read as a whole.
-  if (format.encoding !== undefined || !maySkip("segment-times")) return frames;
+  if (format.encoding !== undefined || !maySkip("time-summary")) return frames;
   const needed = frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
   const read = masksOf(requested) === undefined ? needed : withMaskContext(frames, new Set(needed));
-  countSkipped("segment-times", bytesOfFrames(frames) - bytesOfFrames(read));
+  countSkipped("time-summary", bytesOfFrames(frames) - bytesOfFrames(read));
   return read;
 }
 

@@ -110,7 +110,7 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
 
 const isInRange = (pack: StreamPack, { format, extent }: DescribeRequest): boolean =>
   pack.requested !== withoutMasks(format) ||
-  !maySkip("segment-times") ||
+  !maySkip("time-summary") ||
   overlaps(inAnyZone(pack.times, pack.mtimes[1]), extent);
 
 /** Unpacks what {@link selectStreams} will need. That can take seconds, so it lets other work run after each pack. */

@@ -16,6 +16,7 @@ import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { Planner } from "../../ports/planner.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
 import type { Store } from "../../ports/store.js";
+import type { TimeSummaries } from "./times/time-summaries.js";
 
 export interface DriverPorts {
   readonly clock: Clock;
@@ -29,6 +30,8 @@ export interface DriverPorts {
   readonly executor: Executor;
   readonly catalog: SourceCatalog;
   readonly planner: Planner;
+  /** Those of a local query, if it uses any. A durable driver keeps its own in the store. */
+  readonly summaries?: TimeSummaries | undefined;
   /** If absent, only requests that carry their key can have pseudonyms. */
   readonly pseudonymKeyOf?: PseudonymKeyOf;
   /** Absent where jobs do not outlive the process. */

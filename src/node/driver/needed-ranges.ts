@@ -42,7 +42,7 @@ export function withinParts(remaining: Remaining, parts: FileParts): Remaining {
   return reducedTo(remaining, ranges);
 }
 
-/** Leaves out the blocks that cannot match. `byFile` has the ranges that are left of each file, unless all of it is. */
+/** Leaves out the blocks that lack the needles. `byFile` has the ranges that are left of each file, unless all of it is. */
 export function withinBlocks(remaining: Remaining, byFile: readonly (readonly ByteRange[] | undefined)[]): Remaining {
   if (byFile.length === 0) return remaining;
   const ranges = remaining.ranges.flatMap((range) =>
@@ -51,7 +51,8 @@ export function withinBlocks(remaining: Remaining, byFile: readonly (readonly By
   return reducedTo(remaining, ranges);
 }
 
-function reducedTo(remaining: Remaining, ranges: readonly ScanRange[]): Remaining {
+/** Counts the input that `ranges` no longer have as covered. */
+export function reducedTo(remaining: Remaining, ranges: readonly ScanRange[]): Remaining {
   const { counters = NO_COUNTERS, coverageBytes = 0 } = remaining.passedOver ?? {};
   return {
     ranges,
@@ -59,5 +60,5 @@ function reducedTo(remaining: Remaining, ranges: readonly ScanRange[]): Remainin
   };
 }
 
-export const bytesIn = (ranges: readonly ScanRange[]): number =>
+export const bytesIn = (ranges: readonly ByteRange[]): number =>
   ranges.reduce((sum, { start, end }) => sum + end - start, 0);

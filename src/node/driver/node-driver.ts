@@ -166,6 +166,7 @@ export class NodeDriver implements NodeService {
         this.#inbox.job({ kind: "small-query" });
         return this.#worker.scanTransient(manifest, scan);
       },
+      oldPrefixes: (header, map) => this.#worker.oldPrefixes(header, map),
       announce: (message) => this.#jobEffects.broadcast({ core: "small", message }),
       send: (to, message) => this.#ports.peerNetwork?.send(to, encodeControl({ core: "small", message })),
     });

@@ -1,4 +1,4 @@
-/** A run is opened as one range, but its spans have zone maps of their own, and its scan can end after any of them. */
+/** A run is opened as one range, but its scan can end after any of them. */
 
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { isRun, prefixOf, scanRangesOf, type Vertex, withoutRun } from "../../job/tree.js";

@@ -4,19 +4,22 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import type { KnownJob } from "../../cluster/job/user-job-limit.js";
 import type { NodeDescription, View } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
-import type { Manifest } from "../../job/manifest.js";
+/** What small queries need from the driver. */ import type { MapPlan } from "../../engine/plan.js";
+import type { Manifest, ManifestFile, ScanHeader } from "../../job/manifest.js";
 import type { Note } from "../../job/note.js";
 import type { JobStatus } from "../../job/status.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js";
+import type { OldPrefix } from "./times/skip-old.js";
 import type { TransientScan } from "./vertex-run.js";
 
-/** What small queries need from the driver. */
 export interface DriverServices {
   readonly self: NodeDescription;
   readonly protocol: Protocol;
   view(): View;
   hasJoined(): boolean;
+  /** Returns a function that looks up what the time summaries say about each file of a scan. */
+  oldPrefixes(header: ScanHeader, map: MapPlan): (file: ManifestFile) => OldPrefix | undefined;
   /** Returns false once the node is shutting down. */
   isRunning(): boolean;
   /** Waits until the member list is up to date, as after a freeze. */

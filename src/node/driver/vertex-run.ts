@@ -35,9 +35,9 @@ export interface CutEvents extends TaskEvents<Uint8Array> {
 export interface TransientScan {
   /** For each file, the only ranges in which a matching record can start, if they are known. */
   readonly ranges: readonly (readonly ByteRange[] | undefined)[];
-  /** Whether it may skip and record zones. Unlike blocks, they are never compared with the file again. */
+  /** Whether it may use and extend time summaries. Unlike block filters, they are never compared with the file again. */
   readonly usesZones: boolean;
-  /** Receives the ranges that are left after skipping. `oldBytes` is what `ZoneMaps.skipOld` has left out. */
+  /** Receives the ranges that are left after skipping. `oldBytes` is what time summaries have ruled out. It may be called twice. */
   admits(ranges: readonly ScanRange[], oldBytes: number): boolean;
   /** More bytes have been read. It is not one of the final callbacks. */
   onProgress(): void;

@@ -1,7 +1,9 @@
 /** Runs the reduction core's scans and merges on the executor, and manages their values. */
 
 import type { JobId, VertexKey } from "../../base/ids.js";
+import type { MapPlan } from "../../engine/plan.js";
 import type { HashBucket, PartialSize } from "../../job/hash-bucket.js";
+import type { ManifestFile, ScanHeader } from "../../job/manifest.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { joinSkipped, type SkippedRange } from "../../job/skipped.js";
@@ -13,6 +15,7 @@ import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/s
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { JobPlans } from "./job-plans.js";
 import type { PartialLoan } from "./partial-loan.js";
+import { type OldPrefix, oldPrefixes } from "./times/skip-old.js";
 import {
   type CutEvents,
   type FinishEvents,
@@ -205,6 +208,11 @@ export class VertexWorker {
 
   scan(key: VertexKey, manifest: Manifest, vertex: Vertex, events: WorkEvents): void {
     this.#scanner.scan(this.#begin(key, manifest, events), key, manifest, vertex);
+  }
+
+  oldPrefixes(header: ScanHeader, map: MapPlan): (file: ManifestFile) => OldPrefix | undefined {
+    const { summaries } = this.#scanner;
+    return summaries === undefined ? () => undefined : oldPrefixes(summaries, header, map);
   }
 
   /** Scans all files of a manifest. */

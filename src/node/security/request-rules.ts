@@ -62,6 +62,7 @@ const query = message<jobs.JobRequest>({
   sinceOffsetMicros: option,
   untilOffsetMicros: option,
   seekSinceMs: option,
+  seekBisects: option,
   seekNewestBytes: option,
   extentSinceMs: option,
   extentUntilMs: option,

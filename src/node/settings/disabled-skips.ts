@@ -3,7 +3,7 @@
 import { SKIP_STEP_NAMES, type SkipStep } from "../../base/skip-steps.js";
 import { ConfigError } from "./config.js";
 
-/** Parses a list such as `seeking,zone-maps`. Throws a {@link ConfigError} for an unknown name. */
+/** Parses a list such as `prefilter,time-summary`. Throws a {@link ConfigError} for an unknown name. */
 export function disabledSkipsOf({ LOGMR_DISABLED_SKIPS: list = "" }: NodeJS.ProcessEnv): readonly SkipStep[] {
   const names = list.split(/[\s,]+/).filter((name) => name !== "");
   const unknown = names.find((name) => !SKIP_STEP_NAMES.some((step) => step === name));

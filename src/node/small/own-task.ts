@@ -202,7 +202,13 @@ export class OwnTask {
         ? undefined
         : orElse(() => indexNeedlesOf(plan.map, scannedFormats({ ...header, files: [] })), undefined);
     const narrow = (rest: NarrowedList): void =>
-      this.#narrowToBlocks(header, list, { map: plan.map, needles }, rest, done);
+      this.#narrowToBlocks(
+        header,
+        list,
+        { oldPrefixOf: this.#ports.driver.oldPrefixes(header, plan.map), needles },
+        rest,
+        done,
+      );
     if (held === undefined) done("unscanned");
     else if (needles === undefined) narrow({ ...held, ruledOutBytes: 0 });
     else this.#searchIndexes(held, needles, (rest) => narrow({ ...held, ...rest }));
@@ -215,11 +221,11 @@ export class OwnTask {
     this.#ports.lists.narrow(held, needles, search.endWith(done));
   }
 
-  /** A repeated query has the zone maps of its own scans, and must not add blocks to a node that nobody searches. */
+  /** A repeated query has the time summaries of its own scans, and must not add blocks to a node that nobody searches. */
   #narrowToBlocks(
     header: ScanHeader,
     list: List,
-    terms: Pick<BlockScan, "map" | "needles">,
+    terms: Pick<BlockScan, "oldPrefixOf" | "needles">,
     held: NarrowedList,
     done: ScanDone,
   ): void {

@@ -117,7 +117,7 @@ export class ListingCatalog implements SourceCatalog {
     wanted: SummaryRequest,
     keep: KeepList,
   ): ListDescription | undefined {
-    const [{ source, selections, seekMs: sinceMs }, { newestBytes, repeats }] = [request, wanted];
+    const [{ source, selections, seekMs: sinceMs, bisects }, { newestBytes, repeats }] = [request, wanted];
     const [linkedSource, ...otherLinks] = new Set(readable.flatMap((file) => file.linkedSource ?? []));
     if (otherLinks.length > 0) return undefined;
 
@@ -128,7 +128,7 @@ export class ListingCatalog implements SourceCatalog {
       found.map(({ description }) => description.format),
       request.format,
     );
-    const seek = (sinceMs ?? newestBytes) === undefined ? undefined : definedOnly({ sinceMs, newestBytes });
+    const seek = (sinceMs ?? newestBytes) === undefined ? undefined : definedOnly({ sinceMs, bisects, newestBytes });
     const nowMs = this.#clock.wallMs();
     const { spanLevel, dividesTails } = chooseSpans(found, {
       ...request,

@@ -13,19 +13,12 @@ import { type Check, type CheckedRange, isDue, recheck } from "./checks.js";
 import type { Block, FileBlocks } from "./file-blocks.js";
 import type { KeptBlocks } from "./kept-blocks.js";
 
-/** The text that one search may read to add, check or date blocks. The next one goes on from there. */
+/** The text that one search may read to add or check blocks. The next one goes on from there. */
 const MAX_READ_BYTES = 48 * 2 ** 20;
 /** Blocks begin this far before the end of the frames, so that they join every line that a container runtime split there. */
 const OVERLAP_BYTES = 256 * 1024;
 /** Scanning this much costs less than starting another range. */
 const MIN_GAP_BYTES = 64 * 1024;
-
-/** Returns the latest time of the records that start in a range, in Unix microseconds, or null if that is not known for each. */
-export type LatestTimeOf = (
-  read: ReadAt,
-  range: ByteRange,
-  file: Pick<BlockFile, "format" | "scanSize">,
-) => bigint | null;
 
 /** What is known about one generation of a file. */
 export interface KnownBlocks {
@@ -37,20 +30,16 @@ export interface KnownBlocks {
 export const ownStartOf = ({ start, kept }: BlockFile): number =>
   Math.max(start, (kept?.at(-1)?.end ?? 0) - OVERLAP_BYTES);
 
-const bytesIn = (ranges: readonly ByteRange[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
-
 export class BlockSearch {
-  readonly #question: Pick<BlockQuestion, "needles" | "sinceMicros">;
+  readonly #question: Pick<BlockQuestion, "needles">;
   readonly #wallMs: number;
-  readonly #loadLatestTimeOf: () => Promise<LatestTimeOf>;
   /** By format. */
   readonly #readings = new Map<string, { readonly needles: IndexNeedles | undefined; readonly reachBytes: number }>();
   #readableBytes = MAX_READ_BYTES;
 
-  constructor(question: BlockQuestion, wallMs: number, loadLatestTimeOf: () => Promise<LatestTimeOf>) {
+  constructor(question: BlockQuestion, wallMs: number) {
     this.#question = question;
     this.#wallMs = wallMs;
-    this.#loadLatestTimeOf = loadLatestTimeOf;
   }
 
   /** Throws what `read` throws. */
@@ -75,16 +64,9 @@ export class BlockSearch {
       searched.push({ start: block.start, end: block.end, absentClauses });
     }
     const candidates = candidateRanges(searched, { start, end: scanSize }, reachBytes, recordStartTest(format, read));
-    // Dating a block costs more than scanning it once, so it pays only if the needles are common.
-    const areCommon = 2 * bytesIn(candidates) > scanSize - start;
-    const finished = blocks.filter((block) => block !== own.blocks.at(-1) && block.end < scanSize);
-    const recentStart = areCommon ? await this.#endOfOld(finished, read, file) : start;
-    const recent = candidates.flatMap((range) =>
-      range.end > recentStart ? { start: Math.max(range.start, recentStart), end: range.end } : [],
-    );
     // A scan of a container's log starts twice its reach before each range.
     const gapBytes = Number.isFinite(reachBytes) ? Math.max(MIN_GAP_BYTES, 2 * reachBytes) : MIN_GAP_BYTES;
-    return { ranges: joinRanges(recent, gapBytes), oldBytes: recentStart - start };
+    return { ranges: joinRanges(candidates, gapBytes) };
   }
 
   /** Reads the range only if its last check is too old. */
@@ -107,22 +89,5 @@ export class BlockSearch {
       addedBytes = own.extend(read, limit, now);
       this.#readableBytes -= addedBytes;
     }
-  }
-
-  /** Returns the offset up to which every record is too old. */
-  async #endOfOld(blocks: readonly Block[], read: ReadAt, file: BlockFile): Promise<number> {
-    const [{ format }, { sinceMicros }] = [file, this.#question];
-    let end = file.start;
-    if (sinceMicros === undefined) return end;
-    for (const block of blocks) {
-      if (block.start > end) break;
-      if (block.times?.format !== format) {
-        if (!(await this.#mayRead(block))) break;
-        block.times = { format, latestMicros: (await this.#loadLatestTimeOf())(read, block, file) };
-      }
-      if (block.times.latestMicros === null || block.times.latestMicros >= sinceMicros) break;
-      end = block.end;
-    }
-    return end;
   }
 }

@@ -21,8 +21,6 @@ export interface Block extends CheckedRange {
   end: number;
   crc32: number;
   readonly filter: GramFilter;
-  /** The latest time of its records in one format, in Unix microseconds. It is null if that is not known for each record. */
-  times?: { readonly format: string; readonly latestMicros: bigint | null };
 }
 
 /** Allocating a buffer costs more than filling it. */

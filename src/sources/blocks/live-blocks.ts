@@ -10,7 +10,7 @@ import type { BlockFile, BlockQuestion, NarrowedBlocks } from "../../ports/sourc
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { MAX_PRESUMED_MS } from "../model/quiet-time.js";
-import { BlockSearch, type KnownBlocks, type LatestTimeOf, ownStartOf } from "./block-search.js";
+import { BlockSearch, type KnownBlocks, ownStartOf } from "./block-search.js";
 import { type CheckedRange, isDue, recheck } from "./checks.js";
 import { FileBlocks } from "./file-blocks.js";
 import { KeptBlocks } from "./kept-blocks.js";
@@ -19,7 +19,7 @@ import { type FilePlace, LazyFile } from "./lazy-file.js";
 const MIB = 2 ** 20;
 /** The text that one search covers with blocks in memory, smallest files first. The filters of more would soon evict each other. */
 export const MAX_COVERED_BYTES = 256 * MIB;
-/** The offsets of seeks vary a little, and blocks cannot be added before the first one. */
+/** The start of a search varies a little, and blocks cannot be added before the first one. */
 const START_ALIGNMENT = MIB;
 /** How often blocks are checked in the background, and how much text each time. That keeps 2 GiB from becoming overdue. */
 const UPKEEP = { everyMs: 30_000, maxBytes: 256 * MIB };
@@ -43,18 +43,13 @@ export class LiveBlocks {
     ...CACHES.liveBlocks,
     bytesOf: ({ own, kept, path }) => own.bytes + kept.bytes + path.length,
   });
-  readonly #loadLatestTimeOf: () => Promise<LatestTimeOf>;
   readonly #onEdited: (location: string) => void;
   /** Requests take turns, because a new block counts only once its file has been verified. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  /**
-   * Finding times takes the engine, so it is loaded only when a search needs it. `onEdited` receives the absolute path of a file that
-   * has been edited within its generation.
-   */
-  constructor(loadLatestTimeOf: () => Promise<LatestTimeOf>, onEdited: (location: string) => void) {
+  /** `onEdited` receives the absolute path of a file that has been edited within its generation. */
+  constructor(onEdited: (location: string) => void) {
     this.#onEdited = onEdited;
-    this.#loadLatestTimeOf = loadLatestTimeOf;
     const schedule = (): unknown =>
       setTimeout(() => void this.upkeep(Date.now()).then(schedule), UPKEEP.everyMs).unref();
     schedule();
@@ -64,7 +59,7 @@ export class LiveBlocks {
   narrow(request: BlockRequest): Promise<readonly (NarrowedBlocks | undefined)[]> {
     return this.#inTurn(async () => {
       const directory = new ConfinedDirectory(request);
-      const search = new BlockSearch(request, request.wallMs, this.#loadLatestTimeOf);
+      const search = new BlockSearch(request, request.wallMs);
       const narrowed = new Map<BlockFile, NarrowedBlocks | undefined>();
       let coveredBytes = 0;
       for (const file of request.files.toSorted((left, right) => ownBytesOf(left) - ownBytesOf(right))) {

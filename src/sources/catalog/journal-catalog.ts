@@ -159,7 +159,8 @@ export class JournalCatalog implements SourceCatalog {
           : descriptionOf(spool.describe(path, format, size), detail, keySampleBytes);
       this.#described.set(spool, { key, description });
       const { generation, locator } = spool;
-      const seek = seekMs === undefined ? {} : seekTime({ ...description, locator }, seekMs);
+      // The journal returns its entries in time order.
+      const seek = seekMs === undefined ? {} : seekTime({ ...description, locator }, seekMs, true);
       files.push({ ...description, ...seek, generation, ...(note !== undefined && { note }) });
     }
     return files;

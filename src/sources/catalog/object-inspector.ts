@@ -115,7 +115,8 @@ export class ObjectInspector {
   #cached(object: NamedObject, request: ObjectRequest, count: number): Promise<Descriptions> {
     const keySampleBytes = request.samplesKeys === true ? KEY_SAMPLE_BYTES / count : 0;
     const seekMs = object.size < MIN_REMOTE_SEEK_BYTES ? undefined : request.seekMs;
-    const key = [object.url, object.version, request.format, keySampleBytes > SAMPLE_BYTES, seekMs].join("\0");
+    const seek = seekMs === undefined ? [] : [seekMs, request.bisects];
+    const key = [object.url, object.version, request.format, keySampleBytes > SAMPLE_BYTES, ...seek].join("\0");
     const described = this.#cache.get(key) ?? this.#describe(object, { ...request, seekMs }, keySampleBytes);
     this.#cache.set(key, described);
     described.catch(() => this.#cache.delete(key));
@@ -124,7 +125,12 @@ export class ObjectInspector {
 
   async #describe(
     object: NamedObject,
-    { format, seekMs, wallMs }: Omit<ObjectRequest, "seekMs"> & { readonly seekMs: number | undefined },
+    {
+      format,
+      seekMs,
+      bisects = false,
+      wallMs,
+    }: Omit<ObjectRequest, "seekMs"> & { readonly seekMs: number | undefined },
     keySampleBytes: number,
   ): Promise<Descriptions> {
     const open = (file: OpenFile): Promise<OpenArchive> => this.#openArchive(object, file, wallMs);
@@ -134,7 +140,7 @@ export class ObjectInspector {
         ? problemOf(log)
         : {
             ...descriptionOf(log, object, keySampleBytes / logs.length),
-            ...(seekMs !== undefined && log.path === object.path && seekTime(log, seekMs)),
+            ...(seekMs !== undefined && log.path === object.path && seekTime(log, seekMs, bisects)),
           },
     );
   }

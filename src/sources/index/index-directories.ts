@@ -1,12 +1,16 @@
-/** Where substring indexes are stored. */
+/** Where substring indexes and the time summaries of local files are stored. */
 
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
 
-/** The indexes of local queries, in the user's cache as the XDG Base Directory Specification defines it. */
-export function userIndexDirectory(): string {
+/** The user's cache, as the XDG Base Directory Specification defines it. */
+function userCacheDirectory(): string {
   const { XDG_CACHE_HOME: cache = "" } = process.env;
-  return join(isAbsolute(cache) ? cache : join(homedir(), ".cache"), "logmr", "index");
+  return join(isAbsolute(cache) ? cache : join(homedir(), ".cache"), "logmr");
 }
+
+export const userIndexDirectory = (): string => join(userCacheDirectory(), "index");
+
+export const userTimesDirectory = (): string => join(userCacheDirectory(), "times");
 
 export const nodeIndexDirectory = (dataDir: string): string => join(dataDir, "index");

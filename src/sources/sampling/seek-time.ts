@@ -1,6 +1,6 @@
 /**
- * Finds where a time starts in a log, by probing a few lines at about a hundred offsets. This assumes that the log is roughly
- * in time order, and the probes test that assumption (docs/internals/decisions/0091-seeking.md).
+ * Probes a few lines at several offsets of a log. By default, they only confirm an old modification time. With `--seek`, a binary
+ * search finds where a time starts, which assumes that the log is roughly in time order (docs/internals/decisions/0091-seeking.md).
  */
 
 import { getOrCreate } from "../../base/get-or-create.js";
@@ -13,7 +13,7 @@ import { withReader } from "../reading/open-reader.js";
 const KIB = 1024;
 /** This much before the start time is read in any case. A file of up to this size is therefore read completely. */
 export const MARGIN_BYTES = 4096 * KIB;
-/** The margin is dropped for a file that ended this long before the start time. */
+/** The margin is dropped for a file that ended this long before the start time. It exceeds any error in a time zone. */
 const FAR_MS = 24 * 3_600_000;
 /** A file whose timestamps go back by more than this is not in time order. */
 const MAX_DISORDER_MS = 10 * 60_000;
@@ -23,6 +23,8 @@ const TIMES_PER_PROBE = 4;
 /** How many lines are tried for each timestamp, to get past a stack trace. */
 const MAX_LINES = 32;
 const MAX_EVEN_PROBES = 64;
+/** This many probes, and the last line, must agree with an old modification time. */
+const MTIME_PROBES = 4;
 /** Bisection stops at this distance between probes. */
 const RESOLUTION_BYTES = 256 * KIB;
 /** Probes are denser near the result: each is this factor farther away than the previous one. */
@@ -86,18 +88,33 @@ function sampleTimes(format: string, text: Uint8Array, offset: number): readonly
 export interface SeekResult {
   /** The records that start before this offset are taken to be too old. */
   readonly seekOffset?: number;
-  /** The latest of the first few timestamps, in Unix milliseconds. */
+  /** The latest of a few timestamps at the start, in Unix milliseconds. */
   readonly startMs?: number;
 }
 
-type SeekableFile = Pick<InputFile, "path" | "locator" | "size" | "format" | "encoding">;
+type SeekableFile = Pick<InputFile, "path" | "locator" | "size" | "format" | "encoding" | "mtimeMs">;
 
-/** Seeks in a plain file, and returns an empty result for any other input. Throws an InputError if the file cannot be read. */
-export function seekTime(file: SeekableFile, sinceMs: number): SeekResult {
-  const { size = 0, format } = file;
+/** Whether a file was last modified so long before a time that it has no later record, if {@link agreesWithMtime}. */
+export const isStale = (mtimeMs: number, sinceMs: number): boolean => mtimeMs < sinceMs - FAR_MS;
+
+/** `sampledMs` is the latest of a file's sampled timestamps. A build tool or a wrong clock can set any modification time. */
+export const agreesWithMtime = (sampledMs: number | undefined, mtimeMs: number): boolean =>
+  sampledMs !== undefined && sampledMs < mtimeMs + FAR_MS;
+
+/**
+ * Seeks in a plain file, and returns an empty result for any other input. Without `bisects`, it skips all of a file or nothing.
+ * Throws an InputError if the file cannot be read.
+ */
+export function seekTime(file: SeekableFile, sinceMs: number, bisects: boolean): SeekResult {
+  const { size = 0, format, mtimeMs } = file;
   // A probe reads its lines in one format, although a step may lie among them.
   if (size === 0 || file.encoding !== undefined || stepsOf(format).length > 0) return {};
   if (file.locator.object !== undefined && size < MIN_REMOTE_SEEK_BYTES) return {};
+  if (!bisects) {
+    if (size <= MARGIN_BYTES || !isStale(mtimeMs, sinceMs)) return {};
+    const sampledMs = withReader(file, (read) => new Probes(read, size, format).latestMs());
+    return agreesWithMtime(sampledMs, mtimeMs) ? { seekOffset: size } : {};
+  }
   return withReader(file, (read) => ({
     seekOffset: size <= MARGIN_BYTES ? 0 : new Probes(read, size, format).seek(sinceMs),
     ...startOf(format, readRange(read, 0, Math.min(size, START_BYTES))),
@@ -106,7 +123,7 @@ export function seekTime(file: SeekableFile, sinceMs: number): SeekResult {
 
 /** `head` is the start of the file's text. */
 export function startOf(format: string, head: Uint8Array): Pick<SeekResult, "startMs"> {
-  const times = sampleTimes(format, head.subarray(0, START_BYTES), 0);
+  const times = sampleTimes(format, head.subarray(0, START_BYTES), 0).concat(edgeTimeOf(format, head, 0, "last") ?? []);
   return times.length === 0 ? {} : { startMs: Math.max(...times) };
 }
 
@@ -126,6 +143,14 @@ class Probes {
     return getOrCreate(this.#times, offset, () =>
       sampleTimes(this.#format, readRange(this.#read, offset, Math.min(PROBE_BYTES, this.#size - offset)), offset),
     );
+  }
+
+  /** Returns the latest timestamp of a few evenly spaced probes and of the last line. Undefined if the end has none. */
+  latestMs(): number | undefined {
+    const last = this.#size - PROBE_BYTES;
+    const lastMs = edgeTimeOf(this.#format, readRange(this.#read, last, PROBE_BYTES), last, "last");
+    const offsets = Array.from({ length: MTIME_PROBES }, (_, probe) => Math.floor((last * probe) / MTIME_PROBES));
+    return lastMs === undefined ? undefined : Math.max(lastMs, ...offsets.flatMap((offset) => this.at(offset)));
   }
 
   seek(sinceMs: number): number {

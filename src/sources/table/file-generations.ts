@@ -1,14 +1,17 @@
 /**
  * Distinguishes a file that was appended to from one that was replaced, truncated or rewritten. A file's generation is part of
- * its cache keys, so it must survive appends and restarts, and change on anything else (docs/internals/decisions/0002-sampled-pages.md).
+ * its cache keys, so it must survive appends, renames and restarts, and change on anything else (docs/internals/decisions/0002-sampled-pages.md).
  */
 
 import { readSync, rmSync } from "node:fs";
 import { type DerivedState, type ResetScope, registerDerived } from "../../base/derived-state.js";
 import { digestOf } from "../../base/digest.js";
+import { orElse } from "../../base/or-else.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { exactStat } from "../files/file-identity.js";
+import { isSameOrLonger } from "../files/file-version.js";
 import { readerAt } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
 import type { TextProof, TextProver } from "./text-proofs.js";
@@ -34,6 +37,8 @@ export class FileGenerations implements DerivedState {
   readonly #statePath: string;
   /** By absolute path. */
   #files: Map<string, Observation>;
+  /** The last observation of each inode, which finds a renamed file even after another has taken its path. */
+  #inodes: Map<FileTimes["ino"], readonly [path: string, file: Observation]>;
   /** The last comparison of each file that has not ended, by absolute path. */
   readonly #proving = new Map<string, Promise<string>>();
   #isDirty = false;
@@ -41,6 +46,7 @@ export class FileGenerations implements DerivedState {
   constructor(statePath: string) {
     this.#statePath = statePath;
     this.#files = load(this.#statePath);
+    this.#inodes = byInode(this.#files);
     registerDerived(this);
   }
 
@@ -48,11 +54,13 @@ export class FileGenerations implements DerivedState {
   resetDerived(scope: ResetScope): void {
     if (scope === "memory") return;
     this.#files.clear();
+    this.#inodes.clear();
     this.#discardSaved();
   }
 
   /** A file that has grown since its generation began gets a new one. */
   forget(path: string): void {
+    this.#inodes.delete(this.#files.get(path)?.ino ?? Number.NaN);
     this.#isDirty = this.#files.delete(path) || this.#isDirty;
   }
 
@@ -73,16 +81,34 @@ export class FileGenerations implements DerivedState {
     const known = this.unchanged(path, now);
     if (known !== undefined) return known;
     const { ino, birthtimeMs, size, mtimeMs, ctimeMs } = now;
-    const before = this.#files.get(path);
-    const isSameFile = before !== undefined && isSameInode(before, now);
-    const isAppended = isSameFile && size > before.size && tailOf(descriptor, before.size) === before.tail;
+    const own = this.#files.get(path);
+    const isRenamed = own === undefined || !isSameInode(own, now);
+    const before = isRenamed ? this.#takeRenamed(now) : own;
+    // A rename changes the change time, like an edit whose modification time was restored.
+    const mayBeAppended = before !== undefined && (isRenamed ? isSameOrLonger(now, before) : size > before.size);
+    const isAppended = mayBeAppended && tailOf(descriptor, before.size) === before.tail;
     const generation = isAppended ? before.generation : firstGenerationOf(now);
     const [tail, proof] = [tailOf(descriptor, size), isAppended ? before.proof : undefined];
-    this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail, generation, proof });
+    this.#set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail, generation, proof });
     // Only whole leaves outlive an append in the stored cache, so the saved page need only follow the last of them.
-    const [was, is] = [leavesIn(before?.size ?? 0), leavesIn(size)];
-    this.#isDirty ||= (isAppended ? is !== was : is + was > 0) || this.#files.size > 2 * MAX_FILES;
+    const [was, is] = [leavesIn(own?.size ?? 0), leavesIn(size)];
+    this.#isDirty ||= (isAppended && !isRenamed ? is !== was : is + was > 0) || this.#inodes.size > 2 * MAX_FILES;
+    this.#isDirty ||= this.#files.size > 2 * MAX_FILES;
     return generation;
+  }
+
+  #set(path: string, file: Observation): void {
+    this.#files.set(path, file);
+    this.#inodes.set(file.ino, [path, file]);
+  }
+
+  /** Returns the last observation of a file under a name that it no longer has. Each link to a file has a generation of its own. */
+  #takeRenamed(now: FileTimes): Observation | undefined {
+    const [path, file] = this.#inodes.get(now.ino) ?? [];
+    if (path === undefined || file === undefined || !isSameInode(file, now)) return undefined;
+    if (orElse(() => exactStat(path).ino, undefined) === now.ino) return undefined;
+    if (this.#files.get(path) === file) this.#files.delete(path);
+    return file;
   }
 
   /**
@@ -111,7 +137,7 @@ export class FileGenerations implements DerivedState {
       this.forget(path);
       return await this.#prove(path, descriptor, now, this.generationOf(path, descriptor, now), prover);
     }
-    this.#files.set(path, { ...file, proof });
+    this.#set(path, { ...file, proof });
     this.#isDirty ||= proof.epoch !== before?.epoch || leavesIn(proof.size) !== leavesIn(before?.size ?? 0);
     return withEpoch(seen, proof);
   }
@@ -127,6 +153,7 @@ export class FileGenerations implements DerivedState {
       )
       .slice(0, MAX_FILES);
     this.#files = new Map(newest);
+    if (this.#inodes.size > 2 * this.#files.size) this.#inodes = byInode(this.#files);
     try {
       writePrivateText(this.#statePath, JSON.stringify(newest.filter(([, { size }]) => leavesIn(size) > 0)));
     } catch {
@@ -144,11 +171,14 @@ export class FileGenerations implements DerivedState {
   }
 }
 
+const byInode = (files: ReadonlyMap<string, Observation>): Map<FileTimes["ino"], readonly [string, Observation]> =>
+  new Map([...files].map((entry) => [entry[1].ino, entry]));
+
 const firstGenerationOf = ({ ino, size, mtimeMs, ctimeMs }: FileTimes): string =>
   digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
 
 const withEpoch = (generation: string, { epoch }: TextProof): string =>
-  epoch === undefined ? generation : digestOf(generation, epoch);
+  epoch === undefined ? generation : `${generation}/${digestOf(epoch)}`;
 
 /** Returns the number of leaves that are followed by more text. */
 const leavesIn = (size: number): number => Math.max(0, Math.ceil(size / LEAF_BYTES) - 1);

@@ -20,7 +20,6 @@ import { digestsOf, sampledDescription } from "../sampling/job-description.js";
 import { sampleKeys } from "../sampling/sample-keys.js";
 import { formatWithSteps } from "../zones/find-clock-steps.js";
 import { rememberedZone } from "../zones/remembered-zones.js";
-import type { KnownSeeks } from "./known-seeks.js";
 import { isUnwritten, type PaddedEnd, paddedEndOf } from "./padded-end.js";
 import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
 import { type TextState, textStateOf } from "./text-state.js";
@@ -42,7 +41,6 @@ export interface DescribedRow {
   /** See `DescribedFile.prefix`. */
   readonly prefix?: string | undefined;
   /** Absent unless the file is long, and the table reads it itself. */
-  readonly seeks?: KnownSeeks | undefined;
   readonly paddedEnd?: PaddedEnd | undefined;
 }
 
@@ -204,7 +202,7 @@ export class FileRows {
 
   async #describeText(text: TextState, { mtimeMs }: Version, request: FileRequest): Promise<DescribedRow> {
     const { descriptor, path, location, keySampleBytes, detail } = request;
-    const { size, scanSize, sealedSize, sampled, headBytes, headCrc32, lastCrc32, prefix, seeks } = text;
+    const { size, scanSize, sealedSize, sampled, headBytes, headCrc32, lastCrc32, prefix } = text;
     const locator = fileLocator(pathOfOpen(descriptor, location));
     const stepped = formatWithSteps(sampled, { size: scanSize, mtimeMs, open: (use) => use(readerAt(descriptor)) });
     const input = { ...sampled, format: stepped, path, locator, size: scanSize, mtimeMs, version: undefined };
@@ -227,7 +225,7 @@ export class FileRows {
       ...noteOnLastLine(path, text),
     };
     const end = { offset: size, headBytes, headCrc32, lastCrc32, mtimeMs };
-    return { files: [file], end, prefix, seeks, paddedEnd: paddedEndOf(descriptor, file) };
+    return { files: [file], end, prefix, paddedEnd: paddedEndOf(descriptor, file) };
   }
 
   async #digestsOf(descriptor: number, fileBytes: number): Promise<readonly Digest[]> {

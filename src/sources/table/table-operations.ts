@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { cacheSizes } from "../../base/cache.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { callParent } from "../../runtime/service-thread.js";
-import type { LatestTimeOf } from "../blocks/block-search.js";
 import { LiveBlocks } from "../blocks/live-blocks.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
@@ -34,11 +33,7 @@ export interface TableOperations extends DirectoryOperations {
   searchBlocks: LiveBlocks["narrow"];
 }
 
-export function tableOperations(
-  dataDir: string,
-  loadLatestTimeOf: () => Promise<LatestTimeOf>,
-  onEvent: (event: TableEvent) => void,
-): TableOperations {
+export function tableOperations(dataDir: string, onEvent: (event: TableEvent) => void): TableOperations {
   const slow: SlowReads = {
     describeFile: (request) => callParent<SlowReads, "describeFile">("describeFile", request),
     locateMember: (request) => callParent<SlowReads, "locateMember">("locateMember", request),
@@ -47,7 +42,7 @@ export function tableOperations(
   };
   rememberZonesIn(join(dataDir, ZONES_FILE));
   const table = new FileTable(dataDir, GENERATIONS_FILE, slow, onEvent);
-  const blocks = new LiveBlocks(loadLatestTimeOf, (location) => table.endGeneration(location));
+  const blocks = new LiveBlocks((location) => table.endGeneration(location));
   const gapWatchers = new GapWatchers(dataDir);
   return {
     async describe(request) {

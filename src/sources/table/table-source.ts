@@ -3,9 +3,11 @@
 import { closeSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { messageOf } from "../../base/message-of.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import { containerIdOf } from "../../job/containers.js";
+import { fileGeneration } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
@@ -22,7 +24,7 @@ import { InputError } from "../model/input-error.js";
 import type { DescribedFile, Listing, Source } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
-import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
+import { isStale, MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
 import type { FileGenerations } from "./file-generations.js";
 import type { DescribedRow, FileRows, RowRequest } from "./file-rows.js";
@@ -45,7 +47,7 @@ interface DirectoryFile extends DescribedFile {
 type Described = readonly (DirectoryFile | InputError)[];
 type Additions = Partial<FileDescription>;
 /** Returns what to add to the description of a file, or a function that finds it while the file is open. */
-type Examiner = (file: FileDescription, row: DescribedRow) => Additions | ((locator: Locator) => Additions);
+type Examiner = (file: FileDescription) => Additions | ((locator: Locator) => Additions);
 
 /** A listing of up to this many files reads the whole sample of those that have grown. That costs little, and shows an edit at once. */
 const MAX_CHECKED_FILES = 4;
@@ -103,7 +105,7 @@ export class TableSource implements Source<DirectoryFile> {
     const row = this.#needsPin(request.path, identityOf(stat)) ? undefined : this.#rows.known(stat, request);
     const [file] = row?.files ?? [];
     if (row === undefined || file === undefined || file instanceof InputError) return undefined;
-    const additions = examiner(file, row);
+    const additions = examiner(file);
     if (typeof additions === "function") return undefined;
     const generation = this.#needsGeneration
       ? this.#generations.unchanged(request.location, stat, this.#proverFor(request.path, row))
@@ -128,7 +130,7 @@ export class TableSource implements Source<DirectoryFile> {
         seen && prover ? await this.#generations.proven(location, descriptor, stats, seen, prover) : seen;
       return this.#filesOf(path, stats, row, generation, (found) => {
         const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
-        const additions = found.path === path ? examiner(found, row) : {};
+        const additions = found.path === path ? examiner(found) : {};
         return {
           ...definedOnly({ linkedSource }),
           ...(typeof additions === "function" ? additions(locator) : additions),
@@ -158,7 +160,7 @@ export class TableSource implements Source<DirectoryFile> {
       const description: FileDescription = {
         ...found,
         ...(pod && { pod }),
-        ...(generation !== undefined && { generation }),
+        ...(generation !== undefined && { generation: kind === "file" ? fileGeneration(generation) : generation }),
         ...(this.#request.detail === "sizes" && end && { listedVersion: { kind, identity, ...end } }),
         ...additionsTo(found),
       };
@@ -220,20 +222,21 @@ export class TableSource implements Source<DirectoryFile> {
       .finally(() => closeSync(descriptor));
   }
 
-  readonly #timesOf: Examiner = (file, { seeks }) => {
-    const { seekMs, detail } = this.#request;
+  readonly #timesOf: Examiner = (file) => {
+    const { seekMs, bisects = false, detail } = this.#request;
     if (detail === "names") return (locator) => timeSpanOf({ ...file, locator, size: file.scanSize });
     if (seekMs === undefined || file.encoding !== undefined) return {};
+    const seek = (locator: Locator): Additions => seekTime({ ...file, locator, size: file.scanSize }, seekMs, bisects);
     // A small file is read whole. Its start matters only for the archives of its log.
-    const isNeeded = file.scanSize > MARGIN_BYTES || this.#rotatedLogs.has(rotationOf(file.path).log);
-    if (!isNeeded) return {};
-    const seek = (locator: Locator): Additions => {
-      const result = seekTime({ ...file, locator, size: file.scanSize }, seekMs);
-      return seeks?.add(seekMs, file.scanSize, result) ?? result;
-    };
-    return seeks?.get(seekMs, file.scanSize) ?? seek;
+    const isLarge = file.scanSize > MARGIN_BYTES;
+    if (bisects) return isLarge || this.#rotatedLogs.has(rotationOf(file.path).log) ? seek : {};
+    if (!isLarge || !isStale(file.mtimeMs, seekMs)) return {};
+    return staleFiles.get(file) ?? ((locator) => getOrCreate(staleFiles, file, () => seek(locator)));
   };
 }
+
+/** What the probes of a file with an old modification time have found. That does not depend on the time of a search. */
+const staleFiles = new WeakMap<FileDescription, Additions>();
 
 function newestOf(files: Snapshot): ReadonlySet<string> {
   const newest = [...files].sort(([, left], [, right]) => (right?.mtimeMs ?? 0) - (left?.mtimeMs ?? 0));

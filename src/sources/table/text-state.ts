@@ -13,7 +13,6 @@ import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sam
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
 import { SearchedLines } from "../sampling/sample-keys.js";
 import { keepsZone } from "../zones/log-zone.js";
-import { KnownSeeks } from "./known-seeks.js";
 import { keepsShortFormat, shortCensusOf } from "./short-text.js";
 
 /** The search for the last newline goes back this far. */
@@ -31,8 +30,7 @@ export interface TextState extends Omit<Fingerprint, "offset"> {
   /** The first bytes, as Latin-1. */
   readonly prefix: string;
   readonly known: KnownFile;
-  /** Absent for a short file, like `searched`. */
-  readonly seeks?: KnownSeeks;
+  /** Absent for a short file. */
   readonly searched?: SearchedLines;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
@@ -149,7 +147,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     sampled,
     known,
     isPresumed: false,
-    ...(!sample.isWhole && { seeks: new KnownSeeks(), searched: (census && before?.searched) ?? new SearchedLines() }),
+    ...(!sample.isWhole && { searched: (census && before?.searched) ?? new SearchedLines() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     ...headSampleOf(head, size),
     ...(census && sampled.format === before?.sampled.format && { census }),

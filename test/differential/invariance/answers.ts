@@ -20,7 +20,6 @@ export interface Target {
   readonly name: string;
   /** When the logs or the cluster last changed, in Unix milliseconds. */
   readonly changedMs: number;
-  readonly seeks: boolean;
   /** If set, it runs the queries. */
   readonly snapshot?: Snapshot | undefined;
   /** Whether a query runs in a snapshot that has started small, and has continued as a job. */
@@ -78,7 +77,7 @@ export async function answerOf(check: Check, target: Target): Promise<Answer> {
   const { ours, range } = check;
   if (check.command === "search") {
     const found: LogRecord[] = [];
-    const request = { search: parseSearch(ours), limit: check.limit, seeks: target.seeks, ...range };
+    const request = { search: parseSearch(ours), limit: check.limit, ...range };
     await searchLogs(target.client, request, { onRecords: (records) => void found.push(...records) });
     return { range, rows: found.map(({ time, level, raw }) => [time, level, /u\d+u/.exec(raw)?.[0] ?? null]) };
   }

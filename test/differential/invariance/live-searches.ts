@@ -70,7 +70,7 @@ async function compare(
   const { text, sinceMs, limit, matches } = search;
   const { skippedBytes, ruledOutBytes = 0 } = await searchLogs(
     { inputs: [`${source}:`], node },
-    { search: parseSearch(text), limit, seeks: true, ...(sinceMs && { sinceMs }) },
+    { search: parseSearch(text), limit, ...(sinceMs && { sinceMs }) },
     { onRecords: (records) => void found.push(...records.map(({ raw }) => /u\d+u/.exec(raw)?.[0] ?? raw)) },
   );
   const expected = [...logs.entries].filter(matches).map(({ uid }) => uid);

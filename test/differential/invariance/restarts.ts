@@ -74,7 +74,7 @@ async function replyTo({ watched: { name }, check, asJob }: Asked<unknown>, node
     node: node.grpc,
     ...(asJob ? { durability: 1 } : { dropsHolders: true }),
   };
-  if (check.command !== "query") return (await answerOf(check, { client, name, changedMs: 0, seeks: true })).rows;
+  if (check.command !== "query") return (await answerOf(check, { client, name, changedMs: 0 })).rows;
   return await (await openClient(client)).query({ sql: check.ours, ...check.range }, async ({ table, notes }) => {
     // Only a node that was running can have recorded a gap (docs/reference/kept-logs.md#gaps).
     const codes = notes.flatMap(({ code }) => (code === "gaps" ? [] : code));

@@ -94,15 +94,13 @@ function applies(stage: Stage, check: Check, { storage }: Case): boolean {
 async function compare(
   oracle: Oracle,
   where: Pick<Comparison, "subject" | "check" | "stage">,
-  target: Omit<Target, "seeks">,
+  target: Target,
 ): Promise<Comparison> {
   const { subject, stage, check: given } = where;
   // Another range misses the cache, so the query reads the columns that the previous stage has stored.
   const isShifted = stage === "columns" && "range" in given;
   const check = isShifted ? { ...given, range: { ...given.range, sinceMs: (given.range.sinceMs ?? 0) + 1 } } : given;
-  // Seeking skips compressed files by the times of their successors (docs/search.md#seeking).
-  const seeks = subject.storage.rotation !== "gzip" || subject.records.every(({ id }, index) => id === index);
-  const ours = await outcome(() => answerOf(check, { ...target, seeks }));
+  const ours = await outcome(() => answerOf(check, target));
   const written = subject.records.filter(({ step }) => step <= stepOf(stage));
   const isPruned = subject.storage.format === "journal" || STAGES.indexOf(stage) >= STAGES.indexOf("deleted");
   const notes = (ours instanceof Error ? undefined : ours.notes) ?? [];

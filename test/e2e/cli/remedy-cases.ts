@@ -224,7 +224,7 @@ export const REMEDIES: Readonly<
     {
       log: `${"2026-03-01T09:00:00Z INFO paid\n".repeat(9000)}2026-03-02T10:00:00Z INFO paid\n${"2026-03-01T10:00:00Z INFO an order of the previous day was paid\n".repeat(400_000)}2026-03-02T10:00:00Z INFO paid\n`,
       words: query("count(*)", "--since", "2026-03-02", "--seek"),
-      remedy: /omit (--\S+) to read everything/,
+      remedy: /omit (--\S+) for an exact answer/,
       apply: (flag) => query("count(*)", "--since", "2026-03-02", "--seek").filter((word) => word !== flag),
       output: value(2),
     },

@@ -24,7 +24,9 @@ async function runWithout(disabled) {
   const count = ["query", "SELECT count(*)", "app:", "--since", timeOf(LINES - 100)];
   const outputs = [];
   for (const words of [
+    // The first search summarizes the log, and the second uses block filters for the part that is left.
     ["search", "190007x", "app:", "--since", timeOf(LINES / 2)],
+    ["search", "190008x", "app:", "--since", timeOf(LINES / 2)],
     count,
     [...count, "--until", timeOf(LINES - 50)],
   ])
@@ -36,7 +38,7 @@ async function runWithout(disabled) {
 test("Each step counts what it skips, and disabling it changes no answer", async () => {
   const usual = await runWithout([]);
   expect(usual.outputs[0]).toContain("order 190007x");
-  expect(usual.steps).toEqual(expect.arrayContaining(["seeking", "block-filters", "zone-maps", "prefilter"]));
+  expect(usual.steps).toEqual(expect.arrayContaining(["time-summary", "block-filters", "prefilter"]));
   const without = await runWithout(usual.steps);
   expect(without.outputs).toEqual(usual.outputs);
   expect(without.steps.filter((step) => usual.steps.includes(step))).toEqual([]);
@@ -44,7 +46,7 @@ test("Each step counts what it skips, and disabling it changes no answer", async
 
 test("An unknown step is refused with the names", async () => {
   const started = processes.node([], "127.0.0.1", { LOGMR_DISABLED_SKIPS: "blocks" });
-  await expect(started).rejects.toThrow(/has \\?"blocks\\?"; use some of segment-times, seeking/);
+  await expect(started).rejects.toThrow(/has \\?"blocks\\?"; use some of seeking, substring-index/);
 });
 
 test("A last line without a newline is not skipped silently", async () => {

@@ -7,7 +7,6 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { decodeFindings, encodeFindings } from "../../../src/engine/partial/findings-codec.js";
 import { areDroppedValid, type DroppedValues, mergeDropped } from "../../../src/job/dropped-values.js";
 import { withMasks } from "../../../src/job/masks.js";
-import { decodeZoneMap, encodeZoneMap } from "../../../src/node/driver/zone-map-codec.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ACCESS } from "./query-lines.js";
 
@@ -162,12 +161,9 @@ describe("the list of dropped values", () => {
     (invalid) => expect(areDroppedValid([invalid], 100)).toBe(false),
   );
 
-  test("survives a partial and a zone map", () => {
+  test("survives a partial", () => {
     const dropped = [entry("a"), { ...entry("größe", 3), cause: "layout" } as const];
     const findings = [{ field: "a", tokenClass: 128, position: 0 }];
     expect(decodeFindings(encodeFindings({ findings, dropped }))).toEqual({ findings, dropped });
-    const counts = { lines: 1, bytes: 9, unparsed: 0, malformedFields: 4, coverageBytes: 9 };
-    const map = { fields: ["a"], pieces: [{ start: 0, end: 9, times: null, ...counts, dropped }] };
-    expect(decodeZoneMap(encodeZoneMap(map))).toEqual(map);
   });
 });

@@ -118,7 +118,7 @@ test.each([
   expect(notes.map(({ code }) => code)).toEqual(codes);
 });
 
-test("An empty range of a large input is explained by what the search has read, also in compressed files", async () => {
+test("An empty range of a large input is explained by the ends of its files, also in compressed files", async () => {
   const asked: (object | undefined)[] = [];
   const sinceMs = Date.parse("2026-03-03");
   const inputs = [write("old.log", UNUSUAL.slice(0, 1)), write("new.log.gz", ["2026-03-02T23:00:00Z INFO served"])];
@@ -129,6 +129,6 @@ test("An empty range of a large input is explained by what the search has read, 
     };
     return emptyRangeNotes({ ...snapshot, bytes: 2 ** 30, query }, { sinceMs });
   });
-  expect(asked).toEqual([{ sinceMs }, { sinceMs }]);
+  expect(asked).toEqual([{ sinceMs }, { newestBytes: 4 * 2 ** 20 }]);
   expect(notes.map(({ parameters }) => parameters.last)).toEqual(["2026-03-02 23:00:00"]);
 });

@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { searchLogs, withReachableLogs } from "../../../src/client/search/search-logs.js";
 import { type LogRecord, lineCondition, parseSearch } from "../../../src/engine/front/search.js";
+import type { Seek } from "../../../src/job/request.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const root = temporaryDirectory("screen");
@@ -81,16 +82,20 @@ test("a start time omits the older archives, unless they are in another format t
   const options = { inputs: [rotated], threads: 1 };
   const sinceMs = Date.parse("2026-03-02T11:30Z");
   const sizeOf = (name: string): number => statSync(join(rotated, name)).size;
-  const omitted = await withReachableLogs(
-    { ...options, screen: { sinceMs } },
-    "test",
-    async (snapshot) => snapshot.skippedBytes,
-  );
-  expect(omitted).toBe(sizeOf("app.log.2.gz"));
+  const omitted = (seek: Seek) =>
+    withReachableLogs({ ...options, screen: { seek } }, "test", async (snapshot) => snapshot.skippedBytes);
+  expect(await omitted({ sinceMs, bisects: true })).toBe(sizeOf("app.log.2.gz"));
+  // By default, an archive must have been modified a day earlier.
+  expect(await omitted({ sinceMs })).toBe(0);
+  expect(await omitted({ sinceMs: sinceMs + 86_400_000 })).toBe(sizeOf("app.log.2.gz"));
 
   const messages: string[] = [];
   const onRecords = (batch: readonly LogRecord[]): void => void messages.push(...batch.map(({ message }) => message));
-  const { skippedBytes } = await searchLogs(options, { search: parseSearch("level:error"), sinceMs }, { onRecords });
+  const { skippedBytes } = await searchLogs(
+    options,
+    { search: parseSearch("level:error"), sinceMs, seeks: true },
+    { onRecords },
+  );
   expect(messages).toEqual(["new"]);
   expect(skippedBytes).toBe(sizeOf("app.log.2.gz") + sizeOf("app.log.3.gz"));
 });

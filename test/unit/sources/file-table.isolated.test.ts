@@ -356,7 +356,7 @@ test("Only files that must be decoded or searched go to the inspector, once whil
   expect(describeFile.mock.calls.map(([{ path }]) => path)).toEqual(Object.keys(files).slice(1));
 });
 
-test("A seek is reused for a slightly later time, but not for an earlier one or after a rewrite", async () => {
+test("A file with an old modification time is probed once, and again after a rewrite", async () => {
   const [path, startMs] = [join(logs, "app.log"), Date.UTC(2026, 2, 2, 10)];
   const textFrom = (first: number): string =>
     Array.from({ length: 100_000 }, (_, n) => `${LINES.text(first + n)}\n`).join("");
@@ -373,13 +373,15 @@ test("A seek is reused for a slightly later time, but not for an earlier one or 
     return files[0]?.seekOffset;
   };
   fs.writeFileSync(path, textFrom(0));
-  const first = await seek(9000);
-  expect(first).toBeGreaterThan(0);
+  const setMtime = (): void => fs.utimesSync(path, startMs / 1000 + 50_000, startMs / 1000 + 50_000);
+  setMtime();
+  expect(await seek(400_000)).toBe(fs.statSync(path).size);
   counts.readBytes = 0;
-  expect([await seek(9030), counts.readBytes]).toEqual([first, 0]);
-  expect(await seek(7000)).toBeLessThan(first ?? 0);
-  fs.writeFileSync(path, `${textFrom(90_000)}${LINES.text(190_000).repeat(2000)}\n`);
-  expect(await seek(9000)).toBe(0);
+  expect([await seek(500_000), counts.readBytes]).toEqual([fs.statSync(path).size, 0]);
+  expect(await seek(60_000)).toBeUndefined();
+  fs.appendFileSync(path, `${LINES.text(5_000_000)}\n`);
+  setMtime();
+  expect(await seek(400_000)).toBeUndefined();
 });
 
 test("A new line with a second level raises the doubt, although it starts like the others", async () => {

@@ -4,7 +4,6 @@ import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { cacheSizes } from "../../../src/base/cache.js";
 import { resetDerivedState } from "../../../src/base/derived-state.js";
-import { latestTimeOf } from "../../../src/executor/record-times.js";
 import type { BlockFile } from "../../../src/ports/source-catalog.js";
 import { candidateRanges } from "../../../src/sources/blocks/candidate-ranges.js";
 import { LiveBlocks } from "../../../src/sources/blocks/live-blocks.js";
@@ -34,10 +33,7 @@ beforeEach(async () => {
   path = join(directory, "app.log");
   writeFileSync(path, Array.from({ length: LINES }, (_, n) => lineOf(n, n === 9000 ? OLD_ID : undefined)).join(""));
   edited = [];
-  blocks = new LiveBlocks(
-    async () => latestTimeOf,
-    (location) => edited.push(location),
-  );
+  blocks = new LiveBlocks((location) => edited.push(location));
 });
 afterEach(() => removeDirectory(directory));
 
@@ -124,20 +120,6 @@ test.each([
   const file = listed();
   apply();
   expect(await narrow(file, 0, { needles: { clauses: [[OLD_ID]], joinsLines: false } })).toBeUndefined();
-});
-
-test("A time range skips the old blocks, up to one with a recent line or a record without a time", async () => {
-  const sinceMicros = BigInt(START_MS + 25_000 * 1000) * 1000n;
-  const oldLines = async (generation: string): Promise<number> =>
-    ((await narrow(listed(generation), 0, { sinceMicros }))?.oldBytes ?? 0) / LINE_BYTES;
-  expect(await oldLines("first")).toBeGreaterThan(18_000);
-  expect(await oldLines("first")).toBeLessThanOrEqual(25_000);
-  const text = readFileSync(path, "latin1");
-  for (const odd of [lineOf(26_000), lineOf(12_000).replace("time", "tine").replace("2026", "none")]) {
-    writeFileSync(path, text.replace(lineOf(12_000), odd));
-    expect(await oldLines(odd)).toBeGreaterThan(0);
-    expect(await oldLines(odd)).toBeLessThanOrEqual(12_000);
-  }
 });
 
 test("A kept frame rules out text only while the file has it, and needs no filter in memory", async () => {

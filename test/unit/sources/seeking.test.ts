@@ -20,10 +20,10 @@ function seekIn(timeOf: (line: number) => number, times: readonly number[]): rea
   const lines = written.map((ms) => `<14>1 ${new Date(ms).toISOString()} host app - - - `.padEnd(LINE_BYTES - 1, "x"));
   const path = join(directory, "app.log");
   writeFileSync(path, `${lines.join("\n")}\n`);
-  const file = { path, locator: fileLocator(path), size: LINES * LINE_BYTES, format: "syslog5424" };
+  const file = { path, locator: fileLocator(path), size: LINES * LINE_BYTES, format: "syslog5424", mtimeMs: END_MS };
   return times.map((sinceMs) => {
     const first = written.findIndex((ms) => ms >= sinceMs);
-    return [seekTime(file, sinceMs).seekOffset ?? -1, (first < 0 ? LINES : first) * LINE_BYTES];
+    return [seekTime(file, sinceMs, true).seekOffset ?? -1, (first < 0 ? LINES : first) * LINE_BYTES];
   });
 }
 
@@ -80,7 +80,9 @@ describe("among archives", () => {
     ["numbered workers", [file("worker.1.log.gz", -1), file("worker.2.log.gz", -2)], []],
     ["names that end in an address", [file("10.0.0.1.gz", -1), file("10.0.0.2.gz", -2)], []],
   ])("%s", (_name, files, expected) => {
-    expect(skipped(files, { sinceMs: START_MS })).toEqual(expected);
+    expect(skipped(files, { sinceMs: START_MS, bisects: true })).toEqual(expected);
+    // By default, only the modification time counts.
+    expect(skipped(files, { sinceMs: START_MS })).toEqual(expected.filter((path) => path === "old.gz"));
   });
 
   test("a byte limit keeps the archives that start latest", () => {

@@ -219,11 +219,15 @@ export interface JobRequest {
    */
   inputs: string[];
   /**
-   * Skip the parts of the files that are older than this Unix time in milliseconds, assuming that each file is roughly in
-   * time order. The rest is not filtered, so set since_ms too.
+   * The query needs no record before this Unix time in milliseconds, so the parts of the files that are older may be skipped
+   * and left out of the counters. The rest is not filtered, so set since_ms too.
    */
   seekSinceMs?:
     | bigint
+    | undefined;
+  /** Find seek_since_ms by binary search, assuming that each file is roughly in time order. */
+  seekBisects?:
+    | boolean
     | undefined;
   /** Read at most this many bytes from the end of each uncompressed file, and of the newest archives together. */
   seekNewestBytes?:
@@ -689,6 +693,7 @@ function createBaseJobRequest(): JobRequest {
     countsNearMisses: undefined,
     inputs: [],
     seekSinceMs: undefined,
+    seekBisects: undefined,
     seekNewestBytes: undefined,
     extentSinceMs: undefined,
     extentUntilMs: undefined,
@@ -796,6 +801,9 @@ export const JobRequest: MessageFns<JobRequest> = {
         throw new globalThis.Error("value provided for field message.seekSinceMs of type int64 too large");
       }
       writer.uint32(176).int64(message.seekSinceMs);
+    }
+    if (message.seekBisects !== undefined) {
+      writer.uint32(192).bool(message.seekBisects);
     }
     if (message.seekNewestBytes !== undefined) {
       if (BigInt.asIntN(64, message.seekNewestBytes) !== message.seekNewestBytes) {
@@ -1056,6 +1064,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.seekSinceMs = reader.int64() as bigint;
+            continue;
+          }
+          case 24: {
+            if (tag !== 192) {
+              break;
+            }
+
+            message.seekBisects = reader.bool();
             continue;
           }
           case 23: {

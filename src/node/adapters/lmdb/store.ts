@@ -241,7 +241,7 @@ class LmdbStore implements Store {
     this.#vertices.put(key, partial);
   }
 
-  /** Deletes every cached vertex and zone map. Throws if the disk fails. */
+  /** Deletes every cached vertex and time summary. Throws if the disk fails. */
   clearVertices(): void {
     this.#vertices.clear();
   }

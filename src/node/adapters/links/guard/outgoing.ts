@@ -64,6 +64,7 @@ const QUESTION: Disclosure<PruneRequest & StandInRequest> = {
   ...{ selections: true, format: true, samplesKeys: true, bundlesLogs: true, submitter: true },
   ...{ needles: true, keptGenerations: true, listing: true, keptEntries: false, standIn: false },
   presumesAppends: true,
+  bisects: true,
 };
 
 const disclosed = <Shape extends object>(whole: Shape, fields: Readonly<Record<string, boolean>>): Shape =>

@@ -10,9 +10,9 @@ import { type RangeStats, type TimeSpan, timeLimitsOf } from "../../../src/engin
 import type { VertexRange } from "../../../src/engine/range-scanner.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import type { Manifest } from "../../../src/job/manifest.js";
-import { treeShapeOf } from "../../../src/job/manifest.js";
-import { rootOf } from "../../../src/job/tree.js";
-import { ZoneMaps } from "../../../src/node/driver/zone-maps.js";
+import { nodeSummaryStore } from "../../../src/node/driver/times/node-summaries.js";
+import { SkipAndCount } from "../../../src/node/driver/times/skip-and-count.js";
+import { TimeSummaries } from "../../../src/node/driver/times/time-summaries.js";
 import type { ScanRange } from "../../../src/ports/executor.js";
 import { logText } from "../../support/log-text.js";
 import { manifestOf } from "../../unit/cluster/cluster-cores.js";
@@ -26,7 +26,7 @@ function manifestOver(bytes: number): Manifest {
   const [file] = manifest.files;
   if (file === undefined) throw new Error("expected a file in the manifest");
   const whole = { ...file, format: "combined", encoding: "gzip" as const, size: bytes, scanSize: bytes };
-  return { ...manifest, files: [whole] };
+  return { ...manifest, isClusterJob: true, files: [{ ...whole, generation: "first" }] };
 }
 
 const rangeOf = (start: number, end: number, size: number): ScanRange & VertexRange => ({
@@ -96,8 +96,23 @@ function memory(): {
   return { getVertex: (key) => values.get(key), putVertex: (key, bytes) => void values.set(key, bytes) };
 }
 
-describe("A zone map", () => {
-  test("gives every later plan the same bytes and counters as a full scan", () => {
+/** Scans ranges as a node does, which extends its summaries. */
+function scanWith(
+  summaries: TimeSummaries,
+  manifest: Manifest,
+  text: Uint8Array,
+  map: MapPlan,
+  all: readonly ScanRange[],
+): Scan {
+  const skip = new SkipAndCount(summaries, manifest, map);
+  const { ranges, passedOver } = skip.prune({ ranges: all, passedOver: undefined });
+  const result = scan(text, map, ranges, passedOver);
+  skip.record(result.seen);
+  return result;
+}
+
+describe("A time summary", () => {
+  test("gives every later plan the same bytes and counters as a full scan, also after a restart", () => {
     let passedOverBytes = 0;
     fc.assert(
       fc.property(
@@ -105,20 +120,20 @@ describe("A zone map", () => {
         fc.array(fc.nat(), { maxLength: 4 }),
         fc.array(limitedPlan, { minLength: 1, maxLength: 3 }),
         limitedPlan,
-        (text, cuts, earlier, later) => {
+        fc.boolean(),
+        (text, cuts, earlier, later, restarts) => {
           fc.pre(text.length > 0);
           const manifest = manifestOver(text.length);
-          const span = rootOf(treeShapeOf(manifest));
-          const known = new ZoneMaps(memory());
+          const store = nodeSummaryStore(memory());
+          const known = new TimeSummaries(store);
           const edges = [0, ...cuts.map((cut) => cut % text.length), text.length].sort((left, right) => left - right);
           const pieces = edges.slice(1).flatMap((end, at) => {
             const start = edges[at] ?? 0;
             return end > start ? [rangeOf(start, end, text.length)] : [];
           });
-          for (const map of earlier) known.record(manifest, map, span, scan(text, map, pieces).seen);
+          for (const map of earlier) scanWith(known, manifest, text, map, pieces);
           const all = [rangeOf(0, text.length, text.length)];
-          const { ranges, passedOver } = known.prune(manifest, later, span, all);
-          const rest = scan(text, later, ranges, passedOver);
+          const rest = scanWith(restarts ? new TimeSummaries(store) : known, manifest, text, later, all);
           passedOverBytes += text.length - rest.readBytes;
           expect(Buffer.compare(rest.sealed, scan(text, later, all).sealed)).toBe(0);
         },
@@ -128,28 +143,24 @@ describe("A zone map", () => {
     expect(passedOverBytes).toBeGreaterThan(0);
   });
 
-  test("is absent if part of the range was not scanned, or if the file may still grow", () => {
+  test("covers only the scanned part of a file, and its unsealed end only until an append", () => {
     const text = Buffer.from('1.2.3.4 - - [10/Oct/2000:13:55:36 -0700] "GET / HTTP/1.1" 200 7 "-" "a"\n'.repeat(20));
     const late = plan({ filter: call("bool", "ge", TIME, literal("timestamp", `${Date.parse("2024-01-01") * 1000}`)) });
-    const all = [rangeOf(0, text.length, text.length)];
-    const { seen } = scan(text, late, [rangeOf(0, 700, text.length), rangeOf(700, text.length, text.length)]);
-    const leftOver = (manifest: Manifest, pieces: Scan["seen"]): readonly ScanRange[] => {
-      const known = new ZoneMaps(memory());
-      const span = rootOf(treeShapeOf(manifest));
-      known.record(manifest, late, span, pieces);
-      return known.prune(manifest, late, span, all).ranges;
-    };
     const manifest = manifestOver(text.length);
-    const [file] = manifest.files;
-    if (file === undefined) throw new Error("expected a file in the manifest");
-    const { encoding: _compression, ...plain } = file;
-    const sealed = { ...manifest, files: [{ ...plain, sealedSize: text.length + 1 }] };
-    const growing = { ...manifest, files: [{ ...plain, sealedSize: text.length }] };
-    expect(leftOver(manifest, seen)).toEqual([]);
-    expect(leftOver(sealed, seen)).toEqual([]);
-    expect(leftOver(growing, seen)).toEqual(all);
-    expect(leftOver(manifest, seen.slice(1))).toEqual(all);
-    expect(leftOver(manifest, seen.slice(0, 1))).toEqual(all);
+    const versionOf = (changes: object): Manifest => ({
+      ...manifest,
+      files: manifest.files.map(({ encoding: _, ...file }) => ({ ...file, sealedSize: text.length, ...changes })),
+    });
+    const readAfter = (scannedEnd: number, changes: object): number => {
+      const known = new TimeSummaries(nodeSummaryStore(memory()));
+      const pieces = [rangeOf(0, 700, text.length), rangeOf(700, scannedEnd, text.length)];
+      scanWith(known, versionOf({}), text, late, pieces);
+      return scanWith(known, versionOf(changes), text, late, [rangeOf(0, text.length, text.length)]).readBytes;
+    };
+    expect(readAfter(text.length, {})).toBe(0);
+    expect(readAfter(1000, {})).toBe(text.length - 1000);
+    expect(readAfter(text.length, { mtimeMs: 12_345 })).toBe(text.length - 700);
+    expect(readAfter(text.length, { generation: "second" })).toBe(text.length);
   });
 });
 
