@@ -25,6 +25,8 @@ export interface Selection {
   readonly glob: string;
   /** The right side of a JOIN may be a table, so the requested format and extent do not apply to it. */
   readonly isJoined: boolean;
+  /** See `DescribeRequest.glob`. */
+  readonly isExact?: boolean;
 }
 
 /** What a planner needs to know about the files whose list a holder keeps.  */

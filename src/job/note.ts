@@ -33,6 +33,7 @@ export const NOTE_IMPORTANCE = {
   "duplicate-identity": "missing",
   "no-match": "missing",
   "source-empty": "missing",
+  "rotations-hidden": "missing",
   "source-differs": "missing",
   "file-unreadable": "missing",
   "unparsed-lines": "missing",

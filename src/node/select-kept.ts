@@ -66,6 +66,8 @@ export interface SelectedStream {
 
 export interface KeptSelection {
   readonly streams: readonly SelectedStream[];
+  /** The files that were searched, as `NAME:path`. */
+  readonly files?: readonly string[];
   /** Why more records may match. */
   readonly problems: readonly string[];
   /** Whether nothing could be searched. */
@@ -127,7 +129,7 @@ export async function selectKept(
     if (count <= MAX_RECORDS) problems.push(...(await leftoversOf(logs, search)));
     const streams = [...jobs.streams.values()].filter(({ offsets }) => offsets.length > 0);
     for (const { offsets } of streams) offsets.sort((left, right) => left - right);
-    return { streams, problems: [...problems, ...jobs.problems] };
+    return { streams, files: [...jobs.files], problems: [...problems, ...jobs.problems] };
   } catch (error) {
     if (!(error instanceof JobError) || error.queryError !== undefined) throw error;
     return error.code === "no-files"
@@ -238,6 +240,7 @@ async function* matchesOf(
 class SearchJobs {
   /** By {@link fileKeyOf}. */
   readonly streams = new Map<string, SelectedStream>();
+  readonly files = new Set<string>();
   readonly problems = new Set<string>();
   readonly #parts: SelectingNode;
   readonly #inputs: readonly string[];
@@ -309,6 +312,7 @@ class SearchJobs {
       };
       if (known.stream !== version.stream) throw changed;
       this.streams.set(key, known);
+      this.files.add(`${source}:${path}`);
     }
   }
 }

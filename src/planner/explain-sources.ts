@@ -1,7 +1,8 @@
 /** Explains a cluster query from the file list of any node, without creating a job. */
 
 import { formatByteSize } from "../base/byte-size.js";
-import { compileGlob, preferExactMatch } from "../base/glob.js";
+import { preferExactMatch } from "../base/glob.js";
+import { compileLogGlob } from "../base/log-glob.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { formatByName, isDetected, keyedSpecOf } from "../engine/front/formats.js";
@@ -43,7 +44,7 @@ export function explainSources(
   const globs = sourceGlobsOf(request, sourceNames({ members }));
   if ("code" in globs) return globs;
   const matched = globs.map((input) => {
-    const { matches } = compileGlob(input.glob);
+    const { matches } = compileLogGlob(input);
     const matching = files.filter(({ name, path }) => name === input.source && matches(path));
     return { ...input, files: preferExactMatch(input.glob, matching, ({ path }) => path) };
   });

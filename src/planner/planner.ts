@@ -225,8 +225,10 @@ export class SourcePlanner implements Planner {
     for (const group of requestGroupsOf(job, globs)) {
       const [first] = group;
       const summary = summaryRequestOf(job, globs, group);
-      const selections = group.length > 1 && group.map(({ glob, isJoined = false }) => ({ glob, isJoined }));
-      const input = selections ? { ...first, glob: unionOf(selections), isJoined: false } : first;
+      const selections =
+        group.length > 1 &&
+        group.map(({ glob, isJoined = false, isExact }) => ({ glob, isJoined, ...(isExact && { isExact }) }));
+      const input = selections ? { ...first, glob: unionOf(selections), isJoined: false, isExact: false } : first;
       const question = {
         ...questionOf(job, input, listedExtentOf(job.request)),
         ...(selections && { selections }),
@@ -279,6 +281,7 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
   return {
     source: input.source,
     glob: input.glob,
+    ...(input.isExact && { isExact: true }),
     detail: "versions",
     ...(format !== undefined && input.isJoined !== true && { format }),
     ...(samplesKeys && { samplesKeys }),

@@ -10,6 +10,7 @@ import type { QueryParameters } from "./columns/query-state.js";
 
 /** Each input is a separate request to the holders of its source. */
 const MAX_INPUTS = 64;
+const TABLE_NAME = /[.](?:[ct]sv|(?:nd)?json|jsonl|parquet)$/i;
 
 export interface SourceGlob {
   /** The text of the FROM clause, `source:glob`. */
@@ -18,6 +19,8 @@ export interface SourceGlob {
   readonly glob: string;
   /** Set for files that are only on the right of a JOIN. They may be a table, so options for logs do not select them. */
   readonly isJoined?: boolean;
+  /** Set for a joined table. Its earlier versions, such as `hosts-20260302.csv`, would repeat its keys. */
+  readonly isExact?: boolean;
 }
 
 /** The parts of a request that decide which inputs it reads. */
@@ -62,7 +65,8 @@ export function sourceGlobsOf(
       return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
     }
     const isJoined = tablesOfQuery(request.sql).includes(from) && request.inputs === undefined;
-    globs.push({ from, source, glob: from.slice(separator + 1) || "**", isJoined });
+    const glob = from.slice(separator + 1) || "**";
+    globs.push({ from, source, glob, isJoined, ...(isJoined && TABLE_NAME.test(glob) && { isExact: true }) });
   }
   return globs;
 }

@@ -124,7 +124,9 @@ export type OpenOutcome = OpenedFile | "not-holder" | "input-changed";
 
 export interface DescribeRequest {
   readonly source: string;
+  /** A name in it selects the rotated and kept files of that log too, unless `isExact` is set. */
   readonly glob: string;
+  readonly isExact?: boolean;
   /**
    * - `versions`: everything that a job needs.
    * - `sizes`: the same without digests, for a scan that follows within seconds. Nothing is stored. Its versions mean

@@ -7,7 +7,7 @@ import type { Credential } from "../credentials/certificates.js";
 import type { MaskChoice } from "../job/default-mask.js";
 import { type Mask, masksOf, maskWithout } from "../job/masks.js";
 import { listInputs } from "../sources/local/inputs.js";
-import { type Confinement, checkSources } from "../sources/model/confinement.js";
+import { type Confinement, checkSources, confinedInput } from "../sources/model/confinement.js";
 import { displayName, isUrl } from "../sources/model/object-url.js";
 import type { ClusterView } from "./cluster-watch.js";
 
@@ -60,7 +60,7 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
     throw new CommandError(EXIT.input, "the cluster has no sources that you may read; start a node with --logs");
   }
   // Queries are confined in any case, but a tail would wait for a forbidden file to appear.
-  if (cluster !== undefined) checkSources(selected);
+  if (cluster !== undefined) checkSources(selected.map(confinedInput));
   // A tail refuses URLs.
   else for (const name of selected) if (!isUrl(name)) await listInputs([name]);
   const node = cluster?.addresses.join(",");

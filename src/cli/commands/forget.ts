@@ -24,6 +24,7 @@ interface ForgetFlags extends TimeFlags {
 }
 
 const MAX_EXAMPLES = 5;
+const MAX_FILES = 100;
 const UNCHANGED =
   "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.";
 
@@ -69,7 +70,7 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
   }
   if (preview.logs.length === 0) return refuseFailures(preview);
   printNotes(notKeptNotes(inputs, preview));
-  output.write(rangeText(sinceMs, untilMs) + previewText(preview));
+  output.write(filesText(preview) + rangeText(sinceMs, untilMs) + previewText(preview));
   if (flags.dryRun === true) return refuseFailures(preview);
   // Without matches, an interrupted run may still have left old segments and cached results.
   if (flags.yes !== true && recordsOf(preview) === 0) return refuseFailures(preview);
@@ -95,6 +96,13 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
     reason: `the cache was not cleared: ${reason}`,
   }));
   refuseFailures({ failures: [...result.failures, ...uncleared] });
+}
+
+/** The name of a log covers its rotated files, which the user may not have in mind. */
+function filesText({ files }: ForgetResponse): string {
+  if (files.length === 0) return "";
+  const more = files.length > MAX_FILES ? [`and ${files.length - MAX_FILES} more`] : [];
+  return `These files are searched:\n${[...files.slice(0, MAX_FILES), ...more].map((file) => `  ${safeText(file)}\n`).join("")}`;
 }
 
 /** Shows how `--since` and `--until` were understood, before anything is removed. */

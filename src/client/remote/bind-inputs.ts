@@ -1,4 +1,5 @@
 import type { JobRequest } from "../../job/request.js";
+import { confinedInput, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 /** Expands `web:` to `web:**`. */
@@ -17,4 +18,11 @@ export async function bindInputs(sql: string, inputs: readonly string[]): Promis
   if (from === null) return bound === sql ? { sql, inputs } : { sql: bound };
   const problem = `the query reads FROM '${from}', but inputs are given too`;
   throw new CommandError(EXIT.usage, `${problem}; use FROM logs, or omit the inputs`);
+}
+
+/** Applies {@link confinedInput} to the sources that the queries name. */
+export async function confinedQueries(queries: readonly string[]): Promise<readonly string[]> {
+  if (confinement() === undefined) return queries;
+  const { mapSources } = await import("../../engine/front/sql.js");
+  return queries.map((sql) => mapSources(sql, confinedInput));
 }

@@ -1,6 +1,8 @@
-import { compileGlob, preferExactMatch } from "../../base/glob.js";
+import { preferExactMatch } from "../../base/glob.js";
 import { lazy } from "../../base/lazy.js";
+import { compileLogGlob, exactGlobOf } from "../../base/log-glob.js";
 import { nameList } from "../../base/name-list.js";
+import { unrotatedPath } from "../../base/rotated-names.js";
 import {
   actorOrigins,
   canonicalOrigins,
@@ -33,7 +35,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
     // Fails like any query if the source is unknown, no file matches, or a node is missing.
     await run(source, "SELECT _file LIMIT 1");
     const [name, glob] = [source.slice(0, source.indexOf(":")), source.slice(source.indexOf(":") + 1)];
-    const { matches } = compileGlob(glob);
+    const { matches } = compileLogGlob({ glob });
     const listed = files.filter((file) => file.name === name && file.format !== "");
     const countsByFile = lazy(() => lineCountsByFile((sql) => run(source, sql)));
     // An input that matches an archive reads its members.
@@ -43,12 +45,14 @@ export async function detectSources(client: RoamingClient, options: ClientOption
     for (const path of new Set(preferExactMatch(glob, matching, (file) => file.path).map((file) => file.path))) {
       const file = `${name}:${path}`;
       const copies = matching.filter((copy) => copy.path === path);
-      const own = await run(file, "SELECT count(*)").catch((error: unknown) => {
+      const hasRotations = listed.some((other) => other.path !== path && unrotatedPath(other.path) === path);
+      const input = hasRotations ? exactGlobOf(file) : file;
+      const own = await run(input, "SELECT count(*)").catch((error: unknown) => {
         if (path.includes("/") && exitCodeOf(error) === EXIT.input) return undefined;
         throw error;
       });
       const { lines, unparsed } = own?.table.counters ?? (await countsByFile()).get(file) ?? NO_COUNTERS;
-      const query = (sql: string) => (own === undefined ? run(source, onlyInFile(sql, file)) : run(file, sql));
+      const query = (sql: string) => (own === undefined ? run(source, onlyInFile(sql, file)) : run(input, sql));
       const { table, status } = await query(`${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
       const sample = table.rows.map(([line]) => Buffer.from(String(line)));
       const format = copies[0]?.format ?? "plain";

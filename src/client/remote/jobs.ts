@@ -9,11 +9,11 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal } from "../../job/status.js";
 import { boundsOf } from "../../job/time-bounds.js";
-import { checkSources, confinement } from "../../sources/model/confinement.js";
+import { checkSources, confinedInput, confinement } from "../../sources/model/confinement.js";
 import { signalOf } from "../caller.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
-import { bindInputs } from "./bind-inputs.js";
+import { bindInputs, confinedQueries } from "./bind-inputs.js";
 import { clusterFormat } from "./cluster-format.js";
 import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultEvents, type ResultOfJob, type SubmittedJob } from "./node-client.js";
@@ -39,8 +39,9 @@ export async function jobRequestOf(
 ): Promise<JobRequest> {
   const { durability, expectHolders, priority, extent } = options;
   const { title, continues, series, timeZone } = query;
-  const also = query.also ?? [];
-  const bound = await bindInputs(query.sql, options.inputs);
+  const [sql = "", ...also] = await confinedQueries([query.sql, ...(query.also ?? [])]);
+  const inputs = options.inputs.map(confinedInput);
+  const bound = await bindInputs(sql, inputs);
   const format = await clusterFormat(options.format);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
@@ -48,7 +49,7 @@ export async function jobRequestOf(
     checkSources(
       [bound.sql, ...also]
         .flatMap(sourcesOfQuery)
-        .flatMap((from) => from ?? options.inputs)
+        .flatMap((from) => from ?? inputs)
         .concat(joined),
     );
   }

@@ -54,6 +54,7 @@ export { checkFieldSet } from "../sql/tree/check-field-set.js";
 export {
   type Edit,
   edited,
+  mapSources,
   withClockAt,
   withCondition,
   withExplicitJoins,

@@ -1,6 +1,6 @@
 /** Finds the text that an absent node still has in its files, although it has expired, or was too old to be copied. A stand-in cannot serve it. */
 
-import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { leadingBytesOf } from "../sameness/forgotten-text.js";
 import type { KeptFile } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
@@ -11,7 +11,7 @@ export function filesWithExpiredText(set: SegmentSet, { request, excludes, selec
   if (set.state === undefined) return [];
   const sinceMs = request.extent?.sinceMs ?? Number.NEGATIVE_INFINITY;
   if (selects !== undefined) return (set.segments[0]?.first ?? 1) > 1 && sinceMs < set.oldestMs ? ["the journal"] : [];
-  const { matches } = compileGlob(request.glob);
+  const { matches } = compileLogGlob(request);
   return set.state.files
     .filter(({ position: { path } }) => matches(path) && !excludes(path))
     .filter((file) => sinceMs < endOfExpiredMs(set, file))

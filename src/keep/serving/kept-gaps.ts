@@ -2,6 +2,7 @@
 
 import { compileGlob, type Glob } from "../../base/glob.js";
 import { expandBraces } from "../../base/glob-braces.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { EVICTED, type GapSummary } from "../../job/gap-summaries.js";
 import type { Gap, GapDirectory, GapTimes } from "../../job/gaps.js";
@@ -64,7 +65,7 @@ class RequestedLogs {
   constructor(losses: Losses, request: DescribeRequest, paths: readonly string[]) {
     this.#losses = losses;
     this.#request = request;
-    this.#glob = compileGlob(request.glob);
+    this.#glob = compileLogGlob(request);
     this.#permittedGlobs = permittedGlobs(request.submitter?.sources, request.source);
     this.#permitted = compilePermitted(this.#permittedGlobs);
     this.#logs = new Set(paths.map(unrotatedPath));

@@ -1,6 +1,6 @@
 /** Plans what a query reads of a kept directory, from one snapshot of its keeper. */
 
-import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
@@ -39,7 +39,7 @@ export async function planSource(
   filter: StreamFilter,
   listing: DirectoryListing,
 ): Promise<SourcePlan> {
-  const { matches } = compileGlob(filter.request.glob);
+  const { matches } = compileLogGlob(filter.request);
   const isMatched = ({ path, log, stat }: TrackedFile): boolean =>
     [path, keptNameAt(log, stat.mtimeMs)].some(matches) && !filter.excludes(path);
   // Limited rights also hide a file behind a symlink, so there must be a sign that it has moved.

@@ -3,7 +3,8 @@
 import { countBefore } from "../../base/binary-search.js";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
-import { compileGlob } from "../../base/glob.js";
+import type { Glob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { maySkip } from "../../base/skip-steps.js";
 import type { Extent } from "../../job/extent.js";
 import { withoutMasks } from "../../job/masks.js";
@@ -41,6 +42,8 @@ interface StreamState {
 
 type Match = NamedStream & StreamState;
 
+const globOf = ({ glob, isExact }: DescribeRequest): Glob =>
+  compileLogGlob({ glob: storedGlobOf(glob) ?? glob, isExact });
 const secondOf = ({ mtimeMs }: Stream): number => Math.floor(mtimeMs / 1000);
 const baseName = ({ stream, isGone }: StreamState): string => (isGone ? keptName(stream) : stream.path);
 
@@ -66,7 +69,7 @@ function matching(
     const name = baseName(state);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  const { matches } = compileGlob(storedGlobOf(request.glob) ?? request.glob);
+  const { matches } = globOf(request);
   return candidates.flatMap((kept) => {
     const state = stateOf(kept);
     const { id, path, log, withdrawn } = state.stream;
@@ -89,8 +92,8 @@ const packMatches = new WeakMap<StreamPack, Cache<string, boolean>>();
 function packFilter({ request, excludes, selects }: StreamFilter): (pack: StreamPack) => boolean {
   const rights = request.submitter?.sources ?? "all";
   if (selects !== undefined || (request.glob === "**" && rights === "all")) return () => true;
-  const key = JSON.stringify([request.glob, rights]);
-  const { matches } = compileGlob(storedGlobOf(request.glob) ?? request.glob);
+  const key = JSON.stringify([request.glob, request.isExact, rights]);
+  const { matches } = globOf(request);
   const mayMatch = (stream: Stream): boolean =>
     [stream.path, keptName(stream), `${keptName(stream)}-${stream.id.slice(0, 8)}`].some(matches) &&
     !excludes(stream.path);

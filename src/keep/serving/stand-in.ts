@@ -1,8 +1,8 @@
 /** Serves the segments that other nodes have stored at the destination, while those nodes are dead or gone. */
 
 import { getOrCreate } from "../../base/get-or-create.js";
-import { compileGlob } from "../../base/glob.js";
 import { groupBy } from "../../base/group-by.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { nameList } from "../../base/name-list.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { Absences, DescribeRequest, Listing } from "../../ports/source-catalog.js";
@@ -323,7 +323,7 @@ function unkeptNotes(
   state: KeeperState | undefined,
   { request, excludes }: StreamFilter,
 ): readonly string[] {
-  const { matches } = compileGlob(request.glob);
+  const { matches } = compileLogGlob(request);
   const selected = (state?.unkept ?? []).filter(
     ({ path, mtimeMs }) => matches(path) && !excludes(path) && mtimeMs >= (request.extent?.sinceMs ?? 0),
   );

@@ -2,8 +2,8 @@
 
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
-import { compileGlob } from "../../base/glob.js";
 import type { NodeId } from "../../base/ids.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import type { Member } from "../../cluster/member.js";
 import { covers, type Extent } from "../../job/extent.js";
 import { rightsKeyOf } from "../../job/source-rights.js";
@@ -69,7 +69,7 @@ export class LastListings {
     ];
     const fileCount = lists.reduce((sum, list) => sum + list.fileCount, listed.files.length);
     const { files, globs }: Omit<Listing, "node"> = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
-    const { matches } = compileGlob(glob);
+    const { matches } = compileLogGlob({ glob });
     if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);
     for (const [path, size] of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
     const isKnown = globs.has(glob) && covers(globs.get(glob), extent);
@@ -99,7 +99,7 @@ export class LastListings {
   /** Returns undefined if the part was never listed. */
   filesOf(part: ListedPart, glob: string): readonly CachedFile[] | undefined {
     const files = this.#listingOf(part)?.files;
-    const { matches } = compileGlob(glob);
+    const { matches } = compileLogGlob({ glob });
     return files && [...files].filter(([path]) => matches(path)).map(([path, bytes]) => ({ path, bytes }));
   }
 

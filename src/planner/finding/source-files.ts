@@ -32,6 +32,7 @@ import { callCatalog, EMPTY_LISTING, filesOf } from "../../sources/model/listing
 import { askHolders } from "./ask-holders.js";
 import { fileNotes } from "./file-notes.js";
 import { gapNotes, type NodeGaps, sourceGapsOf } from "./gap-notes.js";
+import { hiddenRotationNotes } from "./hidden-rotations.js";
 import { downNodeNote, goneNodeNotes, namesakeNotes } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
@@ -303,6 +304,7 @@ export class SourceFinder {
           ...namesakeNotes(source, gone, present),
           ...gapNotes(gaps),
           ...remarksOf(source, listings),
+          ...hiddenRotationNotes(request),
         ];
         const skipped = view.members.filter((member) => (watermarks.get(keeperName(member)) ?? -1) < sinceMs);
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];

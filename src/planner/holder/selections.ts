@@ -1,6 +1,6 @@
 /** Lists several globs of one source with one request, so that a file that two of them match is in one list, at one size. */
 
-import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import type { Selection } from "../../job/listed-files.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
 import { joinListings } from "../../sources/model/listing.js";
@@ -13,7 +13,13 @@ export const unionOf = (selections: readonly Pick<Selection, "glob">[]): string 
 /** Returns a request for each selection. */
 export function splitRequest({ selections, ...request }: DescribeRequest): readonly DescribeRequest[] {
   const { format: _format, extent: _extent, ...forTable } = request;
-  return selections?.map(({ glob, isJoined }) => ({ ...(isJoined ? forTable : request), glob })) ?? [request];
+  return (
+    selections?.map(({ glob, isJoined, isExact }) => ({
+      ...(isJoined ? forTable : request),
+      glob,
+      ...(isExact && { isExact }),
+    })) ?? [request]
+  );
 }
 
 /** Combines a holder's responses to the requests of {@link splitRequest}. The first description of a file wins. */
@@ -38,7 +44,7 @@ export function mergeResponses(listings: readonly Listing[]): Listing {
 
 /** Returns what the holders found for the selection at `index`. */
 export function foundFor(found: FoundFiles, index: number, glob: string): FoundFiles {
-  const { matches } = compileGlob(glob);
+  const { matches } = compileLogGlob({ glob });
   const files = found.files.filter(({ description }) => description.selectedBy?.includes(index) !== false);
   const lists = found.lists.filter(({ list }) => list.selectedBy?.includes(index) !== false);
   const unreachable = found.unreachable.map((holder) => ({

@@ -5,7 +5,7 @@ import { shortName } from "../../engine/front/formats.js";
 import { isJournalName, parseJournalName } from "../../sources/journal/journal-name.js";
 import { journalBytes } from "../../sources/journal/journal-source.js";
 import { inspectInputs } from "../../sources/local/inputs.js";
-import { permitsSource } from "../../sources/model/confinement.js";
+import { permitsFile } from "../../sources/model/confinement.js";
 import { displayName } from "../../sources/model/object-url.js";
 import type { InputFile } from "../../sources/model/source.js";
 import { lastTimeOf, timeSpanOf } from "../../sources/sampling/time-span.js";
@@ -87,7 +87,7 @@ async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
   const isShown = (source: string): boolean => inputsOf(scope).some((input) => input.startsWith(`${source}:`));
   return {
     files: files
-      .filter(({ name, path }) => permitsSource(limits, `${name}:${path}`))
+      .filter(({ name, path }) => permitsFile(limits, `${name}:${path}`))
       .map(({ name, path, bytes, format, holders, shared, kept, firstMs, lastMs }) => ({
         source: `${name}:`,
         input: `${name}:${path}`,

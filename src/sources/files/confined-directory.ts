@@ -8,6 +8,7 @@ import { closeSync, constants, openSync, readdirSync, readlinkSync, realpathSync
 import { join, normalize, relative } from "node:path";
 import { isContainerMetadata } from "../../base/container-metadata.js";
 import { compileGlob, type Glob, splitGlob } from "../../base/glob.js";
+import { namedLogsOf } from "../../base/log-glob.js";
 import { orElse } from "../../base/or-else.js";
 import { compilePermitted } from "../../job/source-rights.js";
 import { platform } from "../../runtime/platform.js";
@@ -80,7 +81,8 @@ export class ConfinedDirectory {
     this.#isLimited = permitted !== undefined || linkTargets.some((target) => target.permitted !== undefined);
   }
 
-  async list(glob: string): Promise<Listing> {
+  /** With `coversRotations`, the name of a log selects its rotated files too. */
+  async list(glob: string, coversRotations = false): Promise<Listing> {
     let identity: string;
     try {
       identity = identityOf(exactStat(this.#root));
@@ -88,13 +90,13 @@ export class ConfinedDirectory {
       // A missing root is probably an unmounted file system, not an empty source.
       return failed(unreadable(glob, `cannot open ${this.#root}: ${codeOf(error)}`));
     }
-    const listing = await this.#listBelowRoot(glob);
+    const listing = await this.#listBelowRoot(glob, coversRotations);
     if (!isReplacedByEmpty(this.#declaredRoot, identity, listing.files.size > 0)) return listing;
     const problem = `${this.#root} is empty, and is not the directory that had the logs`;
     return failed(unreadable(glob, `${problem}; mount its file system, or create any file there`));
   }
 
-  async #listBelowRoot(glob: string): Promise<Listing> {
+  async #listBelowRoot(glob: string, coversRotations: boolean): Promise<Listing> {
     const { directory, below } = splitGlob(glob);
     const start = directory === "" ? this.#root : this.#resolve(directory.slice(0, -1), "directory");
     if (typeof start !== "string") return failed(start);
@@ -102,6 +104,7 @@ export class ConfinedDirectory {
       start,
       below,
       (link) => typeof this.#resolve(directory + link, "directory") === "string",
+      coversRotations && namedLogsOf(glob).length > 0,
     );
     const isIncluded = (path: string, kind: Kind): boolean => this.#exists(directory + path, kind);
     // A directory that merely might contain permitted files is not named.

@@ -17,8 +17,8 @@ const walks = new Cache<string, { readonly walk: Walk; readonly atMs: number }>(
 
 /** Like {@link walkFiles}. While no directory changes, it costs one `stat` for each. */
 export async function currentWalk(...request: Parameters<typeof walkFiles>): Promise<Walk> {
-  const [root, glob] = request;
-  const [key, atMs] = [`${root}\0${glob}`, performance.now()];
+  const [root, glob, , coversRotations = false] = request;
+  const [key, atMs] = [`${root}\0${glob}\0${coversRotations}`, performance.now()];
   const known = walks.get(key);
   if (known !== undefined && atMs - known.atMs < MAX_AGE_MS && known.walk.isCurrent()) return known.walk;
   const walk = await walkFiles(...request);

@@ -3,7 +3,7 @@
 import { lstatSync } from "node:fs";
 import { realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { orElse } from "../../base/or-else.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
 import { InputError } from "../model/input-error.js";
@@ -31,14 +31,15 @@ export interface Walk {
 /**
  * Finds regular files, symlinks to them, and symlinks that cannot be resolved, so that opening them reports the error. `**` does
  * not follow symlinks to directories, which could form cycles. A root that does not exist is empty. The temporary files of
- * rotation are omitted, unless the glob ends in `.tmp`.
+ * rotation are omitted, unless the glob ends in `.tmp`. For `coversRotations`, see `log-glob.ts`.
  */
 export async function walkFiles(
   root: string,
   glob: string,
   mayFollow: (link: string) => boolean = () => true,
+  coversRotations = false,
 ): Promise<Walk> {
-  const { matches, reachesInto } = compileGlob(glob);
+  const { matches, reachesInto } = compileLogGlob({ glob, isExact: !coversRotations });
   const paths: string[] = [];
   const skippedLinks: string[] = [];
   const problems: { path: string; problem: string }[] = [];

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob } from "../../base/log-glob.js";
 import { DAY_MS } from "../../base/time-units.js";
 import type { GapSummary } from "../../job/gap-summaries.js";
 import { scopeOfPath } from "../../job/pods.js";
@@ -83,10 +83,15 @@ export class GapWatcher {
 
   /** Returns the summaries of the gaps that a request covers. `listed` are the files that it has just found. */
   async describe(
-    { glob, extent, permitted }: Pick<DescribeRequest, "glob" | "extent"> & Pick<SourceScope, "permitted">,
+    {
+      glob,
+      isExact,
+      extent,
+      permitted,
+    }: Pick<DescribeRequest, "glob" | "isExact" | "extent"> & Pick<SourceScope, "permitted">,
     listed: readonly Pick<FileDescription, "path" | "size">[],
   ): Promise<readonly GapSummary[]> {
-    const globs = [compileGlob(glob), compilePermitted(permitted)];
+    const globs = [compileLogGlob({ glob, isExact }), compilePermitted(permitted)];
     const matches = (path: string): boolean => globs.every((each) => each.matches(path));
     if (!this.watched.isKept && (this.#schedule.pollMs < CHEAP_MS || this.#differsFrom(listed, matches)))
       await this.#poll();

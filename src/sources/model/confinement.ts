@@ -4,6 +4,7 @@
  */
 
 import { compileGlob } from "../../base/glob.js";
+import { compileLogGlob, exactGlobOf, namedLogsOf, pathOfExactGlob } from "../../base/log-glob.js";
 import { nameList } from "../../base/name-list.js";
 import { InputError } from "./input-error.js";
 import { displayName } from "./object-url.js";
@@ -34,16 +35,40 @@ export function forbiddenInput(name: string, { command, files, sources }: Confin
   return new InputError("forbidden", name, `${problem} To read it, pass it to logmr ${command}.`);
 }
 
-/** Whether every file that `input` can match is permitted. Below a glob, only literal paths and the same glob are. */
-export function permitsSource({ sources }: Confinement, input: string): boolean {
+/** Returns the globs that are permitted in the source of `input`. */
+function globsFor(sources: readonly string[], input: string): readonly string[] {
+  const prefix = input.slice(0, input.indexOf(":") + 1);
+  return sources.flatMap((source) => (prefix !== "" && source.startsWith(prefix) ? source.slice(prefix.length) : []));
+}
+
+const pathOf = (input: string): string => input.slice(input.indexOf(":") + 1);
+
+/** Whether every file that `input` can match is permitted, apart from rotated files. Below a glob, only literal paths and the same glob are. */
+export function permitsFile({ sources }: Confinement, input: string): boolean {
   if (sources === "all") return true;
-  const start = input.indexOf(":") + 1;
-  const path = input.slice(start);
-  return sources.some((source) => {
-    if (start === 0 || !source.startsWith(input.slice(0, start))) return false;
-    const glob = source.slice(start);
-    return ["", "**", path].includes(glob) || (/^[^*?[{]+$/.test(path) && compileGlob(glob).matches(path));
-  });
+  const path = pathOfExactGlob(pathOf(input));
+  return globsFor(sources, input).some(
+    (glob) =>
+      ["", "**", pathOf(input)].includes(glob) || (/^[^*?[{]+$/.test(path) && compileLogGlob({ glob }).matches(path)),
+  );
+}
+
+/** Like {@link permitsFile}, but the rotated files of a log that `input` names must be permitted too. */
+export function permitsSource(limits: Confinement, input: string): boolean {
+  const [{ sources }, path] = [limits, pathOf(input)];
+  if (sources === "all" || namedLogsOf(path).length === 0) return permitsFile(limits, input);
+  const hasRotations = (glob: string): boolean =>
+    /(?:^|\/)[*]{1,2}$/.test(glob)
+      ? compileGlob(glob).matches(path)
+      : namedLogsOf(glob).some((log) => compileGlob(log).matches(path));
+  const isCovered = globsFor(sources, input).some((glob) => ["", "**", path].includes(glob) || hasRotations(glob));
+  return isCovered && permitsFile(limits, input);
+}
+
+/** If the process may read a file but not its rotated files, returns an input that selects only that file. Otherwise returns `input`. */
+export function confinedInput(input: string): string {
+  const isNarrowed = current !== undefined && !permitsSource(current, input) && permitsFile(current, input);
+  return isNarrowed ? exactGlobOf(input) : input;
 }
 
 /** Throws an {@link InputError} if the process is confined and may not read one of these cluster inputs. */

@@ -78,7 +78,7 @@ export class TableSource implements Source<DirectoryFile> {
   }
 
   async list(glob: string): Promise<Listing> {
-    const listing = await this.#directory.list(glob);
+    const listing = await this.#directory.list(glob, this.#request.isExact !== true);
     this.#isDirect = listing.isDirect === true;
     this.#checksSamples = listing.files.size <= MAX_CHECKED_FILES;
     if (this.#request.detail !== "names" && canReopen) this.#newestPaths = newestOf(listing.files);
@@ -194,7 +194,7 @@ export class TableSource implements Source<DirectoryFile> {
   /** Returns the files whose index rules out the needles. Duplicates do not matter, because the job has its files already. */
   async ruleOut(store: IndexStore, needles: IndexNeedles): Promise<readonly DirectoryFile[]> {
     if (store.names.length === 0) return [];
-    const { files } = await this.#directory.list(this.#request.glob);
+    const { files } = await this.#directory.list(this.#request.glob, this.#request.isExact !== true);
     const search: Examiner = (found) => (locator) =>
       definedOnly({ ruledOutBytes: store.ruleOut({ ...found, locator }, needles) });
     const ruledOut: DirectoryFile[] = [];

@@ -151,6 +151,7 @@ export const REMEDIES: Readonly<
   "duplicate-identity": CLUSTER,
   "no-match": CLUSTER,
   "source-empty": CLUSTER,
+  "rotations-hidden": CLUSTER,
   "source-differs": CLUSTER,
   "file-unreadable": NO_TEXT,
   "unparsed-lines": [

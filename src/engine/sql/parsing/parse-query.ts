@@ -16,7 +16,9 @@ export interface SyntaxStatement {
   readonly logs: readonly SyntaxLogs[];
   /** The files on the right of a JOIN. If they are small tables, they are read first and sent with the query. */
   readonly lookups: readonly string[];
-  /** Those of them that the query does not also read as logs. Their format is always detected. */
+  /** Every reference to logs or to a file, including the joined ones. */
+  readonly references: readonly SyntaxLogs[];
+  /** The lookups that the query does not also read as logs. Their format is always detected. */
   readonly tables: readonly string[];
   /** Column names and aliases that expressions refer to, as they are spelled. */
   readonly columnNames: readonly string[];
@@ -73,6 +75,7 @@ function readStatement(sql: string): SyntaxStatement {
       query,
       end,
       logs,
+      references: [...reader.logs, ...reader.joined],
       lookups: [...lookups],
       tables,
       columnNames,

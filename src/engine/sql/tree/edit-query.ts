@@ -77,16 +77,25 @@ export function withClockAt(sql: string, timeMs: number): string {
 
 /** Makes references to logs read `source`, or the inputs of the request if it is null. */
 export function withSource(sql: string, references: readonly SyntaxLogs[], source: string | null): string {
-  const literal = source === null ? "" : sqlString(source);
-  const edits = references.map(({ reference: [start, end], readsUnparsed, readsAll }): Edit => {
-    const table = readsUnparsed
-      ? `unparsed(${literal})`
-      : readsAll === true
-        ? `records(${literal})`
-        : literal || "logs";
-    return [start, end, start === end ? ` FROM ${table}` : table];
+  return edited(
+    sql,
+    references.map((logs) => sourceEdit(logs, source)),
+  );
+}
+
+/** Replaces each source or file that the query names. */
+export function mapSources(sql: string, map: (source: string) => string): string {
+  const edits = parseStatement(sql).references.flatMap((logs): Edit[] => {
+    const source = logs.from && map(logs.from);
+    return source === logs.from ? [] : [sourceEdit(logs, source)];
   });
-  return edited(sql, edits);
+  return edits.length === 0 ? sql : edited(sql, edits);
+}
+
+function sourceEdit({ reference: [start, end], readsUnparsed, readsAll }: SyntaxLogs, source: string | null): Edit {
+  const literal = source === null ? "" : sqlString(source);
+  const table = readsUnparsed ? `unparsed(${literal})` : readsAll === true ? `records(${literal})` : literal || "logs";
+  return [start, end, start === end ? ` FROM ${table}` : table];
 }
 
 /** Spells SEMI and ANTI JOIN with LEFT. Stored rules have that form, so applying one again must produce it too. */

@@ -259,6 +259,8 @@ export interface ForgetResponse {
   uncleared: UnclearedNode[];
   /** The alert rules whose state or history has values from these sources. */
   rules: string[];
+  /** The kept files of the inputs that name a log, such as web:access.log, as NAME:path. Sorted. */
+  files: string[];
 }
 
 export interface ForgottenLogs {
@@ -1875,7 +1877,7 @@ export const SelectedRecords: MessageFns<SelectedRecords> = {
 };
 
 function createBaseForgetResponse(): ForgetResponse {
-  return { logs: [], failures: [], uncleared: [], rules: [] };
+  return { logs: [], failures: [], uncleared: [], rules: [], files: [] };
 }
 
 export const ForgetResponse: MessageFns<ForgetResponse> = {
@@ -1891,6 +1893,9 @@ export const ForgetResponse: MessageFns<ForgetResponse> = {
     }
     for (const v of message.rules) {
       writer.uint32(34).string(v!);
+    }
+    for (const v of message.files) {
+      writer.uint32(42).string(v!);
     }
     return writer;
   },
@@ -1938,6 +1943,14 @@ export const ForgetResponse: MessageFns<ForgetResponse> = {
             }
 
             message.rules.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.files.push(reader.string());
             continue;
           }
         }

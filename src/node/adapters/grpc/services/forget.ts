@@ -1,6 +1,7 @@
 /** The handler of `Cluster/Forget`, which runs the search, and sends each node the positions of its matching records. */
 
 import { Metadata, status } from "@grpc/grpc-js";
+import { namedLogsOf } from "../../../../base/log-glob.js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
 import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
@@ -65,11 +66,11 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const globs = globsOf(query, view);
   if (request.thisNodeOnly) {
     if (request.selection === undefined) throw new Error("a request with this_node_only needs a selection");
-    return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
+    return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [], files: [] };
   }
-  const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
+  const { streams, files = [], problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
   const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
-  if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
+  if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [], files: [] };
   const members = view.members.filter(({ state }) => state !== "left");
   const holders = members.filter(({ sources }) =>
     sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
@@ -100,6 +101,9 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     failures: [...outcomes.flatMap(({ failures }) => failures), ...unsearched],
     uncleared,
     rules: parts.alerts.list("all").flatMap((rule) => (hasValuesFrom(rule, globs) ? rule.name : [])),
+    files: files
+      .filter((file) => globs.some(({ source, glob }) => namedLogsOf(glob).length > 0 && file.startsWith(`${source}:`)))
+      .sort(),
   };
 }
 

@@ -61,7 +61,7 @@ const MANIFEST: Disclosure<Manifest> = {
 
 const QUESTION: Disclosure<PruneRequest & StandInRequest> = {
   ...{ source: true, glob: true, detail: true, needsLineage: true, seekMs: true, extent: true, summary: true },
-  ...{ selections: true, format: true, samplesKeys: true, bundlesLogs: true, submitter: true },
+  ...{ isExact: true, selections: true, format: true, samplesKeys: true, bundlesLogs: true, submitter: true },
   ...{ needles: true, keptGenerations: true, listing: true, keptEntries: false, standIn: false },
   presumesAppends: true,
   bisects: true,

@@ -134,5 +134,6 @@ export function forgetRule(member: Member): rule.Rule<ForgetResponse> {
     failures: list(object<UnclearedNode>({ name, reason: sentence }), MAX_ITEMS),
     uncleared: fixed([]),
     rules: fixed([]),
+    files: fixed([]),
   });
 }
