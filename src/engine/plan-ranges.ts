@@ -29,6 +29,8 @@ export interface ScannedFile extends FileOrigin {
   readonly nodeZone?: string | undefined;
   /** Supplies the pod fields. */
   readonly pod?: FilePod | undefined;
+  /** See `ManifestFile.grewAtMs`. */
+  readonly grewAtMs?: number | undefined;
   /** See `ManifestFile.clauses`. */
   readonly clauses?: readonly string[] | undefined;
 }

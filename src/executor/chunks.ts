@@ -25,6 +25,8 @@ interface FollowingFiles {
   readonly sizes: readonly number[];
   /** See {@link ScanRange.fileIndex}. */
   readonly indexes: readonly number[];
+  /** See {@link ScanRange.grewAtMs}. */
+  readonly grewAtMs: readonly (number | undefined)[];
 }
 
 /**
@@ -123,6 +125,7 @@ const followingFiles = (ranges: readonly ScanRange[]): FollowingFiles => ({
   paths: ranges.map(({ locator }) => locator.path),
   sizes: ranges.map(({ end }) => end),
   indexes: ranges.map(({ fileIndex }) => fileIndex),
+  grewAtMs: ranges.map(({ grewAtMs }) => grewAtMs),
 });
 
 /** Whether the range covers an entire small, standalone file. */
@@ -141,7 +144,7 @@ export function rangesOf({ following, ...first }: Chunk): readonly ScanRange[] {
   const others = following.paths.map((path, index) => {
     const size = following.sizes[index] ?? 0;
     const place = { locator: { ...first.locator, path }, fileName: path, fileIndex: following.indexes[index] ?? 0 };
-    return { ...first, ...place, end: size, scanSize: size };
+    return { ...first, ...place, end: size, scanSize: size, grewAtMs: following.grewAtMs[index] };
   });
   return [first, ...others];
 }

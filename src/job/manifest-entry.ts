@@ -80,6 +80,8 @@ export interface ReportedFile {
    */
   readonly sealedSize: number;
   readonly mtimeMs: number;
+  /** The modification time, if the file has grown at its end then, and was not copied. A crash at the end has this time. */
+  readonly grewAtMs?: number | undefined;
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */

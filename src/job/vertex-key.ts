@@ -163,6 +163,7 @@ export class VertexKeys {
       content: file.listedVersion ? [manifestDigest(this.#manifest), vertex.level] : this.#rangeDigest(file, vertex),
       generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
+      grewAtMs: isSealed(file, range) ? undefined : file.grewAtMs,
     };
   }
 

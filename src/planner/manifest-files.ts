@@ -122,7 +122,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     ...(description.hasEmptyText && { hasEmptyText: true }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(description.pod !== undefined && { pod: description.pod }),
-    ...definedOnly({ generation, listedVersion: description.listedVersion }),
+    ...definedOnly({ generation, grewAtMs: description.grewAtMs, listedVersion: description.listedVersion }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
   };

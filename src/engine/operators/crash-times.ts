@@ -1,6 +1,6 @@
 /**
- * Gives a crash without a time that of the nearest line before it that has one. The distance is limited, so that a scan that
- * starts anywhere finds the same line.
+ * Dates a crash that has no time. At the end of a file that has grown there, it gets the modification time. Elsewhere, it gets the
+ * time of the nearest line before it that has one, however far back that is.
  */
 
 import { lazy } from "../../base/lazy.js";
@@ -24,19 +24,43 @@ const HALF_YEAR_MS = 180 * DAY_MS;
 const NEWLINE = 0x0a;
 /** The preceding record usually starts within this distance. */
 const USUAL_BYTES = 2048;
+/** A tail searches this far before the text that was appended. */
+const MAX_EARLIER_BYTES = 4 * 1024 * 1024;
 const TIME = new Set([RECORD_TIME]);
 
-/** See `LineReader.textBefore`. */
-export type TextBefore = (line: Address, length: number) => Uint8Array;
+/** The text that a scan is splitting into rows. `LineReader` implements it. */
+export interface ScannedText {
+  /** Identifies the text that the offsets refer to. */
+  readonly source: object | undefined;
+  offsetOf(address: Address): number;
+  /** Returns up to `length` bytes before an address, which may lie before the buffer. */
+  textBefore(address: Address, length: number): Uint8Array;
+  /** Whether only white space follows an address, up to the end of the file. */
+  isAtEnd(address: Address): boolean;
+}
 
-/** A time, and the address of the line that has it. */
-interface TimedLine {
-  readonly micros: bigint;
-  readonly start: Address;
+/** What a range's file adds to its text. */
+export interface CrashEvidence {
+  /** If the text is a part of a log: returns up to `length` bytes that precede it. */
+  readonly readBefore?: ((length: number) => Uint8Array) | undefined;
+  /** See `ManifestFile.grewAtMs`. */
+  readonly grewAtMs?: number | undefined;
+}
+
+/** The time of the last line before an offset that has one. */
+interface Searched {
+  readonly source: object | undefined;
+  readonly offset: number;
+  readonly micros: bigint | undefined;
 }
 
 export class CrashTimes {
-  #textBefore: TextBefore = () => new Uint8Array();
+  /** The rows of the latest batch that are crashes without a time of their own. */
+  undatedRows: readonly number[] = [];
+  #text: ScannedText | undefined;
+  #evidence: CrashEvidence = {};
+  /** The next search ends here, so that a long series of crashes is read only once. */
+  #searched: Searched | undefined;
   readonly #batch: Batch;
   readonly #format: Format;
   readonly #columns: readonly Column[];
@@ -62,17 +86,15 @@ export class CrashTimes {
     this.#buffers = lazy(() => ({ traces: new TraceMarks(batch, format), parsed: new SavedRows(batch) }));
   }
 
-  /** Call it before each range. `readBefore` continues `textBefore` beyond the start of the scanned text. */
-  begin(textBefore: TextBefore, readBefore?: (length: number) => Uint8Array): void {
-    this.#textBefore = (line, length) => {
-      const text = textBefore(line, length);
-      return readBefore && text.length < length ? Buffer.concat([readBefore(length - text.length), text]) : text;
-    };
+  /** Call it before each range. */
+  begin(text: ScannedText, evidence: CrashEvidence): void {
+    this.#text = text;
+    this.#evidence = evidence;
   }
 
   /** Call it after the rows are parsed. */
   fill(rows: number): void {
-    const { kernels, lines, live } = this.#batch;
+    const { kernels, lines, records, live } = this.#batch;
     const { call, memory } = kernels;
     const wordAt = (address: Address): number => memory.view.getUint32(address, true);
     const buffers = this.#columns.map(({ vector }) => ({
@@ -80,44 +102,78 @@ export class CrashTimes {
       nulls: wordAt(vector + VECTOR.nulls),
     }));
     const nulls = buffers[0]?.nulls ?? 0;
+    this.undatedRows = [];
     if (call.countNulls(nulls, rows) === 0) return;
     const { traces, parsed } = this.#buffers();
     parsed.save(rows);
     this.#unparsed.restore(rows);
-    const crashes = traces.rowsIn(rows).map((row) => ({ row, start: wordAt(lines + row * LINE_BYTES) }));
+    const crashes = traces
+      .rowsIn(rows)
+      .map((row) => ({ row, start: wordAt(lines + row * LINE_BYTES), end: wordAt(records + row * LINE_BYTES) }));
     parsed.restore(rows);
-    let [searchedFrom, found]: [Address, TimedLine | undefined] = [Number.NEGATIVE_INFINITY, undefined];
-    for (const { row, start } of crashes) {
-      if (memory.bytes[live + row] === 0 || memory.bytes[nulls + row] === 0) continue;
-      found = this.#timeBefore(start, Math.min(start - searchedFrom, CRASH_REACH_BYTES) + 1) ?? found;
-      searchedFrom = start;
-      if (found === undefined || start - found.start > CRASH_REACH_BYTES) continue;
+    const undated = crashes.filter(({ row }) => memory.bytes[live + row] !== 0 && memory.bytes[nulls + row] !== 0);
+    this.undatedRows = undated.map(({ row }) => row);
+    for (const { row, start, end } of undated) {
+      const micros = this.#timeOf(start, end);
+      if (micros === undefined) continue;
       for (const column of buffers) {
-        memory.view.setBigInt64(column.values + row * 8, found.micros, true);
+        memory.view.setBigInt64(column.values + row * 8, micros, true);
         memory.bytes[column.nulls + row] = 0;
       }
     }
   }
 
-  /** Returns a month, such as `2024-11`, that is half a year after the time of the record before `line`. */
+  /** Returns a month, such as `2024-11`, that is half a year after the time of the record shortly before `line`. */
   monthAfter(line: Address): string | undefined {
-    const micros = this.#timeBefore(line, CRASH_REACH_BYTES)?.micros;
+    const micros = this.#search(line, CRASH_REACH_BYTES);
     return micros === undefined ? undefined : monthOf(Number(micros / 1000n) + HALF_YEAR_MS);
   }
 
-  /** Returns the last timed line that starts less than `maxBytes` before the line at `crash`. */
-  #timeBefore(crash: Address, maxBytes: number): TimedLine | undefined {
-    for (const length of new Set([Math.min(USUAL_BYTES, maxBytes), maxBytes])) {
-      const text = this.#textBefore(crash, length);
+  /** Returns the time of the last line before `line` that has one. Call it also before a stream discards the text up to there. */
+  timeBefore(line: Address): bigint | undefined {
+    if (this.#text === undefined) return undefined;
+    const [{ source }, offset] = [this.#text, this.#text.offsetOf(line)];
+    const last = this.#searched;
+    const known = last !== undefined && last.source === source && last.offset <= offset ? last : undefined;
+    const micros = this.#search(line, known ? offset - known.offset : Number.POSITIVE_INFINITY) ?? known?.micros;
+    this.#searched = { source, offset, micros };
+    return micros;
+  }
+
+  #timeOf(start: Address, end: Address): bigint | undefined {
+    const { grewAtMs } = this.#evidence;
+    const preceding = this.timeBefore(start);
+    if (grewAtMs === undefined || this.#text?.isAtEnd(end) !== true) return preceding;
+    const modified = BigInt(Math.floor(grewAtMs)) * 1000n;
+    return preceding !== undefined && preceding > modified ? preceding : modified;
+  }
+
+  /** Returns the time of the last line that has one, and starts at most `maxBytes` before `line`. */
+  #search(line: Address, maxBytes: number): bigint | undefined {
+    for (let [done, step] = [0, USUAL_BYTES]; done < maxBytes; step = CRASH_REACH_BYTES) {
+      // The preceding byte shows whether a line starts at the limit.
+      const length = Math.min(step, maxBytes - done + 1);
+      const text = this.#textBefore(line - done, length);
       const isFileStart = text.length < length;
-      const all = splitLines(text.subarray(isFileStart ? markBytes(text) : text.indexOf(NEWLINE) + 1));
-      for (const line of all.toReversed()) {
-        const micros = runFieldProgram(this.#format, line, TIME)?.values.get(RECORD_TIME);
-        if (typeof micros === "bigint")
-          return { micros, start: crash - text.length + line.byteOffset - text.byteOffset };
+      const first = isFileStart ? markBytes(text) : text.indexOf(NEWLINE) + 1 || text.length;
+      for (const candidate of splitLines(text.subarray(first)).toReversed()) {
+        const micros = runFieldProgram(this.#format, candidate, TIME)?.values.get(RECORD_TIME);
+        if (typeof micros === "bigint") return micros;
       }
-      if (isFileStart) break;
+      if (isFileStart || length < step) break;
+      // A line that is longer than a step is parsed by its start.
+      done += first < text.length || step === USUAL_BYTES ? text.length - first : text.length;
     }
     return undefined;
+  }
+
+  #textBefore(address: Address, length: number): Uint8Array {
+    const { readBefore } = this.#evidence;
+    if (this.#text === undefined) return new Uint8Array();
+    const offset = this.#text.offsetOf(address);
+    const own = offset > 0 ? this.#text.textBefore(address, length) : new Uint8Array();
+    if (readBefore === undefined || offset >= length || length - offset > MAX_EARLIER_BYTES) return own;
+    const earlier = readBefore(length - offset);
+    return Buffer.concat([earlier.subarray(0, Math.max(0, earlier.length + Math.min(0, offset))), own]);
   }
 }

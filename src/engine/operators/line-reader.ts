@@ -11,6 +11,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import type { ScannedText } from "./crash-times.js";
 import { csvBlocks } from "./csv-blocks.js";
 import { ElementReader } from "./element-reader.js";
 import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
@@ -31,7 +32,7 @@ const READ_ALIGNMENT = 64;
 /** A line must fit in the read buffer, which doubles as needed. This limit keeps the buffer at 128 MiB. */
 const MAX_LINE_BYTES = 120 * 1024 * 1024;
 
-export class LineReader {
+export class LineReader implements ScannedText {
   readonly #kernels: Kernels;
   readonly #splitter: LineSplitter;
   readonly #elements: ElementReader;
@@ -142,6 +143,7 @@ export class LineReader {
       }
       events.onProgress?.(Math.max(0, Math.min(position, end) - range.start));
       if (filled - text.lineStart > MAX_LINE_BYTES) throw lineTooLong(range.fileName, MAX_LINE_BYTES);
+      if (this.#current.isStream && !isLastText) kind.beforeDiscard?.(text.lineStart);
       text.textStart = Math.max(text.textStart, text.lineStart - this.#contextBytesOf(text, kind));
       const moved = this.#compact(text.textStart, filled, position) - filled;
       filled += moved;
@@ -171,14 +173,27 @@ export class LineReader {
    * Returns up to `length` bytes of the file before a line of the current batch, for a `RowKind` with `readsBack`. They are valid
    * until the kernels run.
    */
-  readonly textBefore = (line: Address, length: number): Uint8Array => {
+  textBefore(line: Address, length: number): Uint8Array {
     assert(this.#current !== undefined, "a range is being read");
     const { reader, text, isStream } = this.#current;
     const start = Math.max(line - length, -text.origin);
     if (start >= text.textStart || isStream)
       return this.#kernels.memory.bytes.subarray(Math.max(start, text.textStart), line);
     return readBytes(reader, text.origin + start, line - start);
-  };
+  }
+
+  get source(): object | undefined {
+    return this.#current?.reader;
+  }
+
+  offsetOf(address: Address): number {
+    return address + (this.#current?.text.origin ?? 0);
+  }
+
+  isAtEnd(address: Address): boolean {
+    const text = this.#current?.text;
+    return text?.isLastText === true && this.#kernels.memory.bytes.subarray(address, text.textEnd).every(isSpace);
+  }
 
   /** Reports the lines of the range that were split since the address `from`. */
   #reportText(
@@ -223,6 +238,8 @@ export class LineReader {
     return target;
   }
 }
+
+const isSpace = (byte: number): boolean => byte <= 0x20;
 
 const emptyTextAt = (start: Address): SplitText => ({
   lineStart: start,

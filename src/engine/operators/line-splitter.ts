@@ -27,6 +27,8 @@ export interface RowKind {
   readonly joiner?: RowJoiner | undefined;
   /** Whether the rows may need `LineReader.textBefore`. */
   readonly readsBack?: boolean | undefined;
+  /** Called before a stream, which cannot be read again, discards text that precedes this line. */
+  readonly beforeDiscard?: ((line: Address) => void) | undefined;
   /** Set for XML. It overrides the other rules. */
   readonly elements?: ElementRule | undefined;
   /** Set for CSV, whose values may contain line breaks. */

@@ -290,6 +290,11 @@ export class BatchProgram {
     this.sample?.program.beginCrashes(...readers);
   }
 
+  beforeDiscard(line: Address): void {
+    this.#crashTimes?.timeBefore(line);
+    this.sample?.program.beforeDiscard(line);
+  }
+
   /**
    * Aggregates the first `rows` lines of the batch, and returns the number that passed the filter. `origin` is the
    * position that corresponds to address 0. The flags describe the rows, and only save work.

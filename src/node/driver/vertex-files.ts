@@ -64,6 +64,7 @@ export class VertexFiles {
         ...(opened.bundled && { bundled: opened.bundled }),
         ...(encoding && { encoding }),
         ...(file.pod && { pod: file.pod }),
+        ...(file.grewAtMs !== undefined && { grewAtMs: file.grewAtMs }),
         ...(file.clauses && { clauses: file.clauses }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),

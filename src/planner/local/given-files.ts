@@ -62,6 +62,10 @@ export class GivenFile implements ManifestFile {
     return this.input.mtimeMs;
   }
 
+  get grewAtMs(): number | undefined {
+    return this.input.grewAtMs;
+  }
+
   get spanDigests(): readonly Digest[] {
     return NO_DIGESTS;
   }

@@ -12,6 +12,7 @@ import { platform } from "../../runtime/platform.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
 import { FileVersions, versionWith } from "../files/file-version.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
+import { growthTimeOf } from "../files/growth-time.js";
 import { snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
 import { type Confinement, confinement, forbiddenInput } from "../model/confinement.js";
@@ -127,7 +128,10 @@ export class FileSource implements Source<InputFile> {
       const [path, stat] = [paths[index], stats[index]];
       if (path === undefined || stat === undefined) return;
       versions.set(index, versionWith(stat, crc32, Math.min(stat.size, CHECKED_BYTES)));
-      inputs.set(path, new SmallFile(path, { format, zoneReason }, versions, index));
+      inputs.set(
+        path,
+        new SmallFile(path, { format, zoneReason, hasGrown: growthTimeOf(stat) !== undefined }, versions, index),
+      );
     });
     return inputs;
   }
@@ -190,14 +194,21 @@ class SmallFile implements InputFile {
   readonly hasInvalidUtf8 = false;
   readonly #versions: FileVersions;
   readonly #index: number;
+  readonly #hasGrown: boolean;
 
-  constructor(path: string, { format, zoneReason }: Omit<FileHead, "crc32">, versions: FileVersions, index: number) {
+  constructor(
+    path: string,
+    { format, zoneReason, hasGrown }: Omit<FileHead, "crc32"> & { readonly hasGrown: boolean },
+    versions: FileVersions,
+    index: number,
+  ) {
     this.path = path;
     this.format = format;
     this.zoneReason = zoneReason;
     this.doubts = zoneReason === "none" ? WITHOUT_ZONE : NO_DOUBTS;
     this.#versions = versions;
     this.#index = index;
+    this.#hasGrown = hasGrown;
   }
 
   get locator(): Locator {
@@ -214,6 +225,10 @@ class SmallFile implements InputFile {
 
   get mtimeMs(): number {
     return this.version.mtimeMs;
+  }
+
+  get grewAtMs(): number | undefined {
+    return this.#hasGrown ? this.mtimeMs : undefined;
   }
 }
 

@@ -110,6 +110,8 @@ export interface InputFile extends DescribedFile, SampledFormat {
   /** Number of bytes to scan. Undefined for a stream of unknown length. */
   readonly size: number | undefined;
   readonly mtimeMs: number;
+  /** See `ManifestFile.grewAtMs`. */
+  readonly grewAtMs?: number | undefined;
   /** For an encoded file, the latest of its first few timestamps, in Unix milliseconds. */
   readonly startMs?: number;
   /** For an encoded file, its first timestamp, in Unix milliseconds. */

@@ -1,6 +1,7 @@
 /** Describes the logs in an open file: finds its encoding, skips leading NUL bytes, expands an archive and samples the text. */
 
 import { isContainerMetadata } from "../../base/container-metadata.js";
+import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
 import { isTablePath, unrotatedPath } from "../../base/rotated-names.js";
 import {
@@ -19,6 +20,7 @@ import type { ByteWindow, Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
 import { versionOf } from "../files/file-version.js";
+import { growthTimeOf } from "../files/growth-time.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { endOfLastLine, type ReadAt, readerAt, readerOfBytes, readInto } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
@@ -71,7 +73,7 @@ export interface StoredBytes extends Omit<OpenFile, "path"> {
 
 type LogFile = OpenFile &
   StoredBytes &
-  Pick<InputFile, "mtimeMs" | "version" | "versionPath"> & {
+  Pick<InputFile, "mtimeMs" | "grewAtMs" | "version" | "versionPath"> & {
     /** The disk space of a file that may be sparse. */
     readonly diskBytes?: number;
     /** Absent unless a file system or a tar archive has recorded when the log was written. */
@@ -99,7 +101,11 @@ export async function describeFile(
   const times = { mtimeMs: stats.mtimeMs, createdMs: stats.birthtimeMs };
   const evidence = { location: options.location, times, earlier: options.earlierZone };
   const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), evidence };
-  return await describeStored({ ...whole, ...place, version: versionOf(stats, head) }, options, head);
+  return await describeStored(
+    { ...whole, ...place, ...definedOnly({ grewAtMs: growthTimeOf(stats) }), version: versionOf(stats, head) },
+    options,
+    head,
+  );
 }
 
 /** Like {@link describeFile}, wherever the bytes are stored. */

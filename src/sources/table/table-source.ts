@@ -18,6 +18,7 @@ import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/descriptor-pat
 import { isLocalDevice } from "../files/directory-state.js";
 import { identityOf } from "../files/file-identity.js";
 import { versionWith } from "../files/file-version.js";
+import { growthTimeOf } from "../files/growth-time.js";
 import type { IndexStore } from "../index/index-store.js";
 import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
@@ -161,6 +162,7 @@ export class TableSource implements Source<DirectoryFile> {
         ...found,
         ...(pod && { pod }),
         ...(generation !== undefined && { generation: kind === "file" ? fileGeneration(generation) : generation }),
+        ...(kind === "file" && found.size === stat.size && definedOnly({ grewAtMs: growthTimeOf(stat) })),
         ...(this.#request.detail === "sizes" && end && { listedVersion: { kind, identity, ...end } }),
         ...additionsTo(found),
       };

@@ -75,6 +75,7 @@ const anyFile = object<FileDescription>({
   ...{ mtimeMs: time, startMs: optional(time), firstMs: optional(time), lastMs: optional(time) },
   ...{ hasEmptyText: optional(flag), isFullySampled: optional(flag), hasInvalidUtf8: optional(flag) },
   ...{ isKept: optional(flag), isBeingKept: optional(flag), problem: optional(sentence), note: optional(sentence) },
+  grewAtMs: optional(time),
   generation: optional(generation),
   doubts: optional(words),
   leafDigests: list(rule.matching<Digest>(/^[0-9a-f]{32}$/), 1 << 20),
