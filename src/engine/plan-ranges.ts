@@ -1,5 +1,6 @@
 /** Derives the byte ranges of a file that a filter on `_file`, `_node` and `_offset` can match. */
 
+import type { Arrival } from "../job/arrivals.js";
 import type { BundledFile } from "../job/bundled-files.js";
 import type { ScanMask } from "../job/masks.js";
 import type { FilePod } from "../job/pods.js";
@@ -31,6 +32,8 @@ export interface ScannedFile extends FileOrigin {
   readonly pod?: FilePod | undefined;
   /** See `ManifestFile.grewAtMs`. */
   readonly grewAtMs?: number | undefined;
+  /** See `ManifestFile.arrivals`. */
+  readonly arrivals?: readonly Arrival[] | undefined;
   /** See `ManifestFile.clauses`. */
   readonly clauses?: readonly string[] | undefined;
 }

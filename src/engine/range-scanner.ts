@@ -196,7 +196,7 @@ export class RangeScanner {
       const own = { onBatch, isEnough, onProgress: (bytes: number) => onProgress(part.start - range.start + bytes) };
       this.#lines.read(reader, { ...range, ...part }, { ...own, onText }, program);
     };
-    if (program instanceof BatchProgram) program.beginCrashes(this.#lines, range);
+    if (program instanceof BatchProgram) program.beginUndated(this.#lines, range);
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
     const shared = { batch: this.#batch, filePosition, tally, keepBounded, onProgress };

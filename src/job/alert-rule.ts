@@ -14,6 +14,8 @@ export interface AlertRule {
   readonly format?: string;
   /** As for `--mask`. In an applied rule, it includes the mask of the user, and `format` has it too. */
   readonly mask?: string;
+  /** The zone of the calendar functions and literals in its query, such as `Europe/Berlin`. The default is UTC. */
+  readonly timeZone?: string;
   /** The rule is evaluated at each multiple of this interval since the Unix epoch, called a tick. */
   readonly everyMs: number;
   /** A tick reads the records from `tick - windowMs` up to, but not including, `tick`. */

@@ -28,6 +28,8 @@ export interface Observation {
   readonly gapFromMs?: number;
   /** For a rule on groups that fall silent, the {@link alertKeyOf} of those that have records and meet no condition. */
   readonly healthyKeys?: readonly string[];
+  /** If asked for, a count of records for each tick up to this one, oldest first. See `late-records.ts`. */
+  readonly counts?: readonly number[];
 }
 
 export interface Breach {
@@ -154,7 +156,15 @@ function withBreach<Episode extends Partial<Alert>>(
  * do not extend it, or it would never end where pods come and go.
  */
 export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observation: Observation): Transition {
-  const { tickMs, breaches, gapFromMs = Number.POSITIVE_INFINITY, isLate: _, healthyKeys, ...rest } = observation;
+  const {
+    tickMs,
+    breaches,
+    gapFromMs = Number.POSITIVE_INFINITY,
+    isLate: _,
+    counts: __,
+    healthyKeys,
+    ...rest
+  } = observation;
   const isUnknown = observation.unknown !== undefined;
   const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
   const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));

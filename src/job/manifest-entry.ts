@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { Digest, NodeId } from "../base/ids.js";
+import type { Arrival } from "./arrivals.js";
 import type { FilePod } from "./pods.js";
 
 /**
@@ -82,6 +83,8 @@ export interface ReportedFile {
   readonly mtimeMs: number;
   /** The modification time, if the file has grown at its end then, and was not copied. A crash at the end has this time. */
   readonly grewAtMs?: number | undefined;
+  /** Set only for a request with `arrivals`. In order, without overlaps. */
+  readonly arrivals?: readonly Arrival[];
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */

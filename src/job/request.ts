@@ -4,6 +4,7 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import { getOrCreate } from "../base/get-or-create.js";
 import type { Digest, JobId } from "../base/ids.js";
+import type { ArrivalRequest } from "./arrivals.js";
 import { type Extent, extentOf } from "./extent.js";
 import { masksOf } from "./masks.js";
 import type { Submitter } from "./submitter.js";
@@ -49,6 +50,8 @@ export interface JobRequest {
   readonly countsNearMisses?: true;
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */
   readonly repeats?: true;
+  /** Set for the queries of alert rules, in which a record without a timestamp has the time of its arrival. */
+  readonly arrivals?: ArrivalRequest;
   readonly allowIncomplete: boolean;
   /**
    * With `allowIncomplete`, continues without a holder that fails, instead of waiting until the deadline. It is not

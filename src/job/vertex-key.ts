@@ -12,6 +12,7 @@ import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, VertexKey } from "../base/ids.js";
+import { arrivalsWithin } from "./arrivals.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
 import { isListing, type ManifestEntry } from "./manifest-entry.js";
@@ -132,8 +133,9 @@ export class VertexKeys {
   }
 
   #rangeKey(vertex: RangeVertex): VertexKey {
-    const { zone } = this.#fileOf(vertex);
-    const identity = { ...this.#contentOf(vertex), zone, plan: this.#manifest.planDigest };
+    const file = this.#fileOf(vertex);
+    const arrivals = isListing(file) ? undefined : arrivalsWithin(file, rangeOf(vertex, file.scanSize));
+    const identity = { ...this.#contentOf(vertex), zone: file.zone, arrivals, plan: this.#manifest.planDigest };
     return digestOf(canonicalJson(identity)) as string as VertexKey;
   }
 

@@ -182,6 +182,7 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
   const files = fieldsOfFiles(formats, podColumnsOf(state), allComputedNames(state, from));
   return {
     ...files,
+    ...(state.request.arrivals && { hasTime: true }),
     computed: appliedSetsOf(state, from).map((applied) => ({
       ...applied,
       absenceOf: (column) => {

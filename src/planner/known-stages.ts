@@ -32,6 +32,7 @@ const PARAMETERS: Readonly<Record<Exclude<keyof QueryState["request"], "code">, 
   untilOffsetMicros: true,
   returnsUtc: true,
   countsNearMisses: true,
+  arrivals: true,
   timeZone: true,
 };
 

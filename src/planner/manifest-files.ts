@@ -107,7 +107,8 @@ export function manifestListing(listing: DescribedList, isTable: boolean): Manif
 
 function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string): ManifestFile {
   const { description } = file;
-  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation } = description;
+  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, grewAtMs, arrivals } =
+    description;
   return {
     ...holderFields(file),
     path,
@@ -122,7 +123,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     ...(description.hasEmptyText && { hasEmptyText: true }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(description.pod !== undefined && { pod: description.pod }),
-    ...definedOnly({ generation, grewAtMs: description.grewAtMs, listedVersion: description.listedVersion }),
+    ...definedOnly({ generation, grewAtMs, arrivals, listedVersion: description.listedVersion }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
   };

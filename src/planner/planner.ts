@@ -274,7 +274,7 @@ const presumesAppends = (request: JobRequest): boolean =>
   (request.dropsHolders === true && (request.seek ?? listedExtentOf(request)) !== undefined);
 
 function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Extent | undefined): DescribeRequest {
-  const { submitter, format, seek } = request;
+  const { submitter, format, seek, arrivals } = request;
   const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
   // The time range does not apply to a table.
   const mayBeTable = input.isJoined === true && !isKnownJournal(input.source, view);
@@ -289,6 +289,7 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
     ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
     ...(seek?.bisects === true && { bisects: true }),
     ...(extent && !mayBeTable && { extent }),
+    ...(arrivals && { arrivals }),
     ...(submitter && { submitter }),
   };
 }

@@ -1,6 +1,7 @@
 /** The logs that a node may read. No job can read anything outside the node's configured directories. */
 
 import type { Digest } from "../base/ids.js";
+import type { ArrivalRequest } from "../job/arrivals.js";
 import type { Extent } from "../job/extent.js";
 import type { GapSummary } from "../job/gap-summaries.js";
 import type { ListingSummary, Selection, SummaryRequest } from "../job/listed-files.js";
@@ -143,6 +144,8 @@ export interface DescribeRequest {
   readonly bisects?: boolean;
   /** The source may omit the records outside this range. */
   readonly extent?: Extent;
+  /** Asks for the arrivals of each file within `extent`. */
+  readonly arrivals?: ArrivalRequest;
   readonly summary?: SummaryRequest;
   /** If set, the holder lists these instead of `glob`, and returns each file once. */
   readonly selections?: readonly Selection[];

@@ -12,7 +12,7 @@ import { SIGNATURE } from "../series/identity.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
 import type { Explanation, Finding } from "../series/why-model.js";
 import { explainWhy } from "../why/explain-why.js";
-import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
+import { floorTo, type RunRuleQuery, runSearches, zoneOf } from "./rule-query.js";
 import { withoutSource } from "./rule-sql.js";
 
 export interface Evidence {
@@ -57,7 +57,7 @@ export async function* collectEvidence(
   const { condition: test, sources: inputs } = rule;
   // These queries read other fields than the rule, so they can skip old blocks only if they need no counters of them.
   const run: RunQuery = ({ sinceMs, ...request }) =>
-    runRule({ ...request, inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
+    runRule({ ...request, ...zoneOf(rule), inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
   const window = windowOf(rule, tickMs);
   const own =
     test.kind === "sql"
@@ -69,7 +69,7 @@ export async function* collectEvidence(
   const newest = await runSearches(runRule, [search], ([predicate]) => {
     condition = `${predicate} AND ${own}`;
     const sql = `SELECT left(_raw, ${MAX_SAMPLE_CHARACTERS}) FROM records() WHERE ${condition} ORDER BY _time DESC, _offset DESC LIMIT ${MAX_SAMPLES}`;
-    return { sql, inputs, ...window, seek: { sinceMs: window.sinceMs } };
+    return { sql, inputs, ...zoneOf(rule), ...window, seek: { sinceMs: window.sinceMs } };
   });
   if (newest.table.rows.length === 0) return;
   yield { samples: newest.table.rows.map(([raw]) => `${raw}`).reverse() };

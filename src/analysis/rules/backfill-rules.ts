@@ -1,13 +1,12 @@
 /** Evaluates the ticks that rules have missed, with few queries and for a limited time. */
 
-import type { AlertRule } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import { evaluateRules, observationAt, observeRules } from "./evaluate-rules.js";
 import { MAX_QUERIES } from "./observe-sql.js";
-import type { RunRuleQuery, TickSpan } from "./rule-query.js";
+import type { EvaluatedRule, RunRuleQuery, TickSpan } from "./rule-query.js";
 
 interface Backfill {
-  readonly rule: AlertRule;
+  readonly rule: EvaluatedRule;
   /** The ticks that remain, oldest first. */
   ticksMs: readonly number[];
   readonly observations: Observation[];
@@ -24,7 +23,7 @@ const isOpen = ({ ticksMs }: Backfill): boolean => ticksMs.length > 0;
  * evaluates at least one. A query that fails makes its ticks unknown, and ends the rule's backfill.
  */
 export async function backfillRules(
-  rules: readonly AlertRule[],
+  rules: readonly EvaluatedRule[],
   missedMs: readonly (readonly number[])[],
   run: RunRuleQuery,
   hasTime: () => boolean,

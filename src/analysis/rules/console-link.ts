@@ -27,6 +27,7 @@ export function consoleLink(consoleUrl: string, rule: AlertRule, { state, tickMs
     condition.kind === "sql"
       ? linkTo("query", [
           ["sql", withClockAt(condition.sql, tickMs)],
+          ...(rule.timeZone === undefined ? [] : [["zone", rule.timeZone] as const]),
           ...(sourcesOfRuleSql(condition.sql).length === 0 ? inputs : []),
           ...range(windowOf(rule, tickMs).sinceMs).slice(condition.ignoresWindow === true ? 1 : 0),
         ])

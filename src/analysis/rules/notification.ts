@@ -11,6 +11,7 @@ import type { AlertEvent } from "../../job/alert-status.js";
 import { type Evidence, windowOf } from "./alert-evidence.js";
 import { consoleLink } from "./console-link.js";
 import { describeRule, ruleDuration } from "./describe-rule.js";
+import { zoneOf } from "./rule-query.js";
 import { sourcesOfRuleSql } from "./rule-sql.js";
 
 export interface Notification {
@@ -137,5 +138,6 @@ function commandOf(rule: AlertRule, { state, tickMs, alert, isTest }: AlertEvent
     const isAbsence = condition.kind === "threshold" && (alert.value ?? 0) < (condition.below ?? 0);
     return ["search", condition.search, ...sources, ...(isAbsence ? ["-n", "20"] : window)];
   })();
-  return ["logmr", ...words].map(shellWord).join(" ");
+  const { timeZone } = zoneOf(rule);
+  return ["logmr", ...words, ...(timeZone === undefined ? [] : ["--tz", timeZone])].map(shellWord).join(" ");
 }

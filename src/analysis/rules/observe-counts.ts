@@ -7,14 +7,14 @@
  * late.
  */
 
-import { countBefore } from "../../base/binary-search.js";
-import { sqlBucket } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import { MAX_PREDICATE_BYTES, parseSearch, SearchCompiler } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
 import { type GapTimes, gapsOfNotes, mayFeignDeviation, missingMs } from "../../job/gaps.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
+import { intervalCounts, type RangeCounter, rangeCounter } from "./bucket-counts.js";
 import {
+  bucketSql,
   type Caveats,
   caveatsOf,
   exceeds,
@@ -29,6 +29,7 @@ import {
   testsLevel,
   UNLEVELED,
   withLevelNote,
+  zoneOf,
 } from "./rule-query.js";
 
 export type CountRule = AlertRule & { readonly condition: ThresholdCondition | AnomalyCondition };
@@ -53,7 +54,14 @@ const reachOf = ({ condition, windowMs }: CountRule): number =>
 
 /** Rules with the same key share a scan. */
 export const scanKeyOf = (rule: CountRule): string =>
-  JSON.stringify([rule.sources, rule.everyMs, stepOf(rule), rule.condition.kind, rule.windowMs > LONG_WINDOW_MS]);
+  JSON.stringify([
+    rule.sources,
+    rule.everyMs,
+    stepOf(rule),
+    rule.condition.kind,
+    rule.windowMs > LONG_WINDOW_MS,
+    zoneOf(rule),
+  ]);
 
 /** Returns an observer or an error for each rule. The rules must have the same {@link scanKeyOf}. */
 export async function observeCounts(
@@ -86,21 +94,23 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
   const reachMs = Math.max(...rules.map(reachOf));
   const stableMs = Math.max(reachMs, MIN_STABLE_TICKS * first.everyMs);
   const stepMs = stepOf(first);
-  const sinceMs = floorTo(floorTo(span.firstMs - reachMs, stableMs), stepMs);
+  const sinceMs = floorTo(
+    floorTo(
+      Math.min(span.firstMs - reachMs, (span.countsFromMs ?? span.firstMs) - Math.min(first.everyMs, reachMs)),
+      stableMs,
+    ),
+    stepMs,
+  );
   const searches = [...new Set(rules.map(({ condition }) => condition.search))].sort();
   const levels = searches.some(testsLevel) ? `, ${UNLEVELED}, count(*)` : "";
   const isBounded = span.lastMs > span.firstMs && span.isRecent !== true;
   const result = await runSearches(run, searches, (predicates) => {
     const counts = predicates.map((predicate) => `${FILTER}${predicate})`).join("");
-    const sql = `SELECT ${sqlBucket(stepMs / 1000)}${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
+    const sql = `SELECT ${bucketSql(first, stepMs)}${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
     return { sql, inputs: first.sources, sinceMs, ...(isBounded && { untilMs: span.lastMs }) };
   });
-  const startsMs = result.table.rows.map(([start]) => msOf(start));
-  const counterOf = (index: number): RangeCounter =>
-    rangeCounter(
-      startsMs,
-      result.table.rows.map((row) => Number(row[index + 1] ?? 0)),
-    );
+  const { rows } = result.table;
+  const counterOf = (index: number): RangeCounter => rangeCounter(rows, index + 1);
   const [unleveled, total] = [counterOf(searches.length), counterOf(searches.length + 1)];
   const gaps = gapsOfNotes(result.status.typedNotes);
   return rules.map((rule) => {
@@ -112,7 +122,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     const range = [span.firstMs - rule.windowMs, span.lastMs] as const;
     const common = testsLevel(condition.search) ? withLevelNote(known, unleveled(...range), total(...range)) : known;
     if (condition.kind === "anomaly")
-      return anomalyObserver(rule, count, { oldestMs: startsMs[0], gaps }, span, common);
+      return anomalyObserver(rule, count, { oldestMs: rows[0] && msOf(rows[0][0]), gaps }, span, common);
     // Missing records can only raise a count.
     const bounds = common.unknown === undefined ? condition : { ...condition, below: 0 };
     return (tickMs) => {
@@ -123,20 +133,11 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
         tickMs,
         value,
         breaches: exceeds(value, { ...bounds, below }) ? [{ labels: {}, value }] : [],
+        ...(span.countsFromMs !== undefined && { counts: intervalCounts(rule, count, span.countsFromMs, tickMs) }),
         ...common,
       };
     };
   });
-}
-
-type RangeCounter = (fromMs: number, untilMs: number) => number;
-
-/** Returns a function that sums the buckets that start in a half-open range. `startsMs` must be sorted. */
-function rangeCounter(startsMs: readonly number[], counts: readonly number[]): RangeCounter {
-  let total = 0;
-  const totals = [0, ...counts.map((count) => (total += count))];
-  const totalBefore = (ms: number): number => totals[countBefore(startsMs, (startMs) => startMs < ms)] ?? 0;
-  return (fromMs, untilMs) => totalBefore(untilMs) - totalBefore(fromMs);
 }
 
 /** Judges the last complete window at a multiple of its length. `oldestMs` is where the logs begin. */

@@ -18,6 +18,7 @@ import {
 import type { AlertRule, Labels, SqlCondition } from "../../job/alert-rule.js";
 import { alertKeyOf, type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { runCounted } from "./counted-query.js";
 import { valueMaskOf } from "./rule-format.js";
 import {
   type Caveats,
@@ -108,7 +109,7 @@ class SqlRule {
   }
 
   /** Runs one query per tick. */
-  async eachWindow({ firstMs, lastMs, skips }: TickSpan): Promise<Observer> {
+  async eachWindow({ firstMs, lastMs, skips, countsFromMs }: TickSpan): Promise<Observer> {
     const { everyMs, windowMs } = this.#rule;
     const strideMs = everyMs * Math.ceil(((lastMs - firstMs) / everyMs + 1) / MAX_QUERIES);
     const observations: (Observation | undefined)[] = [];
@@ -119,9 +120,14 @@ class SqlRule {
       }
       const sql = withLimit(withClockAt(this.#sql, tickMs), MAX_ROWS + 1);
       const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
-      const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
+      const request = { sql, inputs: this.#inputs, ...since, untilMs: tickMs };
+      const { result, ...counted } =
+        countsFromMs === undefined
+          ? { result: await this.#run(request) }
+          : await runCounted({ rule: this.#rule, request, windowed: windowedSql(this.#sql), countsFromMs }, this.#run);
       observations.push({
         tickMs,
+        ...counted,
         ...this.#observeAt(tickMs, result.table.columns, result.table.rows, caveatsOf(result, this.#sql)),
       });
     }
@@ -144,7 +150,7 @@ class SqlRule {
   async allWindows({ firstMs, lastMs }: TickSpan): Promise<Observer | undefined> {
     const { everyMs, windowMs } = this.#rule;
     const windowed = windowedSql(this.#sql);
-    const alignments = windowMs / gcd(windowMs, everyMs);
+    const alignments = Math.min(windowMs / gcd(windowMs, everyMs), (lastMs - firstMs) / everyMs + 1);
     if (windowed === undefined || alignments > MAX_QUERIES) return undefined;
     const inputs = this.#inputs;
     if (!windowed.isGrouped) {

@@ -7,6 +7,7 @@ import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { usesCurrentTime, withExplicitJoins } from "../../engine/front/sql.js";
+import { timeZoneNamed } from "../../engine/front/time.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { parseMaskChoice } from "../../job/default-mask.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
@@ -36,7 +37,7 @@ const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
 const LABEL_NAME = /^[A-Za-z_]\w*$/;
 const RULE_KEYS = [
   ...["name", "search", "sql", "sources", "every", "window", "above", "below", "anomaly", "new-pattern"],
-  ...["for", "keep_firing_for", "allow-missing", "notify", "labels", "description", "mask"],
+  ...["for", "keep_firing_for", "allow-missing", "notify", "labels", "description", "mask", "tz"],
 ];
 
 /** Throws a YamlError with the line of the first mistake. */
@@ -105,6 +106,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     ...(keepFiringMs > 0 && { keepFiringMs }),
     ...allowanceOf(rule),
     ...maskOf(rule),
+    ...timeZoneOf(rule),
     notify: [...new Set(notify)],
     labels: labelsOf(rule),
     ...(description !== undefined && { description: shortened(rule, "description", description) }),
@@ -181,6 +183,13 @@ function maskOf(rule: Mapping): Pick<AlertRule, "mask"> {
   } catch (error) {
     throw rule.mistake("mask", messageOf(error));
   }
+}
+
+function timeZoneOf(rule: Mapping): Pick<AlertRule, "timeZone"> {
+  const timeZone = rule.text("tz");
+  if (timeZone === undefined) return {};
+  if (timeZoneNamed(timeZone) !== undefined) return { timeZone };
+  throw rule.mistake("tz", `"tz" is "${timeZone}"; expected a time zone such as Europe/Berlin or UTC`);
 }
 
 function boundsOf(rule: Mapping): Bounds {

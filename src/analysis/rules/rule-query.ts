@@ -3,10 +3,12 @@
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { nameList } from "../../base/name-list.js";
+import { sqlBucket } from "../../base/sql-text.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
 import { fieldTestsOf, parseSearch, SearchCompiler, type SearchScope } from "../../engine/front/search.js";
-import type { Bounds } from "../../job/alert-rule.js";
+import type { AlertRule, Bounds } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
+import type { ArrivalRequest } from "../../job/arrivals.js";
 import { type Note, type NoteCode, noteFileList, noteTexts } from "../../job/note.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { Seek } from "../../job/request.js";
@@ -23,7 +25,15 @@ export interface RuleRequest extends AnalysisRequest {
   readonly seek?: Seek;
   /** See `JobRequest.dropsHolders`. */
   readonly dropsHolders?: true;
+  /** See `JobRequest.arrivals`. A backtest has none. */
+  readonly arrivals?: Omit<ArrivalRequest, "tickMs">;
+  /** See `JobRequest.timeZone` and `returnsUtc`. */
+  readonly timeZone?: string;
+  readonly returnsUtc?: true;
 }
+
+/** A rule to evaluate. `appliedMs` is the Unix time from which it counts undated records, and is absent in a backtest. */
+export type EvaluatedRule = AlertRule & { readonly appliedMs?: number | undefined };
 
 export interface RuleResult extends AnalysisResult {
   readonly status: Pick<JobStatus, "state" | "missing"> &
@@ -56,6 +66,8 @@ export interface TickSpan {
   readonly lastMs: number;
   /** Whether the span ends near the present, so that a query need not exclude later records. */
   readonly isRecent?: boolean;
+  /** If set, the observation of the last tick has the `counts` from this tick on. */
+  readonly countsFromMs?: number | undefined;
   /** Called before each query that observes only one tick. The observer must not be called for a tick that was skipped. */
   readonly skips?: (tickMs: number) => boolean;
 }
@@ -64,6 +76,18 @@ export interface TickSpan {
 export type Observer = (tickMs: number) => Observation;
 
 export const floorTo = (ms: number, stepMs: number): number => Math.floor(ms / stepMs) * stepMs;
+
+/** Returns the rule's zone if its query can depend on one. Other searches share their scans, whatever their zones. */
+export const zoneOf = ({ timeZone, condition }: AlertRule): Pick<RuleRequest, "timeZone" | "returnsUtc"> =>
+  timeZone !== undefined && timeZone !== "UTC" && (condition.kind === "sql" || /\d{4}-\d\d-\d\d/.test(condition.search))
+    ? { timeZone, returnsUtc: true }
+    : {};
+
+/** Returns SQL for the start of a record's bucket, in Unix microseconds or as a timestamp. Ticks do not follow the rule's zone. */
+export const bucketSql = (rule: AlertRule, stepMs: number): string =>
+  zoneOf(rule).timeZone === undefined
+    ? sqlBucket(stepMs / 1000)
+    : `epoch_ms(date_trunc('second', _time)) // ${stepMs} * ${stepMs * 1000}`;
 
 export const gcd = (left: number, right: number): number => (right === 0 ? left : gcd(right, left % right));
 
@@ -97,7 +121,7 @@ export function caveatsOf({ status, isLate }: RuleResult, text: string): Caveats
   const note = [
     unlabeled === undefined ? [] : `the labels of ${unlabeled.parameters.pods} are unknown`,
     absentLabel === undefined ? [] : `no pod has the label "${absentLabel}"`,
-    undated === undefined ? [] : `records in ${noteFileList(undated)} have no timestamp, so the rule ignores them`,
+    undated === undefined ? [] : `records in ${noteFileList(undated)} have no timestamp, so a replay ignores them`,
     unleveled === undefined ? [] : `records in ${noteFileList(unleveled)} have no level`,
     missed === undefined || !isMissed
       ? []

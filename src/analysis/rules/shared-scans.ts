@@ -2,12 +2,15 @@
 
 import { OverloadError, type RuleRequest, type RuleResult, type RunRuleQuery } from "./rule-query.js";
 
-const MAX_QUERIES_PER_SCAN = 32;
+/** A rule has up to two. */
+const MAX_QUERIES_PER_SCAN = 60;
 /** These notes depend on the SQL, and a job does not say which of its queries caused them. */
 const QUERY_NOTES: ReadonlySet<string> = new Set(["pod-labels-unknown", "no-such-label"]);
 
 interface Batch {
   readonly queries: string[];
+  /** The number of requests that they belong to. */
+  requests: number;
   /** Undefined if each query must run alone. */
   readonly result: Promise<RuleResult | undefined>;
 }
@@ -19,24 +22,33 @@ export function sharingScans(run: RunRuleQuery): RunRuleQuery {
     const queries: string[] = [];
     const result = Promise.resolve().then(() => {
       batches.delete(key);
-      return queries.length > 1 ? runTogether(run, { ...request, also: queries.slice(1) }) : undefined;
+      return batch.requests > 1 ? runTogether(run, { ...request, also: queries.slice(1) }) : undefined;
     });
-    return { queries, result };
+    const batch: Batch = { queries, requests: 0, result };
+    return batch;
   };
   const share = async (request: RuleRequest): Promise<RuleResult> => {
-    if (request.also !== undefined || request.inputs.length === 0) return await run(request);
+    const { sql, also = [] } = request;
+    if (also.length > 1 || request.inputs.length === 0) return await run(request);
     // A job notes missing levels or clients only if its first query reads them.
     const key = JSON.stringify({
       ...request,
+      also: undefined,
       sql: [/_level/i, /_client/i, /_user/i].map((name) => name.test(request.sql)),
     });
     const batch = batches.get(key) ?? open(key, request);
-    const index = batch.queries.push(request.sql) - 1;
+    batch.requests += 1;
+    const indexes = [sql, ...also].map((one) =>
+      batch.queries.includes(one) ? batch.queries.indexOf(one) : batch.queries.push(one) - 1,
+    );
     if (batch.queries.length < MAX_QUERIES_PER_SCAN) batches.set(key, batch);
     else batches.delete(key);
     const result = await batch.result;
-    const own = index === 0 ? result : result?.also[index - 1];
-    return result === undefined || own === undefined ? await run(request) : { ...result, table: own.table, also: [] };
+    const answers = result === undefined ? [] : [{ table: result.table, groups: result.stats.groups }, ...result.also];
+    const [own, ...others] = indexes.flatMap((index) => answers[index] ?? []);
+    return result === undefined || own === undefined
+      ? await run(request)
+      : { ...result, table: own.table, also: others };
   };
   return Object.assign(share, { scope: run.scope });
 }

@@ -7,7 +7,7 @@ import { DAY_MS, msOf } from "../../base/time-units.js";
 import { type WindowedSql, withLimit } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Value } from "../../job/result.js";
-import { floorTo, type RuleResult, type RunRuleQuery, type TickSpan } from "./rule-query.js";
+import { bucketSql, floorTo, type RuleResult, type RunRuleQuery, type TickSpan } from "./rule-query.js";
 
 /** Of groups and days. */
 export const MAX_KNOWN_GROUPS = 30_000;
@@ -22,13 +22,14 @@ export interface KnownGroups {
 }
 
 export async function knownGroups(
-  { windowMs }: AlertRule,
+  rule: AlertRule,
   { keyedBy }: WindowedSql,
   { firstMs, inputs }: Pick<TickSpan, "firstMs"> & { readonly inputs: readonly string[] },
   run: RunRuleQuery,
 ): Promise<KnownGroups> {
+  const { windowMs } = rule;
   const baselineMs = (tickMs: number): number => floorTo(tickMs - windowMs, DAY_MS) - DAY_MS;
-  const sql = withLimit(keyedBy("date_trunc('day', _time)", "min(_time)"), MAX_KNOWN_GROUPS);
+  const sql = withLimit(keyedBy(bucketSql(rule, DAY_MS), "min(_time)"), MAX_KNOWN_GROUPS);
   const result = await run({ sql, inputs, sinceMs: baselineMs(firstMs) });
   const sightings = result.table.rows.map((row) => ({ row, timeMs: msOf(row.at(-1)) }));
   return {

@@ -5,6 +5,7 @@ import type { AlertRule, Receiver } from "../../job/alert-rule.js";
 import type { AlertEvent, Observation } from "../../job/alert-status.js";
 import type { View } from "../member.js";
 import type { AppliedRule, Applier, Entry } from "./entries.js";
+import type { LateCheck } from "./late-watch.js";
 import type { Observed } from "./rule-progress.js";
 
 /** The node's situation when it handles an input. */
@@ -95,6 +96,9 @@ export type AlertEffect =
       readonly tickMs: number;
       /** For each rule, the earlier ticks to evaluate as well if `tickMs` has all logs, oldest first. */
       readonly missedMs: readonly (readonly number[])[];
+      /** For each rule, when it was applied, in Unix milliseconds. */
+      readonly appliedMs: readonly number[];
+      readonly lateChecks: readonly LateCheck[];
       /** Set if the tick is evaluated again, to a value that differs from that of earlier attempts. */
       readonly retry?: number;
     }

@@ -10,6 +10,7 @@ import type { RuleState, RuleStatus } from "../../job/alert-status.js";
 import type { Dashboard, Panel, View } from "../../job/dashboard.js";
 import type { Mask } from "../../job/masks.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
+import type { LateState } from "./late-watch.js";
 import { mergeNotifications, type Notification } from "./notifications.js";
 import { mergeSilences, type Silence } from "./silences.js";
 
@@ -50,6 +51,8 @@ export interface Evaluation {
   readonly isOverloaded?: true;
   /** Set while ticks await a backfill. */
   readonly gap?: Gap;
+  /** Absent in the evaluations of version 0.9. */
+  readonly late?: LateState;
 }
 
 /** The ticks up to the latest one that lacked logs or were skipped. */

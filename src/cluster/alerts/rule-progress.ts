@@ -18,6 +18,7 @@ import {
 import type { Protocol } from "../protocol.js";
 import type { LiveRule } from "./alert-table.js";
 import type { Evaluation, Gap } from "./entries.js";
+import { type LateCheck, LateWatch } from "./late-watch.js";
 
 /** The number of values kept per rule: one hour at the default interval. */
 const MAX_RECENT = 120;
@@ -30,9 +31,11 @@ const CATCHING_UP = "earlier ticks are not evaluated yet";
 export interface Observed {
   readonly latest: Observation;
   readonly earlier: readonly Observation[];
+  /** The ticks that were evaluated again, because records have arrived late. */
+  readonly corrected?: readonly Observation[];
 }
 
-export interface Advance extends Transition, Pick<Evaluation, "recent" | "gap" | "isOverloaded"> {
+export interface Advance extends Transition, Pick<Evaluation, "recent" | "gap" | "isOverloaded" | "late"> {
   /** The complete observations within `gap`, which the next backfill need not repeat. */
   readonly backfilled?: readonly Observation[];
 }
@@ -89,6 +92,11 @@ export class RuleProgress {
     return ticks.filter((each) => !known.has(each));
   }
 
+  /** Returns what an evaluation of `tickMs` needs to find late records. */
+  lateCheck(tickMs: number): LateCheck {
+    return this.#lateWatch.checkAt(tickMs, this.#mayCorrect(tickMs));
+  }
+
   /** False if the tick has been evaluated in the meantime, or if a retry still lacks logs. */
   isAdvancedBy({ tickMs, unknown }: Observation): boolean {
     if (this.#last === undefined || tickMs > this.#last.status.tickMs) return true;
@@ -99,7 +107,30 @@ export class RuleProgress {
    * Applies observations to `previous`, which may stem from an earlier version of the rule. `latestMs` is how long the latest
    * tick took without the backfill.
    */
-  advance(previous: RuleStatus | undefined, { latest, earlier }: Observed, latestMs: number): Advance {
+  advance(previous: RuleStatus | undefined, observed: Observed, latestMs: number): Advance {
+    const { latest, corrected = [] } = observed;
+    if (previous !== undefined && latest.unknown === undefined && this.#mayCorrect(latest.tickMs)) {
+      const { observations, ...advance } = this.#lateWatch.advance(previous, latest, corrected);
+      return { ...advance, recent: this.#recentValues(observations, latest) };
+    }
+    const advance = this.#advanceAfterGap(previous, observed, latestMs);
+    return { ...advance, late: this.#lateWatch.after(latest, advance) };
+  }
+
+  /** Whether the tick directly follows a complete one. Otherwise, late records wait for the next tick. */
+  #mayCorrect(tickMs: number): boolean {
+    const last = this.#last;
+    return (
+      last !== undefined && last.isOverloaded !== true && tickMs === this.nextMs && this.#gapAt(tickMs) === undefined
+    );
+  }
+
+  get #lateWatch(): LateWatch {
+    return new LateWatch({ ...this.#entry.value.rule, ...this.#timing }, this.#last?.late, this.#firstMs);
+  }
+
+  /** Also applies the first tick of a rule, and those of an overloaded one. */
+  #advanceAfterGap(previous: RuleStatus | undefined, { latest, earlier }: Observed, latestMs: number): Advance {
     const { tickMs } = latest;
     const gap = this.#gapAt(tickMs);
     if (latest.unknown !== undefined) return this.#withGap(previous, latest, { fromMs: tickMs, ...gap, failures: 0 });
@@ -138,7 +169,8 @@ export class RuleProgress {
   fireEarly(previous: RuleStatus | undefined, latest: Observation): Advance | undefined {
     const gap = latest.unknown === undefined ? this.#gapAt(latest.tickMs) : undefined;
     const advance = gap && this.#catchingUp(previous, latest, gap);
-    return advance?.events.length === 0 ? undefined : advance;
+    if (advance === undefined || advance.events.length === 0) return undefined;
+    return { ...advance, late: this.#lateWatch.after(latest, advance) };
   }
 
   /** Fires only the alerts that do not depend on earlier ticks, and resolves none. No logs are missing, so no event says so. */

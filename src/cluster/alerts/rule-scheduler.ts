@@ -143,6 +143,8 @@ export class RuleScheduler {
       applier: rules[0]?.value.applier,
       rules: rules.map(({ value }) => value.rule),
       missedMs: batch.map(({ progress }) => progress.missedTicks(tickMs)),
+      appliedMs: rules.map(({ value }) => value.appliedMs),
+      lateChecks: batch.map(({ progress }) => progress.lateCheck(tickMs)),
       ...((isRetry || wasCanceled) && { retry: Math.round(wallMs) }),
     });
   }

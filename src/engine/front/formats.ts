@@ -106,7 +106,7 @@ export {
   isReservedName,
 } from "../formats/model/computed-fields.js";
 export { customNameOf, fieldSetsOf, withFieldSets, withoutFieldSets } from "../formats/model/field-set-prefix.js";
-export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
+export { COMMON_FIELDS, fieldNamed, isWrapperTimed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export type { ClockStep } from "../formats/model/format-spec.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";

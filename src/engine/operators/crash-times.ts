@@ -13,7 +13,7 @@ import { monthOf } from "../formats/definitions/known/yearless-logs.js";
 import { runFieldProgram } from "../formats/interpreter/field-program.js";
 import { splitLines } from "../formats/lines/lines.js";
 import { CRASH_REACH_BYTES, hasCrashRule } from "../formats/lines/record-shapes.js";
-import type { Format } from "../formats/model/format.js";
+import { type Format, isWrapperTimed } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import type { FieldColumns } from "./field-columns.js";
@@ -69,9 +69,8 @@ export class CrashTimes {
 
   /** Returns undefined unless the plan reads a time that a crash can lack. `unparsed` must have the rows of each batch. */
   static of(batch: Batch, format: Format, fields: FieldColumns, unparsed: () => SavedRows): CrashTimes | undefined {
-    const isWrapperTimed =
-      format.joins?.entries !== undefined || format.fields.some(({ name }) => name === "container_time");
-    if (!hasCrashRule(format) || isWrapperTimed || canonicalOrigins(format)._time.length === 0) return undefined;
+    if (!hasCrashRule(format) || isWrapperTimed(format) || canonicalOrigins(format)._time.length === 0)
+      return undefined;
     const names = canonicalOrigins(format)._time[0] === "time" ? [RECORD_TIME, "time"] : [RECORD_TIME];
     const columns = names.flatMap((name) => fields.find(name) ?? []);
     const times = columns.filter(({ type, isConstant }) => type === "timestamp" && isConstant !== true);

@@ -18,8 +18,9 @@ import { RECORD_TEXT } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import { adaptiveParser, type Parser } from "../operators/adaptive-rows.js";
+import { ArrivalTimes } from "../operators/arrival-times.js";
 import { uncolorStep } from "../operators/cleanup-steps.js";
-import type { CrashTimes } from "../operators/crash-times.js";
+import type { CrashEvidence, CrashTimes, ScannedText } from "../operators/crash-times.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
 import { FieldColumns } from "../operators/field-columns.js";
@@ -44,6 +45,7 @@ import { TextJoiner } from "../operators/text-joiner.js";
 import { collectFindings } from "../operators/type-checks.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
 import { type Expression, inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
+import type { ScannedFile } from "../plan-ranges.js";
 import { timeFieldOf, timeLimitsOf } from "../plan-time.js";
 import type { PlanGroups } from "./plan-groups.js";
 import { SampledRows, sampleConditionOf } from "./sampled-rows.js";
@@ -101,6 +103,9 @@ function splitAtSample(given: readonly PlanGroups[], format: Format, isOfSample:
   return { groupings, names, allNames: new Set(namesOf(all)), condition, sampled: given.filter(isSampled) };
 }
 
+const csvRuleOf = ({ required: [start] }: Format): RowKind["csv"] =>
+  start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
+
 export class BatchProgram {
   readonly parts: ProgramParts;
   /** While this is set, it runs the parser, in order to store its output. `parse` returns whether the batch has stray records. */
@@ -131,6 +136,7 @@ export class BatchProgram {
   readonly inheritedTimes: InheritedTimes | undefined;
   /** Undefined unless crashes get the time of the preceding record, and the scan reads it. */
   readonly #crashTimes: CrashTimes | undefined;
+  readonly #arrivalTimes: ArrivalTimes | undefined;
   /** Set if some plans read a sample. `program` runs those, and this one parses only what the others need. */
   readonly sample: { readonly rows: SampledRows; readonly program: BatchProgram } | undefined;
   readonly readsBack: boolean;
@@ -181,9 +187,7 @@ export class BatchProgram {
     const join = format.joins ?? (readsTraces ? format.traceJoin : undefined);
     this.joiner = join && new TextJoiner(batch, join);
     this.elements = format.elements;
-    const [start] = format.required;
-    this.csv =
-      start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
+    this.csv = csvRuleOf(format);
     this.#format = format.name;
     this.#uncolor = uncolorStep(batch, format);
     this.#skipsNuls = skipsNuls(format);
@@ -207,6 +211,7 @@ export class BatchProgram {
     const adaptive = this.#adaptiveParser(parser, plan);
     this.sample = condition && this.#sampleOf(condition, sampled, format);
     this.#crashTimes = adaptive.crashTimes;
+    this.#arrivalTimes = ArrivalTimes.of(batch, this.#fields, this.#ignored);
     this.readsBack = adaptive.crashTimes !== undefined || this.sample?.program.readsBack === true;
     const parse = this.#recorded(format, adaptive.parse);
     this.#parse = takesStrays ? withStrayRows(batch, { ...parser, parse }) : parse;
@@ -284,10 +289,11 @@ export class BatchProgram {
     this.sample?.program.setOrigin(fileName, nodeName, nodeZone, pod);
   }
 
-  /** Call it before each range. See {@link CrashTimes.begin}. */
-  beginCrashes(...readers: Parameters<CrashTimes["begin"]>): void {
-    this.#crashTimes?.begin(...readers);
-    this.sample?.program.beginCrashes(...readers);
+  /** Call it before each range. It supplies what dates the records without a timestamp. */
+  beginUndated(text: ScannedText, file: CrashEvidence & Pick<ScannedFile, "arrivals">): void {
+    this.#crashTimes?.begin(text, file);
+    if (this.#arrivalTimes !== undefined) this.#arrivalTimes.arrivals = file.arrivals ?? [];
+    this.sample?.program.beginUndated(text, file);
   }
 
   beforeDiscard(line: Address): void {
@@ -323,6 +329,7 @@ export class BatchProgram {
     const { malformedFields: malformedBefore, dropped: droppedBefore } = failures;
     failures.dropped = [];
     this.inheritedTimes?.saveLines(rows);
+    this.#arrivalTimes?.saveLines(rows, origin - this.fileStart);
     this.sample?.rows.save(rows);
     if (mayHaveNuls && this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin, linesBefore);
@@ -348,6 +355,8 @@ export class BatchProgram {
   /** Like {@link run}, for a batch whose columns and `live` are already filled. */
   runParsed(rows: number, failures: ScanFailures): number {
     this.zoneMap?.add(rows);
+    // Time summaries serve other queries too, so they must not see arrivals.
+    this.#arrivalTimes?.fill(rows, this.#crashTimes?.undatedRows ?? []);
     this.nearMisses?.count(rows, failures);
     return this.#steps.run(rows, failures);
   }

@@ -55,12 +55,13 @@ export class EvaluationJobs {
   }
 
   /** Rejects with the reason if the job is refused or fails. Nodes that run the same query for a tick share one job. */
-  async run({ inputs, ...query }: RuleRequest, occasion: Occasion): Promise<RuleQueryResult> {
+  async run({ inputs, arrivals, ...query }: RuleRequest, occasion: Occasion): Promise<RuleQueryResult> {
     const { applier, tickMs, everyMs, retry, isEvidence, signal } = occasion;
     const name = isEvidence ? EVIDENCE_SUBMITTER : RULES_SUBMITTER;
     const request: JobRequest = {
       ...query,
       ...(inputs.length > 0 && { inputs }),
+      ...(arrivals && { arrivals: { ...arrivals, tickMs } }),
       allowIncomplete: true,
       ...(isEvidence && { dropsHolders: true }),
       deadlineMs: Math.min(MAX_DEADLINE_MS, Math.max(MIN_DEADLINE_MS, everyMs)),

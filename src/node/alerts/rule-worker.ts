@@ -3,15 +3,19 @@
 import { setMaxListeners } from "node:events";
 import { backfillRules } from "../../analysis/rules/backfill-rules.js";
 import { evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
-import type { Applier } from "../../cluster/alerts/entries.js";
+import type { AppliedRule, Applier } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
+import type { Observation } from "../../job/alert-status.js";
+import { lateTicksOf } from "../../job/late-records.js";
 import type { Clock } from "../../ports/clock.js";
-import type { RuleWorker } from "./alert-driver.js";
+import type { EffectOf, RuleWorker } from "./alert-driver.js";
 import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
 import type { Notifier } from "./notify/notifier.js";
 
 /** A backfill starts queries for this part of its rules' interval, and continues after the next tick. */
 const BACKFILL_SHARE = 1 / 2;
+/** The alerts of the newest tick wait for a correction, which therefore starts queries for at most this long. */
+const MAX_CORRECTION_MS = 5000;
 
 /** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. */
 export function ruleWorker(
@@ -30,51 +34,98 @@ export function ruleWorker(
       return result;
     };
   };
+  const evidenceRunner = ({ rule, applier, appliedMs }: AppliedRule, tickMs: number): RunRuleQuery => {
+    const run = runner({ applier, tickMs, everyMs: rule.everyMs, isEvidence: true });
+    return (query, signal) => run({ ...query, arrivals: { sinceMs: appliedMs } }, signal);
+  };
   return {
-    evaluate: ({ rules, applier, tickMs, missedMs, retry }, events) => {
+    evaluate: (task, events) => {
+      const { applier, tickMs, retry } = task;
       const sources = new Set<string>();
       const abandoned = new AbortController();
       const { signal } = abandoned;
       // Each waiting or running query of the group listens.
       setMaxListeners(0, signal);
-      const everyMs = rules[0]?.everyMs ?? 0;
+      const everyMs = task.rules[0]?.everyMs ?? 0;
       const run = runner({ applier, tickMs, everyMs, retry, signal }, sources);
-      const observe = async (): Promise<readonly Observed[]> => {
-        const observations = await evaluateRules(rules, tickMs, run);
-        signal.throwIfAborted();
-        const wanted = observations.map(({ unknown }, index) => (unknown === undefined ? (missedMs[index] ?? []) : []));
-        if (wanted.some(({ length }) => length > 0)) events.onBackfilling({ observations, sources: [...sources] });
-        const endMs = clock.nowMs() + everyMs * BACKFILL_SHARE;
-        const earlier = await backfillRules(rules, wanted, run, () => clock.nowMs() < endMs);
-        return observations.map((latest, index) => ({ latest, earlier: earlier[index] ?? [] }));
-      };
       // A rule is replicated, so an exception that ended this process would end the next owner too.
-      void observe()
+      void observe(task, run, {
+        clock,
+        signal,
+        onBackfilling: (observations) => events.onBackfilling({ observations, sources: [...sources] }),
+      })
         .catch((error: unknown) =>
-          rules.map(() => ({ latest: { tickMs, value: null, breaches: [], unknown: String(error) }, earlier: [] })),
+          task.rules.map(() => ({
+            latest: { tickMs, value: null, breaches: [], unknown: String(error) },
+            earlier: [],
+          })),
         )
         .then((observed) => signal.aborted || events.onDone(observed, [...sources]));
       return () => abandoned.abort();
     },
-    notify: ({ applied: { rule, applier }, event, receiver }, onAttempt) => {
+    notify: ({ applied, event, receiver }, onAttempt) => {
       const withdrawn = new AbortController();
-      const run = runner({ applier, tickMs: event.tickMs, everyMs: rule.everyMs, isEvidence: true });
+      const run = evidenceRunner(applied, event.tickMs);
       let error = "the notification could not be sent";
       const onError = (message: string, willRetry: boolean): void => {
         error = message;
         if (willRetry) onAttempt({ outcome: "pending", error });
       };
       void notifier
-        .send(rule, event, receiver, run, { signal: withdrawn.signal, onError })
+        .send(applied.rule, event, receiver, run, { signal: withdrawn.signal, onError })
         .catch(() => false)
         .then((isSent) => onAttempt(isSent ? { outcome: "sent" } : { outcome: "failed", error }));
       return () => withdrawn.abort();
     },
-    refresh: ({ applied: { rule, applier }, events, receiver }) => {
-      const run = runner({ applier, tickMs: events[0]?.tickMs ?? 0, everyMs: rule.everyMs, isEvidence: true });
+    refresh: ({ applied, events, receiver }) => {
+      const { rule, applier } = applied;
+      const run = evidenceRunner(applied, events[0]?.tickMs ?? 0);
       // A stopped rule never resolves its alerts, so they are left to expire.
       const open = revocationOf(applier) === undefined ? events : events.filter(({ state }) => state !== "firing");
       notifier.refresh(rule, open, receiver, run);
     },
   };
+}
+
+interface Observing {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly signal: AbortSignal;
+  /** Called with the observations of the newest tick, if earlier ticks follow. */
+  readonly onBackfilling: (observations: readonly Observation[]) => void;
+}
+
+/** Evaluates the newest tick, and then the ticks that were missed or have late records. */
+async function observe(
+  { tickMs, missedMs, appliedMs, lateChecks, ...task }: EffectOf<"evaluate">,
+  run: RunRuleQuery,
+  { clock, signal, onBackfilling }: Observing,
+): Promise<readonly Observed[]> {
+  const rules = task.rules.map((rule, index) => ({ ...rule, appliedMs: appliedMs[index] }));
+  const observations = await evaluateRules(
+    rules,
+    tickMs,
+    run,
+    lateChecks.map(({ firstMs }) => firstMs),
+  );
+  signal.throwIfAborted();
+  const missed = observations.map(({ unknown }, index) => (unknown === undefined ? (missedMs[index] ?? []) : []));
+  const late = observations.map((latest, index) => {
+    const [rule, check] = [rules[index], lateChecks[index]];
+    return rule && check && latest.unknown === undefined
+      ? lateTicksOf(rule, check, latest, check.startMs).neededMs
+      : [];
+  });
+  if ([...missed, ...late].some(({ length }) => length > 0)) onBackfilling(observations);
+  const budgetMs = (rules[0]?.everyMs ?? 0) * BACKFILL_SHARE;
+  const within = (ticks: typeof missed, maxMs: number): ReturnType<typeof backfillRules> => {
+    const endMs = clock.nowMs() + maxMs;
+    return backfillRules(rules, ticks, run, () => clock.nowMs() < endMs);
+  };
+  const earlier = await within(missed, budgetMs);
+  const corrected = await within(late, Math.min(budgetMs, MAX_CORRECTION_MS));
+  return observations.map((latest, index) => ({
+    latest,
+    earlier: earlier[index] ?? [],
+    corrected: corrected[index] ?? [],
+  }));
 }

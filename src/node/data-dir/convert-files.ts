@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { NOTES_FILE, SUSPECTS_FILE } from "../../executor/open-thread-pool.js";
 import { columnsDirectory } from "../../keep/columns/column-directory.js";
 import { convertSegments } from "../../keep/convert-segments.js";
+import { ARRIVALS_FILE, SHARED_ARRIVALS_FILE } from "../../sources/arrivals/growth-store.js";
 import { convertGapRecords } from "../../sources/gaps/gap-records.js";
 import { nodeIndexDirectory } from "../../sources/index/index-directories.js";
 import { GENERATIONS_FILE, SHARED_GENERATIONS_FILE } from "../../sources/table/file-generations.js";
@@ -14,7 +15,15 @@ import type { DataKeys } from "./key-file.js";
 
 /** Rewrites the audit log, the kept logs and the gaps, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
 export function convertFiles(dataDir: string, keys: DataKeys, hadKey: boolean): void {
-  for (const name of [GENERATIONS_FILE, SHARED_GENERATIONS_FILE, ZONES_FILE, NOTES_FILE, SUSPECTS_FILE])
+  for (const name of [
+    GENERATIONS_FILE,
+    SHARED_GENERATIONS_FILE,
+    ARRIVALS_FILE,
+    SHARED_ARRIVALS_FILE,
+    ZONES_FILE,
+    NOTES_FILE,
+    SUSPECTS_FILE,
+  ])
     rmSync(join(dataDir, name), { force: true });
   rmSync(nodeIndexDirectory(dataDir), { recursive: true, force: true });
   rmSync(columnsDirectory(dataDir), { recursive: true, force: true });

@@ -1,6 +1,7 @@
 /** Opens the files of a vertex, and verifies that they still match the manifest. */
 
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
+import { arrivalsWithin } from "../../job/arrivals.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { NO_PSEUDONYM_KEY, type PseudonymKeyOf, scanMaskOf } from "../../job/masks.js";
 import { fileName } from "../../job/missing-input.js";
@@ -57,6 +58,7 @@ export class VertexFiles {
       const { locator, encoding, origin } = opened;
       const { node: nodeName, zone } = origin ?? { node: node === null ? null : this.#localName, zone: file.zone };
       if (opened.parts !== undefined) parts.set(fileIndex, opened.parts);
+      const arrivals = arrivalsWithin(file, { start, end });
       const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
       ranges[index] = {
         ...range,
@@ -65,6 +67,7 @@ export class VertexFiles {
         ...(encoding && { encoding }),
         ...(file.pod && { pod: file.pod }),
         ...(file.grewAtMs !== undefined && { grewAtMs: file.grewAtMs }),
+        ...(arrivals && { arrivals }),
         ...(file.clauses && { clauses: file.clauses }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),

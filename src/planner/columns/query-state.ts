@@ -29,6 +29,7 @@ export type QueryParameters = Pick<
   | "accessLogsOnly"
   | "returnsUtc"
   | "countsNearMisses"
+  | "arrivals"
 >;
 
 /** Maps the text of each FROM clause to the indexes of the files that it selects. */

@@ -13,6 +13,7 @@ import { returnGarbage } from "../../runtime/return-memory.js";
 import { serveCalls } from "../../runtime/service-thread.js";
 import { memberLocator } from "../archives/open-archive.js";
 import { OpenArchives } from "../archives/open-archives.js";
+import { SHARED_ARRIVALS_FILE } from "../arrivals/growth-store.js";
 import type { ArchiveMember } from "../decoding/tar.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { hasVersion } from "../files/file-version.js";
@@ -53,7 +54,11 @@ function objectInspector(): ObjectInspector {
 
 const directories: DirectoryOperations = {
   describe(request) {
-    sharedTable ??= new FileTable(dataDir, SHARED_GENERATIONS_FILE, reads);
+    sharedTable ??= new FileTable(
+      dataDir,
+      { generations: SHARED_GENERATIONS_FILE, arrivals: SHARED_ARRIVALS_FILE },
+      reads,
+    );
     return sharedTable.describe(request);
   },
   release: async (loanId) => sharedTable?.release(loanId),

@@ -11,6 +11,7 @@ import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { definedOnly } from "../../base/defined-only.js";
 import type { FileDescription, Listing } from "../../ports/source-catalog.js";
+import { ArrivalTracker } from "../arrivals/arrival-tracker.js";
 import { Discovery, MovedFileError } from "../discover.js";
 import type { CompressedCopies, CopyVerdict } from "../duplicates/compressed-copies.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
@@ -32,19 +33,23 @@ export interface DescribedDirectory extends Pick<Listing, "duplicates"> {
   readonly loan?: { readonly id: string; readonly descriptors: ReadonlyMap<string, number> };
 }
 
+/** Names in the data directory. */
+type StateFiles = Readonly<Record<"generations" | "arrivals", string>>;
+
 export class FileTable {
   readonly #rows: FileRows;
   readonly #generations: FileGenerations;
   readonly #slow: SlowReads;
+  readonly #arrivals: ArrivalTracker;
   readonly #discovery: Discovery;
   readonly #indexDirectory: string;
   readonly #loans = new Map<string, readonly number[]>();
 
-  /** `generationsFile` is a name in `dataDir`. */
-  constructor(dataDir: string, generationsFile: string, slow: SlowReads, onEvent?: (event: TableEvent) => void) {
+  constructor(dataDir: string, stateFiles: StateFiles, slow: SlowReads, onEvent?: (event: TableEvent) => void) {
     this.#slow = slow;
     this.#rows = new FileRows(slow, onEvent);
-    this.#generations = new FileGenerations(join(dataDir, generationsFile));
+    this.#generations = new FileGenerations(join(dataDir, stateFiles.generations));
+    this.#arrivals = new ArrivalTracker(join(dataDir, stateFiles.arrivals));
     this.#discovery = new Discovery({ compare: rememberingVerdicts(slow) });
     this.#indexDirectory = nodeIndexDirectory(dataDir);
     setInterval(() => void this.#rows.sweep(), SWEEP_MS).unref();
@@ -75,7 +80,8 @@ export class FileTable {
     this.#loans.delete(loanId);
   }
 
-  async #list(source: TableSource, { glob, needles, wallMs }: DirectoryRequest): Promise<DescribedDirectory> {
+  async #list(source: TableSource, asked: DirectoryRequest): Promise<DescribedDirectory> {
+    const { glob, needles, arrivals, wallMs } = asked;
     if (needles !== undefined) {
       const ruledOut = await source.ruleOut(new IndexStore(this.#indexDirectory), needles);
       return { files: ruledOut.map(({ description, identity }) => ({ ...description, identity })) };
@@ -83,8 +89,15 @@ export class FileTable {
     const request = { patterns: [glob], sourceOf: () => source, wallMs };
     const { files, problems, duplicates, copiedPaths } = await this.#discovery.discover(request);
     this.#generations.save();
+    const found = files.map(({ description, identity, note }) => ({
+      ...description,
+      identity,
+      ...definedOnly({ note }),
+    }));
     const descriptions = [
-      ...files.map(({ description, identity, note }) => ({ ...description, identity, ...definedOnly({ note }) })),
+      ...(arrivals === undefined
+        ? found
+        : this.#arrivals.observe(found, { ...asked, arrivals }, (path) => source.openAgain(path))),
       ...problems.map((error) => ({
         ...unreadableFile(error.path, error.message),
         ...(error.code === "skipped" && { note: error.message }),

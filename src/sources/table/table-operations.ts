@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { cacheSizes } from "../../base/cache.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { callParent } from "../../runtime/service-thread.js";
+import { ARRIVALS_FILE } from "../arrivals/growth-store.js";
 import { LiveBlocks } from "../blocks/live-blocks.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
@@ -41,8 +42,8 @@ export function tableOperations(dataDir: string, onEvent: (event: TableEvent) =>
     digests: (ranges) => callParent<SlowReads, "digests">("digests", ranges),
   };
   rememberZonesIn(join(dataDir, ZONES_FILE));
-  const table = new FileTable(dataDir, GENERATIONS_FILE, slow, onEvent);
   const blocks = new LiveBlocks((location) => table.endGeneration(location));
+  const table = new FileTable(dataDir, { generations: GENERATIONS_FILE, arrivals: ARRIVALS_FILE }, slow, onEvent);
   const gapWatchers = new GapWatchers(dataDir);
   return {
     async describe(request) {

@@ -211,6 +211,11 @@ export class TableSource implements Source<DirectoryFile> {
 
   open(path: string): number | undefined {
     this.#rows.countComparison();
+    return this.openAgain(path);
+  }
+
+  /** Opens a file that has been described. The caller must close it. */
+  openAgain(path: string): number | undefined {
     const file = this.#directory.open(path);
     return file instanceof InputError ? undefined : file?.descriptor;
   }

@@ -109,7 +109,7 @@ describe("evaluateRules", () => {
     for (const text of [undated, "12:00:00.000 ERROR shop: the job failed\n"]) {
       expect(await evaluate({ undated: text, dated }, minute(0))).toMatchObject({
         value: 20,
-        note: expect.stringMatching(/^records in \S+undated have no timestamp, so the rule ignores them$/),
+        note: expect.stringMatching(/^records in \S+undated have no timestamp, so a replay ignores them$/),
       });
     }
     const unleveled = "2026-03-10 12:00:00,000 shop: the job is done\n";

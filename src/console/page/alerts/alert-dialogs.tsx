@@ -7,6 +7,7 @@ import { request } from "../api.js";
 import { params, setParams } from "../location.js";
 import { ModalForm } from "../modal-form.js";
 import { status } from "../status.js";
+import { zoneName } from "../times.js";
 import { draftOf, newDraft } from "./draft.js";
 import { RuleDialog } from "./rule-dialog.js";
 import { changeRule } from "./rules.js";
@@ -63,5 +64,10 @@ function NewRule(): JSX.Element | null {
   if (charted !== null && sql === undefined) return null;
   const named = sources.length > 0 ? sources : params.value.getAll("in");
   const inputs = named.length > 0 ? named : status.value.inputs;
-  return <RuleDialog initial={newDraft(sql ?? "level:>=error", sql !== undefined, inputs)} onClose={onClose} />;
+  return (
+    <RuleDialog
+      initial={newDraft(sql ?? "level:>=error", sql !== undefined, inputs, params.value.get("zone") ?? zoneName())}
+      onClose={onClose}
+    />
+  );
 }

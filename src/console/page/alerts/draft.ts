@@ -28,22 +28,24 @@ export interface Draft {
   readonly keepFiringFor: string;
   readonly notify: readonly string[];
   readonly description: string;
-  /** What the form does not show of a rule that is edited. */
+  /** What the form does not show of a rule. */
   readonly rest?: {
     readonly below?: number | undefined;
     readonly labels: Labels;
     readonly allowMissing?: AlertRule["allowMissing"];
     readonly mask?: AlertRule["mask"];
+    readonly timeZone?: AlertRule["timeZone"];
   };
 }
 
 const sourceOf = (input: string): string => input.replace(/:(?:\*\*)?$/, "");
 
-export const newDraft = (text: string, isSql: boolean, inputs: readonly string[]): Draft => ({
+export const newDraft = (text: string, isSql: boolean, inputs: readonly string[], timeZone = "UTC"): Draft => ({
   name: isSql ? "my-alert" : nameFor(text, "my-alert"),
   sources: inputs.map(sourceOf),
   isSql,
   text,
+  ...(timeZone !== "UTC" && { rest: { labels: {}, timeZone } }),
   ...{
     test: "above",
     limit: "",
@@ -91,6 +93,7 @@ export function draftOf(rule: AlertRule): Draft {
       labels,
       allowMissing: rule.allowMissing,
       mask: rule.mask,
+      timeZone: rule.timeZone,
     },
   };
 }
@@ -143,6 +146,7 @@ export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
     draft.keepFiringFor !== "0" && `keep_firing_for: ${draft.keepFiringFor}`,
     allowed !== undefined && `allow-missing: ${"percent" in allowed ? `${allowed.percent}%` : allowed.machines}`,
     rest?.mask !== undefined && `mask: ${yamlOf(rest.mask)}`,
+    rest?.timeZone !== undefined && `tz: ${yamlOf(rest.timeZone)}`,
     notify.length > 0 && `notify: ${yamlOf(notify)}`,
     Object.keys(rest?.labels ?? {}).length > 0 && `labels: ${yamlOf(rest?.labels)}`,
     description.trim() !== "" && `description: ${yamlOf(description)}`,

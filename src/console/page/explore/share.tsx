@@ -96,7 +96,12 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
       {button("Alert on this", () => setDrafting(true))}
       {isDrafting && search && (
         <RuleDialog
-          initial={newDraft(search.text || "level:>=error", false, status.value.isLocal ? [] : search.inputs)}
+          initial={newDraft(
+            search.text || "level:>=error",
+            false,
+            status.value.isLocal ? [] : search.inputs,
+            zoneName(),
+          )}
           files={search.inputs}
           until={result.search?.until}
           onClose={() => setDrafting(false)}

@@ -401,3 +401,7 @@ export const keepEmpty = (operation: FieldOperation): FieldOperation =>
 
 /** Some servers append the client's port to its address. */
 export const CLIENT_WITHOUT_PORT: Derivation = { kind: "without-port", from: "remote_addr", field: "remote_addr" };
+
+/** Whether a container runtime or the journal has dated every record. */
+export const isWrapperTimed = ({ joins, fields }: Format): boolean =>
+  joins?.entries !== undefined || fields.some(({ name }) => name === "container_time");

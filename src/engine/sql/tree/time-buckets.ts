@@ -22,6 +22,8 @@ export function sharableSelect(sql: string): WrittenSelect | undefined {
 export interface WindowedSql {
   /** Returns the query with `key` as one more group key and column, then `aggregates`, and without its LIMIT. */
   readonly keyedBy: (key: string, ...aggregates: readonly string[]) => string;
+  /** Returns a query that counts the records that this one may read, by `key`, in that order. */
+  readonly countedBy: (key: string) => string;
   readonly limit: number | null;
   /** False if the query has no GROUP BY, and so may return a row for a window without records. */
   readonly isGrouped: boolean;
@@ -42,6 +44,13 @@ export function windowedSql(sql: string): WindowedSql | undefined {
         [places.groupBy.end, places.groupBy.end, grouping],
         ...replacing(tailPlaces?.limit, ""),
       ]),
+    countedBy(key) {
+      const [from, where] = [textOf(sql, places.from), textOf(sql, places.where)];
+      const words = new Set(where.toLowerCase().match(/\w+/g));
+      const usesAlias = items.some(({ alias }) => alias !== null && words.has(alias.toLowerCase()));
+      const filter = where === "" || usesAlias ? "" : `WHERE ${where}\n`;
+      return `SELECT ${key}, count(*) FROM ${from || "logs"}\n${filter}GROUP BY 1 ORDER BY 1`;
+    },
     limit,
     isGrouped: keyItemsOf(select).length > 0,
   };

@@ -8,6 +8,7 @@
 
 import { Cache } from "../../../base/cache.js";
 import { CACHES } from "../../../base/cache-limits.js";
+import { arrivalsWithin } from "../../../job/arrivals.js";
 import type { ManifestFile } from "../../../job/manifest.js";
 import { LEAF_BYTES } from "../../../job/tree.js";
 import type { SummarizedText, SummaryStore } from "../../../ports/summary-store.js";
@@ -32,6 +33,13 @@ export interface SummarizedFile {
 }
 
 const versionOf = ({ scanSize, mtimeMs }: ManifestFile): string => `${scanSize} ${mtimeMs}`;
+
+/** A summary has only the timestamps in the text, but a rule also dates records by their arrival. */
+function withArrivals(block: Block, file: ManifestFile): Block {
+  const timesMs = arrivalsWithin(file, block)?.map(({ timeMs }) => timeMs);
+  if (timesMs === undefined) return block;
+  return { ...block, minMs: Math.min(block.minMs, ...timesMs), maxMs: Math.max(block.maxMs, ...timesMs) };
+}
 
 export const isSameReading = (left: Reading, right: Reading): boolean =>
   left.time === right.time && left.rows === right.rows && left.fields.join() === right.fields.join();
@@ -62,7 +70,10 @@ export class TimeSummaries {
       version === undefined ? end < text.sealedSize : version === current;
     return this.#entryOf(text)
       .summary.filter((reading) => reading.time === time)
-      .map((reading) => ({ ...reading, blocks: reading.blocks.filter(isValid) }));
+      .map((reading) => ({
+        ...reading,
+        blocks: reading.blocks.filter(isValid).map((block) => withArrivals(block, file)),
+      }));
   }
 
   /** Adds blocks in file order, which replace those that they overlap. It does nothing if the text has changed since the scan began. */

@@ -3,6 +3,7 @@
 import { inflateJson } from "../../../../base/deflated-json.js";
 import type { Digest } from "../../../../base/ids.js";
 import { messageOf } from "../../../../base/message-of.js";
+import type { Arrival } from "../../../../job/arrivals.js";
 import { DESCRIPTION_LIMITS, LISTING_LIMITS } from "../../../../job/description-limits.js";
 import type { GapSummary } from "../../../../job/gap-summaries.js";
 import type { FileKind, ListedSizes } from "../../../../job/manifest.js";
@@ -76,6 +77,7 @@ const anyFile = object<FileDescription>({
   ...{ hasEmptyText: optional(flag), isFullySampled: optional(flag), hasInvalidUtf8: optional(flag) },
   ...{ isKept: optional(flag), isBeingKept: optional(flag), problem: optional(sentence), note: optional(sentence) },
   grewAtMs: optional(time),
+  arrivals: optional(list(object<Arrival>({ start: size, end: size, timeMs: time }), MAX_ITEMS)),
   generation: optional(generation),
   doubts: optional(words),
   leafDigests: list(rule.matching<Digest>(/^[0-9a-f]{32}$/), 1 << 20),

@@ -19,6 +19,7 @@ const REQUEST: Disclosure<JobRequest> = {
   ...{ allowIncomplete: true, deadlineMs: true, maxResultBytes: true },
   returnsUtc: true,
   countsNearMisses: true,
+  arrivals: true,
   // A title can name a rule or a dashboard.
   ...{
     title: false,
@@ -61,7 +62,15 @@ const MANIFEST: Disclosure<Manifest> = {
 
 const QUESTION: Disclosure<PruneRequest & StandInRequest> = {
   ...{ source: true, glob: true, detail: true, needsLineage: true, seekMs: true, extent: true, summary: true },
-  ...{ isExact: true, selections: true, format: true, samplesKeys: true, bundlesLogs: true, submitter: true },
+  ...{
+    isExact: true,
+    arrivals: true,
+    selections: true,
+    format: true,
+    samplesKeys: true,
+    bundlesLogs: true,
+    submitter: true,
+  },
   ...{ needles: true, keptGenerations: true, listing: true, keptEntries: false, standIn: false },
   presumesAppends: true,
   bisects: true,
