@@ -5,6 +5,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
+import { groupBy } from "../base/group-by.js";
 import { isoTime } from "../base/iso-time.js";
 import {
   type Alert,
@@ -48,20 +49,23 @@ export function backfillRule(rule: Timing, live: RuleStatus | undefined, backfil
   const notified = (live?.alerts ?? []).filter((alert) => (alert.firingMs ?? alert.unknownMs) !== undefined);
   const sentAs = new Map<Episode, Alert>();
   const events = [...lostTicks(rule, backfill)];
+  const episodesByKey = groupBy(episodes, ({ fired }) => alertKeyOf(fired));
   for (const alert of notified) {
-    const episode = episodeOf(alert, episodes);
+    const episode = episodeOf(alert, episodesByKey.get(alertKeyOf(alert)) ?? []);
     if (episode !== undefined) sentAs.set(episode, alert);
     else events.push({ state: "resolved", tickMs, alert: { ...alert, value } });
   }
   const alerts = new Map(status.alerts.map((alert) => [alert.id, alert]));
+  const notifiedIds = new Set(notified.map(({ id }) => id));
+  const keysWithEvents = new Set(events.map(({ alert }) => alertKeyOf(alert)));
   for (const episode of episodes) {
     const { fired, omitted, resolution } = episode;
     const sent = sentAs.get(episode);
     // An outage and the burst that was notified during it share an ID, which an earlier burst derives too.
-    const id = notified.some((alert) => alert.id === fired.id) ? digestOf(fired.id).slice(0, 20) : fired.id;
+    const id = notifiedIds.has(fired.id) ? digestOf(fired.id).slice(0, 20) : fired.id;
     const known = sent === undefined ? { ...fired, id } : { ...fired, ...identityOf(sent) };
     // The last notification of an alert that is still firing must be `firing`.
-    const isFollowed = events.some((event) => alertKeyOf(event.alert) === alertKeyOf(fired));
+    const isFollowed = keysWithEvents.has(alertKeyOf(fired));
     const isDue = sent?.firingMs === undefined || (resolution === undefined && (isReportedUnknown(sent) || isFollowed));
     const alert = !isDue ? known : sent?.firingMs === undefined ? firedAt(known, tickMs) : repeated(known, tickMs);
     const current = resolution === undefined ? alerts.get(fired.id) : undefined;
@@ -72,6 +76,7 @@ export function backfillRule(rule: Timing, live: RuleStatus | undefined, backfil
       const ended = { ...resolution.alert, ...identityOf(alert) };
       events.push({ ...resolution, alert: ended, ...(isDue && { isImmediate: true }) });
     }
+    if (isDue || resolution !== undefined) keysWithEvents.add(alertKeyOf(fired));
     if (current !== undefined) alerts.set(fired.id, { ...current, ...identityOf(alert) });
   }
   return {
@@ -117,9 +122,8 @@ function replay(
   return { status, episodes: [...episodes.values()] };
 }
 
-/** Returns the episode of the replay that continues an alert that receivers have, if there is one. */
-function episodeOf(sent: Alert, episodes: readonly Episode[]): Episode | undefined {
-  const candidates = episodes.filter(({ fired }) => alertKeyOf(fired) === alertKeyOf(sent));
+/** Returns the episode of the replay that continues an alert that receivers have, among those with its labels. */
+function episodeOf(sent: Alert, candidates: readonly Episode[]): Episode | undefined {
   const { firingMs } = sent;
   const sameId = candidates.find(({ fired }) => fired.id === sent.id);
   if (firingMs === undefined) return sameId ?? candidates.find(({ resolution }) => resolution === undefined);

@@ -92,8 +92,14 @@ export interface Transition {
   readonly events: readonly AlertEvent[];
 }
 
-/** Further breaches are dropped until an alert resolves. */
-export const MAX_ALERTS_PER_RULE = 100;
+/** A rule's alerts and notifications must fit into one message between nodes. Further breaches share the {@link OVERFLOW} alert. */
+export const MAX_ALERTS_PER_RULE = 2000;
+const CHARACTERS_PER_ALERT = 200;
+const OVERFLOW: Labels = { overflow: "true" };
+
+/** An alert with long labels counts as several toward the limit. */
+export const weightOf = ({ labels, detail = "" }: Breach): number =>
+  1 + Math.floor((JSON.stringify(labels).length + detail.length) / CHARACTERS_PER_ALERT);
 
 export interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs" | "keepFiringMs"> {
   /** Distinguishes a rule from a deleted one of the same name, which may have used the same tick for an ID. */
@@ -107,6 +113,7 @@ export const alertKeyOf = ({ labels }: Pick<Breach, "labels">): string => JSON.s
 
 /** The alert without labels also reports that its rule is unknown, so that an outage and its cause are one episode. */
 const OWN_KEY = alertKeyOf({ labels: {} });
+const OVERFLOW_KEY = alertKeyOf({ labels: OVERFLOW });
 
 /** Whether the alert's latest notification is `unknown`. */
 export const isReportedUnknown = ({ unknownMs, resumedMs }: Alert): boolean =>
@@ -140,6 +147,29 @@ function displacedKeys(alerts: ReadonlyMap<string, Alert>, breached: ReadonlyMap
   return new Set(remembered.slice(0, Math.max(0, excess)).map(([key]) => key));
 }
 
+/** Replaces the breaches beyond the limit with one that counts them. Open alerts keep their place. */
+function withinLimit(rule: Timing, alerts: ReadonlyMap<string, Alert>, observation: Observation): Observation {
+  const { breaches, unknown, gapFromMs, note } = observation;
+  const keys = new Set(breaches.map(alertKeyOf));
+  const mayAllStay = (unknown ?? gapFromMs ?? rule.keepFiringMs) !== undefined;
+  let weight = 0;
+  for (const [key, alert] of alerts)
+    if ((mayAllStay || keys.has(key)) && key !== OVERFLOW_KEY) weight += weightOf(alert);
+  const admitted = breaches.filter((breach) => {
+    if (alerts.has(alertKeyOf(breach))) return true;
+    weight += weightOf(breach);
+    return weight <= MAX_ALERTS_PER_RULE;
+  });
+  const value = breaches.length - admitted.length;
+  if (value === 0) return observation;
+  const detail = `${value} more ${value === 1 ? "alert exceeds" : "alerts exceed"} the limit of a rule; group by fewer columns`;
+  return {
+    ...observation,
+    breaches: [...admitted, { labels: OVERFLOW, value, detail }],
+    note: [detail, note ?? []].flat().join("; "),
+  };
+}
+
 /** A group expires after the first of its consecutive ticks without records. */
 function withBreach<Episode extends Partial<Alert>>(
   { expiresMs, ...episode }: Episode,
@@ -155,7 +185,9 @@ function withBreach<Episode extends Partial<Alert>>(
  * An alert whose condition stops holding stays as it is until the window has passed the gaps that had begun by then. Later gaps
  * do not extend it, or it would never end where pods come and go.
  */
-export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observation: Observation): Transition {
+export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observed: Observation): Transition {
+  const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
+  const observation = withinLimit(rule, alerts, observed);
   const {
     tickMs,
     breaches,
@@ -165,17 +197,11 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
     healthyKeys,
     ...rest
   } = observation;
-  const isUnknown = observation.unknown !== undefined;
-  const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
+  const [isUnknown, healthy] = [observation.unknown !== undefined, healthyKeys && new Set(healthyKeys)];
   const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));
   const events: AlertEvent[] = [];
   const notify = (state: AlertEvent["state"], alert: Alert): Alert => {
-    events.push({
-      state,
-      tickMs,
-      alert,
-      ...definedOnly({ unknown: observation.unknown, omitted: observation.omitted }),
-    });
+    events.push({ state, tickMs, alert, ...definedOnly({ unknown: rest.unknown, omitted: rest.omitted }) });
     return alert;
   };
   const newEpisode = (key: string): Pick<Alert, "id" | "startMs"> => ({
@@ -189,8 +215,7 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
   for (const [key, { heldMs = tickMs, ...alert }] of alerts) {
     if (breached.has(key)) alerts.set(key, alert);
     if (isUnknown || breached.has(key)) continue;
-    const isSilent =
-      alert.firingMs !== undefined && alert.expiresMs !== undefined && healthyKeys?.includes(key) === false;
+    const isSilent = alert.firingMs !== undefined && alert.expiresMs !== undefined && healthy?.has(key) === false;
     if (isSilent && tickMs < (alert.expiresMs ?? 0) && !displaced.has(key)) {
       isFiring = true;
       continue;
@@ -207,7 +232,6 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
       notify("resolved", { ...alert, value, ...(isSilent && { isExpired: true }) });
   }
   for (const [key, breach] of breached) {
-    if (!alerts.has(key) && alerts.size >= MAX_ALERTS_PER_RULE) continue;
     const alert = { activeMs: tickMs, ...withBreach(episode(key), breach) };
     const holds = alert.firingMs !== undefined || tickMs - alert.activeMs >= rule.forMs;
     isFiring ||= holds;

@@ -108,17 +108,9 @@ export function canonicalNotes(state: NotedState, facts: QueryFacts, namesWhere:
   const range = hasTimeRange ? { excludedBy: "--since" } : {};
   return [
     ...MISSING_TIMES.flatMap((cause) =>
-      note("no-time", usesTime && !request.arrivals, (format, file) => whyNoTime(format, file) === cause, {
-        cause,
-        ...range,
-      }),
+      note("no-time", usesTime, (format, file) => whyNoTime(format, file) === cause, { cause, ...range }),
     ),
-    ...note(
-      "partial-time",
-      usesTime && !request.arrivals,
-      (format, file) => has("no-time", file) && !whyNoTime(format, file),
-      range,
-    ),
+    ...note("partial-time", usesTime, (format, file) => has("no-time", file) && !whyNoTime(format, file), range),
     ...TIME_DOUBTS.flatMap(([doubt, code]) =>
       note(code, usesTime && !(doubt === "year" && namesMonth(withoutMasks(request.format))), (_, file) =>
         has(doubt, file),

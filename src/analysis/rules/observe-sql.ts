@@ -16,7 +16,7 @@ import {
   withLimit,
 } from "../../engine/front/sql.js";
 import type { AlertRule, Labels, SqlCondition } from "../../job/alert-rule.js";
-import { alertKeyOf, type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
+import { alertKeyOf, type Breach, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { runCounted } from "./counted-query.js";
 import { valueMaskOf } from "./rule-format.js";
@@ -243,9 +243,6 @@ class SqlRule {
       breaches,
       ...caveats,
       ...(rows.length > MAX_ROWS && { unknown: `the result has more than ${MAX_ROWS} rows; aggregate or filter them` }),
-      ...(breaches.length > MAX_ALERTS_PER_RULE && {
-        note: `only ${MAX_ALERTS_PER_RULE} of ${breaches.length} rows are alerts`,
-      }),
     };
   }
 }

@@ -40,6 +40,8 @@ export interface RuleResult extends AnalysisResult {
     Partial<Pick<JobStatus, "absentHolders" | "holdersTotal" | "hasUnreadableInput" | "typedNotes">>;
   /** Set if one of the absent holders is running, but did not answer in time. */
   readonly isLate?: true;
+  /** Set if the records without a timestamp were dated by their arrival. */
+  readonly hasArrivals?: true;
 }
 
 /** A query was refused because the cluster has too many. */
@@ -106,11 +108,11 @@ export const labelValue = (text: string): string =>
 export type Caveats = Pick<Observation, "unknown" | "isLate" | "note">;
 
 /** Explains what an incomplete result lacks, and repeats the planner's warnings that concern a rule's search or SQL. */
-export function caveatsOf({ status, isLate }: RuleResult, text: string): Caveats {
+export function caveatsOf({ status, isLate, hasArrivals }: RuleResult, text: string): Caveats {
   const { state, absentHolders = [], missing, typedNotes = [] } = status;
   const find = (...codes: NoteCode[]): Note | undefined => typedNotes.find(({ code }) => codes.includes(code));
   const zoned = find("zone-unknown");
-  const undated = find("no-time", "partial-time");
+  const undated = hasArrivals ? undefined : find("no-time", "partial-time");
   const unleveled = /level/i.test(text) ? find("no-level") : undefined;
   const missed = find("missed-column");
   const isMissed = missed?.parameters.columns

@@ -1,6 +1,7 @@
 /** Delivers the pending notifications of the rules that a node owns, and records the outcomes in the table. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import type { Labels, Receiver } from "../../job/alert-rule.js";
 import { type AlertEvent, openEvents, type RuleStatus } from "../../job/alert-status.js";
 import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
@@ -13,6 +14,7 @@ import {
   eventKeyOf,
   type LostDelivery,
   lostDeliveries,
+  type Notification,
   unresolved,
 } from "./notifications.js";
 
@@ -21,6 +23,9 @@ const ERROR_INTERVAL_MS = 30_000;
 
 /** While an alert lasts, a delivery that was given up is tried again after as long as it has been failing, within these limits. */
 const RETRY_MS = { min: 60_000, max: 1_800_000 };
+
+/** Each write merges and replicates all of a rule's notifications. With more than this, outcomes are collected for one write. */
+const MAX_EAGER_NOTIFICATIONS = 100;
 
 const retryAtMs = ({ event, error }: LostDelivery): number =>
   error.timeMs + Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, error.timeMs - event.tickMs));
@@ -38,6 +43,8 @@ export class AlertOutbox {
   readonly #write: (nowMs: number, entries: readonly Entry[]) => void;
   readonly #emit: (effect: AlertEffect) => void;
   readonly #sending = new Map<string, Sending>();
+  /** The outcomes that are not in the table yet. */
+  readonly #unwritten = new Map<LiveRule, Notification[]>();
   /** For each delivery that was given up, its receiver as JSON. A corrected receiver gets it at once. */
   #refusedBy = new Map<string, string>();
 
@@ -53,6 +60,7 @@ export class AlertOutbox {
 
   /** Starts the due deliveries of `own`, except for the rules named in `held`, and withdraws all others. */
   deliver({ nowMs, wallMs }: AlertContext, own: readonly LiveRule[], held: ReadonlySet<string>): void {
+    this.flush(nowMs);
     const wanted = new Map<string, Sending>();
     const stillRefused = new Map<string, string>();
     for (const rule of own) {
@@ -61,8 +69,8 @@ export class AlertOutbox {
       for (const { action, event, receiver: name } of dueSteps(all, isSilenced)) {
         // A receiver that is not known yet arrives with the next sync.
         const receiver = this.#table.get("receiver", name)?.value;
-        if (action === "drop") this.#record(nowMs, rule, event, { receiver: name, outcome: "silenced" });
-        else if (receiver === null) this.#record(nowMs, rule, event, { receiver: name, outcome: "failed" });
+        if (action === "drop") this.#record(rule, event, { receiver: name, outcome: "silenced" });
+        else if (receiver === null) this.#record(rule, event, { receiver: name, outcome: "failed" });
         else if (receiver !== undefined) wanted.set(`${eventKeyOf(event)} ${name}`, { rule, event, receiver });
       }
       for (const lost of lostDeliveries(all)) {
@@ -75,6 +83,7 @@ export class AlertOutbox {
           wanted.set(delivery, { rule, event, receiver });
       }
     }
+    this.flush(nowMs);
     this.#refusedBy = stillRefused;
     for (const [delivery, { receiver }] of this.#sending) {
       // A receiver whose URL was corrected gets the pending notifications at the new URL.
@@ -101,7 +110,21 @@ export class AlertOutbox {
     else if (recorded && (recorded.message === result.error || wallMs - recorded.timeMs < ERROR_INTERVAL_MS)) return;
     const error = "error" in result && { message: result.error, node: nodeNameOf(context), timeMs: Math.round(wallMs) };
     if (error) sending.error = error;
-    this.#record(nowMs, rule, event, { receiver: receiver.name, outcome: result.outcome, ...(error && { error }) });
+    this.#record(rule, event, { receiver: receiver.name, outcome: result.outcome, ...(error && { error }) });
+    if ((this.#table.get("notifications", rule.name)?.value.length ?? 0) <= MAX_EAGER_NOTIFICATIONS) this.flush(nowMs);
+  }
+
+  /** Whether outcomes wait for {@link flush}. Until then, the table shows their deliveries as pending. */
+  get isCollecting(): boolean {
+    return this.#unwritten.size > 0;
+  }
+
+  flush(nowMs: number): void {
+    const entries = [...this.#unwritten].map(([{ name, epoch }, outcomes]) =>
+      notificationsEntry(name, epoch, outcomes),
+    );
+    this.#unwritten.clear();
+    if (entries.length > 0) this.#write(nowMs, entries);
   }
 
   /** Repeats a rule's open events. Those that are not in the table yet are left out, because they are not replicated. */
@@ -131,7 +154,7 @@ export class AlertOutbox {
     for (const task of tasks.values()) this.#emit(task);
   }
 
-  #record(nowMs: number, { name, epoch }: LiveRule, event: AlertEvent, delivery: Delivery): void {
-    this.#write(nowMs, [notificationsEntry(name, epoch, [{ event, deliveries: [delivery] }])]);
+  #record(rule: LiveRule, event: AlertEvent, delivery: Delivery): void {
+    getOrCreate(this.#unwritten, rule, () => []).push({ event, deliveries: [delivery] });
   }
 }

@@ -2,6 +2,8 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { compare } from "../../base/compare.js";
+import { getOrCreate } from "../../base/get-or-create.js";
+import { groupBy } from "../../base/group-by.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import {
   type AlertEvent,
@@ -12,6 +14,7 @@ import {
   type RuleStatus,
   repeated,
   type Transition,
+  weightOf,
 } from "../../job/alert-status.js";
 
 /** An outcome only advances, in this order. */
@@ -41,8 +44,8 @@ export interface Notification {
 
 /** Episodes that have resolved and have been delivered are kept as history. */
 const MAX_SETTLED_EPISODES = 20;
-/** Bounds the outbox while a receiver is down. The oldest resolved episodes are dropped first. */
-const MAX_RESOLVED_EPISODES = 3 * MAX_ALERTS_PER_RULE;
+/** Bounds the outbox while a receiver is down. All alerts can resolve at once. The oldest resolved episodes are dropped first. */
+const MAX_RESOLVED_WEIGHT = MAX_ALERTS_PER_RULE + 300;
 /** Bounds the history of an episode that keeps alternating between `firing` and `unknown`. */
 const MAX_ROUNDS = 5;
 
@@ -51,8 +54,11 @@ const roundOf = ({ alert }: AlertEvent): number => alert.round ?? 0;
 export const eventKeyOf = (event: AlertEvent): string =>
   `${event.alert.id} ${event.state} ${event.state === "resolved" ? 0 : roundOf(event)}`;
 
+const texts = new WeakMap<AlertEvent, string>();
+const textOf = (event: AlertEvent): string => getOrCreate(texts, event, () => canonicalJson(event));
+
 const compareEvents = ({ event: left }: Notification, { event: right }: Notification): number =>
-  left.tickMs - right.tickMs || compare(canonicalJson(left), canonicalJson(right));
+  left.tickMs - right.tickMs || compare(textOf(left), textOf(right));
 
 export const isPending = ({ deliveries }: Notification): boolean =>
   deliveries.some(({ outcome }) => outcome === "pending");
@@ -70,9 +76,14 @@ export function mergeNotifications(
   }
   const all = [...byKey.values()];
   const undelivered = new Set(all.filter(isPending).map(idOf));
-  const resolved = all.filter(isResolution).map(idOf);
-  const settled = resolved.filter((id) => !undelivered.has(id));
-  const dropped = new Set([...settled.slice(0, -MAX_SETTLED_EPISODES), ...resolved.slice(0, -MAX_RESOLVED_EPISODES)]);
+  const resolved = all.filter(isResolution);
+  const settled = resolved.filter((resolution) => !undelivered.has(idOf(resolution)));
+  let weight = 0;
+  const excess = resolved.toReversed().filter(({ event }) => {
+    weight += weightOf(event.alert);
+    return weight > MAX_RESOLVED_WEIGHT;
+  });
+  const dropped = new Set([...settled.slice(0, -MAX_SETTLED_EPISODES), ...excess].map(idOf));
   const rounds = new Map<string, number>();
   for (const { event } of all) rounds.set(event.alert.id, Math.max(rounds.get(event.alert.id) ?? 0, roundOf(event)));
   const isRecent = ({ event }: Notification): boolean =>
@@ -148,8 +159,11 @@ export function notificationsOf(
   }));
   const active = new Set(status.alerts.map(alertKeyOf));
   const ended = status.unknown === undefined ? unresolved([...known, ...opened]) : [];
+  const resolutions = new Map(
+    events.filter(({ state }) => state === "resolved").map((event) => [event.alert.id, event]),
+  );
   const closed = ended.flatMap(({ event: { alert }, deliveries }): Notification[] => {
-    const own = events.find((event) => event.state === "resolved" && event.alert.id === alert.id);
+    const own = resolutions.get(alert.id);
     if (own === undefined && active.has(alertKeyOf(alert))) return [];
     const event = own ?? { state: "resolved", tickMs: status.tickMs, alert };
     return [{ event, deliveries: pendingFor(deliveries.map(({ receiver }) => receiver)) }];
@@ -171,13 +185,19 @@ export function dueSteps(
 ): readonly DeliveryStep[] {
   if (!notifications.some(isPending)) return [];
   const all = inDeliveryOrder(notifications);
+  const episodes = groupBy(all, idOf);
   const busy = new Set<string>();
   return all.flatMap((notification) =>
     notification.deliveries.flatMap(({ receiver, outcome }): DeliveryStep[] => {
       const { event } = notification;
       const sequence = `${receiver} ${alertKeyOf(event.alert)}`;
       if (outcome !== "pending" || busy.has(sequence)) return [];
-      const action = actionOf(all, notification, receiver, isSilenced(event.alert.labels));
+      const action = actionOf(
+        episodes.get(idOf(notification)) ?? [],
+        notification,
+        receiver,
+        isSilenced(event.alert.labels),
+      );
       if (action === "send") busy.add(sequence);
       return action === "wait" ? [] : [{ action, event, receiver }];
     }),
@@ -210,12 +230,11 @@ const outcomeFor = ({ deliveries }: Notification, receiver: string): DeliveryOut
  * resolution follows only a start that was not dropped.
  */
 function actionOf(
-  all: readonly Notification[],
+  episode: readonly Notification[],
   notification: Notification,
   receiver: string,
   isSilenced: boolean,
 ): DeliveryStep["action"] | "wait" {
-  const episode = all.filter((other) => idOf(other) === idOf(notification));
   if (!isResolution(notification)) {
     // A repeated state is stale once its episode has been resolved.
     const isOutdated = episode.some((other) => isResolution(other) && outcomeFor(other, receiver) === "sent");

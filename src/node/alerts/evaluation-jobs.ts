@@ -84,7 +84,8 @@ export class EvaluationJobs {
     const also = (table.also ?? []).map((other) => ({ table: inMemory(other), groups: other.groups ?? 0 }));
     const isLate = hasLateHolder(status, this.#node());
     const stats = { groups: table.groups ?? 0 };
-    return { table: inMemory(table), stats, also, status, notes: status.typedNotes, ...(isLate && { isLate }) };
+    const flags = { ...(isLate && { isLate }), ...(request.arrivals && { hasArrivals: true as const }) };
+    return { table: inMemory(table), stats, also, status, notes: status.typedNotes, ...flags };
   }
 
   async #runJob(clientKey: string, request: JobRequest, signal: AbortSignal | undefined): Promise<FinishedJob> {

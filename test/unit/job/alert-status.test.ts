@@ -78,10 +78,11 @@ describe("advanceRule", () => {
     expect(statuses.map((status) => openEvents(status).length)).toEqual([1, 2, 2, 1, 0]);
   });
 
-  test("at the limit, the alerts that are firing keep their place", () => {
+  test("at the limit, the alerts that are firing keep their place, and one more counts the rest", () => {
     const paths = Array.from({ length: 2 * MAX_ALERTS_PER_RULE }, (_, index) => `/${index}`);
     const { events } = replay([rows(...paths), rows(...paths.toReversed())]);
-    expect(events).toHaveLength(MAX_ALERTS_PER_RULE);
+    expect(events).toHaveLength(MAX_ALERTS_PER_RULE + 1);
+    expect(events.at(-1)?.alert).toMatchObject({ labels: { overflow: "true" }, value: MAX_ALERTS_PER_RULE });
     expect(events.every(({ state, tickMs }) => state === "firing" && tickMs === 0)).toBe(true);
   });
 });
