@@ -5,6 +5,7 @@ import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
 import type { Log } from "../ports/log.js";
 import { processClock } from "../runtime/clock.js";
+import { skipDowntime } from "../sources/arrivals/growth-store.js";
 import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { nodeIndexDirectory } from "../sources/index/index-directories.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
@@ -30,6 +31,7 @@ export async function openCatalogs(
   const metrics = readMetricsFile(config);
   const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
+  skipDowntime(dataDir);
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
   const kept = new KeptCatalog(files, { node: name, zone, dataDir, log, cache: store.cache });
   kept.configure(config.keep);

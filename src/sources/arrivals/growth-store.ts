@@ -1,10 +1,11 @@
 /** Saves how the files have grown, so that a record stays in the windows of rules when its node restarts. */
 
 import { closeSync, openSync } from "node:fs";
+import { join } from "node:path";
 import { orElse } from "../../base/or-else.js";
 import { HOUR_MS } from "../../base/time-units.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
-import { exactFstat, identityOf } from "../files/file-identity.js";
+import { exactStat, identityOf } from "../files/file-identity.js";
 import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { readerAt } from "../files/read-at.js";
 import type { FileGrowth } from "./file-growth.js";
@@ -30,15 +31,7 @@ export class GrowthStore {
 
   constructor(statePath: string) {
     this.#statePath = statePath;
-    const load = () =>
-      (JSON.parse(readPrivateText(statePath)) as [string, FileGrowth][]).map(
-        ([identity, growth]) =>
-          [
-            identity,
-            { ...afterRestart(identity, growth), listedMs: Math.max(growth.listedMs, NODE_START_MS) },
-          ] as const,
-      );
-    this.#files = new Map(orElse(load, []));
+    this.#files = new Map(load(statePath));
   }
 
   get(identity: string): FileGrowth | undefined {
@@ -60,7 +53,7 @@ export class GrowthStore {
   #save(): void {
     this.#isSaveDue = false;
     const newest = [...this.#files]
-      .filter(([, { listedMs, reachMs }]) => Date.now() - listedMs < 2 * reachMs + HOUR_MS)
+      .filter(([, growth]) => isNeeded(growth))
       .sort(([, left], [, right]) => right.mtimeMs - left.mtimeMs)
       .slice(0, MAX_FILES);
     this.#files = new Map(newest);
@@ -71,15 +64,30 @@ export class GrowthStore {
   }
 }
 
-/** Skips the text that was written before the node started, so that it does not arrive together with the next line. */
-function afterRestart(identity: string, growth: FileGrowth): FileGrowth {
-  const descriptor =
-    growth.listedMs < NODE_START_MS ? orElse(() => openSync(growth.location, "r"), undefined) : undefined;
-  if (descriptor === undefined) return growth;
+/** False once no rule lists the file. */
+const isNeeded = ({ listedMs, reachMs }: FileGrowth): boolean => Date.now() - listedMs < 2 * reachMs + HOUR_MS;
+
+const load = (statePath: string): readonly (readonly [string, FileGrowth])[] =>
+  orElse(() => [...new Map<string, FileGrowth>(JSON.parse(readPrivateText(statePath)))], []);
+
+/** Skips the text that was written while the node was down, so that it does not arrive with the next line. Call it as the node starts. */
+export function skipDowntime(dataDir: string): void {
+  for (const statePath of [ARRIVALS_FILE, SHARED_ARRIVALS_FILE].map((name) => join(dataDir, name))) {
+    const files = load(statePath).map(([identity, growth]) => [
+      identity,
+      { ...orElse(() => atCurrentEnd(identity, growth), growth), listedMs: Date.now() },
+    ]);
+    if (files.length > 0) orElse(() => writePrivateText(statePath, JSON.stringify(files)), undefined);
+  }
+}
+
+/** Throws if the file is gone. */
+function atCurrentEnd(identity: string, growth: FileGrowth): FileGrowth {
+  const stats = exactStat(growth.location);
+  if (identityOf(stats) !== identity || stats.mtimeMs === growth.mtimeMs) return growth;
+  const descriptor = openSync(growth.location, "r");
   try {
-    const [stats, text] = [exactFstat(descriptor), pagesOf(readerAt(descriptor))];
-    if (identityOf(stats) !== identity || stats.mtimeMs >= NODE_START_MS || stats.mtimeMs === growth.mtimeMs)
-      return growth;
+    const text = pagesOf(readerAt(descriptor));
     const appends = stats.size >= growth.end.offset && hasFingerprint(text, growth.end) ? growth.appends : [];
     return { ...growth, appends, end: fingerprintAt(text, stats.size), mtimeMs: stats.mtimeMs };
   } finally {
