@@ -9,7 +9,7 @@ import { BoundedMap } from "../../base/bounded-map.js";
 import { groupBy } from "../../base/group-by.js";
 import { lazy } from "../../base/lazy.js";
 import { orElse } from "../../base/or-else.js";
-import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { isCompressedPath, isRotatedPath, rotationRankOf, unrotatedPath } from "../../base/rotated-names.js";
 import { formatByName, isWrapperTimed } from "../../engine/front/formats.js";
 import type { Arrival, ArrivalRequest } from "../../job/arrivals.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
@@ -98,16 +98,14 @@ export class ArrivalTracker {
     if (mtimeMs < round.fromMs) return undefined;
     const { wallMs: listedMs, fromMs, arrivals } = round;
     const listed = { location: join(round.directory, path), mtimeMs, listedMs, fromMs, tickMs: arrivals.tickMs };
-    const distanceOf = (growth: FileGrowth): number => Math.abs(growth.mtimeMs - mtimeMs);
     const own = this.#store.get(identity);
-    const [original] =
-      own?.mtimeMs === mtimeMs
-        ? [own]
-        : round.othersOf(listed.location).toSorted((left, right) => distanceOf(left) - distanceOf(right));
+    const others = round.othersOf(listed.location);
+    const live = liveFileOf(others);
+    const isWrittenSince =
+      live !== undefined && grewAtMs !== undefined && mtimeMs > Math.max(live.listedMs, NODE_START_MS);
+    const hasGrown = own?.mtimeMs !== mtimeMs && isWrittenSince;
+    const original = own?.mtimeMs === mtimeMs ? own : hasGrown ? live : modifiedAt(others, mtimeMs);
     if (original === undefined) return undefined;
-    const hasGrown =
-      original !== own && grewAtMs !== undefined && mtimeMs > original.listedMs && mtimeMs >= NODE_START_MS;
-    if (!hasGrown && distanceOf(original) >= MTIME_PRECISION_MS) return undefined;
     // The size of the decoded text is not known.
     const growth = withAppend(original, { ...listed, end: hasGrown ? { ...EMPTY, offset: ENDLESS } : original.end });
     this.#store.set(identity, growth);
@@ -118,13 +116,14 @@ export class ArrivalTracker {
     const { path, mtimeMs, holeSize = 0 } = file;
     const { wallMs: listedMs, fromMs, arrivals } = round;
     const [known, size] = [this.#store.get(identity), holeSize + file.scanSize];
-    // Listings can finish out of order.
-    if (known !== undefined && known.end.offset > size && known.mtimeMs >= mtimeMs) return known;
     const listed = { location: join(round.directory, path), mtimeMs, listedMs, fromMs, tickMs: arrivals.tickMs };
     const growth =
       known?.end.offset === size && known.mtimeMs === mtimeMs
         ? withAppend(known, { ...listed, end: known.end })
         : whileOpen(round.open(path), identity, (read, createdMs) => {
+            // Listings can finish out of order, and omit a last line that is being written.
+            if (known !== undefined && known.end.offset > size && hasFingerprint(pagesOf(read), known.end))
+              return known;
             const now = { ...listed, end: fingerprintAt(pagesOf(read), size) };
             const before = stateBefore(known, now, { read, createdMs, holeSize }, round);
             return withAppend(before, now);
@@ -132,6 +131,25 @@ export class ArrivalTracker {
     if (growth !== undefined) this.#store.set(identity, growth);
     return growth ?? known;
   }
+}
+
+/** Returns the file of a log that its program was writing at the latest listing. */
+const liveFileOf = (files: readonly FileGrowth[]): FileGrowth | undefined =>
+  files
+    .filter(({ location }) => !isCompressedPath(location))
+    .sort(
+      (left, right) =>
+        right.listedMs - left.listedMs ||
+        rotationRankOf(left.location) - rotationRankOf(right.location) ||
+        right.mtimeMs - left.mtimeMs,
+    )[0];
+
+/** Returns the file with text whose modification time is the closest, if a compressor may have rounded it to `mtimeMs`. */
+function modifiedAt(files: readonly FileGrowth[], mtimeMs: number): FileGrowth | undefined {
+  const distanceOf = (file: FileGrowth): number => Math.abs(file.mtimeMs - mtimeMs);
+  return files
+    .filter((file) => file.end.offset > 0 && distanceOf(file) < MTIME_PRECISION_MS)
+    .sort((left, right) => distanceOf(left) - distanceOf(right))[0];
 }
 
 interface OpenText {

@@ -54,7 +54,7 @@ beforeEach(() => {
   fs.mkdirSync(logs);
   samplesKeys = false;
   slow = directReads(new OpenArchives(root));
-  table = new FileTable(root, "generations.json", slow);
+  table = new FileTable(root, { generations: "generations.json", arrivals: "arrivals.json" }, slow);
 });
 afterEach(() => {
   vi.restoreAllMocks();
@@ -161,7 +161,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
       fs.writeFileSync(join(logs, `app${n}x.log`), write(lines, true));
       return write;
     });
-    const checking = new FileTable(root, "other.json", slow);
+    const checking = new FileTable(root, { generations: "other.json", arrivals: "arrivals.json" }, slow);
     samplesKeys = seed % 2 === 0;
     for (let step = 0; step < 16; step += 1) {
       for (const [n, write] of writers.entries()) {
@@ -256,7 +256,7 @@ describe.runIf(process.platform === "linux")("Listing the logs of pods", () => {
     await costOfListing();
     const wallMs = Date.now() + 250_000;
     const watched = await list("sizes", wallMs, pinned);
-    table = new FileTable(root, "other.json", slow);
+    table = new FileTable(root, { generations: "other.json", arrivals: "arrivals.json" }, slow);
     expect(watched).toEqual(await list("sizes", wallMs, pinned));
   });
 });
