@@ -54,7 +54,7 @@ export function sampledDescription(
     path,
     scanSize,
     mtimeMs,
-    ...definedOnly({ encoding, startMs, note, doubts }),
+    ...definedOnly({ encoding, startMs, note, doubts, grewAtMs: input.grewAtMs }),
     ...(input.isFullySampled && { isFullySampled: true }),
     ...(encoding && input.isEmpty && { hasEmptyText: true }),
     ...(hasInvalidUtf8 && { hasInvalidUtf8 }),

@@ -79,7 +79,11 @@ test("A node finds the step in a growing file with the first line of the second 
   const before = timesBetween(new RandomStream(1, "live"), setBackMs - 2 * HOUR_MS, setBackMs, 2000);
   const text = before.map((ms) => pythonLine(ms, zone)).join("");
   const path = write(text, setBackMs - 1000);
-  const table = new FileTable(root, { generations: "generations.json", arrivals: "arrivals.json" }, directReads(new OpenArchives(root)));
+  const table = new FileTable(
+    root,
+    { generations: "generations.json", arrivals: "arrivals.json" },
+    directReads(new OpenArchives(root)),
+  );
   const steps = async () => {
     const scope = { directory: join(path, ".."), linkTargets: [], pinned: new Set<string>() };
     const request = {
