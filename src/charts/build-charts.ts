@@ -16,7 +16,7 @@ import {
 } from "./chart-model.js";
 import { type Group, groupsOf, type Labeler, labelerOf, numberIn } from "./groups.js";
 import { extremesOf, type TimedResult, timeChart } from "./time-chart.js";
-import { lastComplete, timeGrid } from "./time-intervals.js";
+import { lastComplete, timeGrid, type ZoneOffset } from "./time-intervals.js";
 
 export const TOP_SERIES = 5;
 /** Lines have no sum of the rest, so a page draws more of them. */
@@ -32,6 +32,8 @@ export interface ChartOptions {
   /** The number of lines, unless `top` is set. If there are more series, those that changed most are drawn. */
   readonly topLines?: number | undefined;
   readonly unit?: Unit | undefined;
+  /** The zone of the query, whose clock the buckets follow. The default is UTC. */
+  readonly offsetMs?: ZoneOffset | undefined;
 }
 
 type Measurements = readonly [Measurement, ...Measurement[]];
@@ -94,7 +96,7 @@ export function buildCharts(input: ChartInput, options: ChartOptions = {}): Char
     );
   }
   const times = [...new Set(rows.map((row) => Number(row[time.index])))].sort((left, right) => left - right);
-  const grid = timeGrid(times, time, input.range ?? {});
+  const grid = timeGrid(times, time, input.range ?? {}, options.offsetMs);
   if (grid === undefined) return onlyTable(`the result spans too many intervals for a chart; ${WIDER}`);
   const result = { ...input, time, grid, groups, labeler };
   // Two counts may overlap, as lines and errors do, so they are stacked only on request.

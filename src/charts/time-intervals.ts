@@ -22,6 +22,20 @@ function shifted(ms: number, width: BucketWidth, count: number): number {
 
 const lengthOf = (width: BucketWidth): number => ("ms" in width ? width.ms : width.months * MONTH_MS);
 
+/** Returns the offset of a time zone at an instant. Both are in milliseconds. */
+export type ZoneOffset = (ms: number) => number;
+
+/** Returns the end of the bucket that starts at `ms`. If the bucket follows the zone's clock, a change of the offset moves its end. */
+function endOf(ms: number, width: BucketWidth, offsetMs: ZoneOffset): number {
+  if (lengthOf(width) <= HOUR_MS) return shifted(ms, width, 1);
+  // If the clocks skip the start of a bucket, the earlier offset shows that start.
+  const offset = [offsetMs(ms), offsetMs(ms - 1)].find((one) => (ms + one) % Math.min(lengthOf(width), DAY_MS) === 0);
+  if (offset === undefined) return shifted(ms, width, 1);
+  const clock = shifted(ms + offset, width, 1);
+  const later = offsetMs(clock - offset);
+  return offsetMs(clock - later) === later ? clock - later : clock - offset;
+}
+
 /** A change to or from daylight saving time makes a bucket of days an hour shorter or longer. */
 export const toleranceOf = (width: BucketWidth): number => (lengthOf(width) > 2 * HOUR_MS ? HOUR_MS : 0);
 
@@ -29,7 +43,12 @@ export const toleranceOf = (width: BucketWidth): number => (lengthOf(width) > 2 
  * `times` are the distinct values of the time column, ascending. Returns undefined if filling the gaps between them would
  * take more than {@link MAX_CHART_ROWS} intervals.
  */
-export function timeGrid(times: readonly number[], column: TimeColumn, range: Partial<Span>): TimeGrid | undefined {
+export function timeGrid(
+  times: readonly number[],
+  column: TimeColumn,
+  range: Partial<Span>,
+  offsetMs: ZoneOffset = () => 0,
+): TimeGrid | undefined {
   const gaps = times.slice(1).map((ms, index) => ms - (times[index] ?? 0));
   const width = column.width ?? { ms: gaps.reduce((least, gap) => Math.min(least, gap), gaps[0] ?? 1000) };
   const length = lengthOf(width);
@@ -43,6 +62,7 @@ export function timeGrid(times: readonly number[], column: TimeColumn, range: Pa
   // A range without a start is all time, which ends where the logs do.
   const { sinceMs = first, untilMs = last } = read.sinceMs === undefined ? {} : read;
   const coversRange = (untilMs - sinceMs) / length < MAX_CHART_ROWS;
+  const after = (ms: number): number => (column.width === null ? shifted(ms, width, 1) : endOf(ms, width, offsetMs));
   const starts: number[] = [];
   for (let ms = first; coversRange && ms > sinceMs; starts.push(ms)) ms = shifted(ms, width, -1);
   starts.reverse();
@@ -50,10 +70,10 @@ export function timeGrid(times: readonly number[], column: TimeColumn, range: Pa
     const next = known[index + 1];
     const end = next === undefined ? (coversRange ? untilMs : ms) : next - length / 2;
     starts.push(ms);
-    for (let gap = shifted(ms, width, 1); isRegular && gap < end; gap = shifted(gap, width, 1)) starts.push(gap);
+    for (let gap = after(ms); isRegular && gap < end; gap = after(gap)) starts.push(gap);
   }
   const intervals = starts.map((start, index) => {
-    const end = (isRegular ? starts[index + 1] : undefined) ?? shifted(start, width, 1);
+    const end = (isRegular ? starts[index + 1] : undefined) ?? after(start);
     const cut = {
       sinceMs: Math.max(start, read.sinceMs ?? start),
       // A record can be ahead of the clock.
@@ -80,7 +100,7 @@ const TICK_STEPS_MS = [
 export function timeTicks(
   { sinceMs, untilMs }: Span,
   count: number,
-  offsetMs: (ms: number) => number,
+  offsetMs: ZoneOffset,
 ): readonly { readonly ms: number; readonly text: string }[] {
   const least = (untilMs - sinceMs) / Math.max(1, count);
   const stepMs = TICK_STEPS_MS.find((candidate) => candidate >= least);

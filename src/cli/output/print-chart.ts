@@ -29,9 +29,9 @@ export function chartOutput(sql: string, table: LazyResultTable, times: TimeRang
   if ("problem" in input) return noChart(input.problem);
   const [{ shape }, { timeZone }] = [input, times];
   const kind = shape.time !== null ? undefined : shape.labels.length > 0 ? "bar" : "stat";
-  const built = buildCharts(input, { kind, topBars: MAX_BARS });
-  if (built.charts.length === 0) return noChart(built.problem);
   const offsetMs = (ms: number): number => Number(localTime(microsOf(ms), timeZone) - microsOf(ms)) / 1000;
+  const built = buildCharts(input, { kind, topBars: MAX_BARS, offsetMs });
+  if (built.charts.length === 0) return noChart(built.problem);
   return {
     notes: [],
     async print(file) {

@@ -51,6 +51,39 @@ describe("a query in a time zone", () => {
     ]);
   });
 
+  it.each([
+    ["Europe/Berlin", 120],
+    ["Europe/Berlin", 180],
+    ["Europe/Berlin", 360],
+    ["Europe/Berlin", 40],
+    ["Europe/Berlin", 90],
+    ["Europe/London", 120],
+    ["America/Nuuk", 720],
+  ])("starts each bucket in %s of %i minutes at its first instant", async (zone, minutes) => {
+    const stepMs = 600_000;
+    const moments = [Date.UTC(2025, 2, 29), Date.UTC(2025, 9, 25)].map((start) =>
+      Array.from({ length: 400 }, (_, step) => start + step * stepMs),
+    );
+    const steps = join(folder, "steps.csv");
+    writeFileSync(
+      steps,
+      `time,n\n${moments
+        .flat()
+        .map((ms) => `${new Date(ms).toISOString()},1\n`)
+        .join("")}`,
+    );
+    const format = new Intl.DateTimeFormat("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "medium" });
+    const clockOf = (ms: number): number => Date.parse(`${format.format(ms)}Z`) / 60_000;
+    const startOf = (ms: number): number => {
+      const [clock, before] = [clockOf(ms), clockOf(ms - stepMs)];
+      const isFirst = clock % minutes === 0 || Math.floor(before / minutes) !== Math.floor(clock / minutes);
+      return isFirst ? ms : startOf(ms - stepMs);
+    };
+    const sql = `SELECT epoch_ms(time_bucket('${minutes} minutes', time))`;
+    const { table } = await runLocalQuery({ sql, files: [steps], threads: 1, timeZone: zone });
+    expect(table.rows.map(([ms]) => Number(ms))).toEqual(moments.flat().map(startOf));
+  });
+
   it.each(ZONES)("shows the same time in %s as the runtime", async (zone) => {
     const rows = await runQuery("SELECT strftime(time, '%Y-%m-%d %H:%M:%S'), time ORDER BY time", zone);
     const format = new Intl.DateTimeFormat("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "medium" });

@@ -18,7 +18,7 @@ import { nameFor } from "../names.js";
 import { closePopover, Popover } from "../popover.js";
 import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
-import { zoneName, zoneOption } from "../times.js";
+import { zoneName, zoneOffsetMs, zoneOption } from "../times.js";
 import { toast } from "../toast.js";
 import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
 import type { PanelResult } from "./use-panels.js";
@@ -54,7 +54,7 @@ function chartsOf(panel: Panel, { event, frame }: PanelResult): Charts | undefin
   const options = isCountTable(panel)
     ? ({ kind: "bar", topBars: top ?? DEFAULT_ROWS, unit } as const)
     : { kind, top: top && Math.min(top, MAX_SERIES), topBars: top, topLines: TOP_LINES, unit };
-  const built = buildCharts({ ...event, range: frame?.range }, options);
+  const built = buildCharts({ ...event, range: frame?.range }, { ...options, offsetMs: zoneOffsetMs });
   const charts = built.charts.map((chart) =>
     isTimeChart(chart) ? { ...chart, thresholds, per, isLogarithmic } : chart,
   );

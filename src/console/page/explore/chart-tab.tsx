@@ -13,7 +13,7 @@ import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
 import { visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Caveats, Problem } from "../parts.js";
-import { zoneOption } from "../times.js";
+import { zoneOffsetMs, zoneOption } from "../times.js";
 import { useEvents } from "../use-stream.js";
 import { Pending } from "./parts.js";
 import type { SearchResult } from "./use-search.js";
@@ -104,7 +104,7 @@ function chartsOf({ chart, totalRows }: QueryOutcome, top: number | undefined): 
   if ("problem" in chart) return { charts: [], problem: chart.problem };
   // The links keep the search itself, so its SQL need not be translated back.
   const shape = { ...chart.shape, filter: { terms: [], isExact: true } };
-  return buildCharts({ ...chart, shape }, { top, topLines: TOP_LINES, topBars: MAX_SERIES });
+  return buildCharts({ ...chart, shape }, { top, topLines: TOP_LINES, topBars: MAX_SERIES, offsetMs: zoneOffsetMs });
 }
 
 interface DrawnProps {

@@ -20,7 +20,7 @@ import { Button, Caveats, selectionWords } from "../parts.js";
 import { ResultTable } from "../result-table.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
-import { isoOf } from "../times.js";
+import { isoOf, zoneOffsetMs } from "../times.js";
 import { copy, toast } from "../toast.js";
 import { useEvents } from "../use-stream.js";
 import { queryOptions } from "./query-runner.js";
@@ -107,7 +107,10 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
   const { kind, kinds, charts, problem } = useMemo((): Charts => {
     if (input === undefined || totalRows === 0) return { kind: "table", kinds: [], charts: [] };
     const earlier = table && shiftMs ? { table, shiftMs } : undefined;
-    return buildCharts({ ...input, earlier }, { kind: asked, top, topBars: MAX_BARS, topLines: TOP_LINES });
+    return buildCharts(
+      { ...input, earlier },
+      { kind: asked, top, topBars: MAX_BARS, topLines: TOP_LINES, offsetMs: zoneOffsetMs },
+    );
   }, [input, table, shiftMs, asked, top]);
   const { sinceMs, untilMs } = input?.range ?? {};
   const range =

@@ -61,9 +61,7 @@ export function callInZone(
     operand.type === "timestamp" && formOf(operand, aggregates) === "moment";
   if (!CALENDAR_FUNCTIONS.has(name) || (name === "cast" && type !== "string") || !operands.some(isMoment))
     return undefined;
-  const local = operands.map((operand) =>
-    isMoment(operand) ? binder.compute("local_time", "timestamp", [operand, ...zoneArguments(zone)], range) : operand,
-  );
+  const local = operands.map((operand) => (isMoment(operand) ? localTimeOf(binder, operand, zone, range) : operand));
   const result = binder.compute(name, type, local, range);
   if (name === "add_months") return momentOf(binder, result, zone, range);
   if (name !== "date_trunc" && name !== "time_bucket") return result;
@@ -77,8 +75,36 @@ export function callInZone(
   const [, moment = result] = operands;
   const [, localTime = result] = local;
   const elapsed = binder.compute("sub", "interval", [localTime, result], range);
-  return binder.compute("sub", "timestamp", [moment, elapsed], range);
+  const start = binder.compute("sub", "timestamp", [moment, elapsed], range);
+  const micros = name === "date_trunc" ? MICROS_PER_HOUR : BigInt(width ?? 0);
+  if (!mayChangeWithin(zone, micros)) return start;
+  // If the offset has changed since the bucket began, the clock shows another time at `start`.
+  const hasSameOffset = binder.compute("eq", "bool", [localTimeOf(binder, start, zone, range), result], range);
+  const first = firstMomentOf(binder, result, zone, micros, range);
+  return binder.compute("case", "timestamp", [hasSameOffset, start, first], range);
 }
+
+const MICROS_PER_HOUR = MICROS_PER_DAY / 24n;
+
+/** Whether a change of the zone's offset can fall inside a bucket of this width. Clocks change at a full hour. */
+function mayChangeWithin({ rules }: TimeZone, width: bigint): boolean {
+  const { offsets } = offsetsOf(rules);
+  const divides = (micros: bigint): boolean => micros % width === 0n;
+  const shifts = offsets.slice(1).map((offset, index) => offset - (offsets[index] ?? 0n));
+  return shifts.length > 0 && ![MICROS_PER_HOUR, ...shifts].every(divides);
+}
+
+/** Returns the first instant of the bucket that starts at a local time. If the clocks skip that time, it is the instant at which they do. */
+function firstMomentOf(binder: Binder, local: Expression, zone: TimeZone, width: bigint, range: TextRange): Expression {
+  const moment = momentOf(binder, local, zone, range);
+  if (width % MICROS_PER_HOUR === 0n) return moment;
+  const exists = binder.compute("eq", "bool", [localTimeOf(binder, moment, zone, range), local], range);
+  const hour = binder.compute("date_trunc", "timestamp", [literalOf("string", "hour"), local], range);
+  return binder.compute("case", "timestamp", [exists, moment, momentOf(binder, hour, zone, range)], range);
+}
+
+const localTimeOf = (binder: Binder, moment: Expression, zone: TimeZone, range: TextRange): Expression =>
+  binder.compute("local_time", "timestamp", [moment, ...zoneArguments(zone)], range);
 
 const momentOf = (binder: Binder, local: Expression, zone: TimeZone, range: TextRange): Expression =>
   binder.compute("moment_of", "timestamp", [local, ...zoneArguments(zone)], range);

@@ -22,6 +22,22 @@ const chartOf = (input: ChartInput, options?: ChartOptions) =>
 const valuesOf = ({ series }: Pick<TimeChart, "series">) =>
   Object.fromEntries(series.map(({ name, values }) => [name, values]));
 
+it.each([
+  ["2 hours", "2025-03-30T00:00+01:00", "2025-03-30T03:00+02:00"],
+  ["2 hours", "2025-03-30T03:00+02:00", "2025-03-30T04:00+02:00"],
+  ["6 hours", "2025-03-30T00:00+01:00", "2025-03-30T06:00+02:00"],
+  ["6 hours", "2025-10-26T00:00+02:00", "2025-10-26T06:00+01:00"],
+  ["1 day", "2025-10-26T00:00+02:00", "2025-10-27T00:00+01:00"],
+])("the last bucket of %s from %s ends by the zone's clock", (width, start, end) => {
+  const isSummer = (ms: number): boolean => ms >= Date.UTC(2025, 2, 30, 1) && ms < Date.UTC(2025, 9, 26, 1);
+  const sql = `SELECT time_bucket('${width}', _time) AS t, count(*) AS n GROUP BY 1`;
+  const { intervals } = chartOf(inputOf(sql, "t n", [[Date.parse(start), 1]]), {
+    kind: "bars",
+    offsetMs: (ms) => (isSummer(ms) ? 120 : 60) * MINUTE,
+  });
+  expect(intervals).toMatchObject([{ sinceMs: Date.parse(start), untilMs: Date.parse(end) }]);
+});
+
 describe("the columns of a result", () => {
   it.each([
     [`SELECT ${T}, count(*) AS n GROUP BY 1`, "t n", "bars", 0],
