@@ -52,6 +52,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map([
   ["Without rows, distinct counts are 0 and other aggregates are NULL.", "p99 is ours"],
   ["A histogram is a JSON object ordered by value.", "a histogram is a MAP there"],
   ["Approximate quantiles are within one percent of the value.", "the estimates differ"],
+  ['With COLLATE "C", ILIKE ignores the case of ASCII letters only.', "its ILIKE folds all letters in any collation"],
   ["Named percentiles are exact.", "p50 and p99 are ours"],
   ["A named percentile is also a window function.", "p99 is ours"],
   ["A regular expression matches anywhere in the text.", "~ matches all of the text there"],

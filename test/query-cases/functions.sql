@@ -367,3 +367,9 @@ Plain | plain | PLAIN | false | false | false | false
 İ ΟΔΟΣ | i οδοσ | İ ΟΔΟΣ | false | false | false | false
 ОШИБКА Straße | ошибка straße | ОШИБКА STRAẞE | false | true | false | false
 NULL | NULL | NULL | NULL | NULL | NULL | NULL
+
+-- With COLLATE "C", ILIKE ignores the case of ASCII letters only.
+SELECT 'İZ' ILIKE 'iz' AS plain, 'İZ' ILIKE 'iz' COLLATE "C" AS dotted, 'éIZ' ILIKE 'éiz' COLLATE "C" AS ascii, 'É' ILIKE 'é' COLLATE "C" AS accent LIMIT 1
+----
+plain | dotted | ascii | accent
+true | false | true | false

@@ -4,6 +4,7 @@ import { sqlString } from "../../base/sql-text.js";
 import { QueryError } from "../errors/query-error.js";
 import { LEVELS } from "../formats/model/levels.js";
 import { hasNumericParts, isCidrRange } from "../functions/scalar/addresses.js";
+import { asciiLike } from "./ascii-like.js";
 import type { FieldTest, Pattern } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOf, regexOfParts } from "./pattern-regex.js";
 
@@ -62,7 +63,7 @@ function valueTest(text: string, value: Pattern): string {
   const [parts, isCaseIgnored] = [partsOf(value), ignoresCase(value)];
   if (/[%_]|[^ -~]/.test(value.text))
     return `${text} ~ ${sqlString(`(?s)^(?:${regexOfParts(parts, isCaseIgnored)})$`)}`;
-  return `${text} ${isCaseIgnored ? "ILIKE" : "LIKE"} ${sqlString(parts.join("%"))}`;
+  return isCaseIgnored ? asciiLike(text, parts.join("%")) : `${text} LIKE ${sqlString(parts.join("%"))}`;
 }
 
 function numberTest(column: string, number: string): string {

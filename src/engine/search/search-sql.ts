@@ -2,6 +2,7 @@
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
+import { asciiLike } from "./ascii-like.js";
 import { columnConditions, columnTestsOf } from "./element-sql.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
@@ -89,7 +90,7 @@ function filledTest(pattern: Pattern, isWrapped: boolean): string {
   const test = anyOf(textTests(sqlName(FILLED_MESSAGE), pattern, false));
   const words = pattern.kind === "regex" || isWrapped ? [] : (pattern.text.match(/[A-Za-z]+|\d+/g) ?? []);
   const longest = [...new Set(words)].sort((left, right) => right.length - left.length).slice(0, 2);
-  return longest.length < 2 ? test : `${anyOf(longest.map((word) => `_raw ILIKE '%${word}%'`))} AND ${test}`;
+  return longest.length < 2 ? test : `${anyOf(longest.map((word) => asciiLike("_raw", `%${word}%`)))} AND ${test}`;
 }
 
 /** Returns the distinct names that a search tests, except for `level` and `node`, which every log has. */

@@ -1,6 +1,7 @@
 /** Compiles a word, a phrase or a regular expression to a SQL condition on the text of a record. */
 
 import { sqlString } from "../../base/sql-text.js";
+import { asciiLike } from "./ascii-like.js";
 import type { Pattern } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOf, regexOfParts } from "./pattern-regex.js";
 
@@ -49,7 +50,7 @@ function substringTest(column: string, parts: readonly string[], isCaseIgnored: 
   const [text = ""] = parts;
   const foldsCase = isCaseIgnored && /\p{L}/u.test(parts.join(""));
   if (parts.length === 1 && !foldsCase) return `contains(${column}, ${sqlString(text)})`;
-  if (parts.length === 1 && !/[%_]|[^ -~]/.test(text)) return `${column} ILIKE ${sqlString(`%${text}%`)}`;
+  if (parts.length === 1 && !/[%_]|[^ -~]/.test(text)) return asciiLike(column, `%${text}%`);
   return `${column} ~ ${sqlString(regexOfParts(parts, foldsCase))}`;
 }
 

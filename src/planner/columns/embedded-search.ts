@@ -68,7 +68,7 @@ export function valueSearch(lookup: Lookup, findsEmpty = false): QueryPlan {
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(name) ?? [];
   const [value, hasValue] = [`left(${sqlName(name)}, 100)`, `${sqlName(name)} IS NOT NULL`];
   const test = findsEmpty ? `(${hasValue} OR _raw ~ ${sqlString(emptyFieldPattern(name))})` : hasValue;
-  const condition = mayLackLabel(lookup) ? test : `_raw ILIKE '%${word}%' AND ${test}`;
+  const condition = mayLackLabel(lookup) ? test : `_raw ILIKE '%${word}%' COLLATE "C" AND ${test}`;
   const sql = `SELECT ${findsEmpty ? `coalesce(${value}, '')` : value} FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
   return {

@@ -65,7 +65,7 @@ export function arraySearch(lookup: Lookup): QueryPlan {
   // The test of `_raw` lets the prefilter and the index skip most records.
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(lookup.name) ?? [];
   const found = `CASE ${branches.join(" ")} END`;
-  const sql = `SELECT ${found} FROM records() WHERE _raw ILIKE '%${word}%' AND ${found} IS NOT NULL LIMIT 1`;
+  const sql = `SELECT ${found} FROM records() WHERE _raw ILIKE '%${word}%' COLLATE "C" AND ${found} IS NOT NULL LIMIT 1`;
   const recordKeys = splits.map(({ column }) => keyOf(column));
   const fields = splits.map(({ column }): FieldName => ({ name: column, type: "string" }));
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, ...fields] });

@@ -25,7 +25,7 @@ test("a search for a thousand IDs still fits in a query", () => {
 
 test.each([
   ["", "true"],
-  ["timeout Pool", "_raw ILIKE '%timeout%' AND contains(_raw, 'Pool')"],
+  ["timeout Pool", `_raw ILIKE '%timeout%' COLLATE "C" AND contains(_raw, 'Pool')`],
   ['"pool exhausted"', "_raw ILIKE '%pool exhausted%'"],
   ["1 2 OR 3", "((contains(_raw, '1') AND contains(_raw, '2')) OR contains(_raw, '3'))"],
   ["1 AND (2 OR 3)", "contains(_raw, '1') AND (contains(_raw, '2') OR contains(_raw, '3'))"],
@@ -48,7 +48,7 @@ test.each([
   ["status:[400 TO 499]", `"status" >= 400 AND "status" <= 499`],
   ["status:5xx", `CAST("status" AS VARCHAR) ILIKE '5%'`],
   ["took:>1.5s", `"took" > '1.5s'`],
-  ["http.path:/api/*", `CAST("http.path" AS VARCHAR) ILIKE '/api/%'`],
+  ["http.path:/api/*", `CAST("http.path" AS VARCHAR) ILIKE '/api/%' COLLATE "C"`],
   ["user:A_b", `CAST("user" AS VARCHAR) ~ '(?s)^(?:A_b)$'`],
   ["-stack:*", `("stack" IS NOT NULL) IS NOT TRUE`],
   ["level:(ERROR OR warning)", "(_level = 'error' OR _level = 'warn')"],

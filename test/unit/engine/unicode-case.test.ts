@@ -6,9 +6,14 @@ import { indexNeedlesOf } from "../../../src/engine/text-index/plan-needles.js";
 
 const options = { nowMs: 0, fields: [{ name: "_raw", type: "string" }] } as const;
 
-test.each(["records()", "unparsed()"])("ILIKE over %s stays as a search needs it", (table) => {
+test.each(["logs", "records()", "unparsed()"])("ILIKE over %s folds all letters", (table) => {
   const { map } = compileQuery(`SELECT count(*) FROM ${table} WHERE _raw ILIKE '%kill%'`, options);
-  expect(map.filter).toMatchObject({ function: "ilike" });
+  expect(map.filter).toMatchObject({ function: "unicode_ilike" });
+});
+
+test('an index can use all letters of an ILIKE with COLLATE "C"', () => {
+  const { map } = compileQuery(`SELECT count(*) FROM logs WHERE _raw ILIKE '%Istanbul%' COLLATE "C"`, options);
+  expect(indexNeedlesOf(map, ["plain"])?.clauses).toEqual([["istanbul"]]);
 });
 
 test("an index requires no i or k of an ILIKE", () => {

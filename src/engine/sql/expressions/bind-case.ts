@@ -23,8 +23,17 @@ export function bindCaseConversion(
   return binder.invoke(isAscii ? name : `unicode_${name}`, "string", [text], range);
 }
 
-/** The tables that searches read. They fold as grep does, because the substring index cannot find `İ` for `i`. */
-const SEARCHED = ["records", "unparsed"];
+/** Binds `ILIKE … COLLATE "C"`. Returns undefined if the pattern is a constant that the kernel for ASCII takes. */
+export function bindAsciiLike(
+  binder: Binder,
+  text: Expression,
+  { expression: pattern }: Operand,
+  range: TextRange,
+): Expression | undefined {
+  if (isLiteral(pattern) && !hasCaseBeyondAscii(String(pattern.value))) return undefined;
+  const operands = [text, pattern].map((operand) => binder.invoke("lower", "string", [operand], range));
+  return binder.invoke("like", "bool", operands, range);
+}
 
 /** Binds ILIKE as LIKE of the lowercase strings. Returns undefined if folding ASCII is enough. Throws a QueryError. */
 export function bindUnicodeLike(
@@ -33,16 +42,13 @@ export function bindUnicodeLike(
   pattern: Operand,
   range: TextRange,
 ): Expression | undefined {
-  const { context } = binder;
   const { expression } = pattern;
   if (!isLiteral(expression)) {
     const operands = [text, expression].map((operand) => bindCaseConversion(binder, "lower", operand, range));
     return binder.invoke("like", "bool", operands, range);
   }
   if (!hasCaseBeyondAscii(String(expression.value))) {
-    const needsUnicode =
-      /[ik]/i.test(String(expression.value)) && !SEARCHED.some((name) => context.qualifiers.has(name));
-    if (!needsUnicode) return undefined;
+    if (!/[ik]/i.test(String(expression.value))) return undefined;
     return binder.invoke("unicode_ilike", "bool", [text, expression], range);
   }
   const regex = literalOf("string", regexOfLike(String(expression.value)));

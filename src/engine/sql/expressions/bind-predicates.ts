@@ -29,7 +29,7 @@ import {
   isLongInteger,
   numberOfText,
 } from "../text-values.js";
-import { bindUnicodeLike } from "./bind-case.js";
+import { bindAsciiLike, bindUnicodeLike } from "./bind-case.js";
 import { comparableLists } from "./bind-lists.js";
 import { unifyTimeForms } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
@@ -315,7 +315,8 @@ export function bindLike(binder: Binder, node: SyntaxNode<"like" | "ilike">, sco
     throw new TextComparisonError(subject.name, "type-mismatch", binder.context.sql, start, message);
   }
   const written = { ...node.pattern, expression: pattern };
-  const folded = node.kind === "ilike" ? bindUnicodeLike(binder, operand.expression, written, node) : undefined;
+  const bindFolded = node.isAscii === true ? bindAsciiLike : bindUnicodeLike;
+  const folded = node.kind === "ilike" ? bindFolded(binder, operand.expression, written, node) : undefined;
   if (folded !== undefined) return folded;
   if (!isLiteral(pattern)) return binder.invoke(node.kind, "bool", [operand.expression, pattern], node);
   const special = node.kind === "like" ? /[%_]/ : /[%_a-z]/i;

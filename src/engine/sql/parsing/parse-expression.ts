@@ -124,7 +124,8 @@ function parsePredicateTail(
       return parseQuantified(cursor, { operand, operator: kind, isNegated, start }, parseExpression);
     const pattern = parseConcatenation(cursor);
     if (cursor.takeKeywords("escape")) return { ...escapedLike(cursor, kind, operand, pattern), start };
-    return { kind, operand, pattern, start, end: cursor.lastEnd };
+    const isAscii = takeAsciiCollation(cursor);
+    return { kind, operand, pattern, ...(isAscii && { isAscii }), start, end: cursor.lastEnd };
   }
   if (cursor.takeKeywords("similar", "to")) {
     const pattern = parseConcatenation(cursor);
@@ -147,6 +148,15 @@ function parsePredicateTail(
   }
   refuseOperator(cursor);
   return undefined;
+}
+
+/** Reads the end of `_raw ILIKE '%kill%' COLLATE "C"`, if there is one. */
+function takeAsciiCollation(cursor: TokenCursor): boolean {
+  if (!cursor.takeKeywords("collate")) return false;
+  const name = cursor.next();
+  if (name.kind !== "string" && name.text.toUpperCase() === "C") return true;
+  const problem = 'a pattern supports only COLLATE "C"; to ignore the case of all letters, write ILIKE without COLLATE';
+  throw cursor.failure("not-supported", problem, name.start);
 }
 
 /** Rewrites `LIKE … ESCAPE` as a regular expression, because LIKE itself has no escape character. */

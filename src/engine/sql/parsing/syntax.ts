@@ -51,6 +51,8 @@ export type SyntaxExpression = TextRange &
         readonly kind: "like" | "ilike";
         readonly operand: SyntaxExpression;
         readonly pattern: SyntaxExpression;
+        /** Set by `COLLATE "C"`, with which only ASCII letters have cases. */
+        readonly isAscii?: boolean;
       }
     | { readonly kind: "is-null"; readonly operand: SyntaxExpression }
     | { readonly kind: "is-distinct"; readonly left: SyntaxExpression; readonly right: SyntaxExpression }
