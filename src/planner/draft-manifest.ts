@@ -39,7 +39,7 @@ import {
 } from "./missing-files.js";
 import { withRestrictions } from "./restricted-scans.js";
 import { noFilesIn } from "./source-glob.js";
-import { hasUntrustedFiles, withTrust } from "./untrusted-files.js";
+import { hasUntrustedFiles } from "./untrusted-files.js";
 
 type Header = Omit<ManifestDraft, "files" | "spanLevel">;
 
@@ -109,7 +109,7 @@ export function draftManifest(
     ...replacedIn(inputs),
   };
   const kinds = isListed && withRestrictions(kindsOf(found, files, request.format), found);
-  const typed = kinds ? withKinds(frozen, kinds, found, job) : frozen;
+  const typed = kinds ? withKinds(frozen, kinds) : frozen;
   const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
   const noted = notedFilesOf(draft);
   const notes = distinctNotes([
@@ -165,14 +165,9 @@ function skippedFiles(skipped: readonly Match[]): Parameters<typeof noteOnSkippe
   return [...new Map(files.map((file) => [file.path, file])).values()].slice(0, MAX_PATHS);
 }
 
-function withKinds(
-  draft: ManifestDraft,
-  given: readonly FileKind[],
-  found: readonly Match[],
-  { view }: PlanJob,
-): ManifestDraft {
+function withKinds(draft: ManifestDraft, given: readonly FileKind[]): ManifestDraft {
   const hasSeveralLogs = draft.files.reduce((sum, entry) => sum + fileCountOf(entry), 0) > 1;
-  const kinds = withTrust(given, found, view).map((kind) => (hasSeveralLogs ? { ...kind, hasSeveralLogs } : kind));
+  const kinds = given.map((kind) => (hasSeveralLogs ? { ...kind, hasSeveralLogs } : kind));
   const listed = { ...draft, kinds };
   const state = stateOf(listed);
   const formats = withTextForBlanks(state.formats, (file) => state.traitsOf(file).doubts);

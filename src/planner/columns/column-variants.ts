@@ -15,7 +15,6 @@ import {
   ownTypeOf,
   scannedColumnOf,
   synonymsOf,
-  unitDoubt,
   valueTypeOf,
 } from "../../engine/front/formats.js";
 import {
@@ -37,7 +36,7 @@ import { allComputedNames, queriesOf } from "./computed-fields.js";
 import { misfitLookup, probeRows } from "./probe-results.js";
 import { isFileColumn, withContainerColumns } from "./query-containers.js";
 import { podColumnsOf } from "./query-pods.js";
-import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
+import { distinctFormats, type QueryState } from "./query-state.js";
 
 /** The formats in which a name has one meaning. */
 interface Meaning {
@@ -101,9 +100,6 @@ export class VariedColumns {
   readonly #written: ReadonlySet<string>;
   readonly #readings = new Map<string, ColumnReading | undefined>();
   readonly #convertsAmbiguous: boolean;
-  #untrusted: ReadonlySet<string> | undefined;
-  /** The variants of the named columns whose values do not all fit the type that the column has in a result. */
-  readonly lossy: ColumnVariant[] = [];
   /** The variants of the named columns that have values such as `1,500`. */
   readonly ambiguous: ColumnVariant[] = [];
   /** The variants of the named columns that impose their order on values of another kind. */
@@ -161,14 +157,12 @@ export class VariedColumns {
   }
 
   #readingFor(name: string, columnIn: typeof ownColumnOf): ColumnReading {
-    const isDeclared = this.#formats.some((format) => columnIn(format, name)?.origin === "declared");
     const columns = this.#formats.flatMap((format) => {
       const own = columnIn(format, name);
       if (own === undefined) return [];
       const variant = `${name} ${ownTypeOf(format, name)}`;
       const isExcluded = this.#findsNothing("order", variant) || this.#findsNothing("widening", variant);
-      const hasUnits = isDeclared && valueTypeOf(own.type) === "string" && this.#hasUnits(format, own.name);
-      return { ...own, hasUnits, isExcluded, isTrusted: own.origin !== "declared" || this.#isTrusted(format) };
+      return { ...own, isExcluded };
     });
     const selected = columns.filter(({ isExcluded }) => !isExcluded);
     const common = commonTypeOf(name, selected.length > 0 ? selected : columns);
@@ -186,23 +180,6 @@ export class VariedColumns {
   #findsNothing(problem: Misfit["problem"], variant: string): boolean {
     if (this.#state.results.size === 0) return false;
     return probeRows(misfitLookup(this.#state, this.#from, problem, variant), "misfit")?.length === 0;
-  }
-
-  /** Whether the sample of a file in this format has values such as `9ms` in a column. */
-  #hasUnits(format: string, name: string): boolean {
-    const { formats, traitsOf } = this.#state;
-    const doubts = [unitDoubt(name, "duration"), unitDoubt(name, "size")];
-    const hasDoubt = (file: number): boolean => traitsOf(file).doubts?.some((one) => doubts.includes(one)) === true;
-    return formats.some((other, file) => other === format && hasDoubt(file));
-  }
-
-  #isTrusted(format: string): boolean {
-    const { formats, traitsOf } = this.#state;
-    if (this.#untrusted === undefined) {
-      const files = [...filesOf(this.#state, this.#from)];
-      this.#untrusted = new Set(files.flatMap((file) => (traitsOf(file).isUntrusted ? (formats[file] ?? []) : [])));
-    }
-    return !this.#untrusted.has(format);
   }
 
   #withVariants(field: FieldName): FieldName {
@@ -282,7 +259,7 @@ export class VariedColumns {
     const idOf = (group: readonly Meaning[] = []): string => `${name} ${group.map(({ ownType }) => ownType).join()}`;
     const order = orderOf(common.holds ?? common.type);
     const selected = filled.filter((group) => !this.#findsNothing("order", idOf(group)));
-    const orders = selected.flatMap(([{ own }]) => (own && !common.loses(own) ? orderOf(own.type) : []));
+    const orders = selected.flatMap(([{ own }]) => (own ? orderOf(own.type) : []));
     const isReordered = orders.some((other) => other !== order);
     return groups.map((group) => {
       const [meaning] = group;
@@ -308,7 +285,6 @@ export class VariedColumns {
             follows: idOf(filled[0]),
           }),
       };
-      if (own !== undefined && common.loses(own)) this.lossy.push(variant);
       if (variant.isAmbiguous && (variant.isShared || groups.length > 1)) this.ambiguous.push(variant);
       const isCause = own !== undefined && (orderOf(own.type) === order || !orders.includes(order));
       if (isCause && isReordered) this.reordering.push(variant);

@@ -103,8 +103,6 @@ const findingText = ({ column }: ColumnVariant, [node, file, value]: readonly Va
 
 const CONSEQUENCES: Readonly<Record<Misfit["problem"], string>> = {
   operation: "The query's expression does not apply to such values, so it is NULL for them.",
-  result:
-    "Another log's format fixes the type of the column, so such values are converted or NULL. To keep them, cast it to VARCHAR.",
   order:
     "Other logs have values of another type, which min, max and ORDER BY then misplace or skip. Use CAST to choose a type.",
   fraction: "So // keeps the fraction, also in similar logs. To truncate, write floor(x / y).",
@@ -174,14 +172,6 @@ const KINDS: Readonly<Record<Expression["type"], string>> = {
   timestamp: "timestamps",
   interval: "intervals",
 };
-
-/** Returns the misfit of a variant whose values are NULL in the type that the column has in a result. */
-export function lossOf(variant: ColumnVariant, type: Expression["type"]): Misfit {
-  const isDropped = call("is_null", "bool", convertedValue(variant.value, type));
-  const hasZeros = call("regexp_matches", "bool", variant.asText, literalOf("string", "^0[0-9]+$"));
-  const isMalformed = call("is_null", "bool", call("cast", type, variant.asText));
-  return { variant, problem: "result", evidence: connected("or", [isDropped, isMalformed, hasZeros]) };
-}
 
 /** Returns the variants that may keep `//` from truncating the whole numbers of others, in the type that a column has in a result. */
 export function fractionMisfitsOf(variants: readonly ColumnVariant[]): readonly Misfit[] {

@@ -13,7 +13,7 @@ import {
 import { columnOfOwnType, type MapPlan, type RecordKey } from "../../engine/plan.js";
 import { isSearch, VariedColumns } from "./column-variants.js";
 import { queriesOf } from "./computed-fields.js";
-import { fractionMisfitsOf, lossOf } from "./misfits.js";
+import { fractionMisfitsOf } from "./misfits.js";
 import { hasDeclaredColumns, hasSeveralLogs, type QueryState } from "./query-state.js";
 
 /** These say where a record comes from. A pair of such a name in a message is about something else, such as another pod. */
@@ -42,13 +42,12 @@ export class QueryVariants implements PerLogOptions {
     return [...this.#misfits.values()];
   }
 
-  onResult({ name, type, variants = [] }: FieldName, { clause }: Scope): void {
+  onResult({ name, variants = [] }: FieldName, { clause }: Scope): void {
     const extremes = queriesOf(this.#state.request).flatMap((sql) => namesPassedTo(sql, ["min", "max"]));
     const isOrdered = clause === "ORDER BY" || extremes.some((other) => other.toLowerCase() === name.toLowerCase());
     for (const variant of variants) {
-      const { lossy, ambiguous, reordering } = this.#columnsOf(variant.from);
-      if (lossy.includes(variant)) this.onMisfit(lossOf(variant, type));
-      else if (this.#avoided !== undefined && ambiguous.includes(variant))
+      const { ambiguous, reordering } = this.#columnsOf(variant.from);
+      if (this.#avoided !== undefined && ambiguous.includes(variant))
         this.onMisfit({ variant, problem: "operation", error: this.#avoided });
       else if (isOrdered && reordering.includes(variant)) this.onMisfit({ variant, problem: "order" });
     }

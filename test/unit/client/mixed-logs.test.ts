@@ -192,10 +192,7 @@ describe("SQL", () => {
   });
 
   test.each([
-    ["SELECT status", [ACCESS, json({ status: "ok" })], [503n, null]],
-    ["SELECT status", [ACCESS, syslog("backup status=failed")], [503n, null]],
     ["SELECT count(*) WHERE status // 100 = 5", [ACCESS, json({ status: "ok" })], [1n]],
-    ["SELECT status", [ACCESS, json({ status: "9ms" })], [503n, null]],
     ["SELECT max(n)", [json({ n: "ada" }), json({ n: 5 })], [5]],
     ["SELECT max(n // 2)", [json({ n: 9 }), withLate({ n: 1 }, { n: 1.5 })], [4.5]],
     ["SELECT count(*) GROUP BY status HAVING status >= 500", [json({ status: 503 }), json({ status: "ok" })], [1n]],
@@ -207,6 +204,14 @@ describe("SQL", () => {
     ["SELECT sum(n) FILTER (WHERE _file LIKE '%a.log')", [json({ n: 3 }), json({ n: "1,5" })], [3]],
   ])("%s names the log whose values do not fit", async (sql, logs, values) => {
     expect(await query(sql, logs)).toEqual({ values, named: ["b.log"] });
+  });
+
+  test.each([
+    ["ok", json({ status: "ok" })],
+    ["failed", syslog("backup status=failed")],
+    ["9ms", json({ status: "9ms" })],
+  ])("the status of an access log is text beside the status %s", async (text, log) => {
+    expect(await query("SELECT status", [ACCESS, log])).toEqual({ values: ["503", text], named: [] });
   });
 
   test("// truncates numeric strings in a computed field", async () => {
