@@ -214,6 +214,8 @@ export interface MapPlan {
   readonly checksGuesses?: true;
   /** The formats were detected, so they adapt to the records that no sample shows. See formats/definitions/adaptive-formats.ts. */
   readonly isAdaptive?: true;
+  /** The scan reports the keys of its selected records that their formats do not list. See operators/unlisted-keys.ts. */
+  readonly findsKeys?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
   /** Additional plans that share the scan: other queries, or the other sides of joins. They cannot be nested. */

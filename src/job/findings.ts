@@ -30,6 +30,12 @@ export const CONTRADICTION_CLASS = 2 ** 30;
 
 export const isContradiction = ({ tokenClass }: Finding): boolean => tokenClass === CONTRADICTION_CLASS;
 
+/** Added to the class of a value whose key the format does not list. The finding's `field` is then the path as JSON. */
+export const UNLISTED_KEY_CLASS = 2 ** 28;
+
+export const isUnlistedKey = ({ tokenClass }: Finding): boolean =>
+  tokenClass >= UNLISTED_KEY_CLASS && tokenClass < 2 * UNLISTED_KEY_CLASS;
+
 /** In a scan of several FROM clauses, `field` starts with the clause and this separator. */
 const AFTER_CLAUSE = "\u0000\u0000";
 
@@ -52,7 +58,7 @@ export const findingsOf = (findings: readonly Finding[], from: string | null): r
 export function mismatchedColumns(findings: readonly Finding[] = [], malformedFields: number): readonly string[] {
   return malformedFields === 0
     ? []
-    : [...new Set(findings.filter((one) => !isContradiction(one)).map(columnOf))].sort();
+    : [...new Set(findings.filter((one) => !isContradiction(one) && !isUnlistedKey(one)).map(columnOf))].sort();
 }
 
 interface FailureCounters {

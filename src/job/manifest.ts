@@ -45,8 +45,6 @@ export interface FileKind extends Pick<ManifestFile, "source" | "format" | "doub
   readonly fieldSets?: readonly string[];
   /** Set if a restricted node holds any of the job's files of this source. See `planner/restricted-scans.ts`. */
   readonly hasRestrictedHolder?: boolean;
-  /** Set if only restricted nodes have written the job's files of this format. */
-  readonly isUntrusted?: boolean;
   /** Set in all kinds if the job has more than one file. */
   readonly hasSeveralLogs?: boolean;
   /** The first distinct paths, for notes. */

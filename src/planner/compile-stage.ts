@@ -8,6 +8,7 @@ import {
   type Misfit,
   nearMissRules,
   QueryError,
+  showsAllColumns,
   TOO_MANY_ROWS,
   tooManyValues,
   UnsearchedColumn,
@@ -18,6 +19,7 @@ import type { Note } from "../job/note.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
+import { arrayKeysOf, skippedArrayNotes, throughArrays } from "./columns/array-columns.js";
 import { allComputedNames, appliedSetsOf, keysOfOtherFiles } from "./columns/computed-fields.js";
 import { embeddedFieldColumns } from "./columns/embedded-search.js";
 import { emptyColumnSearch } from "./columns/empty-columns.js";
@@ -26,7 +28,7 @@ import { withRecordKeys } from "./columns/named-keys.js";
 import { nestedColumns } from "./columns/nested-columns.js";
 import { withContainerColumns } from "./columns/query-containers.js";
 import { podColumnsOf } from "./columns/query-pods.js";
-import { distinctFormats, filesOf, type QueryState } from "./columns/query-state.js";
+import { distinctFormats, filesOf, hasDeclaredColumns, type QueryState } from "./columns/query-state.js";
 import { QueryVariants } from "./columns/query-variants.js";
 import { compileUnlessShadowed } from "./columns/shadowed-aliases.js";
 import { type ColumnSearch, nextSearch, nextSearchOf } from "./columns/unknown-columns.js";
@@ -38,6 +40,8 @@ export interface Stage {
   readonly search?: ColumnSearch;
   /** The logs that the query does not fit. */
   readonly misfits?: readonly Misfit[];
+  /** The notes on how the query was compiled. */
+  readonly notes?: readonly Note[];
 }
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
@@ -49,9 +53,15 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     const probe = rows.part === undefined ? nextMisfitProbe(state, rows, misfits) : undefined;
     if (probe !== undefined) return { plan: withInputs(state, variants, probe.plan), search: probe };
     const plan = code === undefined ? withNearMisses(state, rows) : withUserCode(sql, rows, code);
-    return { plan: withInputs(state, variants, plan), ...(rows.part === undefined && { misfits }) };
+    return {
+      plan: withInputs(state, variants, plan, showsAllKeys(state)),
+      ...(rows.part === undefined && { misfits }),
+    };
   } catch (error) {
     if (!(error instanceof QueryError)) throw error;
+    // Some operations, such as count(DISTINCT …), do not take several values.
+    const notes = error.code === "type-mismatch" && state.skipsArrays !== true ? skippedArrayNotes(state) : [];
+    if (notes.length > 0) return { ...compileStage({ ...state, skipsArrays: true }), notes };
     const values = emptyColumnSearch(state, error, (from) => fieldsOf(state, variants, from).fields);
     if (values) return { plan: withInputs(state, variants, values.plan), search: values };
     const lenient = variants.without(error);
@@ -86,14 +96,22 @@ function withNearMisses(state: QueryState, plan: QueryPlan): QueryPlan {
 const takesStrays = (state: QueryState, { withUnparsed }: MapPlan): boolean =>
   withUnparsed !== true && isDetected(state.request.format);
 
-/** Sets the record keys of each map phase and, in a join, its files. */
-function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan): QueryPlan {
+const showsAllKeys = ({ request }: QueryState): boolean => showsAllColumns(request.sql) && !hasDeclaredColumns(request);
+
+/** Sets the record keys of each map phase and, in a join, its files. With `wantsAllKeys`, it looks for those that no sample has. */
+function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan, wantsAllKeys = false): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan => {
     const formats = distinctFormats(state, from);
     const nested = [...nestedColumns(state, from, formats).keys, ...keysOfOtherFiles(state, from)];
     const withKeys = variants.withVariedKeys(withRecordKeys(map, state, formats, nested), from);
     const isAdaptive = isDetected(state.request.format);
-    return { ...withKeys, ...(takesStrays(state, map) && { withStrays: true }), ...(isAdaptive && { isAdaptive }) };
+    const findsKeys = wantsAllKeys && [...filesOf(state, from)].some((file) => state.traitsOf(file).hasUnlistedKeys);
+    return {
+      ...withKeys,
+      ...(takesStrays(state, map) && { withStrays: true }),
+      ...(isAdaptive && { isAdaptive }),
+      ...(findsKeys && { findsKeys }),
+    };
   };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;
@@ -180,6 +198,10 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 function fieldsOf(state: QueryState, variants: QueryVariants, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
   const files = fieldsOfFiles(formats, podColumnsOf(state), allComputedNames(state, from));
+  const columns = variants.resolve(from, [
+    ...nestedColumns(state, from, formats).columns,
+    ...withContainerColumns(files.fields, formats, state),
+  ]);
   return {
     ...files,
     ...(state.request.arrivals && { hasTime: true }),
@@ -190,13 +212,7 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
         return applied.set.isTested === true || state.isExcerpt === true ? "null" : "mistake";
       },
     })),
-    fields: [
-      ...embeddedFieldColumns(state, formats),
-      ...variants.resolve(from, [
-        ...nestedColumns(state, from, formats).columns,
-        ...withContainerColumns(files.fields, formats, state),
-      ]),
-    ],
+    fields: [...embeddedFieldColumns(state, formats), ...throughArrays(state, from, columns)],
   };
 }
 
@@ -208,6 +224,7 @@ function compileQueries(state: QueryState, variants: QueryVariants): QueryPlan {
     lookups,
     parts: results,
     perLog: variants,
+    arrayKeys: arrayKeysOf(state),
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name, searchesText) => nextSearch(state, name, searchesText ? "embedded" : "key") !== undefined,
     mayHaveColumn: (name, logs) => nextSearchOf(state, name, logs) !== undefined,

@@ -1,16 +1,16 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { logList } from "../base/log-names.js";
-import { arrayDoubt, isDetected, NO_ROWS, NO_ZONE, shortName, unitDoubt } from "../engine/front/formats.js";
 import {
-  columnNamesOf,
-  namesPassedTo,
-  type QueryFacts,
-  queryFactsOf,
-  showsAllColumns,
-  splitsOf,
-  tablesOfQuery,
-} from "../engine/front/sql.js";
+  arrayDoubt,
+  hasUnlistedKeys,
+  isDetected,
+  NO_ROWS,
+  NO_ZONE,
+  shortName,
+  unitDoubt,
+} from "../engine/front/formats.js";
+import { type QueryFacts, queryFactsOf, showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
 import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note.js";
 import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
@@ -46,7 +46,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
   const { request, traitsOf } = state;
   const hasTimeRange = request.sinceMs !== undefined || request.untilMs !== undefined;
   const hasStar = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
-  const sampled = namesWhere(state, nameOf, (_, file) => hasStar && traitsOf(file).hasUnlistedKeys);
+  const wide = namesWhere(state, nameOf, (format) => hasStar && hasUnlistedKeys(format, true));
   const facts = queryFactsOf(request.sql);
   const filtersByTime = hasTimeRange || facts.filtersByTime;
   const lacksZone: Applies = (_, file) => traitsOf(file).doubts?.includes(NO_ZONE) === true;
@@ -70,7 +70,6 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
     ),
     ...levelScaleNotes(state, facts, (applies) => namesWhere(state, nameOf, applies)),
     ...dialectNotes(state, facts, nameOf),
-    ...skippedArrayNotes(state, nameOf),
     ...unitNotes(facts, (column) =>
       MEASURES.find((measure) =>
         state.formats.some((_, file) => traitsOf(file).doubts?.includes(unitDoubt(column, measure))),
@@ -94,9 +93,9 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
     ),
     ...listed(
       "sampled-columns",
-      sampled,
+      wide,
       (names) =>
-        `SELECT * may omit columns: it shows only the keys sampled from ${names}. Name other keys to read them.`,
+        `SELECT * may omit columns: it shows only about 1,000 of the keys in ${names}. Name other keys to read them.`,
     ),
   ];
 }
@@ -126,14 +125,6 @@ function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["
   return [
     ...(facts.classDivisor === undefined ? [] : [noteOf("fractional-division", fractional)]),
     ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),
-    ...[...new Set(facts.measuredAsText)].flatMap((column) =>
-      listed(
-        "array-as-text",
-        namesWhere(state, nameOf, (_, file) => state.traitsOf(file).doubts?.includes(arrayDoubt(column)) === true),
-        () =>
-          `len() and contains() read the arrays in ${column} as text. For their elements, use json_array_length() and list_contains().`,
-      ),
-    ),
     ...[...new Set(facts.subscripted)].flatMap((column) => subscriptNotes(state, column, nameOf)),
   ];
 }
@@ -152,25 +143,6 @@ function subscriptNotes(state: NotedState, column: string, nameOf: NotedFiles["n
       namesWhere(state, nameOf, () => true),
     ),
   ];
-}
-
-/** Warns of a column of an object that is an array in other records, such as `Statement.Effect` in an IAM policy. */
-function skippedArrayNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): readonly Note[] {
-  const { sql } = state.request;
-  return [...new Set(columnNamesOf(sql))].flatMap((column) =>
-    splitsOf(column).flatMap(([array, path]) => {
-      const names = namesWhere(
-        state,
-        nameOf,
-        (_, file) => state.traitsOf(file).doubts?.includes(arrayDoubt(array)) === true,
-      );
-      if (names.length === 0 || namesPassedTo(sql, ["any_element"]).includes(column)) return [];
-      const fields = new Set(fieldsOfFormats([...new Set(state.formats)]).map(({ name }) => name.toLowerCase()));
-      if (!fields.has(column.toLowerCase()) || !fields.has(array.toLowerCase())) return [];
-      const text = `${column} is NULL where ${array} is an array. To read both objects and arrays, use x.${path} FROM logs, unnest(${array}) AS t(x).`;
-      return [noteOf("array-as-text", text, names)];
-    }),
-  );
 }
 
 export function formatNotes(state: NotedState, { nameOf, hasInvalidUtf8 }: NotedFiles): readonly Note[] {

@@ -51,7 +51,6 @@ export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plan
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,
       fieldSets: files[file]?.fieldSets,
-      isUntrusted: files[file]?.isUntrusted,
       hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
@@ -72,9 +71,10 @@ function byClause(request: QueryParameters, kinds: readonly PlannedFile[]): File
 /** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
-  const { plan, misfits = [] } = stageOf(draft, state);
+  const { plan, misfits = [], notes: ofStage = [] } = stageOf(draft, state);
   const notes = distinctNotes([
     ...relevantNotes(draft, plan),
+    ...ofStage,
     ...(misfits.length === 0 ? [] : misfitNotes(stateOf(draft, notedFilesOf(draft)), misfits)),
   ]);
   const { map } = plan;

@@ -70,7 +70,8 @@ export class PlanColumns {
     this.keys = [...new Set([PARSED, ...own.map(({ key }) => key).filter((key) => key !== OFFSETS)])].sort();
     const filter = plans.length === 1 ? (plans[0]?.filter ?? null) : null;
     // A prefilter hides most rows from the filter, which therefore must not fail on them.
-    this.needsText = names.includes("_raw") || (program.needle !== undefined && filter !== null && !isSilent(filter));
+    const readsRecords = names.includes("_raw") || fields.unlistedKeys !== undefined;
+    this.needsText = readsRecords || (program.needle !== undefined && filter !== null && !isSilent(filter));
     this.#conditions = (filter === null || mayOverflow(filter) ? [] : conjunctsOf(filter)).map((test) => {
       const read = fieldsOf(test).map(({ name }) => name);
       const isUsable = !read.includes("_raw") && (program.needle === undefined || isSilent(test));

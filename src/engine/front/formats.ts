@@ -39,7 +39,7 @@ export { pairKeysOf } from "../formats/definitions/pairs.js";
 export { columnName, recordSpecOf, withRecordSpec } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
-export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
+export { arrayDoubt, arrayDoubts, bracketDoubt } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf, NO_ZONE } from "../formats/doubts/doubts.js";
 export { LEVEL_SCALE, levelScaleDoubts } from "../formats/doubts/level-scale.js";
 export {

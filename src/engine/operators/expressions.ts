@@ -14,9 +14,12 @@ import { expressionText } from "./expression-text.js";
 import { literalValue } from "./literals.js";
 import type { Step } from "./step.js";
 import { uniformColumn } from "./uniform-column.js";
+import type { UnlistedKeys } from "./unlisted-keys.js";
 
 /** Provides a batch's columns by field name. */
 export interface FieldSource {
+  /** Set if the rows are records, and the scan looks for keys that their format does not list. */
+  readonly unlistedKeys?: UnlistedKeys | undefined;
   /** Returns an all-NULL column if the field is missing or has another type. */
   column(name: string, type: ValueType): Column;
   /** Returns the type of a hidden field. Another file's field of that name may give the query a wider type. */

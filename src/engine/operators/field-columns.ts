@@ -29,6 +29,7 @@ import { optionalStep } from "./optional-step.js";
 import { expressionForFormat } from "./plan-for-format.js";
 import type { ScanFailures, Step } from "./step.js";
 import { type StoredZone, storeZone } from "./stored-zone.js";
+import { UnlistedKeys } from "./unlisted-keys.js";
 
 export class FieldColumns {
   readonly #batch: Batch;
@@ -50,12 +51,13 @@ export class FieldColumns {
   readonly readsFile: boolean;
   /** The byte offset of each row, if the plan reads it. The caller must fill it. */
   readonly offset: Column | undefined;
+  readonly unlistedKeys: UnlistedKeys | undefined;
 
   /**
    * `names` are the fields that the plan reads; those that the format lacks are NULL. `ignored` receives one byte per
-   * line to mark ignored lines, or is 0.
+   * line to mark ignored lines, or is 0. See `MapPlan.findsKeys` for the last parameter.
    */
-  constructor(batch: Batch, base: Format, names: ReadonlySet<string>, ignored: Address = 0) {
+  constructor(batch: Batch, base: Format, names: ReadonlySet<string>, ignored: Address = 0, findsKeys = false) {
     const format = withCanonicalFields(base);
     this.#batch = batch;
     this.#format = format;
@@ -71,12 +73,14 @@ export class FieldColumns {
       step.kind === "pick" && needed.has(step.field) ? step.sources : [],
     );
     const keys = new Set([...picks.flatMap(keysOf), ...(needed.has(RECORD_TIME) ? unreadZoneKeysOf(format) : [])]);
+    this.unlistedKeys = findsKeys ? UnlistedKeys.of(batch, format) : undefined;
     const picked = {
       operation: recordOperationOf(format),
       keys,
       spelled: new Set(picks.flatMap((one) => ("key" in one && one.inAnySpelling ? normalizedName(one.key) : []))),
       isMixed: format.others?.columns.test("_time") === true || format.timedLines !== undefined,
       readsSingleQuotes: readsSingleQuotes(format),
+      unlisted: this.unlistedKeys,
     };
     this.#context = new FieldContext(batch, needed, ignored, picked);
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;

@@ -9,6 +9,7 @@ import type { ValueType } from "../plan.js";
 import { patternBytes } from "../time/strptime.js";
 import { DroppedFields } from "./dropped-fields.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
+import type { UnlistedKeys } from "./unlisted-keys.js";
 
 const NOT_NEEDED = 0;
 
@@ -31,6 +32,8 @@ export interface PickedKeys {
   readonly isMixed: boolean;
   /** See `readsSingleQuotes` in formats/canonical/sampled-keys.ts. */
   readonly readsSingleQuotes: boolean;
+  /** Set if the scan also looks for the keys that the format does not list. */
+  readonly unlisted?: UnlistedKeys | undefined;
 }
 
 export class FieldContext {

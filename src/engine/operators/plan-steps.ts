@@ -22,6 +22,7 @@ import type { RowLimit } from "./row-limit.js";
 import { compileSideTable, type SideTableSteps } from "./side-table-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 import { TopNFilter } from "./top-n-filter.js";
+import type { UnlistedKeys } from "./unlisted-keys.js";
 
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
 /** The time field. It is NULL if the format has none. */
@@ -69,6 +70,8 @@ export class PlanSteps {
   readonly #dropped: DroppedRows | undefined;
   /** These run before the top N are selected, so that they report the values of all rows that pass the filter. */
   readonly #conversionSteps: readonly Step[];
+  /** Reported before the top N are selected too, because the rows that those drop depend on timing. */
+  readonly #unlistedKeys: UnlistedKeys | undefined;
   readonly #firstRows: TopNFilter | undefined;
   readonly #valueSteps: readonly Step[];
   readonly #lookup: GroupLookup;
@@ -106,6 +109,7 @@ export class PlanSteps {
       ...compiler.takeSteps(),
       ...droppedConversionSteps(compiler, dropped, conversionsIn(plan.filter)),
     ];
+    this.#unlistedKeys = fields.unlistedKeys;
     this.#conversionSteps = conversionSteps(compiler, dropped, plan);
     this.#firstRows = TopNFilter.of(compiler, plan, rowLimit);
     const keys = plan.keys.map((key) => compiler.compile(key));
@@ -158,6 +162,7 @@ export class PlanSteps {
     }
     const found = call.selectLive(live, rows, selection);
     if (found === 0) return 0;
+    this.#unlistedKeys?.report(failures);
     for (const step of this.#conversionSteps) step(rows, failures);
     const count = this.#firstRows?.select(rows, failures) ?? found;
     if (count === 0) return found;

@@ -13,6 +13,7 @@ import { asciiCodes, type FieldContext, type KeySlot } from "./field-context.js"
 import { spellingTrie } from "./key-spellings.js";
 import type { OperationSteps, Step } from "./step.js";
 import { typeCheckStep } from "./type-checks.js";
+import type { UnlistedKeys } from "./unlisted-keys.js";
 
 /** The buffers that receive the tokens of a needed field or key. */
 interface Slot {
@@ -48,11 +49,20 @@ export function recordSteps(context: FieldContext, operation: RecordOperation): 
       return batch.kernels.call.requireValues(batch.lines, rows, out.vector);
     });
   }
+  const unlisted = unlistedKeysOf(context, operation);
+  if (unlisted !== undefined) late.push((rows) => unlisted.markRows(rows));
   return {
-    take: (rows) => early.reduce((failed, step) => failed + step(rows), takeRecord(rows)),
+    take: (rows) => {
+      unlisted?.saveRecords(rows);
+      return early.reduce((failed, step) => failed + step(rows), takeRecord(rows));
+    },
     late,
   };
 }
+
+/** A wrapper such as Docker's is JSON too, but its keys are not those of the record. */
+const unlistedKeysOf = ({ picked }: FieldContext, operation: RecordOperation): UnlistedKeys | undefined =>
+  picked.operation === operation ? picked.unlisted : undefined;
 
 function recordKernel(
   context: FieldContext,
@@ -61,17 +71,20 @@ function recordKernel(
 ): (rows: number) => number {
   const { batch } = context;
   const { call } = batch.kernels;
-  const { slots, paths, keys, spellings } = withPickedKeys(context, operation, fieldSlots);
+  const { keys, spellings, ...needed } = withPickedKeys(context, operation, fieldSlots);
+  const unlisted = unlistedKeysOf(context, operation);
+  const { slots, paths, otherSlot, watched } = withOtherKeys(context, needed, unlisted);
   const graph = operation.kind === "csv" ? NO_GRAPH : storeKeyGraph(context);
   const trie = spellings.size === 0 ? 0 : batch.storeWords(spellingTrie(spellings));
-  const program = storeProgram(context, slots, paths, graph, trie);
+  const program = storeProgram(context, { slots, paths, otherSlot }, graph, trie);
   const firstSlot = batch.kernels.memory.view.getUint32(program + PROGRAM_SLOTS_OFFSET, true);
   const keySlots = slots.map((slot, index): KeySlot => {
     return { ...slot, isCsv: operation.kind === "csv", usedFlag: firstSlot + index * SLOT_BYTES + SLOT_USED_OFFSET };
   });
+  unlisted?.watch(watched.flatMap((index) => keySlots[index] ?? []));
   for (const [key, index] of keys) if (keySlots[index] !== undefined) context.keySlots.set(key, keySlots[index]);
   // A spelling that has a slot of its own does not reach that of its name.
-  const exact = groupBy(spellings.size === 0 ? [] : paths, ({ path }) => normalizedName(path.join("")));
+  const exact = groupBy(spellings.size === 0 ? [] : needed.paths, ({ path }) => normalizedName(path.join("")));
   for (const [name, index] of spellings) {
     const indexes = new Set([...(exact.get(name) ?? []).map(({ slot }) => slot), index]);
     context.spellingSlots.set(
@@ -157,6 +170,34 @@ function withPickedKeys(
   return { slots, paths, keys, spellings };
 }
 
+/** Where the parser puts the value of each key. */
+interface SlotLayout {
+  readonly slots: readonly Slot[];
+  readonly paths: readonly NeededPath[];
+  /** The slot of all other keys, or `RECORD_NONE`. */
+  readonly otherSlot: number;
+}
+
+/**
+ * If the scan looks for unlisted keys, adds one slot for them, and one that discards the listed keys which are not needed.
+ * `watched` are the slots that only unlisted keys reach, which include some of the slots of picks.
+ */
+function withOtherKeys(
+  context: FieldContext,
+  { slots, paths }: Omit<SlotLayout, "otherSlot">,
+  unlisted: UnlistedKeys | undefined,
+): SlotLayout & { readonly watched: readonly number[] } {
+  if (unlisted === undefined) return { slots, paths, otherSlot: RECORD_NONE, watched: [] };
+  const newSlot = (): Slot => ({ tokens: context.batch.newColumn("string"), kinds: context.allocateKinds() });
+  const all = [...slots, newSlot(), newSlot()];
+  const [discarding, otherSlot] = [slots.length, slots.length + 1];
+  const slotOfPath = new Map(paths.map(({ path, slot }) => [pathKey(path), slot]));
+  const listed = unlisted.listed.map((path) => ({ path, slot: slotOfPath.get(pathKey(path)) ?? discarding }));
+  const taken = new Set([discarding, ...listed.map(({ slot }) => slot)]);
+  const watched = all.flatMap(({ field }, index) => (field === undefined && !taken.has(index) ? index : []));
+  return { slots: all, paths: [...paths, ...listed], otherSlot, watched };
+}
+
 /** An object that contains needed keys. */
 interface KeyNode {
   readonly keys: Map<string, { slot: number; child: KeyNode | undefined }>;
@@ -165,8 +206,7 @@ interface KeyNode {
 /** Stores the `RecordProgram` structure in assembly/records.ts. */
 function storeProgram(
   context: FieldContext,
-  slots: readonly Slot[],
-  paths: readonly NeededPath[],
+  { slots, paths, otherSlot }: SlotLayout,
   graph: Address,
   trie: Address,
 ): Address {
@@ -211,5 +251,6 @@ function storeProgram(
     graph,
     trie,
     Number(context.picked.readsSingleQuotes),
+    otherSlot,
   ]);
 }

@@ -89,6 +89,8 @@ function parseStep(
   return withSampleChecks(batch, withCanonicalFields(format), fields, mixed && readRest ? mixed : withDetails);
 }
 
+const findsKeys = (groupings: readonly PlanGroups[]): boolean => groupings.some(({ plan }) => plan.findsKeys);
+
 /** Separates the plans that read one sample from the others. `names` are the fields that the first parse needs. */
 function splitAtSample(given: readonly PlanGroups[], format: Format, isOfSample: boolean) {
   const all = given.map((grouping) => groupingForFormat(grouping, format));
@@ -205,7 +207,7 @@ export class BatchProgram {
       ...(rules.some(({ cause }) => cause === "repeated") ? ["message"] : []),
       ...messageFieldsOf(format, names),
     ];
-    this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored);
+    this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored, findsKeys(given));
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
     const parser = { format, fields: this.#fields, names, ignored: this.#ignored };
     const adaptive = this.#adaptiveParser(parser, plan);
@@ -334,8 +336,7 @@ export class BatchProgram {
     if (mayHaveNuls && this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin, linesBefore);
     this.inheritedTimes?.fill(rows, origin);
-    if (failures.mismatches.length > 0)
-      collectFindings(kernels, failures, this.isLimitedByPosition ? positions[0] : undefined);
+    this.#collectFindings(failures);
     this.zoneMap?.addFailures(failures.malformedFields - malformedBefore, failures.dropped);
     failures.dropped = mergeDropped(droppedBefore, failures.dropped);
     if (this.#selectsUnparsed) call.invertLive(live, this.#ignored, rows);
@@ -358,7 +359,14 @@ export class BatchProgram {
     // Time summaries serve other queries too, so they must not see arrivals.
     this.#arrivalTimes?.fill(rows, this.#crashTimes?.undatedRows ?? []);
     this.nearMisses?.count(rows, failures);
-    return this.#steps.run(rows, failures);
+    const matched = this.#steps.run(rows, failures);
+    if (this.#fields.unlistedKeys !== undefined) this.#collectFindings(failures);
+    return matched;
+  }
+
+  #collectFindings(failures: ScanFailures): void {
+    if (failures.mismatches.length === 0) return;
+    collectFindings(this.#batch.kernels, failures, this.isLimitedByPosition ? this.#steps.positions[0] : undefined);
   }
 
   /** Fills the field columns, and captures the first unparsed line unless one is already known. */

@@ -15,6 +15,7 @@ export function keysReadBy(plans: readonly MapPlan[], format: Format): readonly 
   const { required, fields, derivations, others, joins } = format;
   const [record] = required;
   if (record?.kind !== "json" || required.length > 1 || others !== undefined || joins !== undefined) return undefined;
+  if (plans.some(({ findsKeys }) => findsKeys)) return undefined;
   const names = plans
     .flatMap((plan) => [...fieldsOfMap(planForFormat(plan, format))])
     .map((name) => resolveField(fields, name)?.name ?? name);

@@ -49,6 +49,8 @@ export class SharedSteps {
   readonly #plans: readonly MapSteps[];
   readonly #sharedKeys: SharedKeys | undefined;
   readonly #dropped: DroppedRows;
+  /** Set if they are reported for all rows, because no single filter selects the records. */
+  readonly #unfilteredKeys: FieldSource["unlistedKeys"];
   /** Columns that the caller must fill with the rows' positions. */
   readonly positions: readonly Column[];
 
@@ -89,6 +91,8 @@ export class SharedSteps {
           : new PlanSteps(batch, tables, schema, rest, source, own);
       return unnestSteps(batch, plan, fields, compile, () => grouping.keepBounded());
     });
+    const filtersRecords = groupings.length === 1 && groupings.every(({ plan, code }) => !plan.unnests && !code);
+    this.#unfilteredKeys = filtersRecords ? undefined : fields.unlistedKeys;
     this.positions = this.#plans.flatMap(({ position }) => position ?? []);
   }
 
@@ -104,6 +108,7 @@ export class SharedSteps {
     const { call } = kernels;
     const [first, ...others] = this.#plans;
     this.#dropped.begin();
+    this.#unfilteredKeys?.report(failures);
     if (others.length === 0) return first?.run(rows, failures) ?? 0;
     for (const step of this.#commonFilter) step(rows, failures);
     if (!this.#batch.hasLiveRow(rows)) return 0;

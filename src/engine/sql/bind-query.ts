@@ -221,7 +221,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, mayHaveColumn, onAlias, perLog } = this.#options;
+    const { nowMs, lookups, mayBeColumn, mayHaveColumn, onAlias, perLog, arrayKeys } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -234,6 +234,7 @@ export class QueryBinder implements Subqueries {
       mayHaveColumn,
       onAlias,
       perLog,
+      arrayKeys,
     };
   }
 

@@ -64,6 +64,8 @@ export interface CompileOptions {
   readonly onAlias?: (alias: FieldName, search: QueryError | undefined) => void;
   /** Applies to the fields that have `variants`. */
   readonly perLog?: PerLogOptions;
+  /** The keys of JSON logs, in lowercase, whose values `length` and `contains` read as lists if they are arrays. */
+  readonly arrayKeys?: ReadonlySet<string>;
   /** Whether the format of any file has a source for `_time`. Default: true. */
   readonly hasTime?: boolean;
   /** Whether the files are logs, as opposed to tables of reference data. It matters only on the right of a JOIN. */

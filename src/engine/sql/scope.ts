@@ -56,10 +56,10 @@ export interface ColumnVariant {
 export interface Misfit {
   readonly variant: ColumnVariant;
   /**
-   * An `operation` does not apply to them, or the type of the `result` does not fit them. Or else they affect other logs: they
+   * An `operation` does not apply to them. Or else they affect other logs: they
    * determine the `order` of the column, or `//` keeps the `fraction` because of their values or of their type (`widening`).
    */
-  readonly problem: "operation" | "result" | "order" | "fraction" | "widening";
+  readonly problem: "operation" | "order" | "fraction" | "widening";
   /** True for the values that are affected. */
   readonly evidence?: Expression | undefined;
   /** Set if a search applies its comparison to those of the values that convert. */
@@ -291,6 +291,7 @@ export interface BindingContext {
   readonly impliedKeys?: readonly SyntaxExpression[];
   /** See `CompileOptions`. */
   readonly perLog?: PerLogOptions | undefined;
+  readonly arrayKeys?: ReadonlySet<string> | undefined;
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
   readonly mayHaveColumn?: ((name: string, logs: readonly SyntaxLogs[]) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName, search: QueryError | undefined) => void) | undefined;

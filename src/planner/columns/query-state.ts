@@ -52,8 +52,6 @@ export interface FileTraits {
   readonly doubts?: readonly string[] | undefined;
   /** See `FileKind.fieldSets`. Without it, `name` decides. */
   readonly fieldSets?: readonly string[] | undefined;
-  /** See `FileKind.isUntrusted`. */
-  readonly isUntrusted?: boolean | undefined;
 }
 
 export interface QueryState {
@@ -74,6 +72,8 @@ export interface QueryState {
   readonly hasSeveralLogs?: boolean | undefined;
   /** Set if the files are only a part of the logs, so that a column of a computed field may be missing without being a typo. */
   readonly isExcerpt?: boolean;
+  /** Set if a column of an object must have one value per record, and therefore ignores arrays. See `array-columns.ts`. */
+  readonly skipsArrays?: boolean;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

@@ -178,11 +178,12 @@ export class LocalPlanner implements Planner {
     return indexNeedlesOf(map, [...new Set(this.formats.filter((_, file) => this.#inputs[file]?.isEmpty === false))]);
   }
 
-  /** Whether the scan may find values that change the type of a column it reads. */
+  /** Whether the scan may find values that change the type of a column it reads, or keys that add columns. */
   mayWiden(request: LocalRequest): boolean {
     if (this.#state.results.size > 0 && assumesTypes(this.compile(request))) return true;
     if (hasDeclaredColumns(this.#state.request)) return false;
     const { map } = this.compile(request);
+    if ([map, ...(map.also ?? [])].some(({ findsKeys }) => findsKeys)) return true;
     if (map.recordKeys?.some(({ type, varies }) => varies?.marksFindings && !FINAL_TYPES.has(type))) return true;
     const names = fieldsOfMap(map);
     return [...new Set(this.formats)].some((format) => mayWiden(format, names));
@@ -236,7 +237,11 @@ export class LocalPlanner implements Planner {
         nameOf: (file) => inputs[file]?.path ?? "",
         hasInvalidUtf8: (file) => inputs[file]?.hasInvalidUtf8 === true,
       }),
-      ...distinctNotes([...this.#probeNotes, ...misfitNotes(this.#state, this.#stage?.misfits)]),
+      ...distinctNotes([
+        ...this.#probeNotes,
+        ...(this.#stage?.notes ?? []),
+        ...misfitNotes(this.#state, this.#stage?.misfits),
+      ]),
       ...malformedNotes(counters, hasInferredTypes),
     ];
     return [...notes, ...guessNotes(counters, notes, inputs.length === 1 ? inputs[0]?.path : undefined)];

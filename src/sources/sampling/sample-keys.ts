@@ -1,10 +1,11 @@
-/** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` also shows rare keys. */
+/** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` rarely needs a second scan. */
 
 import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import {
+  columnName,
   columnsInLines,
   keyedSpecOf,
   MAX_COLUMNS,
@@ -87,7 +88,20 @@ export function sampleKeys(input: InputFile, format: string, maxBytes: number, k
       maxBytes,
       known && { ...known, isPresumed },
     );
-  return known === undefined ? withReader(input, sample) : sample(known.read);
+  return withoutRespellings(format, known === undefined ? withReader(input, sample) : sample(known.read));
+}
+
+/**
+ * Drops the new keys that differ only in case from a key of `format`. Otherwise the name `Status` would mean `status` in a query
+ * that has not sampled, and only itself in one that has. The scan of `SELECT *` still finds such a key.
+ */
+function withoutRespellings(format: string, sample: KeySample): KeySample {
+  if (sample.format === format) return sample;
+  const own = keyedSpecOf(format)?.columns ?? [];
+  const names = new Set(own.map((column) => columnName(column).toLowerCase()));
+  const added = keyedSpecOf(sample.format)?.columns.slice(own.length) ?? [];
+  const kept = added.filter((column) => !names.has(columnName(column).toLowerCase()));
+  return kept.length === added.length ? sample : { format: withColumns(format, kept), isFullySampled: false };
 }
 
 /** Each read is one block of the sample. */

@@ -262,10 +262,10 @@ export const REMEDIES: Readonly<
   "array-as-text": [
     withSql(
       records({ item: { id: 1 } }, { item: [{ id: 2 }, { id: 3 }] }),
-      "sum(item.id)",
+      "count(DISTINCT item.id)",
       /use (x\..*)\.$/,
-      (text) => `sum(id) FROM (SELECT ${text.replace(" FROM", " AS id FROM")})`,
-      6,
+      (text) => `count(DISTINCT id) FROM (SELECT ${text.replace(" FROM", " AS id FROM")})`,
+      3,
     ),
   ],
   "zone-reversed": [

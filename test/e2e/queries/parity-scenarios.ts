@@ -10,11 +10,10 @@ const events = (...ids: readonly number[]): string =>
 
 const NOTES: readonly Scenario[] = [
   {
-    name: "SELECT * notes that it sampled a large file",
-    files: { "a.json": JSON_HEAD.repeat(30) },
-    sql: "SELECT * EXCLUDE (pad) FROM '@/*' LIMIT 1",
-    rows: [{ n: 1 }],
-    stderr: /SELECT \* may omit columns: it shows only the keys sampled from a\.json/,
+    name: "SELECT * has a key that is outside the sample",
+    files: { "a.json.gz": gzipSync(JSON_HEAD.repeat(30) + jsonLines({ n: -1, stack: "at pay" })) },
+    sql: "SELECT * EXCLUDE (pad) FROM '@/*' WHERE n < 0",
+    rows: [{ n: -1, stack: "at pay" }],
   },
   {
     name: "SELECT * notes that a file has too many keys",

@@ -44,7 +44,8 @@ test.each([
   ["tags IN (SELECT ['a', 'b'] FROM logs)", [1, 2]],
   ["list_contains(grid, [1, 2])", [2]],
   ["len(list_distinct(tags)) = 1", [3]],
-  ["len(tags) = 10", [1]],
+  ["strlen(tags) = 10", [1]],
+  ["len(tags) = 2", [1, 2]],
   ["[9, 10][id] > 9", [2]],
   ["string_split('a,b', ',')[id] > 'a'", [2]],
 ])("WHERE %s selects the records %j", async (condition, ids) => {

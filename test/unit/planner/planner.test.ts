@@ -333,7 +333,8 @@ describe("a query with a subquery", () => {
 });
 
 test("a job that continues another has its own notes on the query, and the earlier notes on the files", async () => {
-  const web = [file("a.log", 1, { format: 'json:[["n","i64"]]', note: "a note on the file" })];
+  const format = `json:${JSON.stringify(Array.from({ length: 1000 }, (_, key) => [`k${key}`, "i64"]))}`;
+  const web = [file("a.log", 1, { format, note: "a note on the file" })];
   const { plan } = clusterOf([{ name: "one", own: ["web"], files: { web } }]);
   const earlier = expectManifest(await plan("SELECT * FROM 'web:*.log' LIMIT 1"));
   expect(earlier.notes).toEqual(["web on one: a note on the file", expect.stringContaining("SELECT * may omit")]);

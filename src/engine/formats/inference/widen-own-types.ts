@@ -7,6 +7,7 @@ import { formatByName } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import { TOKEN_CLASS, widened } from "../model/guessed-types.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
+import { withFoundKeys } from "./found-keys.js";
 import { typeForName } from "./identifiers.js";
 import { ownColumnOf, ownerOf, scannedColumnOf, splitOwner } from "./own-columns.js";
 import { keyedSpecOf, withColumns } from "./record-keys.js";
@@ -17,7 +18,7 @@ import { keyedSpecOf, withColumns } from "./record-keys.js";
  */
 export function widenOwnTypes(format: string, findings: readonly Finding[], marks: boolean): string {
   const classes = new Map<string, number>();
-  let widest = format;
+  let widest = withFoundKeys(format, findings, marks);
   for (const finding of findings) {
     const found = splitOwner(finding);
     const own = scannedColumnOf(format, finding.field);
@@ -27,7 +28,7 @@ export function widenOwnTypes(format: string, findings: readonly Finding[], mark
     classes.set(finding.field, (classes.get(finding.field) ?? 0) | found.classes);
     if (own === undefined) widest = withEmptyColumn(widest, finding.field);
   }
-  if (classes.size === 0) return format;
+  if (classes.size === 0) return widest;
   const isMarked = findings.some((finding) => splitOwner(finding)?.owner);
   const wider = (column: RecordColumn, kind: RecordKind): RecordColumn => {
     const found = classes.get(columnName(column)) ?? 0;

@@ -83,14 +83,24 @@ export const TEXT: readonly ScalarFunction[] = [
     "ucase",
   ),
   documented(
-    ["length(text)", "The length in characters (code points).", "length('café')", "4"],
+    [
+      "length(text)",
+      "The length in characters (code points), or the number of elements of a list.",
+      "length('café')",
+      "4",
+    ],
     onText("length", 1, "i64", countCodePoints),
     "len",
     "char_length",
     "character_length",
   ),
   documented(
-    ["contains(text, substring)", "Whether a string contains a substring.", "contains('/cart/7', 'cart')", "true"],
+    [
+      "contains(text, substring)",
+      "Whether a string contains a substring, or a list an element.",
+      "contains('/cart/7', 'cart')",
+      "true",
+    ],
     onText("contains", 2, "bool", (text, part) => text.includes(part)),
   ),
   documented(

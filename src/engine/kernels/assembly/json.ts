@@ -9,7 +9,7 @@ import { CLOSE, isRecording, OPEN, recordMark, recordValue, SCALAR, STRING } fro
 import { parseLines } from "./key-graph-walk";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { endOfString, takeJsonValue } from "./record-values";
-import { findEntry, NESTED, NONE, RecordProgram, setSlot } from "./records";
+import { findEntry, NESTED, NONE, RecordProgram, setSlot, takeOtherSlot } from "./records";
 
 /** Maximum object nesting. Deeper lines are unparsed. */
 const MAX_DEPTH: u32 = 64;
@@ -75,7 +75,8 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
         at = skipWhitespace(at + 1, end);
         if (!isAt(at, end, 0x7d)) continue;
       } else {
-        const slot = entry.slot != NONE ? entry.slot : slotOfSpelling(program, spelled);
+        let slot = entry.slot != NONE ? entry.slot : slotOfSpelling(program, spelled);
+        if (slot == NONE) slot = takeOtherSlot(program);
         const valueEnd = takeJsonValue(at, end, program, slot, row);
         if (valueEnd == 0) return false;
         if (isRecording()) {

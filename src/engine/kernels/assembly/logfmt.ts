@@ -8,7 +8,7 @@ import { parseLines } from "./key-graph-walk";
 import { isCloser, isOpener } from "./field-text";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { isWhitespace, takeLogfmtValue } from "./record-values";
-import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt } from "./records";
+import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt, takeOtherSlot } from "./records";
 import { i64At, spanAddress } from "./vector";
 
 const EQUALS: u8 = 0x3d;
@@ -40,6 +40,7 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     const keyLength = u32(at - key);
     let slot = findEntry(program, 0, key, keyLength).slot;
     if (slot == NONE) slot = slotOfSpelling(program, followKey(changetype<Spelling | null>(program.spellings), key, at));
+    if (slot == NONE) slot = takeOtherSlot(program);
     if (depth == 0) partStart = key;
     const isInPart = depth != 0 || isOpener(load<u8>(key));
     if (isInPart) {

@@ -67,6 +67,8 @@ export class RecordProgram {
   spellings: usize;
   /** 1 if a logfmt value can be in single quotes. */
   readsSingleQuotes: u32;
+  /** The slot for the values of all keys that have no other slot, or NONE. */
+  otherSlot: u32;
 }
 
 @inline
@@ -88,6 +90,13 @@ export function useSlot(program: RecordProgram, slot: Slot): void {
   slot.isUsed = 1;
   store<u32>(program.usedSlots + (usize(program.usedCount++) << 2), u32(changetype<usize>(slot)));
   clearSlot(slot, batchRows);
+}
+
+/** Returns the slot for a key that has none of its own, or NONE. */
+export function takeOtherSlot(program: RecordProgram): u32 {
+  const slot = program.otherSlot;
+  if (slot != NONE && slotAt(program, slot).isUsed == 0) useSlot(program, slotAt(program, slot));
+  return slot;
 }
 
 /** Begins a batch of `rows` rows by clearing the used slots. */

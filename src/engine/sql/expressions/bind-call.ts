@@ -23,6 +23,7 @@ import { constantArgument } from "./bind-constants.js";
 import {
   asListLike,
   bindAnyElement,
+  bindContains,
   bindListValue,
   bindUnnested,
   isTypedElement,
@@ -34,6 +35,7 @@ import { withoutMonthBucket } from "./bind-months.js";
 import { compared } from "./bind-predicates.js";
 import { plainPatternCall } from "./bind-regexp.js";
 import { bindDateBin, bindQuantileList } from "./bind-rewritten.js";
+import { containedInEither, lengthOfEither, mayBeArray } from "./bind-text-or-list.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
@@ -133,8 +135,7 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (node.call.orderBy !== undefined) {
     throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ORDER BY`);
   }
-  const lacking = name === "contains" ? lackingLogsOf(binder, node) : undefined;
-  if (lacking !== undefined) return lacking;
+  if (name === "contains") return lackingLogsOf(binder, node) ?? bindContainsCall(binder, node, scope);
   if (name === "json_extract" || name === "json_extract_string") return bindJsonPath(binder, node, name, scope);
   if (name === "json_array_length" && node.call.arguments.length === 2)
     return binder.invoke(name, "i64", [bindJsonPath(binder, node, "json_extract", scope)], node);
@@ -143,6 +144,14 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
     return holding(isLiteral(list) ? listOf(list) : list, "text-lists");
   }
   return special === undefined ? bindScalar(binder, node, name, scope) : special(binder, node, scope);
+}
+
+function bindContainsCall(binder: Binder, node: CallNode, scope: Scope): Expression {
+  const [whole, part] = twoOperands(binder, node, scope);
+  if (holdsList(whole.expression)) return bindContains(binder, [whole, part], node);
+  if (mayBeArray(binder, whole.expression, node.call.arguments[0])) return containedInEither(binder, whole, part, node);
+  const texts = [whole, part].map((operand) => converted(binder.context.sql, operand, "string"));
+  return binder.invoke("contains", "bool", texts, node);
 }
 
 /** Binds the test with which a search selects the logs whose samples lack a field. See {@link EMBEDDED_NAMES}. */
@@ -295,10 +304,9 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
       holdsOf(unit) === "text-lists" ? "text-lists" : "lists",
     );
   }
-  // On a column of a log, these two keep treating an array as text.
-  if (unit !== undefined && holdsList(unit)) {
-    if (name === "length") return binder.invoke("json_array_length", "i64", [unit], node);
-    if (name === "contains") return bindCall(binder, { ...node, call: { ...node.call, name: "list_contains" } }, scope);
+  if (name === "length" && unit !== undefined) {
+    if (holdsList(unit)) return binder.invoke("json_array_length", "i64", [unit], node);
+    if (mayBeArray(binder, unit, node.call.arguments[0])) return lengthOfEither(unit);
   }
   if (name === "date_part" && unit !== undefined && isLiteral(unit) && unit.value === "epoch") {
     return binder.invoke("epoch", "f64", operands.slice(1), node);

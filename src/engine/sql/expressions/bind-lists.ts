@@ -72,7 +72,7 @@ const bindMember: Bind = (binder, [object, { expression: key, start }]) => {
 /** From this magnitude on, several integers convert to the same double. */
 const MIN_LONG = literalOf("f64", 2 ** 53);
 
-const bindContains: Bind = (binder, [list, operand], range) => {
+export const bindContains: Bind = (binder, [list, operand], range) => {
   const value = operand.expression;
   const equals = (other: Expression): Expression =>
     call("eq", "bool", other.type === "string" ? ELEMENT : call("cast", other.type, ELEMENT), other);

@@ -66,6 +66,7 @@ export type StatementContext = Pick<
   | "mayHaveColumn"
   | "onAlias"
   | "perLog"
+  | "arrayKeys"
   | "elementTypes"
   | "groupsByNames"
 >;

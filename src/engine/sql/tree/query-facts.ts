@@ -17,8 +17,6 @@ export interface QueryFacts {
   /** The divisor of the first division that seems meant to drop its remainder, such as `100` in `GROUP BY status / 100`. */
   readonly classDivisor: string | undefined;
   readonly bareUses: readonly BareUse[];
-  /** The own columns that it passes to a string function which DuckDB also has for lists. */
-  readonly measuredAsText: readonly string[];
   /** The names that have a numeric subscript, as in `trace[1]`, except for aliases. */
   readonly subscripted: readonly string[];
   /** Whether it compares a timestamp column with a bound, or reads the clock. */
@@ -45,7 +43,6 @@ export function queryFactsOf(sql: string): QueryFacts {
     convertsFromUtc: parts.some(isConversionFromUtc),
     classDivisor: classDivisorsIn(parts)[0],
     bareUses: bareUsesIn(parts),
-    measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
     subscripted: namesPassedTo(sql, ["list_extract"]).filter((name) => !parts.some((part) => hasAlias(part, name))),
     filtersByTime: parts.some(isTimeFilter),
     filtersByLevel: parts.some(isLevelFilter),

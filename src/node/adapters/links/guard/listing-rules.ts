@@ -101,7 +101,6 @@ const kind = object<FileKind>({
   listedAs: rule.fixed("" as Digest),
   clauses: dropped,
   hasRestrictedHolder: dropped,
-  isUntrusted: dropped,
   hasSeveralLogs: dropped,
 });
 
