@@ -15,6 +15,7 @@ import {
   ownTypeOf,
   scannedColumnOf,
   synonymsOf,
+  unitDoubt,
   valueTypeOf,
 } from "../../engine/front/formats.js";
 import {
@@ -157,12 +158,15 @@ export class VariedColumns {
   }
 
   #readingFor(name: string, columnIn: typeof ownColumnOf): ColumnReading {
+    const isDeclared = this.#formats.some((format) => columnIn(format, name)?.origin === "declared");
     const columns = this.#formats.flatMap((format) => {
       const own = columnIn(format, name);
       if (own === undefined) return [];
       const variant = `${name} ${ownTypeOf(format, name)}`;
       const isExcluded = this.#findsNothing("order", variant) || this.#findsNothing("widening", variant);
-      return { ...own, isExcluded };
+      const isText = valueTypeOf(own.type) === "string";
+      const mayConvert = isDeclared && isText && this.isNamed(name) && !this.#hasUnits(format, own.name);
+      return { ...own, isExcluded, mayConvert };
     });
     const selected = columns.filter(({ isExcluded }) => !isExcluded);
     const common = commonTypeOf(name, selected.length > 0 ? selected : columns);
@@ -180,6 +184,14 @@ export class VariedColumns {
   #findsNothing(problem: Misfit["problem"], variant: string): boolean {
     if (this.#state.results.size === 0) return false;
     return probeRows(misfitLookup(this.#state, this.#from, problem, variant), "misfit")?.length === 0;
+  }
+
+  /** Whether the sample of a file in this format has values such as `9ms` in a column. */
+  #hasUnits(format: string, name: string): boolean {
+    const { formats, traitsOf } = this.#state;
+    const doubts = [unitDoubt(name, "duration"), unitDoubt(name, "size")];
+    const hasDoubt = (file: number): boolean => traitsOf(file).doubts?.some((one) => doubts.includes(one)) === true;
+    return formats.some((other, file) => other === format && hasDoubt(file));
   }
 
   #withVariants(field: FieldName): FieldName {

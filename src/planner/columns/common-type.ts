@@ -23,17 +23,39 @@ export function orderOf(type: GuessedType | TextContent): "number" | "time" | "t
   return type === "timestamp" || type === "times" || isWrittenTimes(type) ? "time" : "text";
 }
 
-/** Returns a type that fits the values of all logs. An access log's `status` becomes text beside a log that has `"status":"ok"`. */
-export function commonTypeOf(name: string, columns: readonly OwnColumn[]): CommonType {
+/** The inferred types whose values usually convert to each declared one. */
+const FITTING: Readonly<Partial<Record<GuessedType, readonly GuessedType[]>>> = {
+  i64: ["i64", "numbers"],
+  f64: NUMERIC,
+  timestamp: ["timestamp", "times"],
+  bool: ["bool", "truths"],
+};
+
+interface LogColumn extends OwnColumn {
+  /** Whether strings such as `"200"` may be read in a declared type. Then a scan must report each value that does not convert. */
+  readonly mayConvert: boolean;
+}
+
+/** A column that a scan has widened has `sampled`, so some of its strings are known not to convert. */
+function fits(own: LogColumn, declared: GuessedType): boolean {
+  if (valueTypeOf(declared) === "string" || own.type === declared || own.type === "nothing") return true;
+  const converts = valueTypeOf(own.type) !== "string" || (own.mayConvert && own.sampled === undefined);
+  return converts && FITTING[declared]?.includes(own.type) === true;
+}
+
+/**
+ * Returns a type that fits the values of all logs. The `status` of an access log stays an integer beside `"status":"200"`, and
+ * becomes text beside `"status":"ok"`.
+ */
+export function commonTypeOf(name: string, columns: readonly LogColumn[]): CommonType {
   const widest = (some: readonly OwnColumn[]): GuessedType =>
     [...new Set(some.map(({ type }) => type))].sort().reduce((left, right) => widerType(left, right));
   const declarers = columns.filter((own) => own.origin === "declared" && own.name === name);
   const declared = declarers[0]?.type;
   if (declared !== undefined && declarers.every(({ type }) => type === declared)) {
-    const isText = valueTypeOf(declared) === "string";
     // The numbers of other logs can still be added up.
     const hasValues = declared === "string" && columns.some((own) => NUMERIC.includes(own.type));
-    if (isText || widest(columns) === declared)
+    if (columns.every((own) => fits(own, declared)))
       return { type: declared, ...(hasValues && { holds: "codes" }), isDeclared: true };
   }
   // The content determines the order, and so `min` and `max`.

@@ -186,13 +186,12 @@ test.each([
   expect(stdout, stderr).toBe(jsonLine({ value }));
 });
 
-test("A restricted node's access log does not change the type that a full node's has", async () => {
+test("The access logs of full and restricted nodes hide no value of another log", async () => {
   mixed.append("a", "app/declared/access.log", requestLine());
   mixed.append("a", "app/declared/job.json", jsonLine({ status: "ok" }));
   mixed.append("b", "app/declared/access.log", requestLine());
-  const { stdout, stderr } = await mixed.run(["query", "SELECT status WHERE status // 100 = 5", "app:declared/*"]);
-  expect(stdout, stderr).toBe(jsonLine({ status: 503 }).repeat(2));
-  expect(stderr).toContain('status is "ok" in app:declared/job.json on a');
+  const { stdout, stderr } = await mixed.run(["query", "SELECT status ORDER BY status", "app:declared/*"]);
+  expect(stdout, stderr).toBe(["503", "503", "ok"].map((status) => jsonLine({ status })).join(""));
 });
 
 test("A restricted node's value fails no search, and no query that excludes the node", async () => {

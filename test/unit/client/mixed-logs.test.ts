@@ -214,6 +214,13 @@ describe("SQL", () => {
     expect(await query("SELECT status", [ACCESS, log])).toEqual({ values: ["503", text], named: [] });
   });
 
+  test("quoted numbers take the type of an access log, unless a word is among them", async () => {
+    const quoted = json({ status: "200" });
+    expect((await query("SELECT status", [ACCESS, quoted])).values).toEqual([503n, 200n]);
+    const { values } = await query("SELECT status", [ACCESS, quoted + json({ status: "ok" })]);
+    expect(values).toEqual(["503", "200", "ok"]);
+  });
+
   test("// truncates numeric strings in a computed field", async () => {
     const format = withFieldSets("json", [
       { name: "classes", files: ["**"], fields: [{ name: "class", sql: "status // 100", place: "formats.yaml:3" }] },
