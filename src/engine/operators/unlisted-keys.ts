@@ -14,7 +14,6 @@ import type { Format } from "../formats/model/format.js";
 import { unicodeOf } from "../formats/model/latin1.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
-import type { KeySlot } from "./field-context.js";
 import type { ScanFailures } from "./step.js";
 
 /** After this many lines of a batch have added nothing, a pattern recognizes such lines faster than the tokenizer. */
@@ -22,6 +21,9 @@ const WASTED_LINES_PER_PATTERN = 64;
 /** With more keys, compiling the pattern takes longer than tokenizing a batch. */
 const MAX_PATTERN_KEYS = 200;
 const NO_TOKENS = Buffer.alloc(BATCH_ROWS);
+
+/** The addresses of the token kinds of a `KeySlot`, and of the flag that says whether they are valid. */
+type WatchedSlot = Readonly<Record<"kinds" | "usedFlag", Address>>;
 
 export class UnlistedKeys {
   /** The paths that the format lists. */
@@ -32,7 +34,7 @@ export class UnlistedKeys {
   /** The span of each row's record, saved before the parser consumes it. */
   readonly #records: Address;
   /** The slots that receive only the values of unlisted keys. */
-  #slots: readonly KeySlot[] = [];
+  #slots: readonly WatchedSlot[] = [];
   /** The rows of the current batch that have an unlisted key. */
   readonly #marked = new Set<number>();
 
@@ -52,7 +54,7 @@ export class UnlistedKeys {
     this.#records = batch.kernels.memory.allocate(BATCH_ROWS * LINE_BYTES).address;
   }
 
-  watch(slots: readonly KeySlot[]): void {
+  watch(slots: readonly WatchedSlot[]): void {
     this.#slots = slots;
   }
 

@@ -78,9 +78,15 @@ export const NESTED_VALUES: readonly Scenario[] = [
     rows: [{ n: 1_000_000 }],
   },
   {
-    name: "objects and arrays under one key have a note",
+    name: "a dotted name reads objects and arrays under one key",
     files: MIXED,
     sql: "SELECT sum(r.n) AS n FROM '@/*'",
+    rows: [{ n: 6 }],
+  },
+  {
+    name: "arrays under the key of an object have a note if one value is needed",
+    files: MIXED,
+    sql: "SELECT count(DISTINCT r.n) AS n FROM '@/*'",
     rows: [{ n: 1 }],
     stderr: /use x.n FROM logs, unnest\(r\) AS t\(x\)/,
   },
@@ -148,11 +154,10 @@ export const NESTED_VALUES: readonly Scenario[] = [
     rows: [{ n: 1 }],
   },
   {
-    name: "len of an array counts characters, with a note",
+    name: "len of an array counts its elements",
     files,
-    sql: "SELECT min(len(tags)) AS n FROM '@/*'",
-    rows: [{ n: 2 }],
-    stderr: /arrays in tags as text/,
+    sql: "SELECT max(len(tags)) AS n FROM '@/*'",
+    rows: [{ n: 3 }],
   },
   { name: "len of a string has no note", files, sql: "SELECT min(len(user.name)) AS n FROM '@/*'", rows: [{ n: 3 }] },
   {
