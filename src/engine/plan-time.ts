@@ -27,6 +27,8 @@ export function timeSourceOf(fields: Iterable<string>, formatName: string): stri
   return isCopy ? RECORD_TIME : name;
 }
 
+export { timeIdentityOf } from "./formats/canonical/time-identity.js";
+
 /** An inclusive range of Unix microseconds. */
 export interface TimeSpan {
   readonly min: bigint;

@@ -4,7 +4,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import type { KnownJob } from "../../cluster/job/user-job-limit.js";
 import type { NodeDescription, View } from "../../cluster/member.js";
 import type { Protocol } from "../../cluster/protocol.js";
-/** What small queries need from the driver. */ import type { MapPlan } from "../../engine/plan.js";
+import type { MapPlan } from "../../engine/plan.js";
 import type { Manifest, ManifestFile, ScanHeader } from "../../job/manifest.js";
 import type { Note } from "../../job/note.js";
 import type { JobStatus } from "../../job/status.js";
@@ -13,6 +13,7 @@ import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js
 import type { OldPrefix } from "./times/skip-old.js";
 import type { TransientScan } from "./vertex-run.js";
 
+/** What small queries need from the driver. */
 export interface DriverServices {
   readonly self: NodeDescription;
   readonly protocol: Protocol;

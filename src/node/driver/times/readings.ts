@@ -3,7 +3,7 @@
 import { digestOf } from "../../../base/digest.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import type { MapPlan } from "../../../engine/plan.js";
-import { fieldsReadBy, timeSourceOf } from "../../../engine/plan-time.js";
+import { fieldsReadBy, timeIdentityOf, timeSourceOf } from "../../../engine/plan-time.js";
 import { onlyMasks } from "../../../job/masks.js";
 import type { JobRequest } from "../../../job/request.js";
 import { type Block, overlay } from "./blocks.js";
@@ -18,10 +18,11 @@ export function readingOf(map: MapPlan, format: string, request: Pick<JobRequest
   const ofPlan = getOrCreate(readings, map, () => new Map<string, Reading>());
   return getOrCreate(ofPlan, `${masks}\0${format}`, () => {
     const fields = fieldsReadBy(map, format);
+    const time = timeSourceOf(fields, format);
     return {
-      time: digestOf(JSON.stringify([masks, format, timeSourceOf(fields, format), map.isAdaptive === true])),
+      time: digestOf(JSON.stringify([masks, timeIdentityOf(format, time), time, map.isAdaptive === true])),
       rows: map.withUnparsed ? "all" : map.withStrays ? "strays" : "parsed",
-      fields: fields.map((name) => digestOf(name)),
+      fields: fields.map((name) => digestOf(`${format}\0${name}`)),
     };
   });
 }

@@ -1,3 +1,8 @@
+/**
+ * Applies time summaries to a scan that must count every line. It adds the stored counters of the blocks that it skips, and so
+ * produces the same partial as a full scan. New blocks are a by-product of the scan.
+ */
+
 import type { MapPlan } from "../../../engine/plan.js";
 import { hasZoneMap, parsesAllLines, timeLimitsOf } from "../../../engine/plan-time.js";
 import { type DroppedValues, droppedField, mergeDropped } from "../../../job/dropped-values.js";

@@ -5,11 +5,11 @@ import type { Block } from "./blocks.js";
 
 /** How a scan reads a file. It consists of digests, so that a summary has no text. */
 export interface Reading {
-  /** Identifies the format, the zone, the masks and the time column, on which the times of a block depend. */
+  /** Identifies what the times of a block depend on: the time column, its part of the format, the zone and the masks. */
   readonly time: string;
   /** Which lines are rows: all of them as in `records()`, those that parse, or those and stray records. */
   readonly rows: "all" | "parsed" | "strays";
-  /** The sorted fields that the scan parses, on which the counters of a block depend. */
+  /** Each field that the scan parses, together with the whole format, on which the counters of a block depend. */
   readonly fields: readonly string[];
 }
 
