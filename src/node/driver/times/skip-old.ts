@@ -124,6 +124,8 @@ export class SkipOld {
       for (const part of this.#unknownParts(known, blocks, ofFile)) unknown.push({ ...first, ...part });
     }
     const isWorthPass = bytesIn(unknown) >= MIN_PASS_BYTES || unknown.some(({ encoding }) => encoding !== undefined);
+    // Only one thread can read an archive, so the others should not run out of work before it starts.
+    unknown.sort((left, right) => Number(left.encoding === undefined) - Number(right.encoding === undefined));
     return { remaining: reducedTo(all, ranges), unknown: isWorthPass ? unknown : [] };
   }
 
