@@ -120,18 +120,6 @@ export class VertexKeys {
     return this.#manifest.files[0]?.source === "";
   }
 
-  /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range is growing. */
-  contentKeyOf(vertex: RangeVertex): VertexKey | undefined {
-    const file = this.#fileOf(vertex);
-    if (isListing(file) || file.listedVersion) return undefined;
-    const isIdle = this.#manifest.nowMs - file.mtimeMs >= IDLE_FILE_MS;
-    if (file.encoding === undefined && !isIdle && !isSealed(file, rangeOf(vertex, file.scanSize))) return undefined;
-    // Rotation renames an archive, which changes its generation. Its size, mtime and sampled pages still identify it.
-    const renamable = file.encoding === undefined ? {} : { path: undefined, generation: undefined };
-    const content = canonicalJson({ ...this.#contentOf(vertex), ...renamable });
-    return digestOf("logmr content\0", content) as string as VertexKey;
-  }
-
   #rangeKey(vertex: RangeVertex): VertexKey {
     const file = this.#fileOf(vertex);
     const arrivals = isListing(file) ? undefined : arrivalsWithin(file, rangeOf(vertex, file.scanSize));

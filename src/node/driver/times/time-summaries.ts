@@ -32,7 +32,7 @@ export interface SummarizedFile {
   readonly text: SummarizedText;
 }
 
-const versionOf = ({ scanSize, mtimeMs }: ManifestFile): string => `${scanSize} ${mtimeMs}`;
+const versionOf = ({ scanSize, mtimeMs, grewAtMs = 0 }: ManifestFile): string => `${scanSize} ${mtimeMs} ${grewAtMs}`;
 
 /** A summary has only the timestamps in the text, but a rule also dates records by their arrival. */
 function withArrivals(block: Block, file: ManifestFile): Block {
