@@ -27,7 +27,7 @@ export function timeSourceOf(fields: Iterable<string>, formatName: string): stri
   return isCopy ? RECORD_TIME : name;
 }
 
-export { timeIdentityOf } from "./formats/canonical/time-identity.js";
+export { timeIdentityOf } from "./formats/inference/time-identity.js";
 
 /** An inclusive range of Unix microseconds. */
 export interface TimeSpan {

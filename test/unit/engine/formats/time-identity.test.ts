@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RECORD_TIME } from "../../../../src/engine/formats/canonical/canonical-fields.js";
-import { timeIdentityOf } from "../../../../src/engine/formats/canonical/time-identity.js";
+import { timeIdentityOf } from "../../../../src/engine/formats/inference/time-identity.js";
 
 const identityOf = (columns: string): string => timeIdentityOf(`json:[${columns}]`, RECORD_TIME);
 const USUAL = '["time","timestamp"],["level","string"],["msg","string"]';

@@ -1,10 +1,10 @@
 /** The sampled keys of a JSON or logfmt log vary as it grows, but few of them have any effect on the times of its records. */
 
+import { withCanonicalFields } from "../canonical/canonical-fields.js";
+import { canonicalOrigins } from "../canonical/sources.js";
 import { formatByName } from "../definitions/formats.js";
 import { recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import { neededNames, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
-import { withCanonicalFields } from "./canonical-fields.js";
-import { canonicalOrigins } from "./sources.js";
 
 /** Returns a text that two formats share only if they give every record the same value in the column `time`. */
 export function timeIdentityOf(name: string, time: string): string {
