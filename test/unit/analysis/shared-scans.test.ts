@@ -17,7 +17,8 @@ const cluster = () =>
     const [first, ...rest] = limits.map((limit) => ({
       table: { columns: [{ name: "value", type: "i64" }], rows: [[limit]] },
     }));
-    return { ...first, also: rest, status: { state: limits.includes(7) ? "INCOMPLETE" : "COMPLETED", missing: ["a"] } };
+    const status = { state: limits.includes(7) ? "INCOMPLETE" : "COMPLETED", missing: ["a"] };
+    return { ...first, stats: { groups: 1 }, also: rest, status };
   });
 
 test("SQL rules with the same sources and window are one job", async () => {

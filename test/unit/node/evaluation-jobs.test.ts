@@ -119,7 +119,8 @@ test("An abandoned evaluation leaves the queue, withdraws its queries and report
   const events = { onBackfilling: vi.fn(), onDone: vi.fn() };
   const missedMs = rules.map(() => [minute(4)]);
   const task = { kind: "evaluate", group: "", rules, applier: undefined, tickMs: minute(5), missedMs } as const;
-  const cancel = worker.evaluate(task, events);
+  const lateChecks = rules.map(() => ({ firstMs: minute(5), counts: [], startMs: 0 }));
+  const cancel = worker.evaluate({ ...task, appliedMs: rules.map(() => 0), lateChecks }, events);
   await settle();
   cancel();
   await settle();
