@@ -16,6 +16,7 @@ import type { DescribeRequest, FileDescription } from "../../ports/source-catalo
 import type { SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
 import { type Fingerprint, fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
+import { isWrittenAtOnce } from "../files/growth-time.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
 import { hasTime } from "../model/format-fields.js";
 import { arrivalsOf, type FileGrowth, type Listed, withAppend, withoutArrivals } from "./file-growth.js";
@@ -94,16 +95,17 @@ export class ArrivalTracker {
   }
 
   /** An encoded file does not grow. It has the arrivals of the file that it was made from. */
-  #ofEncoded({ path, mtimeMs, grewAtMs }: FileDescription, identity: string, round: Round): FileGrowth | undefined {
+  #ofEncoded({ path, size, mtimeMs }: FileDescription, identity: string, round: Round): FileGrowth | undefined {
     if (mtimeMs < round.fromMs) return undefined;
     const { wallMs: listedMs, fromMs, arrivals } = round;
     const listed = { location: join(round.directory, path), mtimeMs, listedMs, fromMs, tickMs: arrivals.tickMs };
     const own = this.#store.get(identity);
     const others = round.othersOf(listed.location);
     const live = liveFileOf(others);
-    const isWrittenSince =
-      live !== undefined && grewAtMs !== undefined && mtimeMs > Math.max(live.listedMs, NODE_START_MS);
-    const hasGrown = own?.mtimeMs !== mtimeMs && isWrittenSince;
+    const isWrittenSince = live !== undefined && mtimeMs > Math.max(live.listedMs, NODE_START_MS);
+    const hasTimeOfOriginal = (): boolean | undefined =>
+      whileOpen(round.open(path), identity, (_, birthtimeMs) => !isWrittenAtOnce({ size, mtimeMs, birthtimeMs }));
+    const hasGrown = own?.mtimeMs !== mtimeMs && isWrittenSince && hasTimeOfOriginal() === true;
     const original = own?.mtimeMs === mtimeMs ? own : hasGrown ? live : modifiedAt(others, mtimeMs);
     if (original === undefined) return undefined;
     // The size of the decoded text is not known.

@@ -10,7 +10,8 @@ const directory = temporaryDirectory("crash-times");
 afterAll(() => removeDirectory(directory));
 
 const LOGGED = new Date("2026-03-02T10:00:00Z");
-const MODIFIED = new Date("2026-03-02T13:20:30Z");
+/** It follows the creation of the files, as if they had grown. */
+const MODIFIED = new Date((Math.floor(Date.now() / 1000) + 3600) * 1000);
 const RECORD = `${JSON.stringify({ time: LOGGED, level: "info", msg: "listening" })}\n`;
 const panic = (name: string): string =>
   `panic: ${name}\n\ngoroutine 1 [running]:\nmain.main()\n\t/app/main.go:12 +0x1d\n`;
@@ -69,7 +70,7 @@ test.each([
   ["a copy", 1_000, 3, false],
   ["a download", 50_000_000, 20_000, false],
   ["a log that has grown", 1_000, 5_000, true],
-  ["a copy that keeps the time", 1_000, -5_000, true],
+  ["a copy that keeps the time", 1_000, -5_000, false],
 ])("Whether the modification time of %s dates its end", (_, size, afterCreationMs, isDated) => {
   expect(growthTimeOf({ size, birthtimeMs: 1e12, mtimeMs: 1e12 + afterCreationMs }) !== undefined).toBe(isDated);
 });

@@ -34,7 +34,6 @@ function describeFiles(directory: string): readonly FileDescription[] {
     return {
       ...file,
       identity: identityOf(stats),
-      grewAtMs: mtimeMs,
       ...(path.endsWith(".gz") && { encoding: "gzip" }),
     };
   });
