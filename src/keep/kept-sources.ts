@@ -26,6 +26,7 @@ import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
 import { urgently } from "../runtime/thread-turns.js";
 import { readContainer } from "../sources/files/container-config.js";
+import { markKeptRoot } from "../sources/files/known-roots.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { type KnownPods, PodTable } from "../sources/model/pod-table.js";
 import { rememberedZone } from "../sources/zones/remembered-zones.js";
@@ -141,6 +142,7 @@ export class KeptSources {
         newStreamId: () => randomBytes(8).toString("hex"),
       };
       if ("directory" in input) {
+        markKeptRoot(input.directory);
         const files = keptFiles(input);
         this.#directories.set(
           source,

@@ -13,6 +13,12 @@ const ROOTS_FILE = "roots.json";
 /** By a source's path, the identity of the directory that last had entries. Each thread has its own. */
 let identities = new Map<string, string>();
 let savedIn: string | undefined;
+const keptRoots = new Set<string>();
+
+/** The segments of a kept source answer for a directory that was deleted and created again, so only another device makes it missing. */
+export const markKeptRoot = (root: string): void => void keptRoots.add(root);
+
+const deviceOf = (identity: string): string | undefined => identity.split(" ")[0];
 
 /** Makes this thread remember the directories across restarts, because a disk most often fails to mount at boot. */
 export function saveRootsIn(dataDir: string): void {
@@ -32,7 +38,8 @@ export function isReplacedByEmpty(root: string, identity: string, hasFiles: bool
   const known = identities.get(root);
   // A directory that cannot be listed is reported for that.
   const hasEntries = hasFiles || orElse(() => readdirSync(root).length > 0, true);
-  if (hasEntries ? known === identity : known !== identity) return !hasEntries && known !== undefined;
+  const isRecreated = keptRoots.has(root) && known !== undefined && deviceOf(known) === deviceOf(identity);
+  if (hasEntries ? known === identity : known !== identity && !isRecreated) return !hasEntries && known !== undefined;
   if (hasEntries) identities.set(root, identity);
   else identities.delete(root);
   save();

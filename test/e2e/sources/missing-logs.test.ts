@@ -3,7 +3,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { KeepCluster, numberedLines } from "../../support/clusters/keep-cluster.js";
+import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
 
 const cluster = new KeepCluster();
 afterAll(() => cluster.close());
@@ -52,4 +52,18 @@ test("An empty mount point is missing, also after a restart, but a directory who
   expect(await count("web:")).toMatchObject({ code: 0, stdout: "10\n" });
   rmSync(join(mounted, "app.log"));
   expect(await count("web:")).toMatchObject({ code: 0, stdout: "5\n" });
+});
+
+test("The segments answer for a kept directory that was deleted and created again", async () => {
+  const [directory, flags] = [cluster.logs("c"), ["--keep", "web=1d", ...QUICKLY]];
+  writeFileSync(join(directory, "own.log"), numberedLines(0, 7));
+  await cluster.start("c", flags);
+  await cluster.until("c", "SELECT count(*) AS n FROM 'web:@kept/own.log'", [{ n: 7 }]);
+  await cluster.kill("c", "SIGTERM");
+  // Renaming keeps the new directory from reusing the inode.
+  renameSync(directory, join(cluster.directory, "deleted"));
+  mkdirSync(directory);
+  await cluster.start("c", flags);
+  await cluster.converge();
+  expect(await count("web:own.log")).toMatchObject({ code: 0, stdout: "7\n" });
 });
