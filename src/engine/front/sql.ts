@@ -68,6 +68,7 @@ export {
   measuresGroupSize,
   selectsEmptyGroups,
 } from "../sql/tree/empty-groups.js";
+export { numberColumnsOf } from "../sql/tree/number-columns.js";
 export {
   aggregatesRows,
   namesPassedTo,
