@@ -5,7 +5,10 @@
 
 import { compileGlob, type Glob } from "./glob.js";
 import { expandBraces } from "./glob-braces.js";
-import { unrotatedPath } from "./rotated-names.js";
+import { uncompressedPath, unrotatedPath } from "./rotated-names.js";
+
+/** What logrotate appends. Removing only this keeps the number in the name of a log such as `web-1`. */
+const LAST_SUFFIX = /(?:[.]\d{1,4}|-\d{8}(?:-?\d+)?|-\d{4}-\d\d-\d\d)$/;
 
 export interface LogSelection {
   readonly glob: string;
@@ -22,8 +25,9 @@ export function compileLogGlob({ glob, isExact }: LogSelection): Glob {
   const logs = isExact === true ? [] : namedLogsOf(glob).map(compileGlob);
   if (logs.length === 0) return files;
   const isRotated = (path: string): boolean => {
-    const log = unrotatedPath(path);
-    return log !== path && logs.some(({ matches }) => matches(log));
+    const name = uncompressedPath(path);
+    const names = [unrotatedPath(path), ...(LAST_SUFFIX.test(name) ? [name.replace(LAST_SUFFIX, "")] : [])];
+    return names.some((log) => log !== path && logs.some(({ matches }) => matches(log)));
   };
   return { ...files, matches: (path) => files.matches(path) || isRotated(path) };
 }
