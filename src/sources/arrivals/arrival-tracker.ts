@@ -9,18 +9,19 @@ import { BoundedMap } from "../../base/bounded-map.js";
 import { groupBy } from "../../base/group-by.js";
 import { lazy } from "../../base/lazy.js";
 import { orElse } from "../../base/or-else.js";
-import { isCompressedPath, isRotatedPath, rotationRankOf, unrotatedPath } from "../../base/rotated-names.js";
+import { isCompressedPath, rotationRankOf, unrotatedPath } from "../../base/rotated-names.js";
 import { formatByName, isWrapperTimed } from "../../engine/front/formats.js";
 import type { Arrival, ArrivalRequest } from "../../job/arrivals.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import type { SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
-import { type Fingerprint, fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
+import { fingerprintAt, hasFingerprint, pagesOf } from "../files/fingerprint.js";
 import { isWrittenAtOnce } from "../files/growth-time.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
 import { hasTime } from "../model/format-fields.js";
-import { arrivalsOf, type FileGrowth, type Listed, withAppend, withoutArrivals } from "./file-growth.js";
+import { arrivalsOf, type FileGrowth, withAppend } from "./file-growth.js";
 import { GrowthStore, NODE_START_MS } from "./growth-store.js";
+import { copiedPathOf, EMPTY, growthOf } from "./new-text.js";
 
 /** Of distinct globs and rights. */
 const MAX_LISTINGS = 4096;
@@ -28,8 +29,6 @@ const MAX_LISTINGS = 4096;
 const MTIME_PRECISION_MS = 1000;
 /** An offset beyond any text. */
 const ENDLESS = 2 ** 48;
-/** The CRC-32 of no bytes is 0. */
-const EMPTY: Fingerprint = { offset: 0, headBytes: 0, headCrc32: 0, lastCrc32: 0 };
 
 export interface RuleListing
   extends Pick<DescribeRequest, "glob" | "extent">,
@@ -45,8 +44,10 @@ interface Round extends RuleListing {
   readonly previousMs: number | undefined;
   /** The caller closes the descriptor. */
   readonly open: (path: string) => number | undefined;
-  /** Returns the states of the other files of a log, from before this listing. */
+  /** Returns the states of the files that a path may be a copy of, from before this listing. */
   readonly othersOf: (location: string) => readonly FileGrowth[];
+  /** Returns the states of the files that had a path, and have not been renamed. */
+  readonly predecessorsOf: (location: string, identity: string) => readonly FileGrowth[];
 }
 
 export class ArrivalTracker {
@@ -60,20 +61,26 @@ export class ArrivalTracker {
   /** Notes how the files have grown, and returns them with their arrivals. */
   observe(files: readonly FileDescription[], listing: RuleListing, open: Round["open"]): readonly FileDescription[] {
     const key = JSON.stringify([listing.directory, listing.glob, listing.permitted]);
-    const known = [...this.#store.values()];
-    const byLog = lazy(() => groupBy(known, ({ location }) => unrotatedPath(location)));
+    const known = [...this.#store.entries()];
+    const byLog = lazy(() => groupBy(known, ([, { location }]) => unrotatedPath(location)));
+    const ofLog = (path: string | undefined): Readonly<typeof known> =>
+      (path === undefined ? undefined : byLog().get(unrotatedPath(path))) ?? [];
+    const listed = lazy(() => new Set(files.map(({ identity }) => identity)));
     const round: Round = {
       ...listing,
       fromMs: listing.extent?.sinceMs ?? 0,
       previousMs: this.#listedMs.get(key),
       open,
       othersOf: (location) =>
-        byLog()
-          .get(unrotatedPath(location))
-          ?.filter((one) => one.location !== location) ?? [],
+        ofLog(copiedPathOf(location)).flatMap(([, one]) => (one.location === location ? [] : one)),
+      predecessorsOf: (location, own) =>
+        ofLog(location).flatMap(([identity, one]) =>
+          one.location === location && (identity === own || !listed().has(identity)) ? one : [],
+        ),
     };
     this.#listedMs.set(key, listing.wallMs);
-    return files.map((file) => {
+    // Arrivals replace the modification time, which would date an old crash again whenever its file is touched.
+    return files.map(({ grewAtMs: _, ...file }) => {
       // A file that fails here fails its scan too, which reports it.
       const arrivals = orElse(() => this.#arrivalsOf(file, round), []);
       return arrivals.length === 0 ? file : { ...file, arrivals };
@@ -115,7 +122,7 @@ export class ArrivalTracker {
   }
 
   #ofPlain(file: FileDescription, identity: string, round: Round): FileGrowth | undefined {
-    const { path, mtimeMs, holeSize = 0 } = file;
+    const { path, format, mtimeMs, holeSize = 0 } = file;
     const { wallMs: listedMs, fromMs, arrivals } = round;
     const [known, size] = [this.#store.get(identity), holeSize + file.scanSize];
     const listed = { location: join(round.directory, path), mtimeMs, listedMs, fromMs, tickMs: arrivals.tickMs };
@@ -126,9 +133,18 @@ export class ArrivalTracker {
             // Listings can finish out of order, and omit a last line that is being written.
             if (known !== undefined && known.end.offset > size && hasFingerprint(pagesOf(read), known.end))
               return known;
-            const now = { ...listed, end: fingerprintAt(pagesOf(read), size) };
-            const before = stateBefore(known, now, { read, createdMs, holeSize }, round);
-            return withAppend(before, now);
+            // Another rule may not yet have listed the copy that was made before a truncation.
+            if (known !== undefined && !hasFingerprint(pagesOf(read), known.end) && known.end.offset > 0)
+              this.#store.set(`${identity} truncated`, known);
+            const earlier = {
+              known,
+              originals: () => round.othersOf(listed.location),
+              predecessors: () => round.predecessorsOf(listed.location, identity),
+              previousMs: round.previousMs,
+              sinceMs: arrivals.sinceMs,
+            };
+            const now = { ...listed, createdMs, end: fingerprintAt(pagesOf(read), size) };
+            return growthOf(now, { read, format, holeSize }, earlier);
           });
     if (growth !== undefined) this.#store.set(identity, growth);
     return growth ?? known;
@@ -152,31 +168,6 @@ function modifiedAt(files: readonly FileGrowth[], mtimeMs: number): FileGrowth |
   return files
     .filter((file) => file.end.offset > 0 && distanceOf(file) < MTIME_PRECISION_MS)
     .sort((left, right) => distanceOf(left) - distanceOf(right))[0];
-}
-
-interface OpenText {
-  readonly read: ReadAt;
-  /** 0 if the file system does not record it. */
-  readonly createdMs: number;
-  readonly holeSize: number;
-}
-
-/** Returns the state of a changed or unknown file, such that the text after its end is new. */
-function stateBefore(known: FileGrowth | undefined, now: Listed, text: OpenText, round: Round): FileGrowth {
-  const isContinued = ({ end }: FileGrowth): boolean =>
-    end.offset <= now.end.offset && hasFingerprint(pagesOf(text.read), end);
-  // A writer without O_APPEND continues after a hole when its log is truncated.
-  const hasHoleUpTo = ({ end }: FileGrowth): boolean => text.holeSize > 0 && end.offset <= now.end.offset;
-  const isNew = known === undefined || !(isContinued(known) || hasHoleUpTo(known));
-  const others = isNew && isRotatedPath(now.location) ? round.othersOf(now.location) : [];
-  const [original] = others
-    .filter((one) => one.end.offset > 0 && isContinued(one))
-    .sort((left, right) => right.listedMs - left.listedMs);
-  const afterMs = known?.listedMs ?? round.previousMs ?? (text.createdMs >= NODE_START_MS ? text.createdMs : undefined);
-  const before = isNew ? original : known;
-  if (now.mtimeMs < NODE_START_MS) return { ...withoutArrivals(now), ...before, end: now.end };
-  if (before !== undefined) return before;
-  return withoutArrivals(afterMs === undefined ? now : { ...now, end: EMPTY, listedMs: afterMs });
 }
 
 /** Returns undefined if the path no longer refers to the listed file. */

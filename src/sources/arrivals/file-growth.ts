@@ -16,13 +16,15 @@ export interface FileGrowth {
   /** The text up to its offset is accounted for. */
   readonly end: Fingerprint;
   readonly mtimeMs: number;
+  /** The birth time of a plain file. It is 0 if the file system does not record it. */
+  readonly createdMs?: number;
   readonly listedMs: number;
   /** How far back any rule has asked for arrivals. */
   readonly reachMs: number;
   readonly appends: readonly Append[];
 }
 
-export interface Listed extends Pick<FileGrowth, "location" | "end" | "mtimeMs" | "listedMs"> {
+export interface Listed extends Pick<FileGrowth, "location" | "end" | "mtimeMs" | "createdMs" | "listedMs"> {
   /** See `ArrivalRequest`. */
   readonly tickMs: number;
   /** The start of the query's time range. */

@@ -38,8 +38,8 @@ export class GrowthStore {
     return this.#files.get(identity);
   }
 
-  values(): Iterable<FileGrowth> {
-    return this.#files.values();
+  entries(): Iterable<readonly [identity: string, growth: FileGrowth]> {
+    return this.#files.entries();
   }
 
   set(key: string, growth: FileGrowth): void {
