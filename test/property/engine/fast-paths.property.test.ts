@@ -121,3 +121,43 @@ test("an access log line that differs from the previous one in any one place mat
   const log = fc.constant(lines.flatMap((line) => [valid, line]));
   expectReferenceTable(log, "combined", plan({ keys: [field("_raw"), TIME, STATUS, BYTES] }), 1);
 });
+
+/** Returns every copy of `valid` with one byte replaced or removed, and every prefix. Each follows two valid lines. */
+function afterValidLines(valid: string, replacements: string): fc.Arbitrary<readonly string[]> {
+  const lines = [...valid].flatMap((_, at) => [
+    ...[...replacements, ""].map((other) => valid.slice(0, at) + other + valid.slice(at + 1)),
+    valid.slice(0, at),
+  ]);
+  return fc.constant(lines.flatMap((line) => [valid, valid, line]));
+}
+
+test.each([
+  ["hadoop", "2026-03-02T10:15:50.987Z INFO [worker-1] shop.cart: saved", ["thread", "logger", "message"]],
+  ["hadoop", `2026-03-02T10:15:09.001Z INFO [${"t".repeat(32)}] shop.cart: saved`, ["thread", "logger"]],
+  ["hadoop", "2026-03-02 10:15:50+0200 INFO [t] shop.cart: saved", []],
+  ["syslog:2026-12", "Mar  2 10:15:30 web-1 Google Chrome[17]: saved", ["host", "program", "message"]],
+  ["syslog:2026-12", "Mar 2 10:15:30 1 cron[17]: saved", ["host", "program", "message"]],
+])("a line of %s that differs in one place from %s matches the reference implementation", (format, valid, names) => {
+  const keys = [field("_raw"), TIME, ...names.map((name) => field(name))];
+  expectReferenceTable(afterValidLines(valid, "/0569:., Zz[]-é"), format, plan({ keys }), 1);
+});
+
+test("the record time in JSON is the same after a similar timestamp as after a different one", () => {
+  const map = plan({ keys: [field("_raw"), field("_time", "timestamp")], aggregates: [] });
+  const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
+  const timesAfter = (previous: string, times: readonly string[]): unknown => {
+    const lines = times.flatMap((time) => [previous, time]).map((time) => JSON.stringify({ time }));
+    const text = new Uint8Array(Buffer.from(lines.join("\n")));
+    accumulator.reset();
+    accumulator.scan(memoryReader(text), wholeRange(text, 'json:[["time","timestamp"]]'));
+    return tableOf(accumulator, map);
+  };
+  const [similar, different] = ["2026-03-02T10:15:50.987Z", "1999-12-31 23:59:59"];
+  fc.assert(
+    fc.property(afterValidLines(similar, "/0569:., Zz-é"), (times) => {
+      const all = [different, ...times];
+      expect(timesAfter(similar, all)).toEqual(timesAfter(different, all));
+    }),
+    { numRuns: 1 },
+  );
+});

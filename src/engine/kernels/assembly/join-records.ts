@@ -89,6 +89,11 @@ export function splitRecords(
         store<u64>(lines + (usize(rows) << 3), line);
         store<u64>(records + (usize(rows) << 3), u64(end) | (u64(1) << 32));
         rows++;
+        if (isFirst && !haveCrashesPriority) {
+          const shaped = takeShapedLines(lines, records, row + 1, foundEnd, rows, rangeEnd, shapes);
+          row += shaped;
+          rows += shaped;
+        }
       } else {
         const record = records + (usize(rows - 1) << 3);
         if (end > start) store<u32>(record, u32(end));
@@ -120,6 +125,24 @@ export function splitRecords(
   }
   split.skipped = joined;
   return rows;
+}
+
+/**
+ * Fast path of {@link splitRecords} for the lines from `from` on that have a shape, and thus start a record. Appends them to the
+ * first `rows` records, and returns their number. The loop makes no calls, so its variables stay in registers.
+ */
+function takeShapedLines(lines: usize, records: usize, from: u32, to: u32, rows: u32, rangeEnd: usize, shapes: RecordShapes): u32 {
+  let offset = usize(rows) << 3;
+  let row = from;
+  for (; row < to; row++, offset += 8) {
+    const line = load<u64>(lines + (usize(row) << 3));
+    const start = usize(u32(line));
+    const end = usize(line >> 32);
+    if (start >= rangeEnd || !hasShape(start, end, shapes)) break;
+    store<u64>(lines + offset, line);
+    store<u64>(records + offset, u64(end) | (u64(1) << 32));
+  }
+  return row - from;
 }
 
 /**

@@ -3,6 +3,7 @@
  */
 
 import { isDigit } from "./ascii";
+import { bitsOfEither } from "./bytes";
 import { failLine } from "./tokens";
 import { isWordByte, setNoToken, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -114,6 +115,7 @@ export function takeBracketed(
       while (from < to && load<u8>(from) == 0x20) from++;
       while (from < to && load<u8>(to - 1) == 0x20) to--;
       take(line, row, from, to, next, out);
+      row = takeShortBracketed(lines, row + 1, rows, follower, out) - 1;
     } else if (mayBeMissing != 0) {
       if (out != 0) setNoToken(changetype<Vector>(out), row);
     } else {
@@ -121,6 +123,32 @@ export function takeBracketed(
     }
   }
   return failed;
+}
+
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
+const BRACKETS = memory.data<u8>([0x5b, 0x5d]);
+
+/**
+ * Fast path of {@link takeBracketed} for up to 32 bytes without nesting or padding. Returns the first other row from `from` on, or
+ * `rows`. It does not branch on the length of the text, which is unpredictable.
+ */
+function takeShortBracketed(lines: usize, from: u32, rows: u32, follower: u32, out: usize): u32 {
+  const opening = v128.load_splat<u8>(BRACKETS);
+  const closing = v128.load_splat<u8>(BRACKETS, 1);
+  let row = from;
+  for (; row < rows; row++) {
+    const line = lines + (row << 3);
+    const start = usize(load<u32>(line));
+    const end = usize(load<u32>(line, 4));
+    if (start >= end || load<u8>(start) != 0x5b) break;
+    const close = start + 1 + ctz(bitsOfEither(start + 1, opening, closing));
+    const next = close + 1 + usize(load<u8>(close, 1) == 0x20);
+    if (next >= end || load<u8>(close) != 0x5d || load<u8>(next) == 0x20) break;
+    if (follower != 0 && load<u8>(next) != u8(follower)) break;
+    if (out != 0 && (load<u8>(start, 1) == 0x20 || load<u8>(close - 1) == 0x20)) break;
+    take(line, row, start + 1, close, next, out);
+  }
+  return row;
 }
 
 /** Returns the address of the bracket that matches the one before `at`, or `end`. */
@@ -203,7 +231,7 @@ export function takeProgram(lines: usize, rows: u32, isOptional: u32, out: usize
       take(line, row, start, start, start - usize(startsMessage), out);
     } else if (start >= word) failed += failLine(line, row, isOptional, out);
     else {
-      const to = endOfPid(name, end) > name ? name : word;
+      const to = name > word && endOfPid(name, end) > name ? name : word;
       take(line, row, start, to, to, out);
     }
   }

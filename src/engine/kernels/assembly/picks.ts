@@ -5,7 +5,7 @@
 
 import { MASKS } from "./bytes";
 import { ABSENT, NESTED, NULL_VALUE, TEXT } from "./records";
-import { parseTime, timeEnd } from "./time-layouts";
+import { parseTime, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
 import { i64At, isNull, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const LANES = memory.data<u32>([0, 1, 2, 3]);
@@ -102,6 +102,8 @@ export function pickTimes(tokens: Vector, kinds: usize, selection: usize, count:
     if (time != NO_TIME) {
       store<i64>(values + (row << 3), time);
       store<u8>(nulls + row, 0);
+      // The next tokens probably have the same form.
+      if (length == UTC_MILLIS_BYTES) at = pickUtcMillis(tokens, kinds, selection, at + 1, count, out) - 1;
     } else if (length > 1) {
       store<u8>(marks + row, 1);
       // A value that ends in `s` is a duration.
@@ -109,6 +111,24 @@ export function pickTimes(tokens: Vector, kinds: usize, selection: usize, count:
     }
   }
   return left;
+}
+
+/** Fast path of {@link pickTimes} for what `utcMillisAt` parses. Returns the first other position from `from` on, or `count`. */
+function pickUtcMillis(tokens: Vector, kinds: usize, selection: usize, from: u32, count: u32, out: Vector): u32 {
+  const values = out.values;
+  const nulls = out.nulls;
+  let at = from;
+  for (; at < count; at++) {
+    const row = load<u32>(selection + (at << 2));
+    if (kinds == 0 && isNull(tokens, row) != 0) break;
+    const span = u64(i64At(tokens, row));
+    if (spanLength(span) != UTC_MILLIS_BYTES) break;
+    const time = utcMillisAt(spanAddress(span));
+    if (time == NO_TIME) break;
+    store<i64>(values + (row << 3), time);
+    store<u8>(nulls + row, 0);
+  }
+  return at;
 }
 
 @inline

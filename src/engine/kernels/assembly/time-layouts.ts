@@ -19,9 +19,9 @@ import { logZoneName, offsetOfZone, useLogZoneName } from "./zone-names";
 
 const CLF: u32 = 0;
 const CLF_LOCAL: u32 = 1;
-const ISO: u32 = 2;
+export const ISO: u32 = 2;
 const CTIME: u32 = 3;
-const SYSLOG: u32 = 4;
+export const SYSLOG: u32 = 4;
 const EPOCH: u32 = 5;
 const RFC3339: u32 = 6;
 const ANY: u32 = 8;
@@ -145,6 +145,21 @@ let cachedMidnight: i64 = 0;
 @inline
 export function parseTimeInline(layout: u32, at: usize, end: usize, parameter: i64): i64 {
   return layout == ISO ? isoTimeAt(at, end) : parseTime(layout, at, end, parameter);
+}
+
+/** The length of `2000-10-10T13:55:36.123Z`. */
+export const UTC_MILLIS_BYTES: u32 = 24;
+
+/** Parses that form if it is in the minute of the previous ISO timestamp, without a call. Otherwise returns i64.MIN_VALUE. */
+@inline
+export function utcMillisAt(at: usize): i64 {
+  // Expects `:00.000Z`. After the XOR, digits are 0 to 9, and the other bytes are 0.
+  const word = load<u64>(at, 16) ^ 0x5a3030302e30303a;
+  const others = ((word + 0x7f7676767f767a7f) | word) & 0x8080808080808080;
+  if ((others | (load<u64>(at) ^ cachedMinuteLow) | (load<u64>(at, 8) ^ cachedMinuteHigh)) != 0) return NO_TIME;
+  const pairs = word * 10 + (word >> 8);
+  const millis = (u32(pairs >> 8) & 255) * 1000 + (u32(pairs >> 32) & 255) * 10 + u32(word >> 48);
+  return cachedMinuteStart + i64(millis * 1000);
 }
 
 function parseIsoTime(at: usize, end: usize): i64 {

@@ -4,7 +4,7 @@
  */
 
 import { bitsOf, equalBytes } from "./bytes";
-import { parseTimeInline, timeEnd } from "./time-layouts";
+import { ISO, parseTimeInline, SYSLOG, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
 import { i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -241,11 +241,60 @@ export function takeTime(lines: usize, rows: u32, layout: u32, parameter: i64, a
         setI64(changetype<Vector>(out), row, time);
         setNull(changetype<Vector>(out), row, isMissing);
       }
+      if (isMissing != 0) continue;
+      // The next lines probably have the same form.
+      const length = u32(timeEnd) - start;
+      if (layout == ISO && length == UTC_MILLIS_BYTES && load<u8>(timeEnd - 1) == 0x5a) {
+        row = takeUtcMillis(lines, row + 1, rows, out) - 1;
+      } else if (layout == SYSLOG && length < 16 && end - start >= 16 && load<u8>(timeEnd) == 0x20) {
+        row = takeSameTimes(lines, row + 1, rows, start, length, time, out) - 1;
+      }
     } else {
       failed += failLine(line, row, isOptional, out);
     }
   }
   return failed;
+}
+
+/** Fast path of {@link takeTime} for what `utcMillisAt` parses. Returns the first other row from `from` on, or `rows`. */
+function takeUtcMillis(lines: usize, from: u32, rows: u32, out: usize): u32 {
+  const values = out == 0 ? 0 : changetype<Vector>(out).values;
+  const nulls = out == 0 ? 0 : changetype<Vector>(out).nulls;
+  let row = from;
+  for (; row < rows; row++) {
+    const line = lines + (row << 3);
+    const start = load<u32>(line);
+    if (u64(start) + UTC_MILLIS_BYTES > load<u32>(line, 4)) break;
+    const time = utcMillisAt(start);
+    if (time == i64.MIN_VALUE) break;
+    store<u32>(line, start + UTC_MILLIS_BYTES);
+    if (out == 0) continue;
+    store<i64>(values + (row << 3), time);
+    store<u8>(nulls + row, 0);
+  }
+  return row;
+}
+
+/**
+ * Fast path of {@link takeTime} for the lines that repeat the 16 bytes at `known`, which determine a timestamp of `length` bytes.
+ * Returns the first other row from `from` on, or `rows`.
+ */
+function takeSameTimes(lines: usize, from: u32, rows: u32, known: usize, length: u32, time: i64, out: usize): u32 {
+  const text = v128.load(known);
+  const values = out == 0 ? 0 : changetype<Vector>(out).values;
+  const nulls = out == 0 ? 0 : changetype<Vector>(out).nulls;
+  let row = from;
+  for (; row < rows; row++) {
+    const line = lines + (row << 3);
+    const start = load<u32>(line);
+    if (u64(start) + 16 > load<u32>(line, 4)) break;
+    if (v128.any_true(v128.xor(v128.load(start), text))) break;
+    store<u32>(line, start + length);
+    if (out == 0) continue;
+    store<i64>(values + (row << 3), time);
+    store<u8>(nulls + row, 0);
+  }
+  return row;
 }
 
 /** Consumes RFC 5424 structured data: either `-`, or bracketed elements with backslash escapes. */
