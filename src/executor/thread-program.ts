@@ -2,7 +2,13 @@
 
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
-import { HELPER_OPTIONS, THREAD_OPTIONS, takePrestarted } from "../runtime/prestarted-threads.js";
+import {
+  HELPER_OPTIONS,
+  hasPrestarted,
+  registerPrestarted,
+  THREAD_OPTIONS,
+  takePrestarted,
+} from "../runtime/prestarted-threads.js";
 import type { ThreadStart } from "./protocol.js";
 
 export interface ThreadProgram {
@@ -33,6 +39,14 @@ export function startThread(program: ThreadProgram, start: ThreadStart): Worker 
 /** Starts a helper thread for one local scan, reusing the prestarted thread if there is one. */
 export function startHelper(program: ThreadProgram, start: ThreadStart): Worker {
   return begin(takePrestarted("scan") ?? newThread(program, HELPER_OPTIONS), start);
+}
+
+/** Starts a thread for the next {@link startHelper}, unless one is waiting. It does not keep the process alive. */
+export function prestartHelper(): void {
+  if (hasPrestarted("scan")) return;
+  const worker = newThread(THREAD_PROGRAM, HELPER_OPTIONS);
+  worker.unref();
+  registerPrestarted(new Map([["scan", worker]]));
 }
 
 const newThread = ({ workerFile, nodeFlags }: ThreadProgram, options: WorkerOptions): Worker =>

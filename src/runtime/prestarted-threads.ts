@@ -54,6 +54,8 @@ export function registerPrestarted(threads: PrestartedThreads): void {
   }
 }
 
+export const hasPrestarted = (kind: PrestartedKind): boolean => kept.has(kind);
+
 /** Removes and returns the prestarted thread of a kind, if any. The caller attaches the listeners. */
 export function takePrestarted(kind: PrestartedKind): Worker | undefined {
   const worker = kept.get(kind);

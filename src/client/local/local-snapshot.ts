@@ -2,12 +2,13 @@
 
 import { existsSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
+import { prestartHelper } from "../../executor/thread-program.js";
 import { CONTAINER_NAME } from "../../job/containers.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { allComputedNames } from "../../planner/columns/computed-fields.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
-import { defaultMemoryBytes } from "../../runtime/memory-size.js";
+import { defaultMemoryBytes, threadsWithin } from "../../runtime/memory-size.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
@@ -19,6 +20,7 @@ import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import type { GroupCache } from "./group-cache.js";
 import { runLocalQuery, streamLocalQuery } from "./local-query.js";
+import { needsLongPass } from "./local-summaries.js";
 import { MissingInputs } from "./missing-inputs.js";
 import { type ScreenedInputs, screenInputs } from "./screen-inputs.js";
 import { SpareKernels } from "./spare-kernels.js";
@@ -49,6 +51,10 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const defersDetection = screen !== undefined;
   const all = await inspectInputs(files, { format, threads, extent, findsDoubts, defersDetection, onUnreadable });
   missing.check(all);
+  // The launcher cannot predict this thread. It starts while formats are detected and the search is planned.
+  const { usualSeek } = options;
+  const mayHelp = threadsWithin(memoryBytes ?? defaultMemoryBytes(), threads) > 1;
+  if (usualSeek !== undefined && mayHelp && all.some((input) => needsLongPass(input, usualSeek))) prestartHelper();
   const common = {
     files,
     ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }),

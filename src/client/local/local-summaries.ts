@@ -3,11 +3,14 @@
 import { lazy } from "../../base/lazy.js";
 import { reachOf } from "../../engine/front/formats.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
+import type { Seek } from "../../job/request.js";
 import { GivenFile } from "../../planner/local/given-files.js";
 import type { SummaryStore } from "../../ports/summary-store.js";
+import { MIN_BYTES_PER_THREAD } from "../../runtime/prestarted-threads.js";
 import { userTimesDirectory } from "../../sources/index/index-directories.js";
 import { SummaryFiles } from "../../sources/index/summary-files.js";
 import type { InputFile } from "../../sources/local/inputs.js";
+import { isStale } from "../../sources/sampling/seek-time.js";
 
 /** Reading a smaller file takes about as long as checking and loading its summary. */
 const MIN_BYTES = { plain: 1024 * 1024, encoded: 64 * 1024 };
@@ -22,6 +25,14 @@ function isSummarized({ locator, size = 0, encoding, version, versionPath }: Inp
 }
 
 export const hasStoredSummary = (input: InputFile): boolean => isSummarized(input) && files().has(input.locator.path);
+
+/** Whether a search that starts at a time will probably read enough of a file without a summary to need a second thread. */
+export function needsLongPass(input: InputFile, { sinceMs, bisects = false }: Seek): boolean {
+  const { size = 0, encoding, mtimeMs } = input;
+  if (sinceMs === undefined || bisects) return false;
+  const isLarge = encoding === undefined && size >= 2 * MIN_BYTES_PER_THREAD;
+  return isLarge && !isStale(mtimeMs, sinceMs) && isSummarized(input) && !hasStoredSummary(input);
+}
 
 export const LOCAL_SUMMARY_STORE: SummaryStore = {
   savesEveryScan: true,
