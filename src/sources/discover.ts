@@ -6,11 +6,12 @@
 import { closeSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { originalOfLeftover, uncompressedPath } from "../base/rotated-names.js";
+import { originalOfLeftover } from "../base/rotated-names.js";
 import { FormatError } from "../engine/front/formats.js";
 import { binaryLogNote } from "../job/containers.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { CompressedCopies } from "./duplicates/compressed-copies.js";
+import { plainNamesOf } from "./duplicates/copy-names.js";
 import { duplicateNotes, findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
 import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
 import { PlainCopies } from "./duplicates/plain-copies.js";
@@ -242,7 +243,7 @@ function skippedIdentities(
   snapshot: Snapshot,
 ): readonly string[] {
   const [paths, identities] = [new Set(failedPaths), new Set(identitiesOf(failedPaths, snapshot))];
-  const copies = [...skipped].filter((path) => !paths.has(uncompressedPath(path)));
+  const copies = [...skipped].filter((path) => ![path, ...plainNamesOf(path)].some((name) => paths.has(name)));
   return identitiesOf(copies, snapshot).filter((identity) => !identities.has(identity));
 }
 

@@ -7,6 +7,7 @@ import { groupBy } from "../../base/group-by.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import type { ByteRange } from "../../job/tree.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
+import { homeOf } from "../../sources/duplicates/copy-names.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
 import type { KeptFrame } from "../segments/segment-set.js";
 import { coverageOf, subtract } from "../segments/stream-ranges.js";
@@ -31,7 +32,7 @@ export type WithMember = <Result>(
 /** Whether each frame is in a member, by the member's version. */
 const verdicts = new WeakMap<KeptFrame, Map<string, boolean>>();
 
-const logNameOf = (path: string): string => posix.basename(rotationOf(path).log);
+const logNameOf = (path: string): string => homeOf(posix.basename(rotationOf(path).log));
 
 /** Returns the listed files that are not among `filePaths`, the files of the source. */
 export const membersOf = (listed: readonly ListedFile[], filePaths: ReadonlySet<string>): readonly ListedMember[] =>
@@ -43,8 +44,8 @@ export const membersOf = (listed: readonly ListedFile[], filePaths: ReadonlySet<
   });
 
 /**
- * Removes from the streams the frames that a member repeats. Only a member with the name of the log, and its size or its modification
- * time, is compared. If that does not prove all of the text to be the same, its archive gets a sentence in `notes`.
+ * Removes from the streams the frames that a member repeats. Only a member with the name of the log is compared, if it has its size or
+ * was modified while the log was written. If that does not prove all of the text to be the same, its archive gets a sentence in `notes`.
  */
 export async function withoutArchived(
   streams: readonly NamedStream[],
@@ -52,22 +53,38 @@ export async function withoutArchived(
   withMember: WithMember,
 ): Promise<{ readonly streams: readonly NamedStream[]; readonly notes: readonly string[] }> {
   const membersByName = groupBy(members, ({ file }) => logNameOf(file.path));
+  const streamsByLog = groupBy(members.length === 0 ? [] : streams, ({ kept }) => kept.stream.log);
   const [remaining, doubtful]: [NamedStream[], Set<string>] = [[], new Set()];
   for (const named of streams) {
     const { stream } = named.kept;
     let ranges = named.ranges ?? [];
     const isAlike = ({ file }: ListedMember): boolean =>
       file.size === named.ranges?.at(-1)?.end || Math.abs(stream.mtimeMs - file.mtimeMs) <= MTIME_PRECISION_MS;
-    const alike = ranges.length === 0 ? [] : (membersByName.get(logNameOf(stream.log))?.filter(isAlike) ?? []);
-    for (const member of alike) ranges = subtract(ranges, await repeatedRanges(named, member, withMember));
-    for (const { archive, file } of alike) if ((ranges[0]?.start ?? file.size) < file.size) doubtful.add(archive);
-    remaining.push(alike.length === 0 ? named : { ...named, ranges });
+    const namesakes = ranges.length === 0 ? [] : (membersByName.get(logNameOf(stream.log)) ?? []);
+    const isEarlier = ({ file }: ListedMember): boolean =>
+      file.size < (named.ranges?.at(-1)?.end ?? 0) && wasCurrentAt(named, streamsByLog.get(stream.log), file.mtimeMs);
+    const repeating: ListedMember[] = [];
+    for (const member of namesakes.filter((one) => isAlike(one) || isEarlier(one))) {
+      const repeated = await repeatedRanges(named, member, withMember);
+      ranges = subtract(ranges, repeated);
+      if (repeated.length > 0 || isAlike(member)) repeating.push(member);
+    }
+    for (const { archive, file } of repeating) if ((ranges[0]?.start ?? file.size) < file.size) doubtful.add(archive);
+    remaining.push(repeating.length === 0 ? named : { ...named, ranges });
   }
   const remedy = "Move the archive out of the source, or start the node with --exclude for it.";
   const notes = [...doubtful].map(
     (archive) => `"${archive}" seems to contain a log that is also kept, so its lines may count twice. ${remedy}`,
   );
   return { streams: remaining, notes };
+}
+
+/** Whether a stream is the first of those of its log to end after a Unix time. */
+function wasCurrentAt({ kept }: NamedStream, all: readonly NamedStream[] | undefined, timeMs: number): boolean {
+  const endMs = kept.stream.mtimeMs;
+  const endsBetween = ({ kept: { stream } }: NamedStream): boolean =>
+    stream.mtimeMs >= timeMs && stream.mtimeMs < endMs;
+  return timeMs <= endMs && all?.some(endsBetween) !== true;
 }
 
 /** Equal text is the same events only if it has two different timestamps. */

@@ -4,9 +4,9 @@
  */
 
 import { messageOf } from "../../base/message-of.js";
-import { originalNamesOf } from "../../base/rotated-names.js";
 import type { FileDescription, Listing } from "../../ports/source-catalog.js";
 import { DecodingError } from "../../sources/decoding/decoding-error.js";
+import { plainNamesOf } from "../../sources/duplicates/copy-names.js";
 import { existedAt } from "../../sources/files/snapshot.js";
 import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";
@@ -123,8 +123,7 @@ export function snapshotFiles(
   // If the original has been removed since the listing, only the segments have the lines.
   const isDuplicate = ({ identity, path }: TrackedFile): boolean =>
     skipped.has(identity) &&
-    (originalNamesOf(path).some((original) => readPaths.has(original)) ||
-      readPaths.has(originals.get(identity) ?? path));
+    (plainNamesOf(path).some((original) => readPaths.has(original)) || readPaths.has(originals.get(identity) ?? path));
   // A listing can miss a file that moves, so a selected file is omitted only as a duplicate, as new, or for the file at its path.
   const wasMissed = (file: TrackedFile): boolean => {
     if (missed.has(file.identity)) return true;

@@ -8,6 +8,7 @@ import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
+import { backedUpPathOf } from "./copy-names.js";
 import type { PlainCopy } from "./plain-copies.js";
 
 /** Plain files are compared by this many bytes at each end. Smaller files are ignored: they are often equal by chance. */
@@ -180,7 +181,10 @@ async function closestOriginal(
     if (verdict === "unfinished" || verdict === "copy") return { plain, isPlainRead, verdict };
     if (closest?.verdict !== "other-time") closest = { plain, isPlainRead, verdict };
   }
-  return closest;
+  const log = backedUpPathOf(path);
+  // Most backups have older lines than their log, which needs no note.
+  const isBackup = log !== undefined && isRead(log) && (await compare(log, path, true, options)) === "copy";
+  return isBackup ? { plain: log, isPlainRead: true, verdict: "copy" } : closest;
 }
 
 /** Returns undefined if there is nothing to report, or if a file cannot be read: describing it reports that. */

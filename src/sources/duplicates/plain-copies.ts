@@ -6,17 +6,20 @@
 import { closeSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { groupBy } from "../../base/group-by.js";
-import { isRotatedPath } from "../../base/rotated-names.js";
+import { isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
 import { takeTurn } from "../../runtime/thread-turns.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
 import { type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { DescribedFile, Source } from "../model/source.js";
 import { openReader } from "../reading/open-reader.js";
-import { homeOf, isBackupPath } from "./copy-names.js";
+import { decompressedStartOf, isCompressedLog, startsWithCopy } from "./compressed-originals.js";
+import { homeOf, isBackupPath, isLabeledPath } from "./copy-names.js";
 import { mayBeGrowing } from "./growing-copies.js";
 import { hasTwoTimes } from "./witness-times.js";
 
 const CHUNK_BYTES = 256 * 1024;
+/** The length of `DescribedFile.prefix`. */
+const START_BYTES = 256;
 /** Maximum number of comparisons that are remembered. */
 const MAX_VERDICTS = 10_000;
 
@@ -42,11 +45,13 @@ const familyOf = ({ path, versionPath = path }: DescribedFile): string =>
 
 /** Of two equal files, the one with the lower rank is read. */
 const rankOf = (file: DescribedFile): number =>
-  isMember(file) ? 3 : isBackupPath(file.path) ? 2 : Number(isRotatedPath(file.path));
+  isMember(file) ? 3 : isBackupPath(file.path) ? 2 : Number(isRotatedPath(file.path) || isLabeledPath(file.path));
 
 export class PlainCopies {
   /** Whether the whole text was equal, by the version of the copy and the start of the original. */
   readonly #verdicts = new Map<string, boolean>();
+  /** The decompressed start of each compressed log, by its path and version. */
+  readonly #starts = new Map<string, string>();
 
   async find<File extends DescribedFile>(
     files: readonly File[],
@@ -57,13 +62,18 @@ export class PlainCopies {
     const copies: PlainCopy<File>[] = [];
     for (const family of groupBy(plain, familyOf).values()) {
       if (family.length < 2) continue;
-      const originals = family.filter((file) => !isMember(file)).sort((one, other) => rankOf(one) - rankOf(other));
-      const live = originals.filter((file) => rankOf(file) === 0);
+      const ranked = groupBy(family, rankOf);
+      const [live = [], rotated = [], backups = [], members = []] = [0, 1, 2, 3].map((rank) => ranked.get(rank));
+      const originals = [...live, ...rotated, ...backups];
+      const hasBackups = originals.length > 0 && backups.length + members.length > 0;
+      const startingLike = hasBackups
+        ? await indexByStart(originals, members, (file) => startOf(file, sourceOf))
+        : undefined;
       const skipped = new Set<File>();
-      for (const copy of [...family.filter(isMember), ...originals.slice(live.length).reverse()]) {
+      for (const copy of [...members, ...originals.slice(live.length).reverse()]) {
         // `copytruncate` is about to empty the original, and discovery waits for that.
         if (!isBackup(copy) && copy.version !== undefined && mayBeGrowing(copy.version, wallMs)) continue;
-        for (const original of isBackup(copy) ? originals : live) {
+        for (const original of isBackup(copy) ? (startingLike?.(copy) ?? []) : live) {
           if (original === copy || skipped.has(original) || !(await this.#isCopy(copy, original, sourceOf))) continue;
           skipped.add(copy);
           copies.push({ copy, original });
@@ -71,10 +81,64 @@ export class PlainCopies {
         }
       }
     }
+    const found = new Set(copies.map(({ copy }) => copy));
+    const compressed = plain.length === 0 ? [] : files.filter(isCompressedLog);
+    const unmatched = compressed.length === 0 ? [] : plain.filter((file) => isBackup(file) && !found.has(file));
+    if (unmatched.length > 0) copies.push(...(await this.#findInCompressed(unmatched, compressed, sourceOf)));
     // The original of a copy may itself be a copy of a longer file.
     const originalOf = new Map(copies.map(({ copy, original }) => [copy, original]));
     const readOf = (file: File): File => (originalOf.has(file) ? readOf(originalOf.get(file) ?? file) : file);
     return copies.map(({ copy }) => ({ copy, original: readOf(copy) }));
+  }
+
+  async #findInCompressed<File extends DescribedFile>(
+    backups: readonly File[],
+    compressed: readonly File[],
+    sourceOf: SourceOf<File>,
+  ): Promise<readonly PlainCopy<File>[]> {
+    const families = groupBy(compressed, ({ path }) => homeOf(uncompressedPath(path)));
+    const copies: PlainCopy<File>[] = [];
+    for (const [home, family] of groupBy(backups, familyOf)) {
+      const originals = families.get(home);
+      if (originals === undefined) continue;
+      const startingLike = await indexByStart(originals, family, (file) =>
+        isCompressedLog(file) ? this.#decompressedStartOf(file, sourceOf(file.path)) : startOf(file, sourceOf),
+      );
+      for (const copy of family) {
+        for (const original of startingLike(copy)) {
+          if (!(await this.#isInCompressed(copy, original, sourceOf).catch(() => false))) continue;
+          copies.push({ copy, original });
+          break;
+        }
+      }
+    }
+    return copies;
+  }
+
+  async #decompressedStartOf(file: DescribedFile, source: Pick<Source<DescribedFile>, "open">): Promise<string> {
+    const key = JSON.stringify([file.path, file.version]);
+    const start = this.#starts.get(key) ?? (await decompressedStartOf(file, source, START_BYTES));
+    if (start !== undefined) remember(this.#starts, key, start);
+    return start ?? "";
+  }
+
+  async #isInCompressed<File extends DescribedFile>(
+    copy: File,
+    original: File,
+    sourceOf: SourceOf<File>,
+  ): Promise<boolean> {
+    const key = JSON.stringify([copy.path, copy.version, original.path, original.version]);
+    const known = this.#verdicts.get(key);
+    const part = known === undefined ? await openText(copy, sourceOf(copy.versionPath ?? copy.path)) : undefined;
+    if (part === undefined) return known === true;
+    try {
+      const isCopy =
+        hasTwoTimes(part.read, part.size) && (await startsWithCopy(original, sourceOf(original.path), part));
+      if (isCopy !== undefined) remember(this.#verdicts, key, isCopy);
+      return isCopy === true;
+    } finally {
+      part.close();
+    }
   }
 
   /** Returns false if a file cannot be read. Its scan reports that. */
@@ -89,14 +153,47 @@ export class PlainCopies {
       const [part, whole] = opened;
       if (part === undefined || whole === undefined || part.size === 0 || part.size > whole.size) return false;
       const isCopy = hasSameEnds(part, whole) && (this.#verdicts.get(key) ?? (await repeatsEvents(part, whole)));
-      if (this.#verdicts.size >= MAX_VERDICTS) this.#verdicts.clear();
-      this.#verdicts.set(key, isCopy);
+      remember(this.#verdicts, key, isCopy);
       return isCopy;
     } catch {
       return false;
     } finally {
       for (const text of opened) text?.close();
     }
+  }
+}
+
+function remember<Value>(known: Map<string, Value>, key: string, value: Value): void {
+  if (known.size >= MAX_VERDICTS && !known.has(key)) known.clear();
+  known.set(key, value);
+}
+
+/** Returns a function that finds the originals which start as a file does. A directory of backups can have thousands of files. */
+async function indexByStart<File extends DescribedFile>(
+  originals: readonly File[],
+  others: readonly File[],
+  readStart: (file: File) => Promise<string>,
+): Promise<(copy: File) => readonly File[]> {
+  const starts = new Map<File, string>();
+  for (const file of [...originals, ...others]) starts.set(file, await readStart(file).catch(() => ""));
+  const byStart = groupBy(originals, (file) => starts.get(file) ?? "");
+  const groups = [...byStart];
+  return (copy) => {
+    const start = starts.get(copy) ?? "";
+    if (start === "") return [];
+    if (start.length === START_BYTES) return byStart.get(start) ?? [];
+    return groups.filter(([other]) => other.startsWith(start)).flatMap(([, files]) => files);
+  };
+}
+
+/** Returns the first bytes as Latin-1, or none if the file is gone. */
+async function startOf<File extends DescribedFile>(file: File, sourceOf: SourceOf<File>): Promise<string> {
+  if (file.prefix !== undefined && !isMember(file)) return file.prefix;
+  const text = await openText(file, sourceOf(file.versionPath ?? file.path));
+  try {
+    return text === undefined ? "" : readRange(text.read, 0, Math.min(text.size, START_BYTES)).toString("latin1");
+  } finally {
+    text?.close();
   }
 }
 

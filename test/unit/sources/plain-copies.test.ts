@@ -1,12 +1,13 @@
 /** A file is skipped only if it provably repeats the start of a log that the query reads. */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, openSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
+import { PlainCopies } from "../../../src/sources/duplicates/plain-copies.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 let directory: string;
@@ -50,6 +51,10 @@ test.each([
   "app - Copy.log",
   "app (1).log",
   "backup/app.log",
+  "backup/2026-03-02/app.log",
+  "app.log.before-upgrade",
+  "app.bak",
+  "Copy of app.log",
 ])("%s counts once, also after the log has grown", async (name) => {
   const note = `"${name}" was skipped: "app.log" has all its lines.`;
   for (const [copied, total] of [
@@ -71,6 +76,18 @@ test.each([
   ["three copies", { "a.log": lines(9), "a.log.bak": lines(9), "a.log.old": lines(4), "a.log~": lines(6) }, 9],
   ["two equal copies without their log", { "a.log.bak": lines(9), "a.log.old": lines(9) }, 9],
   ["a compressed copy of a log that has grown", { "a.log.gz": gzipSync(lines(5)), "a.log": lines(9) }, 9],
+  ["a compressed backup", { "a.log.bak.gz": gzipSync(lines(5)), "a.log": lines(9) }, 9],
+  ["a compressed backup in a directory", { "backup/a.log.gz": gzipSync(lines(5)), "a.log": lines(9) }, 9],
+  ["a compressed backup of other lines", { "a.log.bak.gz": gzipSync(lines(5, "other")), "a.log": lines(9) }, 14],
+  ["two replicas with labels", { "a.log.web1": lines(9), "a.log.web2": lines(9) }, 18],
+  [
+    "a copy of a log that was compressed since",
+    { "a.log.1.gz": gzipSync(lines(9_000)), "a.log.bak": lines(8_000) },
+    9_000,
+  ],
+  ["an edited copy of such a log", { "a.log.1.gz": gzipSync(lines(9_000)), "a.log.bak": middleChanged }, 17_000],
+  ["a backup that is longer than such a log", { "a.log.1.gz": gzipSync(lines(20)), "a.log.bak": lines(30) }, 50],
+  ["a copy of a log with two extensions", { "a.json.log": lines(9), "a.json.log.1": lines(5) }, 9],
   ["two replicas", { "web-1.log": lines(9), "web-2.log": lines(9) }, 18],
   ["two replicas in directories", { "web-1/a.log": lines(9), "web-2/a.log": lines(9) }, 18],
   ["a copy that was edited in the middle", { "a.log": lines(9_000), "a.log.bak": middleChanged }, 17_000],
@@ -84,6 +101,20 @@ test.each([
 ])("%s", async (_, files, expected) => {
   write(files);
   expect((await count())[0]).toBe(expected);
+});
+
+test("A directory of backups opens each file once, and not once per pair", async () => {
+  const names = Array.from({ length: 60 }, (_, n) => `archive/app.log.${n + 1}`);
+  write(Object.fromEntries(names.map((name, n) => [name, lines(3 + n, `day-${n}`)])));
+  const files = names.map((name) => {
+    const path = join(directory, name);
+    const { ino: inode, size, mtimeMs } = statSync(path);
+    return { path, version: { inode, size, mtimeMs, changedMs: undefined, headBytes: size, headCrc32: inode } };
+  });
+  const open = vi.fn((path: string) => openSync(path, "r"));
+  const source = { open, list: vi.fn(), describe: vi.fn() };
+  expect(await new PlainCopies().find(files, () => source, Date.now())).toEqual([]);
+  expect(open).toHaveBeenCalledTimes(names.length);
 });
 
 const hasTar = spawnSync("tar", ["--version"]).status === 0;
