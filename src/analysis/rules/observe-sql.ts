@@ -18,8 +18,8 @@ import {
 import type { AlertRule, Labels, SqlCondition } from "../../job/alert-rule.js";
 import { alertKeyOf, type Breach, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { columnMaskOf } from "./column-masks.js";
 import { runCounted } from "./counted-query.js";
-import { valueMaskOf } from "./rule-format.js";
 import {
   type Caveats,
   caveatsOf,
@@ -71,7 +71,7 @@ class SqlRule {
   readonly #sql: string;
   readonly #inputs: readonly string[];
   readonly #isMeasurement: (column: string) => boolean;
-  readonly #masked: ReturnType<typeof valueMaskOf>;
+  readonly #masked: ReturnType<typeof columnMaskOf>;
   /** Set if a group that disappears raises an alert. */
   #groups: KnownGroups | undefined;
 
@@ -82,11 +82,11 @@ class SqlRule {
     this.#sql = withoutSource(condition.sql);
     this.#inputs = sourcesOfRuleSql(this.#sql).length === 0 ? rule.sources : [];
     this.#isMeasurement = measurementTest(this.#sql);
-    this.#masked = valueMaskOf(rule);
+    this.#masked = columnMaskOf(rule, this.#sql);
   }
 
   #textOf({ name, index, type }: PlacedColumn, row: Row): string {
-    return this.#masked(name, plainText(row[index] ?? null, type));
+    return this.#masked({ name, type }, plainText(row[index] ?? null, type));
   }
 
   #labelsOf(labeled: readonly PlacedColumn[], row: Row): Labels {

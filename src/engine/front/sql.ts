@@ -51,6 +51,7 @@ export {
 export { checkFunctions, computedNamesOf } from "../sql/selects/computed-columns.js";
 export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
 export { checkFieldSet } from "../sql/tree/check-field-set.js";
+export { originOfColumn } from "../sql/tree/column-origins.js";
 export {
   type Edit,
   edited,
