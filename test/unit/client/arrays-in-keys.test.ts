@@ -39,6 +39,8 @@ test.each([
   ["SELECT len(b.tags) FROM logs a JOIN logs b ON a.n + 1 = b.n WHERE a.n = 1", [3n]],
   ["SELECT len(i.tags) FROM logs, unnest(items) AS t(i)", [2n]],
   ["SELECT len(tags) GROUP BY tags HAVING min(n) = 2", [3n]],
+  ["SELECT n WHERE contains(tags::VARCHAR, 'beta')", [1n, 2n, 3n]],
+  ["SELECT len(CAST(tags AS TEXT)) WHERE n = 4", [2n]],
   ["SELECT len(quoted) WHERE contains(quoted, '5,2')", [7n]],
   ["SELECT len(msg) WHERE contains(msg, 'b')", [7n]],
 ])("%s", async (sql, expected) => {

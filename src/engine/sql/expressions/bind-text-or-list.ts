@@ -19,7 +19,8 @@ const CHOOSING = /^(?:case|coalesce|first|last|any_value|min|max|mode)$/;
 /** Whether a value, which is written as `node`, comes from a place in a JSON record where an array can be. */
 export function mayBeArray(binder: Binder, value: Expression, node?: SyntaxExpression): boolean {
   const { arrayKeys, aggregates, fields } = binder.context;
-  if (value.type !== "string") return false;
+  // A cast to VARCHAR asks for the JSON text, although it does not change the expression.
+  if (value.type !== "string" || node?.kind === "cast") return false;
   if (holdsOf(value) === "elements" && jsonOf(value) !== undefined) return true;
   if (arrayKeys === undefined || arrayKeys.size === 0) return false;
   // A join replaces its columns with lookups or other fields.
