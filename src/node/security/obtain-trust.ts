@@ -62,7 +62,11 @@ export async function obtainTrust(
     log.warn({ recoveryFile }, "The recovery key is in the data directory; move it off this machine");
   }
   if (trust === undefined) {
-    log.warn({}, "This node has no credentials, so anyone who can connect to it can read its logs; see --new-cluster");
+    if (config.insecure)
+      log.warn(
+        {},
+        "This node has no credentials, so anyone who can connect to it can read its logs; see --new-cluster",
+      );
   } else if (newCluster && Object.keys(trust.firstSeen.times).length > 0) {
     log.warn({}, "Remove --new-cluster: if the data directory is lost, this node would start a separate cluster");
   }

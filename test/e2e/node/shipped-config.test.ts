@@ -56,8 +56,10 @@ test("A node joins with a token file that only it can read, and no longer needs 
   });
 });
 
-test("A node without credentials logs a warning", async () => {
-  const open = await processes.node(["--threads", "1"]);
+test("A node logs a warning only if it serves everyone", async () => {
+  const own = await processes.node(["--threads", "1"]);
+  expect(own.log()).not.toContain("anyone who can connect");
+  const open = await processes.node(["--threads", "1", "--insecure"]);
   expect(open.log()).toContain("anyone who can connect to it can read its logs");
   expect(first.log()).not.toContain("anyone who can connect");
 });
