@@ -1,8 +1,8 @@
 /** The counterpart of `PlanSteps` for a plan with user code: it filters a batch and computes the columns for `map`. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
-import type { ScanFailures, Step } from "../operators/step.js";
 import type { MapPlan } from "../plan.js";
 import type { CodeOperator } from "./code-operator.js";
 

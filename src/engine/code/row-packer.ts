@@ -1,8 +1,8 @@
 /** Copies the selected rows of batches into requests for user code. See `BatchHeader` for the layout. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import { ScratchBuffer } from "../batches/scratch-buffer.js";
 import { VECTOR } from "../kernels/layout.js";
-import { ScratchBuffer } from "../operators/scratch-buffer.js";
 import { type BatchHeader, CELL_BYTES } from "./code-protocol.js";
 
 /** A request costs a few thread switches. */

@@ -12,7 +12,7 @@ import { inputsOf, isRequired, neededNames, outputsOf } from "../formats/model/f
 import type { Derivation, FieldOperation, Format, KeyedField } from "../formats/model/format.js";
 import { keysOf, pathsOf } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
-import type { FieldColumns } from "../operators/field-columns.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
 import { isConverted } from "../operators/mixed-format-step.js";
 import { hasSampleChecks } from "../operators/sample-checks.js";
 import { hasTimeChecks } from "../operators/time-checks.js";

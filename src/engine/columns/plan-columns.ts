@@ -1,11 +1,11 @@
 /** The columns that a program's parser fills, and which of them stored columns can replace. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
 import { VECTOR } from "../kernels/layout.js";
 import { conjunctsOf, isSilent, mayOverflow } from "../operators/conditions.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { ExpressionCompiler } from "../operators/expressions.js";
-import type { Step } from "../operators/step.js";
 import type { BatchProgram } from "../pipeline/batch-program.js";
 import type { Expression } from "../plan.js";
 import { OFFSETS, PARSED } from "./column-cache.js";

@@ -7,23 +7,23 @@ import { getOrCreate } from "../../base/get-or-create.js";
 import { lazy } from "../../base/lazy.js";
 import { CONTRADICTIONS } from "../../job/contradictions.js";
 import type { Batch } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
 import { canonicalValue, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { embeddingFormat } from "../formats/definitions/embedded-keys.js";
 import { COMMON_COLUMNS } from "../formats/definitions/mixed-formats.js";
+import { storeShapes } from "../formats/lines/record-rule.js";
 import type { Format, StrayFormat } from "../formats/model/format.js";
 import type { EmbeddedColumn } from "../formats/model/format-spec.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
 import { crashLevelStep } from "./crash-levels.js";
 import { CrashTimes } from "./crash-times.js";
-import type { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import type { TakeRows } from "./mixed-format-step.js";
 import { type OtherFormatReader, otherFormatReader } from "./other-format-reader.js";
-import { storeShapes } from "./record-rule.js";
 import { SavedRows } from "./saved-rows.js";
-import type { Step } from "./step.js";
 import { TraceMarks } from "./trace-marks.js";
 
 export interface Parser {

@@ -4,10 +4,10 @@ import { countBefore } from "../../base/binary-search.js";
 import type { Arrival } from "../../job/arrivals.js";
 import type { Batch } from "../batches/batch.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import { POSITION_FILE_BYTES } from "../plan.js";
-import type { FieldColumns } from "./field-columns.js";
 
 export class ArrivalTimes {
   /** Those of the range that is being scanned. */

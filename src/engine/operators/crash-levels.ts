@@ -3,16 +3,16 @@
 import { lazy } from "../../base/lazy.js";
 import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import type { Batch } from "../batches/batch.js";
+import { noFailures } from "../batches/step.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
+import { storeShapes } from "../formats/lines/record-rule.js";
 import { hasCrashRule, literal } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
+import { levelSpan } from "../formats/steps/level-cache.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
-import { FieldColumns } from "./field-columns.js";
-import { levelSpan } from "./level-cache.js";
-import { storeShapes } from "./record-rule.js";
 import { SavedRows } from "./saved-rows.js";
-import { noFailures } from "./step.js";
 import { TraceMarks } from "./trace-marks.js";
 
 /** Outcomes of `keepOutcomes` in assembly/dropped-values.ts. */

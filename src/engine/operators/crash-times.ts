@@ -14,9 +14,9 @@ import { runFieldProgram } from "../formats/interpreter/field-program.js";
 import { splitLines } from "../formats/lines/lines.js";
 import { CRASH_REACH_BYTES, hasCrashRule } from "../formats/lines/record-shapes.js";
 import { type Format, isWrapperTimed } from "../formats/model/format.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
-import type { FieldColumns } from "./field-columns.js";
 import { SavedRows } from "./saved-rows.js";
 import { TraceMarks } from "./trace-marks.js";
 

@@ -6,9 +6,9 @@
  */
 
 import type { ByteReader } from "../byte-reader.js";
+import type { LineRange, LineSplitter, RowKind } from "../formats/steps/line-splitter.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { LineRange, LineSplitter, RowKind } from "./line-splitter.js";
 import { readFully } from "./read-fully.js";
 
 const BLOCK_BYTES = 1024 * 1024;

@@ -4,13 +4,13 @@
  */
 
 import type { Column } from "../batches/batch.js";
+import { noFailures, type Step } from "../batches/step.js";
+import type { DroppedRows, DropSource } from "../formats/steps/dropped-rows.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { CallExpression, Expression } from "../plan.js";
 import { fieldsOf } from "./dictionaries/string-uses.js";
-import type { DroppedRows, DropSource } from "./dropped-rows.js";
 import type { ExpressionCompiler } from "./expressions.js";
-import { noFailures, type Step } from "./step.js";
 
 /** Keep in sync with `keepOutcomes` in assembly/dropped-values.ts. */
 const OUTCOME = { false: 1, true: 2, null: 4 } as const;

@@ -17,11 +17,11 @@ import {
   xmlElementsOf,
 } from "../formats/lines/xml-elements.js";
 import type { ElementRule } from "../formats/model/format.js";
+import type { LineEvents, LineRange, LineSplitter, RowKind } from "../formats/steps/line-splitter.js";
+import { lineTooLong } from "../formats/steps/scan-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LINE_BYTES } from "../kernels/layout.js";
-import type { LineEvents, LineRange, LineSplitter, RowKind } from "./line-splitter.js";
-import { lineTooLong } from "./scan-error.js";
 import { TextWindow } from "./text-window.js";
 
 const READ_BYTES = 960 * 1024;

@@ -5,6 +5,9 @@
 
 import { getOrCreate } from "../../base/get-or-create.js";
 import type { Batch, Column } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
+import type { Format } from "../formats/model/format.js";
+import type { KeyWatcher } from "../formats/steps/field-context.js";
 import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { callCompiler } from "./calls/call-compilers.js";
@@ -12,22 +15,21 @@ import { compileMemoized } from "./calls/memoized.js";
 import { countsMalformed } from "./conditions.js";
 import { expressionText } from "./expression-text.js";
 import { literalValue } from "./literals.js";
-import type { Step } from "./step.js";
+import { expressionForFormat } from "./plan-for-format.js";
 import { uniformColumn } from "./uniform-column.js";
-import type { UnlistedKeys } from "./unlisted-keys.js";
 
 /** Provides a batch's columns by field name. */
 export interface FieldSource {
   /** Set if the rows are records, and the scan looks for keys that their format does not list. */
-  readonly unlistedKeys?: UnlistedKeys | undefined;
+  readonly unlistedKeys?: KeyWatcher | undefined;
   /** Returns an all-NULL column if the field is missing or has another type. */
   column(name: string, type: ValueType): Column;
   /** Returns the type of a hidden field. Another file's field of that name may give the query a wider type. */
   typeOf?(name: string): ValueType | undefined;
   /** Whether a field has the same value in all rows of a batch. */
   isUniform?(name: string): boolean;
-  /** See `expressionForFormat`. */
-  specialize?(expression: Expression): Expression;
+  /** The format of the lines, for which expressions are specialized. */
+  readonly format?: Format;
 }
 
 export class ExpressionCompiler implements Compilation {
@@ -66,7 +68,8 @@ export class ExpressionCompiler implements Compilation {
    * Returns the column that will hold the expression's values. Throws a `PlanError` if the expression is unsupported.
    */
   compile(given: Expression): Column {
-    const expression = this.#fields.specialize?.(given) ?? given;
+    const { format } = this.#fields;
+    const expression = format === undefined ? given : expressionForFormat(given, format);
     const text = expressionText(expression);
     return getOrCreate(this.#compiled, text, () => this.#compileNew(expression));
   }

@@ -2,12 +2,12 @@
 
 import { assert } from "../../base/assert.js";
 import type { Batch, Column } from "../batches/batch.js";
+import { ScratchBuffer } from "../batches/scratch-buffer.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_KIND } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Compilation } from "./calls/call-compiler.js";
-import { ScratchBuffer } from "./scratch-buffer.js";
 
 /** Looks up the first `count` rows of its selection, and writes their group row addresses to `batch.groups`. */
 export type GroupLookup = (count: number) => void;

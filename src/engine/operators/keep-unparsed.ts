@@ -1,8 +1,8 @@
 /** The step of `FROM records()` that turns the records that did not parse into rows. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
-import type { Step } from "./step.js";
 
 /** Returns a step that sets `columns` to NULL in the rows that are not live, where their values are unspecified. */
 export function clearUnparsedStep(batch: Batch, columns: readonly Column[]): (rows: number) => void {

@@ -5,9 +5,10 @@
 
 import { maySkip } from "../../base/skip-steps.js";
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
-import type { Format, RecordJoin } from "../formats/model/format.js";
+import type { Format } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
+import { isNestedWrapper } from "../formats/steps/text-joiner.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
 import {
@@ -34,9 +35,6 @@ export function prefilterOf(plan: MapPlan, format: Format): Needles {
   const needles = needlesOf(branchesForFormat(plan.filter, format), format);
   return format.joins === undefined ? needles : needles && wrappedNeedles(needles, format);
 }
-
-export const isNestedWrapper = (wrapper: RecordJoin["wrapper"]): boolean =>
-  wrapper.filter(({ kind }) => kind === "enter").length > 1;
 
 /** Whether lines may be split inside another wrapper, where their raw bytes do not show that. */
 export const hasNestedSplits = ({ joins }: Format): boolean =>

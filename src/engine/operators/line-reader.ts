@@ -7,6 +7,14 @@ import { assert } from "../../base/assert.js";
 import { MAX_MARK_BYTES, markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
 import { CRASH_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import {
+  type LineEvents,
+  type LineRange,
+  LineSplitter,
+  type RowKind,
+  type SplitText,
+} from "../formats/steps/line-splitter.js";
+import { inputEnded, lineTooLong } from "../formats/steps/scan-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
@@ -14,10 +22,8 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { ScannedText } from "./crash-times.js";
 import { csvBlocks } from "./csv-blocks.js";
 import { ElementReader } from "./element-reader.js";
-import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
 import { findPrecedingRecord, findSplitStart } from "./preceding-record.js";
 import { readBytes } from "./read-fully.js";
-import { inputEnded, lineTooLong } from "./scan-error.js";
 
 /** Reads of 256 or 512 KiB perform the same, and asynchronous reads gain nothing. */
 const READ_BYTES = 1024 * 1024;

@@ -8,12 +8,12 @@ import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
 import { canonicalValue, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { EXCEPT_TIME } from "../formats/interpreter/supplied-columns.js";
+import { storeShapes } from "../formats/lines/record-rule.js";
 import type { Format, MessageFormat } from "../formats/model/format.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
-import type { FieldColumns } from "./field-columns.js";
 import { otherFormatReader } from "./other-format-reader.js";
-import { storeShapes } from "./record-rule.js";
 import { SavedRows } from "./saved-rows.js";
 
 /** The outcomes of `keepOutcomes` in assembly/dropped-values.ts. */

@@ -5,19 +5,19 @@
 
 import { mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
+import { noFailures, type ScanFailures, type Step } from "../batches/step.js";
 import { canonicalValue, RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import type { Format } from "../formats/model/format.js";
 import { resolveField } from "../formats/model/synonyms.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
 import type { FieldExpression } from "../plan.js";
 import { ExpressionCompiler } from "./expressions.js";
-import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import type { DetailsStep } from "./message-details.js";
 import { convertedValue } from "./plan-for-format.js";
-import { noFailures, type ScanFailures, type Step } from "./step.js";
 
 /** Parses rows that `pending` marks, and moves their marks to `parsed`. It overwrites the lines and `live` of the batch. */
 export type TakeRows = (pending: Address, parsed: Address, rows: number, failures: ScanFailures) => void;

@@ -4,14 +4,14 @@ import { lazy } from "../../base/lazy.js";
 import { type DroppedValues, MAX_COLUMN_LENGTH, mergeDropped } from "../../job/dropped-values.js";
 import type { NearMissCause } from "../../job/near-miss-notes.js";
 import type { Batch, Column } from "../batches/batch.js";
+import { noFailures, type ScanFailures } from "../batches/step.js";
+import { leastExample } from "../formats/steps/dropped-rows.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import type { Expression } from "../plan.js";
 import { fieldsOf } from "./dictionaries/string-uses.js";
-import { leastExample } from "./dropped-rows.js";
 import { ExpressionCompiler, type FieldSource } from "./expressions.js";
 import type { NearMissRule } from "./near-miss-rules.js";
-import { noFailures, type ScanFailures } from "./step.js";
 
 interface Condition {
   /** The names of the fields that it reads. */

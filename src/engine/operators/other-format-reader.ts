@@ -1,13 +1,13 @@
 /** Reads the chosen rows of a batch in a format that the sample has not shown, and copies their values to the log's columns. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import { noFailures } from "../batches/step.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import type { Format } from "../formats/model/format.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
+import { tokenAt } from "../formats/steps/pick-steps.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { VECTOR } from "../kernels/layout.js";
-import { FieldColumns } from "./field-columns.js";
-import { tokenAt } from "./pick-steps.js";
-import { noFailures } from "./step.js";
 
 /** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, those other than NULL. */
 const HAS_VALUE = 3;

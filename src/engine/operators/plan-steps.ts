@@ -6,6 +6,8 @@
 import { assert } from "../../base/assert.js";
 import { canonicalJson } from "../../base/canonical-json.js";
 import type { Batch, Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
+import { DroppedRows } from "../formats/steps/dropped-rows.js";
 import { recordsPositions } from "../functions/aggregates/listed-aggregate.js";
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
@@ -14,15 +16,12 @@ import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
 import type { SharedKeys } from "./dictionaries/shared-keys.js";
 import { conversionsIn, droppedConversionSteps, whereTrue } from "./dropped-conversions.js";
-import { DroppedRows } from "./dropped-rows.js";
 import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
 import { LocationColumns } from "./location-columns.js";
 import type { RowLimit } from "./row-limit.js";
 import { compileSideTable, type SideTableSteps } from "./side-table-steps.js";
-import type { ScanFailures, Step } from "./step.js";
 import { TopNFilter } from "./top-n-filter.js";
-import type { UnlistedKeys } from "./unlisted-keys.js";
 
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
 /** The time field. It is NULL if the format has none. */
@@ -71,7 +70,7 @@ export class PlanSteps {
   /** These run before the top N are selected, so that they report the values of all rows that pass the filter. */
   readonly #conversionSteps: readonly Step[];
   /** Reported before the top N are selected too, because the rows that those drop depend on timing. */
-  readonly #unlistedKeys: UnlistedKeys | undefined;
+  readonly #unlistedKeys: FieldSource["unlistedKeys"];
   readonly #firstRows: TopNFilter | undefined;
   readonly #valueSteps: readonly Step[];
   readonly #lookup: GroupLookup;

@@ -2,10 +2,10 @@
 
 import { markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
+import type { CrashRule, RecordRule } from "../formats/lines/record-rule.js";
 import { RECORD_START_BYTES } from "../formats/lines/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { CrashRule, RecordRule } from "./line-splitter.js";
 import { readFully } from "./read-fully.js";
 
 /** Distances to search back before trying all of `reachBytes`, because most records are short. */

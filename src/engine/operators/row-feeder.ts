@@ -5,6 +5,7 @@
 import type { Value } from "../../job/result.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { RowBatches } from "../batches/row-batches.js";
+import { noFailures, type ScanFailures } from "../batches/step.js";
 import { overflowError } from "../errors/scalar-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
@@ -13,7 +14,6 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { MapPlan, RowColumn, ValueType } from "../plan.js";
 import type { FieldSource } from "./expressions.js";
 import { fieldsRead, PlanSteps } from "./plan-steps.js";
-import { noFailures, type ScanFailures } from "./step.js";
 import { type MapSteps, unnestSteps } from "./unnest-steps.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */

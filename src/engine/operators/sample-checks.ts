@@ -3,20 +3,20 @@
 import { CONTRADICTIONS, type Contradiction, repeatedSpanOf } from "../../job/contradictions.js";
 import type { Finding } from "../../job/findings.js";
 import type { Batch, Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
 import { canonicalValue, isTimeCanonical, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
 import { zoneOfText } from "../formats/interpreter/host-derivations.js";
 import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
+import type { FieldColumns } from "../formats/steps/field-columns.js";
+import type { KeySlot } from "../formats/steps/field-context.js";
+import { tokenAt } from "../formats/steps/pick-steps.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../kernels/layout.js";
 import type { MapPlan } from "../plan.js";
 import { excludesBefore, timeLimitsOf } from "../plan-time.js";
 import { fieldsOfMap } from "./expressions.js";
-import type { FieldColumns } from "./field-columns.js";
-import type { KeySlot } from "./field-context.js";
-import { tokenAt } from "./pick-steps.js";
-import type { ScanFailures, Step } from "./step.js";
 import { withTimeChecks } from "./time-checks.js";
 
 /** Whether scans check the rows of a format. An access log needs a time and a status to parse. */

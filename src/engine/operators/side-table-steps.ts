@@ -2,6 +2,7 @@
 
 import { assert, unreachable } from "../../base/assert.js";
 import type { Column } from "../batches/batch.js";
+import { ScratchBuffer } from "../batches/scratch-buffer.js";
 import { REGISTER_BITS } from "../functions/aggregates/approximate-distinct.js";
 import { COUNT_KEY } from "../functions/aggregates/exact-parts.js";
 import type { SideTableName } from "../functions/aggregates/listed-aggregate.js";
@@ -11,7 +12,6 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, groupable } from "./group-lookup.js";
 import type { LocationColumns } from "./location-columns.js";
-import { ScratchBuffer } from "./scratch-buffer.js";
 import { SideRowMemo } from "./side-row-memo.js";
 
 /** Fills a side table from the first `count` selected rows. */

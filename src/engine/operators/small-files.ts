@@ -2,11 +2,12 @@
 
 import { assert } from "../../base/assert.js";
 import { markBytes } from "../byte-order-mark.js";
+import type { RecordRule } from "../formats/lines/record-rule.js";
+import type { LineSplitter, RowKind, SplitText } from "../formats/steps/line-splitter.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { LineSplitter, RecordRule, RowKind, SplitText } from "./line-splitter.js";
 
 /** Holds the text of the largest batch plus one more file. */
 const BUFFER_BYTES = 2 * 1024 * 1024;

@@ -5,15 +5,15 @@
 
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
+import { noFailures } from "../batches/step.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { CANONICAL, supplyOf } from "../formats/definitions/mixed-formats.js";
 import { timedStrayFormat } from "../formats/definitions/stray-formats.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
-import { FieldColumns } from "./field-columns.js";
 import { SavedRows } from "./saved-rows.js";
-import { noFailures } from "./step.js";
 
 const LEVEL = canonicalValue("_level");
 /** Of the outcomes of `keepOutcomes` in assembly/dropped-values.ts, those other than NULL. */

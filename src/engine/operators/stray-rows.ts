@@ -5,18 +5,18 @@
 
 import { lazy } from "../../base/lazy.js";
 import type { Batch } from "../batches/batch.js";
+import { noFailures, type Step } from "../batches/step.js";
 import { formatByName } from "../formats/definitions/formats.js";
 import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { parseSpec } from "../formats/model/spec-syntax.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { MapPlan } from "../plan.js";
 import type { Parser } from "./adaptive-rows.js";
-import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import { SavedRows } from "./saved-rows.js";
-import { noFailures, type Step } from "./step.js";
 import { mayHaveStrays, strayFieldsOf, strayRecordsStep } from "./stray-records.js";
 
 /** Whether the format, inside any wrapper, is JSON with fixed keys. */

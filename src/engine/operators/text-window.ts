@@ -1,10 +1,10 @@
 /** A part of a file in kernel memory, which moves forward. */
 
 import type { ByteReader } from "../byte-reader.js";
+import { inputEnded } from "../formats/steps/scan-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { LinearMemory, Region } from "../kernels/linear-memory.js";
-import { inputEnded } from "./scan-error.js";
 
 /** See `LineReader`, which reads to the same alignment. */
 const READ_ALIGNMENT = 64;

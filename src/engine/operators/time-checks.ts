@@ -2,10 +2,10 @@
 
 import { CONTRADICTIONS, repeatedHourFinding } from "../../job/contradictions.js";
 import type { Batch, Column } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
 import { isYearless } from "../formats/inference/file-times.js";
 import type { Format } from "../formats/model/format.js";
 import { offsetsOf } from "../time/time-zone.js";
-import type { Step } from "./step.js";
 
 /** The first occurrence of local times that occur twice, in Unix microseconds. The clocks are set back at `end`. */
 interface RepeatedSpan {

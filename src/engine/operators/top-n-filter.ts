@@ -4,11 +4,11 @@
  */
 
 import type { Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
 import type { Expression, MapPlan } from "../plan.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { groupable } from "./group-lookup.js";
 import type { RowLimit } from "./row-limit.js";
-import type { ScanFailures, Step } from "./step.js";
 
 export class TopNFilter {
   readonly #compiler: ExpressionCompiler;

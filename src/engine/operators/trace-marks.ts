@@ -1,11 +1,11 @@
 /** Marks the records of a batch that have a stack trace, by the rules for crashes. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import { recordRule } from "../formats/lines/record-rule.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
-import { recordRule } from "./record-rule.js";
 
 export class TraceMarks {
   /** One byte per row, which is 0 or 1. */

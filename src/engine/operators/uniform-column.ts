@@ -1,8 +1,8 @@
 /** Evaluates a call once per batch if its inputs are the same in every row, such as `_file` or a field that the format lacks. */
 
 import type { Batch, Column } from "../batches/batch.js";
+import type { Step } from "../batches/step.js";
 import { VECTOR } from "../kernels/layout.js";
-import type { Step } from "./step.js";
 
 /** The start of the selection, which selecting among one row can overwrite. */
 const SAVED_BYTES = 128;

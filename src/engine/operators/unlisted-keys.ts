@@ -5,6 +5,7 @@
 
 import { UNLISTED_KEY_CLASS } from "../../job/findings.js";
 import type { Batch } from "../batches/batch.js";
+import type { ScanFailures } from "../batches/step.js";
 import { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 import { knownLines } from "../formats/inference/known-lines.js";
 import { keyedSpecOf } from "../formats/inference/record-keys.js";
@@ -14,7 +15,6 @@ import type { Format } from "../formats/model/format.js";
 import { unicodeOf } from "../formats/model/latin1.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
-import type { ScanFailures } from "./step.js";
 
 /** After this many lines of a batch have added nothing, a pattern recognizes such lines faster than the tokenizer. */
 const WASTED_LINES_PER_PATTERN = 64;

@@ -8,41 +8,43 @@ import { lazy } from "../../base/lazy.js";
 import { mergeDropped } from "../../job/dropped-values.js";
 import type { FilePod } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { exceptionFieldsOf } from "../formats/canonical/exception-columns.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
+import type { RecordRule } from "../formats/lines/record-rule.js";
+import { recordRule } from "../formats/lines/record-rule.js";
 import { recordReachOf } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
+import { uncolorStep } from "../formats/steps/cleanup-steps.js";
+import { FieldColumns } from "../formats/steps/field-columns.js";
+import type { RowKind } from "../formats/steps/line-splitter.js";
+import { runBetweenNuls } from "../formats/steps/nul-parts.js";
+import { storeNeedles } from "../formats/steps/stored-needles.js";
+import { TextJoiner } from "../formats/steps/text-joiner.js";
+import { collectFindings } from "../formats/steps/type-checks.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import { adaptiveParser, type Parser } from "../operators/adaptive-rows.js";
 import { ArrivalTimes } from "../operators/arrival-times.js";
-import { uncolorStep } from "../operators/cleanup-steps.js";
 import type { CrashEvidence, CrashTimes, ScannedText } from "../operators/crash-times.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
-import { FieldColumns } from "../operators/field-columns.js";
 import { FirstUnparsed, type UnparsedLine } from "../operators/first-unparsed.js";
 import { InheritedTimes } from "../operators/inherited-times.js";
 import { keepUnparsedStep } from "../operators/keep-unparsed.js";
 import { prefilterOf } from "../operators/line-prefilter.js";
-import type { RecordRule, RowKind } from "../operators/line-splitter.js";
 import { messageDetailsStep, messageFieldsOf } from "../operators/message-details.js";
 import { mixedFormatStep, type TakeRows } from "../operators/mixed-format-step.js";
 import { NearMissCounter } from "../operators/near-miss-counter.js";
-import { runBetweenNuls } from "../operators/nul-parts.js";
 import { nearMissRules } from "../operators/plan-near-misses.js";
 import { fieldsRead } from "../operators/plan-steps.js";
-import { recordRule } from "../operators/record-rule.js";
 import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js";
-import type { ScanFailures, Step } from "../operators/step.js";
-import { storeNeedles } from "../operators/stored-needles.js";
 import { strayDetector, strayFieldsOf, strayRecordsStep } from "../operators/stray-records.js";
 import { takesStrayRows, withStrayRows } from "../operators/stray-rows.js";
-import { TextJoiner } from "../operators/text-joiner.js";
-import { collectFindings } from "../operators/type-checks.js";
+import { UnlistedKeys } from "../operators/unlisted-keys.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
 import { type Expression, inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
 import type { ScannedFile } from "../plan-ranges.js";
@@ -207,7 +209,11 @@ export class BatchProgram {
       ...(rules.some(({ cause }) => cause === "repeated") ? ["message"] : []),
       ...messageFieldsOf(format, names),
     ];
-    this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), this.#ignored, findsKeys(given));
+    const unlistedKeys = findsKeys(given) ? UnlistedKeys.of(batch, format) : undefined;
+    this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), {
+      ignored: this.#ignored,
+      unlistedKeys,
+    });
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
     const parser = { format, fields: this.#fields, names, ignored: this.#ignored };
     const adaptive = this.#adaptiveParser(parser, plan);
@@ -242,10 +248,14 @@ export class BatchProgram {
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
     this.#keepUnparsed = plan.withUnparsed === true ? this.#keepUnparsedStep(format, strayFields) : undefined;
-    const joining = this.records?.crashes?.isLinewise === true ? undefined : this.records;
-    const hasRecords = (joining ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
-    this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
+    this.canMixFiles = !this.#hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
+  }
+
+  /** Whether a record may span several lines outside a crash. */
+  get #hasRecords(): boolean {
+    const joining = this.records?.crashes?.isLinewise === true ? undefined : this.records;
+    return (joining ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
   }
 
   #adaptiveParser(parser: Omit<Parser, "parse">, plan: MapPlan): ReturnType<typeof adaptiveParser> {

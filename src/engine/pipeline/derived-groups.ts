@@ -5,6 +5,7 @@
  */
 
 import type { Batch, Column } from "../batches/batch.js";
+import { noFailures, type Step } from "../batches/step.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import { conjunctsOf, isInfallible } from "../operators/conditions.js";
@@ -12,7 +13,6 @@ import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler } from "../operators/expressions.js";
 import { compileGroupLookup, type GroupLookup } from "../operators/group-lookup.js";
-import { noFailures, type Step } from "../operators/step.js";
 import type { Expression, FieldExpression, MapPlan } from "../plan.js";
 import type { PlanGroups } from "./plan-groups.js";
 

@@ -2,10 +2,10 @@
 
 import { CONTRADICTIONS } from "../../job/contradictions.js";
 import { mergeFindings } from "../../job/findings.js";
+import type { ScanFailures } from "../batches/step.js";
 import { findOtherEncoding } from "../formats/doubts/other-encoding.js";
-import type { LineEvents } from "../operators/line-splitter.js";
+import type { LineEvents } from "../formats/steps/line-splitter.js";
 import { SMALL_FILE_BYTES } from "../operators/small-files.js";
-import type { ScanFailures } from "../operators/step.js";
 import { BatchProgram } from "./batch-program.js";
 import type { SegmentedProgram } from "./segmented-program.js";
 

@@ -5,12 +5,12 @@
 
 import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
+import type { ScanFailures } from "../batches/step.js";
 import { CodeOperator } from "../code/code-operator.js";
 import { type RowFormat, RowWriter } from "../finish/row-writer.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { type FedRows, RowFeeder } from "../operators/row-feeder.js";
 import { RowLimit } from "../operators/row-limit.js";
-import type { ScanFailures } from "../operators/step.js";
 import { finishedSchemaOf } from "../partial/finished-rows.js";
 import { ALL_GROUPS, type GroupBucket } from "../partial/group-bucket.js";
 import type { GroupRow, GroupRowList, GroupRows } from "../partial/group-rows.js";

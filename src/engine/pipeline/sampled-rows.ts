@@ -4,6 +4,7 @@
  */
 
 import type { Batch } from "../batches/batch.js";
+import { noFailures, type Step } from "../batches/step.js";
 import { RECORD_OFFSET } from "../formats/canonical/canonical-fields.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
@@ -11,7 +12,6 @@ import { conjunctsOf } from "../operators/conditions.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
 import { SavedRows } from "../operators/saved-rows.js";
-import { noFailures, type Step } from "../operators/step.js";
 import { type Expression, inputOrderLimit, type MapPlan } from "../plan.js";
 
 const hasOffsetModulo = (expression: Expression): boolean =>

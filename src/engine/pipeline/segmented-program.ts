@@ -7,11 +7,11 @@ import { assert } from "../../base/assert.js";
 import { partitionPoint } from "../../base/binary-search.js";
 import type { FormatSegment } from "../../job/format-segments.js";
 import type { Batch } from "../batches/batch.js";
+import type { ScanFailures } from "../batches/step.js";
 import { directiveOf, segmentsFrom } from "../formats/definitions/changing-format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../kernels/layout.js";
 import type { UnparsedLine } from "../operators/first-unparsed.js";
-import type { ScanFailures } from "../operators/step.js";
 import type { BatchProgram } from "./batch-program.js";
 
 const NEWLINE = 0x0a;

@@ -4,19 +4,19 @@
  */
 
 import { Batch, type Column } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../batches/step.js";
 import { CodeSteps } from "../code/code-steps.js";
 import type { Format } from "../formats/model/format.js";
+import { DroppedRows } from "../formats/steps/dropped-rows.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { conjunctsOf, countsMalformed, isInfallible, mayFail, mayOverflow } from "../operators/conditions.js";
 import { Dictionary } from "../operators/dictionaries/dictionary.js";
 import { SharedKeys } from "../operators/dictionaries/shared-keys.js";
 import { expressionsOf, stringUses } from "../operators/dictionaries/string-uses.js";
-import { DroppedRows } from "../operators/dropped-rows.js";
 import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
 import { planForFormat } from "../operators/plan-for-format.js";
 import { PlanSteps } from "../operators/plan-steps.js";
-import type { ScanFailures, Step } from "../operators/step.js";
 import { type MapSteps, unnestSteps } from "../operators/unnest-steps.js";
 import type { Expression, MapPlan } from "../plan.js";
 import type { PlanGroups } from "./plan-groups.js";

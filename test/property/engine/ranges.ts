@@ -8,9 +8,9 @@ import { expect } from "vitest";
 import type { Batch } from "../../../src/engine/batches/batch.js";
 import type { LogRecord } from "../../../src/engine/formats/lines/lines.js";
 import { splitLines } from "../../../src/engine/formats/lines/lines.js";
+import type { RowKind } from "../../../src/engine/formats/steps/line-splitter.js";
 import type { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { LineReader } from "../../../src/engine/operators/line-reader.js";
-import type { RowKind } from "../../../src/engine/operators/line-splitter.js";
 import { memoryReader } from "../../unit/engine/plans.js";
 
 interface FoundRecord {

@@ -8,7 +8,7 @@ import { parseTime, timesOf } from "../../../src/client/time-range.js";
 import { QueryError } from "../../../src/engine/errors/query-error.js";
 import { ScalarError } from "../../../src/engine/errors/scalar-error.js";
 import { FormatError } from "../../../src/engine/formats/model/format-error.js";
-import { ScanError } from "../../../src/engine/operators/scan-error.js";
+import { ScanError } from "../../../src/engine/formats/steps/scan-error.js";
 import { InputError } from "../../../src/sources/model/input-error.js";
 
 const NOW_MS = Date.UTC(2024, 0, 31, 12);

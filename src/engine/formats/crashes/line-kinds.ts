@@ -6,8 +6,10 @@ import {
   headerOf,
   isException,
   isTrace,
-  literal,
+  LINK_SHAPES,
+  OPENER_SHAPES,
   RECORD_START_BYTES,
+  TRAILER_SHAPES,
 } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 
@@ -50,27 +52,6 @@ export type LineKind =
 
 /** These also look like the start of a record. */
 const FALSE_STARTS = ["panic: ", "fatal error: ", "Fatal error: ", "PC=0x"];
-
-export const OPENER_SHAPES: readonly string[] = [
-  ...[
-    ...["Traceback (", "  + Exception Group", "Exception ignored", "Fatal Python error"],
-    ...["panic: ", "fatal error: ", "runtime: ", "unexpected fault", "#<Thread:"],
-    ...["Exception in thread", "Unhandled exception", "Unhandled Exception", "Uncaught "],
-    ...["Fatal error: ", "Fatal error. ", "Stack overflow.", "Process terminated"],
-  ].map(literal),
-  ...["SIG^^^: ", "SIG^^^^: "],
-];
-
-/** They may be indented. */
-export const LINK_SHAPES: readonly string[] = [
-  ...["Caused by", "Caused By", "Suppressed: ", "Wrapped by: ", "[cause]", "---> ", "Emitted '"],
-  ...["During handling ", "The above exception"],
-].map(literal);
-
-/** The last three are registers and native frames. */
-export const TRAILER_SHAPES: readonly string[] = [
-  ...["exit status d", "fatal runtime ", "note: ", "r????? 0x", "?s     0x", "dd: 0x"],
-];
 
 const FRAME_KINDS: ReadonlySet<LineKind> = new Set(["at", "python", "numbered", "goroutine", "fatal", "source"]);
 

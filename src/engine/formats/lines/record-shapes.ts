@@ -102,6 +102,28 @@ export const TRACE_SHAPES: readonly string[] = [
   ...["----", "====", "| ", "+-", "\xe2\x94", "\xe2\x95"],
 ];
 
+/** What a runtime prints first when a program dies. */
+export const OPENER_SHAPES: readonly string[] = [
+  ...[
+    ...["Traceback (", "  + Exception Group", "Exception ignored", "Fatal Python error"],
+    ...["panic: ", "fatal error: ", "runtime: ", "unexpected fault", "#<Thread:"],
+    ...["Exception in thread", "Unhandled exception", "Unhandled Exception", "Uncaught "],
+    ...["Fatal error: ", "Fatal error. ", "Stack overflow.", "Process terminated"],
+  ].map(literal),
+  ...["SIG^^^: ", "SIG^^^^: "],
+];
+
+/** These announce a cause or a wrapper. They may be indented. */
+export const LINK_SHAPES: readonly string[] = [
+  ...["Caused by", "Caused By", "Suppressed: ", "Wrapped by: ", "[cause]", "---> ", "Emitted '"],
+  ...["During handling ", "The above exception"],
+].map(literal);
+
+/** What a runtime prints last. The last three are registers and native frames. */
+export const TRAILER_SHAPES: readonly string[] = [
+  ...["exit status d", "fatal runtime ", "note: ", "r????? 0x", "?s     0x", "dd: 0x"],
+];
+
 /** A function or a file in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
 const UNINDENTED_FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$|\/[^ ]*\.go:\d)|\d:in /;
 /** The first line of a stack trace or, in Python, also the last. A class with a package can have any suffix. */

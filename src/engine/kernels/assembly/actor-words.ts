@@ -1,4 +1,4 @@
-/** Looks up the words of formats/model/actor-words.ts, in the table that operators/actor-step.ts stores. */
+/** Looks up the words of formats/model/actor-words.ts, in the table that formats/steps/actor-step.ts stores. */
 
 import { DOT, NEWLINE, useText } from "./field-text";
 import { i64At, isNull, isWordByte, spanAddress, spanLength, spanOf, Vector } from "./vector";

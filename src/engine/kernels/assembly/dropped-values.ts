@@ -1,4 +1,4 @@
-/** Finds the values that became NULL although the log has them. See operators/dropped-rows.ts. */
+/** Finds the values that became NULL although the log has them. See formats/steps/dropped-rows.ts. */
 
 import { ABSENT, NULL_VALUE } from "./records";
 import { isPlaceholder } from "./token-classes";

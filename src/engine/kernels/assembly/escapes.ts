@@ -10,7 +10,7 @@ const MARKS = memory.data<u8>([0x5c, 0x1b, 0x75, 0x78]);
 /** The length of `\xHH`, which stands for a byte. The other escapes stand for code points. */
 const BYTE_ESCAPE_LENGTH: u32 = 4;
 
-/** The characters that one or more escaped needles contain. operators/stored-needles.ts builds it. */
+/** The characters that one or more escaped needles contain. formats/steps/stored-needles.ts builds it. */
 @unmanaged
 export class NeedleAlphabet {
   /** One byte per ASCII character, 1 if it is in the alphabet. The byte at 0x80 stands for all other characters. */

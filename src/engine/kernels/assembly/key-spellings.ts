@@ -1,6 +1,6 @@
 /**
  * Finds the keys that picks read in any spelling, with a trie of their normalized names; see `normalizedName` in
- * formats/model/pick.ts. The keys of nested objects continue where the enclosing key ends. operators/key-spellings.ts builds the trie.
+ * formats/model/pick.ts. The keys of nested objects continue where the enclosing key ends. formats/steps/key-spellings.ts builds the trie.
  */
 
 import { NONE, RecordProgram, slotAt, useSlot } from "./records";

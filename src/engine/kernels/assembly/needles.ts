@@ -1,5 +1,5 @@
 /**
- * Searches text for any of a set of needles, with or without regard to ASCII case. operators/stored-needles.ts builds
+ * Searches text for any of a set of needles, with or without regard to ASCII case. formats/steps/stored-needles.ts builds
  * the structures.
  *
  * One needle is found by comparing two of its rare bytes with SIMD. Several are found by hashing a gram, a few
@@ -48,7 +48,7 @@ export class NeedleSet {
   chains: usize;
 }
 
-/** Keep these in sync with operators/stored-needles.ts. */
+/** Keep these in sync with formats/steps/stored-needles.ts. */
 const HASH_BITS: u64 = 14;
 const HASH_FACTOR: u64 = 0x9e3779b97f4a7c15;
 const LOWERCASE: u64 = 0x2020202020202020;

@@ -29,7 +29,7 @@ export const LINES_BEGIN: u32 = 32;
 export const MESSAGES: u32 = 64;
 export const PADDED: u32 = 128;
 
-/** The lists of shapes. Keep in sync with operators/record-rule.ts. */
+/** The lists of shapes. Keep in sync with formats/lines/record-rule.ts. */
 export const OPENERS: u32 = 1;
 export const LINKS: u32 = 2;
 export const TRAILERS: u32 = 3;

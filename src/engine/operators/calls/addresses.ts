@@ -1,8 +1,8 @@
 /** Compiles `ip_prefix`. A kernel handles IPv4, and other addresses fall back to a memoized call. */
 
 import type { Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { CallExpression } from "../../plan.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 

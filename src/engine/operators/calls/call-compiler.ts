@@ -1,9 +1,9 @@
 /** Types and helpers for compiling scalar function calls to kernel calls. */
 
 import type { Batch, Column } from "../../batches/batch.js";
+import type { Step } from "../../batches/step.js";
 import { PlanError } from "../../errors/plan-error.js";
 import type { CallExpression, Expression, ValueType } from "../../plan.js";
-import type { Step } from "../step.js";
 
 /** A program under construction, to which call compilers add steps. */
 export interface Compilation {

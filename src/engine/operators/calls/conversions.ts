@@ -1,11 +1,11 @@
 /** Compiles CAST, `quantity` and `pack`. A value that does not convert becomes NULL and counts as a malformed field. */
 
 import type { Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import { hasKernel } from "../../functions/catalog.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { END, joinColumns, repaired, sliceColumn } from "./text-columns.js";

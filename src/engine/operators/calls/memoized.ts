@@ -8,6 +8,7 @@
 
 import type { Value } from "../../../job/result.js";
 import type { Batch, Column } from "../../batches/batch.js";
+import type { ScanFailures } from "../../batches/step.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import { isPlaceholder } from "../../formats/inference/token-classes.js";
@@ -23,7 +24,6 @@ import { KeyReader } from "../../partial/key-reader.js";
 import { type RowSchema, rowSchema } from "../../partial/row-schema.js";
 import type { CallExpression } from "../../plan.js";
 import { compileGroupLookup, type GroupLookup } from "../group-lookup.js";
-import type { ScanFailures } from "../step.js";
 import type { Compilation } from "./call-compiler.js";
 import { MemoLimit } from "./memo-limit.js";
 

@@ -3,13 +3,13 @@
 import { assert } from "../../../base/assert.js";
 import { ELEMENT_MISFIT, mergeFindings } from "../../../job/findings.js";
 import type { Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
+import { noFailures } from "../../batches/step.js";
 import { parseJsonPath } from "../../functions/scalar/json.js";
 import { JSON_KIND } from "../../functions/scalar/nested-values.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { CallExpression } from "../../plan.js";
 import { ElementRows } from "../element-rows.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
-import { noFailures } from "../step.js";
 import { argumentOf, type CallCompiler, type Compilation, callOf } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 

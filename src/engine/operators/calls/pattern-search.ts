@@ -1,12 +1,12 @@
 /** Prepares the search for a pattern's leftmost match, which assembly/find-match.ts runs. */
 
 import type { Batch, Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
+import { storeTaggedDfa } from "../../formats/steps/tagged-dfa.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { CompiledPattern } from "../../regex/compiled-pattern.js";
 import { literalPrefixOf, requiredLiteral } from "../../regex/required-literal.js";
 import { buildTaggedAutomaton, START, type TaggedAutomaton } from "../../regex/tagged-automaton.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
-import { storeTaggedDfa } from "../tagged-dfa.js";
 
 export interface PatternSearch {
   /** The `PatternSearch` structure. */

@@ -3,6 +3,8 @@
 import { assert } from "../../../base/assert.js";
 import { lazy } from "../../../base/lazy.js";
 import type { Batch, Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
+import type { Step } from "../../batches/step.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import { VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
@@ -19,8 +21,6 @@ import { needlesOfPattern } from "../../regex/needles.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { requiredLiteral } from "../../regex/required-literal.js";
 import { literalText } from "../literals.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
-import type { Step } from "../step.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { LazyDfa } from "./lazy-dfa.js";
 import { compileMemoized } from "./memoized.js";

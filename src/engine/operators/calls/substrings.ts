@@ -1,9 +1,9 @@
 /** Compiles substring functions. Calls whose other arguments are not constant fall back to memoized evaluation. */
 
 import type { Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { END, repaired, rewrittenColumn, sliceColumn, textKernel } from "./text-columns.js";

@@ -1,11 +1,11 @@
 /** Helpers for call compilers that derive string columns from other columns. */
 
 import type { Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
+import { storeNeedles } from "../../formats/steps/stored-needles.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Needles } from "../../regex/needles.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
-import { storeNeedles } from "../stored-needles.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** Concatenates two columns. The result is NULL if either input is NULL. */

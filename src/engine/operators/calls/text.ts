@@ -1,14 +1,14 @@
 /** Compiles string functions. */
 
 import type { Batch } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { PlanError } from "../../errors/plan-error.js";
+import { maskStep } from "../../formats/steps/mask-step.js";
 import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import { literalText } from "../literals.js";
-import { maskStep } from "../mask-step.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
 import { candidates, joinColumns, textKernel } from "./text-columns.js";

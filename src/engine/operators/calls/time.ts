@@ -2,11 +2,11 @@
 
 import type { Column } from "../../batches/batch.js";
 import { PlanError } from "../../errors/plan-error.js";
+import { storeZone } from "../../formats/steps/stored-zone.js";
 import { finerUnit, timeFormatPieces } from "../../functions/scalar/time-format.js";
 import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import { literalText } from "../literals.js";
-import { storeZone } from "../stored-zone.js";
 import {
   argumentOf,
   type CallCompiler,

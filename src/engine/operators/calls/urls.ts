@@ -1,10 +1,10 @@
 /** Compiles URL functions and string hashes. */
 
 import type { Batch, Column } from "../../batches/batch.js";
+import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { rewrittenColumn, textKernel } from "./text-columns.js";

@@ -5,12 +5,12 @@
 
 import { assert } from "../../../base/assert.js";
 import type { Batch, Column } from "../../batches/batch.js";
+import { noFailures, type Step } from "../../batches/step.js";
 import { GroupTable } from "../../kernels/group-table.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { ROW } from "../../kernels/layout.js";
 import { ExpressionCompiler } from "../expressions.js";
 import { type GroupLookup, stringLookup } from "../group-lookup.js";
-import { noFailures, type Step } from "../step.js";
 import { type EntryLayout, entryLayout } from "./entry-layout.js";
 import type { StringUse } from "./string-uses.js";
 

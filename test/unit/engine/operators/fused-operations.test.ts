@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { FieldOperation } from "../../../../src/engine/formats/model/format.js";
-import { type FusedOperation, fuseOperations } from "../../../../src/engine/operators/fused-operations.js";
+import { type FusedOperation, fuseOperations } from "../../../../src/engine/formats/steps/fused-operations.js";
 
 const until = (delimiter: string, field: string | null = null): FieldOperation => ({ kind: "until", delimiter, field });
 const literal = (text: string): FieldOperation => ({ kind: "literal", text });
