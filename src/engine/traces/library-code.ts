@@ -1,4 +1,4 @@
-/** Tells the frames of runtimes and libraries from those of the application. The kernel receives the same lists. */
+/** The lists by which the kernel tells the frames of runtimes and libraries from those of the application. */
 
 const listOf = (words: string): readonly string[] => words.trim().split(/\s+/);
 
@@ -27,11 +27,3 @@ const LIBRARY_PATHS = listOf(String.raw`
 
 /** In the order of the constants in `kernels/assembly/traces/library-code.ts`. */
 export const LIBRARY_LISTS = [LIBRARY_METHODS, GO_PACKAGES, LIBRARY_PATHS] as const;
-
-/** Proxies and other generated classes have `$$` in their names. */
-export const isOwnMethod = (name: string): boolean =>
-  name.includes(".") && !/^\d|\$\$/.test(name) && !LIBRARY_METHODS.some((start) => name.startsWith(start));
-
-export const isOwnGoFunction = (name: string): boolean => !GO_PACKAGES.some((start) => name.startsWith(start));
-
-export const isOwnPath = (path: string): boolean => path !== "" && !LIBRARY_PATHS.some((part) => path.includes(part));

@@ -1,90 +1,47 @@
-/**
- * Finds the stack trace in the text of a record, and its root cause. This directory is the reference implementation of
- * `kernels/assembly/traces`, which has a file of the same name for each reader. docs/reference/parsing.md#exceptions summarizes the rules.
- */
+/** Finds the root cause of one record outside a scan, as a batch of one row. */
 
-import { AT_FRAMES } from "./at-frames.js";
-import { crashReportIn } from "./crash-reports.js";
-import { GIN_RECOVERY } from "./gin-recovery.js";
-import { GO_PANIC } from "./go-panic.js";
-import { exceptionObjectsIn } from "./json-exceptions.js";
-import { LAMBDA_TRACEBACK } from "./lambda-traceback.js";
-import { MONOLOG_OBJECTS, PHP_TRACE } from "./php-trace.js";
-import { PYTHON_TRACEBACK } from "./python-traceback.js";
-import { RUBY_BACKTRACE } from "./ruby-backtrace.js";
-import { RUST_ERROR, RUST_PANIC } from "./rust-backtrace.js";
-import { lineOf, type Thrown, type TraceReader } from "./trace-model.js";
-import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines.js";
+import { lazy } from "../../base/lazy.js";
+import { Batch } from "../batches/batch.js";
+import { ScratchBuffer } from "../batches/scratch-buffer.js";
+import type { VectorAddress } from "../kernels/kernel-exports.js";
+import { Kernels } from "../kernels/kernels.js";
+import { VECTOR } from "../kernels/layout.js";
+import { exceptionFinder } from "./exception-finder.js";
 
-/** The type and the message are those of the innermost exception. The frame is the first one along the chain. */
-export interface RootCause extends Thrown {
-  /** The root cause first, and its outermost wrapper last. */
-  readonly chain: readonly Thrown[];
+/** The values of `_exception`, `_exception_message` and `_exception_signature`. */
+export interface RootCause {
+  /** As the log spells it, such as `KeyError`. A crash without a type has the runtime's word, such as `panic`. */
+  readonly type: string;
+  /** The first line of the message, or an empty string. */
+  readonly message: string;
+  /** The type with the top frame of the application, such as `KeyError in product (shop.py)`, or with the masked message. */
+  readonly signature: string;
 }
 
-const READERS = [
-  AT_FRAMES,
-  PYTHON_TRACEBACK,
-  GO_PANIC,
-  PHP_TRACE,
-  RUBY_BACKTRACE,
-  MONOLOG_OBJECTS,
-  RUST_PANIC,
-  RUST_ERROR,
-  GIN_RECOVERY,
-  LAMBDA_TRACEBACK,
-];
-/** A JSON record may be a string in another one. */
-const MAX_ESCAPE_LEVELS = 2;
+const reader = lazy(() => {
+  const batch = new Batch(Kernels.instantiate());
+  const { memory } = batch.kernels;
+  const newVector = (): VectorAddress => batch.newColumn("string").vector;
+  const [span, input] = [batch.allocateSpans(), new ScratchBuffer(batch)];
+  const [types, messages, signatures] = [newVector(), newVector(), newVector()];
+  const texts = batch.newColumnOver("string", span).vector;
+  const find = exceptionFinder(batch, { texts, joined: 0, types, messages, signatures });
+  const wordAt = (address: number): number => memory.view.getUint32(address, true);
+  const textOf = (vector: VectorAddress): string => {
+    const value = wordAt(vector + VECTOR.values);
+    return memory.texts.toString("utf8", wordAt(value), wordAt(value) + wordAt(value + 4));
+  };
+  return (record: Uint8Array): RootCause | undefined => {
+    const address = input.take(record.length);
+    memory.write(record, address);
+    memory.view.setUint32(span, address, true);
+    memory.view.setUint32(span + 4, record.length, true);
+    find(1);
+    if (memory.bytes[wordAt(types + VECTOR.nulls)] === 1) return undefined;
+    return { type: textOf(types), message: textOf(messages), signature: textOf(signatures) };
+  };
+});
 
-/** Each reader runs at most once, so the time is linear. */
-function chainInLines(text: string): readonly Thrown[] {
-  const lines = text.split("\n").map(lineOf);
-  const untried = new Set<TraceReader>(READERS);
-  for (const [at, line] of lines.entries()) {
-    for (const reader of untried) {
-      if (!reader.recognizes(line.text)) continue;
-      const chain = reader.read(lines, at);
-      if (chain.length > 0) return chain;
-      untried.delete(reader);
-    }
-  }
-  return [];
-}
-
-/** Printed frames are the best evidence, then JSON objects, and then a report without frames. */
-function chainIn(record: string): readonly Thrown[] {
-  const texts: string[] = [];
-  for (let [text, level] = [record, 0]; ; [text, level] = [unescapeLines(text), level + 1]) {
-    const chain = text.includes("\n") ? chainInLines(text) : [];
-    if (chain.length > 0) return chain;
-    texts.push(text);
-    if (level === MAX_ESCAPE_LEVELS || !mayHaveEscapedTrace(text)) break;
-  }
-  const objects = texts.map(exceptionObjectsIn).find(({ length }) => length > 0);
-  return objects ?? texts.flatMap((text) => crashReportIn(text) ?? []).slice(0, 1);
-}
-
-/** Monolog escapes the backslashes of a namespace even where it writes real line breaks. */
-const singleBackslashes = (name: string): string => name.replaceAll("\\\\", "\\");
-
-/** Compilers number lambdas and anonymous classes, as in `lambda$main$0`, `<Load>b__1_0` and `main.func2`. An edit nearby renumbers them. */
-const withoutOrdinals = (frame: string): string =>
-  frame.replace(/(?<=\$|__|\||\.func|__DisplayClass)\d+(?:[_.]\d+)*/g, "");
-
-function causeOf(bytes: string, decode: (text: string) => string): RootCause | undefined {
-  const chain = chainIn(bytes).map(({ type, message, frame }) => ({
-    type: decode(singleBackslashes(type)),
-    message: decode(message),
-    frame: frame === null ? null : decode(withoutOrdinals(singleBackslashes(frame))),
-  }));
-  const [root] = chain;
-  return root && { ...root, frame: chain.find(({ frame }) => frame !== null)?.frame ?? null, chain };
-}
-
-/** Like {@link rootCauseOf}, for strings with one character per byte of UTF-8. */
-export const rootCauseOfBytes = (bytes: string): RootCause | undefined => causeOf(bytes, (text) => text);
-
-/** `text` is a whole record in any format. Returns undefined if it has no stack trace. Of several traces, the first counts. */
-export const rootCauseOf = (text: string): RootCause | undefined =>
-  causeOf(Buffer.from(text).toString("latin1"), (bytes) => Buffer.from(bytes, "latin1").toString());
+/** `record` is a whole record in any format. Returns undefined if it has no stack trace. Of several traces, the first counts. */
+export const rootCauseOf = (record: string | Uint8Array): RootCause | undefined =>
+  reader()(typeof record === "string" ? Buffer.from(record) : record);

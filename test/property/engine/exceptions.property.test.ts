@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { exceptionValuesOf } from "../../../src/engine/traces/exception-values.js";
+import { rootCauseOf } from "../../../src/engine/traces/root-cause.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { EXCEPTION_COLUMNS } from "../../../src/job/exception-columns.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
@@ -13,18 +13,23 @@ const map = plan({ keys, aggregates: [aggregate("count")] });
 const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
 const HEADER = "2026-03-02 10:15:30,125 [main] ERROR shop - ";
 
-/** Returns the number of records with an exception. */
-function expectLikeReference(texts: readonly string[]): number {
+/** Checks that no result depends on the records or the memory around it. Returns the number of records with an exception. */
+function expectSameAsAlone(texts: readonly string[]): number {
   const log = Buffer.from(texts.map((text) => `${HEADER}${text}\n`).join(""));
   accumulator.reset();
   accumulator.scan(memoryReader(log), wholeRange(log, "logback"));
   const rows = tableOf(accumulator, map);
   for (const [raw, ...values] of rows) {
-    const found = exceptionValuesOf(Buffer.from(String(raw)).toString("latin1"));
-    const expected = [found?.type, found?.message, found?.signature];
-    expect(values.slice(0, 3), String(raw)).toEqual(
-      expected.map((one) => (one === undefined ? null : Buffer.from(one, "latin1").toString())),
-    );
+    const alone = rootCauseOf(String(raw));
+    const expected = [alone?.type, alone?.message, alone?.signature];
+    expect(values.slice(0, 3), String(raw)).toEqual(expected.map((value) => value ?? null));
+    if (alone === undefined) continue;
+    expect(alone.type, String(raw)).not.toBe("");
+    expect(alone.signature.slice(0, alone.type.length), String(raw)).toBe(alone.type);
+    for (const value of Object.values(alone)) {
+      expect(value, String(raw)).not.toContain("\n");
+      expect(value.length, String(raw)).toBeLessThanOrEqual(400);
+    }
   }
   return rows.filter(([, type]) => type !== null).length;
 }
@@ -42,27 +47,27 @@ const ENCODINGS: readonly ((text: string) => string)[] = [
   (text) => text.replaceAll("\n", "\r"),
 ];
 
-test("the kernel reads recorded traces like the reference implementation", () => {
+test("a recorded trace has the same root cause in a scan as alone", () => {
   const texts = ENCODINGS.flatMap((encode) => TRACES.map(encode));
-  expect(expectLikeReference(texts)).toBeGreaterThan(3 * TRACES.length);
+  expect(expectSameAsAlone(texts)).toBeGreaterThan(3 * TRACES.length);
 });
 
-test("the kernel ignores the depths of an object like the reference implementation", () => {
+test("the kernel ignores what an object has below a depth of 64", () => {
   const nested = (depth: number): string =>
     `${'{"a":'.repeat(depth)}{"type":"KeyError","frames":[{"file":"shop.py"}]}${"}".repeat(depth)}`;
-  expect(expectLikeReference([60, 61, 62, 63, 64, 5000].map(nested))).toBe(3);
+  expect(expectSameAsAlone([60, 61, 62, 63, 64, 5000].map(nested))).toBe(3);
 });
 
 test("the kernel does not take a time for the position of a frame", () => {
   const ends = ["12:30:00", "2026-03-02 10:30:00", "2026-03-02T10:30:00", "node:http2:30:10"];
-  expect(expectLikeReference(ends.map((end) => indented(`Error: late\nat ${end}`)))).toBe(1);
+  expect(expectSameAsAlone(ends.map((end) => indented(`Error: late\nat ${end}`)))).toBe(1);
 });
 
-test.each(AMBIGUOUS_HEADINGS)("the kernel reads %j like the reference implementation", (text, type) => {
-  expect(expectLikeReference([text, JSON.stringify({ stack: text })])).toBe(type === null ? 0 : 2);
+test.each(AMBIGUOUS_HEADINGS)("the type in %j is the same in a scan as alone", (text, type) => {
+  expect(expectSameAsAlone([text, JSON.stringify({ stack: text })])).toBe(type === null ? 0 : 2);
 });
 
-test("the kernel reads damaged and spliced traces like the reference implementation", () => {
+test("damaged and spliced traces give short values of one line, whatever surrounds them", () => {
   const PARTS = [
     ..." \n\t:.()[]\"'\\/#$|é7",
     ...[
@@ -110,7 +115,5 @@ test("the kernel reads damaged and spliced traces like the reference implementat
       }, trace);
       return encode(edited);
     });
-  fc.assert(
-    fc.property(fc.array(record, { minLength: 20, maxLength: 40 }), (texts) => void expectLikeReference(texts)),
-  );
+  fc.assert(fc.property(fc.array(record, { minLength: 20, maxLength: 40 }), (texts) => void expectSameAsAlone(texts)));
 });

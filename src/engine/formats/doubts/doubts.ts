@@ -5,7 +5,7 @@
 
 import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { segmentsOf } from "../../../job/format-segments.js";
-import { exceptionValuesOf } from "../../traces/exception-values.js";
+import { rootCauseOf } from "../../traces/root-cause.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
 import { adaptiveFormat } from "../definitions/adaptive-formats.js";
@@ -194,7 +194,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
 /** Whether a record is a stack trace without a timestamp. */
 function isCrash(format: Format, record: LogRecord): boolean {
   const row = rowOf(format, record);
-  return row !== undefined && row.time === row.containerTime && exceptionValuesOf(latin1Of(record.text)) !== undefined;
+  return row !== undefined && row.time === row.containerTime && rootCauseOf(record.text) !== undefined;
 }
 
 function doubtsIn(text: string, sample: FormatSample, omitsCrashes: boolean): readonly Doubt[] {

@@ -2,7 +2,7 @@
 
 import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.js";
 import { findTime } from "../../time/time-layouts.js";
-import { exceptionValuesOf } from "../../traces/exception-values.js";
+import { rootCauseOf } from "../../traces/root-cause.js";
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
 import { deriveOnHost } from "./host-derivations.js";
@@ -32,8 +32,9 @@ function patternOf(
 }
 
 function putException(values: Values, names: Extract<Derivation, { kind: "exception" }>, text: string | null): void {
-  const found = exceptionValuesOf(text ?? "");
-  for (const part of ["type", "message", "signature"] as const) put(values, names[part], found?.[part] ?? null);
+  const found = rootCauseOf(bytesOfLatin1(text ?? ""));
+  for (const part of ["type", "message", "signature"] as const)
+    values.set(names[part], found === undefined ? null : new TextEncoder().encode(found[part]));
 }
 
 function totalSeconds(values: Values, names: readonly string[]): number | null {

@@ -21,9 +21,8 @@ test.each([
   ["operators/dictionaries/key-memo", "SET_BITS", "key-memo", "SET_BITS"],
   ["formats/lines/record-shapes", "RECORD_START_BYTES", "record-shapes", "START_BYTES"],
   ["kernels/layout", "BATCH_ROWS", "text-join", "MAX_ROWS"],
-  ["operators/exception-step", "SLACK_BYTES", "traces/root-cause", "SLACK_BYTES"],
-  ["traces/exception-values", "MAX_VALUE_BYTES", "traces/root-cause", "MAX_VALUE_BYTES"],
-  ["traces/root-cause", "MAX_ESCAPE_LEVELS", "traces/root-cause", "MAX_ESCAPE_LEVELS"],
+  ["traces/exception-finder", "SLACK_BYTES", "traces/root-cause", "SLACK_BYTES"],
+  ["traces/exception-finder", "MAX_VALUE_BYTES", "traces/root-cause", "MAX_VALUE_BYTES"],
   ["functions/scalar/pattern-of", "MAX_PATTERN_BYTES", "mask-patterns", "MAX_PATTERN_BYTES"],
 ])("%s: %s is the same in %s", (hostFile, hostName, kernelFile, kernelName) => {
   expect(constant(hostFile, hostName)).toBe(constant(`kernels/assembly/${kernelFile}`, kernelName));

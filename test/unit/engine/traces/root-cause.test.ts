@@ -1,13 +1,11 @@
 import { expect, test } from "vitest";
-import { exceptionValuesOf } from "../../../../src/engine/traces/exception-values.js";
 import { rootCauseOf } from "../../../../src/engine/traces/root-cause.js";
 import { typeOfSignature } from "../../../../src/job/exception-columns.js";
 import { AMBIGUOUS_HEADINGS } from "./ambiguous-headings.js";
 import { SIGNATURES } from "./recorded-signatures.js";
 import { RECORDED_TRACES, recordedTrace } from "./recorded-traces.js";
 
-const signatureOf = (text: string): string | undefined =>
-  exceptionValuesOf(Buffer.from(text).toString("latin1"))?.signature;
+const signatureOf = (text: string): string | undefined => rootCauseOf(text)?.signature;
 
 test("every recording has an expected signature", () => {
   expect([...RECORDED_TRACES.keys()].sort()).toEqual(Object.keys(SIGNATURES).sort());
@@ -27,29 +25,22 @@ test.each(Object.entries(SIGNATURES))(
 );
 
 test.each([
-  ["python-reserve", ["KeyError: 'currency'", "OutOfStock: no price"]],
-  ["java-logback", ["java.net.ConnectException: Connection refused", "java.lang.IllegalStateException: cannot save"]],
-  [
-    "java-root-first",
-    ["java.net.ConnectException: Connection refused", "java.lang.IllegalStateException: cannot save"],
-  ],
-  ["node-cause", ["TypeError: Cannot read properties of undefined (reading 'amount')", "Error: cannot reserve"]],
-  ["go-http", ["panic: runtime error: index out of range [3] with length 0"]],
-  ["php-uncaught", ["DivisionByZeroError: Division by zero", String.raw`Shop\OutOfStock: no stock`]],
-  ["php-monolog-json", ["DivisionByZeroError: Division by zero", String.raw`Shop\OutOfStock: no stock`]],
-  [
-    "ruby-uncaught",
-    ['Errno::ECONNREFUSED: Connection refused - connect(2) for "127.0.0.1" port 1', "OutOfStock: no stock"],
-  ],
-  [
-    "dotnet-uncaught",
-    [
-      "System.Net.Sockets.SocketException: Connection refused [::ffff:127.0.0.1]:1",
-      "System.InvalidOperationException: cannot save",
-    ],
-  ],
-])("the chain of %s starts with its root cause", (name, chain) => {
-  expect(rootCauseOf(recordedTrace(name))?.chain.map(({ type, message }) => `${type}: ${message}`)).toEqual(chain);
+  ["python-reserve", "KeyError", "'currency'"],
+  ["java-logback", "java.net.ConnectException", "Connection refused"],
+  ["java-root-first", "java.net.ConnectException", "Connection refused"],
+  ["node-cause", "TypeError", "Cannot read properties of undefined (reading 'amount')"],
+  ["go-http", "panic", "runtime error: index out of range [3] with length 0"],
+  ["php-uncaught", "DivisionByZeroError", "Division by zero"],
+  ["php-monolog-json", "DivisionByZeroError", "Division by zero"],
+  ["ruby-uncaught", "Errno::ECONNREFUSED", 'Connection refused - connect(2) for "127.0.0.1" port 1'],
+  ["dotnet-uncaught", "System.Net.Sockets.SocketException", "Connection refused [::ffff:127.0.0.1]:1"],
+])("the root cause of %s is %s", (name, type, message) => {
+  expect(rootCauseOf(recordedTrace(name))).toMatchObject({ type, message });
+});
+
+test("a long message is cut between two characters, also in a record of several megabytes", () => {
+  const text = `java.io.IOException: a${"é".repeat(3e6)}\n\tat com.shop.Bill.render(Bill.java:4)`;
+  expect(rootCauseOf(text)?.message).toBe(`a${"é".repeat(199)}`);
 });
 
 test.each([
@@ -88,8 +79,8 @@ test("a signature survives a deployment to another directory, with other line nu
 
 test("of two unrelated traces, the first counts", () => {
   const [python, java] = [recordedTrace("python-custom"), recordedTrace("java-uncaught")];
-  expect(rootCauseOf(`${python}\n${recordedTrace("python-reserve")}`)?.chain).toMatchObject([{ type: "OutOfStock" }]);
-  expect(rootCauseOf(`${java}\n${recordedTrace("java-suppressed")}`)?.chain).toMatchObject([{ message: "7 items" }]);
+  expect(rootCauseOf(`${python}\n${recordedTrace("python-reserve")}`)?.type).toBe("OutOfStock");
+  expect(rootCauseOf(`${java}\n${recordedTrace("java-suppressed")}`)?.message).toBe("7 items");
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Reads the stack traces of the JVM, .NET and Node.js. */
+/** Reads the stack traces of the JVM, .NET and Node.js, whose frames start with `at` and follow their exception. */
 
 import { customClassBefore } from "./custom-classes";
 import { headingOf, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
@@ -13,7 +13,7 @@ function methodEnd(start: usize, end: usize): usize {
   return open != 0 && find(start, open, " ") == 0 && find(start, open, ".") != 0 ? open : 0;
 }
 
-/** Returns the start of the `:line:column` that ends a frame of Node.js, or 0. */
+/** Returns the start of the `:line:column` that ends a frame of Node.js, or 0. The properties of an error may follow its last frame. */
 function positionOf(start: usize, end: usize): usize {
   let at = end - (endsWith(start, end, " {") ? 2 : usize(endsWith(start, end, ",")));
   at -= usize(endsWith(start, at, ")"));
@@ -35,7 +35,9 @@ export function isAtFrame(line: TraceLine): bool {
 function offerFrame(start: usize, end: usize): void {
   const method = methodEnd(start, end);
   if (method != 0) {
+    // A module or a class loader precedes a slash.
     const name = afterLast(start, method, 0x2f);
+    // A class that is generated at run time, such as `Order$HibernateProxy$ykFzq1Ee` or `$Proxy123`, has no source.
     const isGenerated = find(name, method, "$") != 0 && find(start, end, "(Unknown Source)") != 0;
     if (isOwnMethod(name, method) && !isGenerated) takeFrame(name, method, 0, 0);
     return;
@@ -54,6 +56,7 @@ function causeIn(start: usize, end: usize): bool {
   return isQualified(PARSED.type, PARSED.typeEnd) || isCapitalized(PARSED.type, PARSED.typeEnd);
 }
 
+/** .NET Framework prints the inner exceptions on the same line. The frames start with those of the innermost one. */
 function takeInnermost(): void {
   do {
     takeCause();
@@ -63,6 +66,7 @@ function takeInnermost(): void {
 }
 
 export function readAtFrames(frames: TraceLine): bool {
+  // The positions in a backtrace of Rust look like frames of Node.js.
   if (find(frames.start, frames.end, ".rs:") != 0) return false;
   const isScript = methodEnd(frames.start + 3, frames.end) == 0;
   if (headingOf(frames, isScript)) takeInnermost();
@@ -74,8 +78,10 @@ export function readAtFrames(frames: TraceLine): bool {
   for (const line = CURSOR.copy(frames); line.exists; line.next()) {
     const start = line.start;
     const end = line.end;
+    // A suppressed exception and its causes are indented like frames.
     if (isSuppressed) isSuppressed = line.indent >= frames.indent || !startsWith(start, end, "Caused by: ");
     else isSuppressed = startsWith(start, end, "Suppressed: ");
+    // Reactor moves the frames of an exception into a suppressed one.
     if (isSuppressed) isSuppressed = !equals(start, end, "Original Stack Trace:") && !equals(start, end, "Stack trace:");
     if (isSuppressed) continue;
     if ((load<u32>(start) & 0xffffff) == 0x207461 && start + 3 <= end) {

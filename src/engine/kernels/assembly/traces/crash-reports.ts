@@ -1,15 +1,22 @@
-/** Reads fatal errors, signals, and exceptions whose frames were omitted. The functions leave their result in `PARSED`. */
+/**
+ * Reads what a runtime prints when it has no exception with frames: a fatal error, a signal, or an exception whose frames were omitted.
+ * These rules apply only to a record in which no other reader has found a trace. The functions leave their result in `PARSED`.
+ */
 
 import { isIdentifierByte, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { after, afterLast, byteAt, endsWith, find, findEnd, isUpper, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED } from "./trace-model";
 
+/** These phrases mark a crash even in a record of one line. */
 export function hasOneLineCrash(start: usize, end: usize): bool {
   return find(start, end, "Exception in thread ") != 0 || find(start, end, "PHP Fatal error") != 0;
 }
 
-/** Returns the address of `phrase`, or 0, and moves `PEEK` to the rest of its line. */
+/**
+ * Returns the address of `phrase`, or 0, and moves `PEEK` to the rest of its line. A phrase after a quote does not count, because such
+ * a string is read after it has been unescaped.
+ */
 function findPhrase(start: usize, end: usize, phrase: string): usize {
   const at = find(start, end, phrase);
   if (at == 0 || find(afterLast(start, at, 0x0a), at, '"') != 0) return 0;
@@ -17,6 +24,7 @@ function findPhrase(start: usize, end: usize, phrase: string): usize {
   return at;
 }
 
+/** `phrase` is the type with its punctuation, and `evidence` is other text that the same report has. */
 function hasReport(start: usize, end: usize, phrase: string, evidence: string): bool {
   const at = findPhrase(start, end, phrase);
   if (at == 0 || find(start, end, evidence) == 0) return false;
@@ -50,11 +58,13 @@ function uncaughtInCpp(start: usize, end: usize): bool {
 function uncaughtOnJvm(start: usize, end: usize): bool {
   const type: usize = findPhrase(start, end, "Exception in thread ") == 0 ? 0 : findEnd(PEEK.start, PEEK.end, '" ');
   if (type != 0 && thrownAt(type, PEEK.end) && isQualified(type, PARSED.typeEnd)) return true;
+  // The handler may run out of memory too.
   if (findPhrase(start, end, "Exception: ") == 0) return false;
   const typeEnd = find(PEEK.start, PEEK.end, " thrown from the UncaughtExceptionHandler");
   return typeEnd != 0 && isQualified(PEEK.start, typeEnd) && PARSED.set(PEEK.start, typeEnd, typeEnd, typeEnd);
 }
 
+/** Go prints `SIGABRT: abort` before `PC=0x…`, and the JVM `#  SIGSEGV (0xb) at pc=0x…`. */
 function signalAt(line: TraceLine): bool {
   const end = line.end;
   let type = line.start;
@@ -68,6 +78,7 @@ function signalAt(line: TraceLine): bool {
   return startsWith(typeEnd, end, ": ") && startsWith(next.start, next.end, "PC=0x") && PARSED.set(type, typeEnd, typeEnd + 2, end);
 }
 
+/** Node.js prints an error without frames in brackets: `[Error: ENOENT: no such file] {`. */
 function bracketedIn(start: usize, lineEnd: usize): bool {
   const hasProperties = endsWith(start, lineEnd, "] {");
   if (!hasProperties && !(startsWith(start, lineEnd, "[") && endsWith(start, lineEnd, "]"))) return false;
@@ -78,6 +89,7 @@ function bracketedIn(start: usize, lineEnd: usize): bool {
   return false;
 }
 
+/** Reads `** (KeyError) key :currency not found`. */
 function elixirErrorIn(start: usize, end: usize): bool {
   const type = after(start, end, "** (");
   const typeEnd: usize = type == 0 ? 0 : find(type, end, ")");
@@ -97,6 +109,7 @@ function followsValue(start: usize, end: usize): bool {
   return startsWith(start, end, ",") || startsWith(start, end, ":") || startsWith(start, end, "}") || startsWith(start, end, "]");
 }
 
+/** The JVM soon omits the frames of an exception that it throws often. Punctuation around the line shows that it was a whole quoted value. */
 function framelessAt(line: TraceLine): bool {
   const type = max(line.start, after(line.start, line.end, "Caused by: "));
   if (!thrownAt(type, line.end) || !isQualified(type, PARSED.typeEnd) || !isNamedAsException(type, PARSED.typeEnd)) return false;

@@ -1,4 +1,11 @@
-/** Reads the panics that Gin recovers. */
+/**
+ * Reads the panics that Gin recovers. A function is named only if its source file is on the machine.
+ *
+ *     [Recovery] 2026/03/02 - 10:15:30 panic recovered:
+ *     runtime error: index out of range [3] with length 0
+ *     /srv/shop/main.go:5 (0x65f45a)
+ *         (*Cart).Item: return c.items[i]
+ */
 
 import { equalBytes } from "../bytes";
 import { isOwnGoFunction, isOwnPath } from "./library-code";
@@ -14,6 +21,7 @@ export function ginPathEnd(line: TraceLine): usize {
 }
 
 function offerFrames(frames: TraceLine): void {
+  // The runtime's frames show where the standard library is. With `-trimpath`, its paths are those of its packages.
   let standard: usize = 0;
   let standardLength: usize = 0;
   for (const line = CURSOR.copy(frames); standard == 0 && line.exists; line.next()) {

@@ -1,4 +1,4 @@
-/** Reads Go's panics. */
+/** Reads Go's panics, which have no type. Only the first goroutine counts. */
 
 import { isOwnGoFunction, isOwnPath } from "./library-code";
 import { afterLast, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
@@ -11,6 +11,7 @@ export function isGoroutine(line: TraceLine): bool {
 }
 
 function headingIn(start: usize, end: usize): bool {
+  // net/http names the client first.
   const serving = find(start, end, "panic serving ");
   const panic = serving == 0 ? find(start, end, "panic: ") : serving;
   const message: usize = panic == 0 ? 0 : findEnd(panic, end, ": ");
@@ -26,11 +27,13 @@ export function readPanic(goroutine: TraceLine): bool {
     isThrown = headingIn(line.start, line.end);
   }
   takeCause();
+  // Each frame has a line for the call, and one for the file.
   for (line.copy(goroutine).next(); endsWith(line.start, line.end, ")"); line.next()) {
     const name = line.start;
     const nameEnd = max(name, findLast(name, line.end, "("));
     line.next();
     if (equals(name, nameEnd, "panic")) {
+      // The frames above it are those of a function that has recovered.
       isThrown = isThrown || PARSED.set(name, nameEnd, nameEnd, nameEnd);
       takeCause();
       FRAME.exists = false;

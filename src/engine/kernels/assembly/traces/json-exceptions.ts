@@ -1,4 +1,8 @@
-/** Reads exceptions that are JSON objects. */
+/**
+ * Reads exceptions that are JSON objects. Loggers name and order their keys differently, so a key's role follows from its words.
+ *
+ *     "throwable":{"className":"java.io.IOException","message":"full","stepArray":[{"className":"a.B","methodName":"c",…}],"cause":{…}}
+ */
 
 import { isCapitalized, isNamedAsException, isQualified } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
@@ -7,7 +11,7 @@ import { PEEK } from "./trace-line";
 import { FRAME, Frame, ROOT } from "./trace-model";
 import { unescapeLines } from "./unescape-lines";
 
-/** Keep in sync with traces/json-exceptions.ts. */
+/** Deeper values are ignored. */
 const MAX_DEPTH: usize = 64;
 const QUOTE: u32 = 0x22;
 
@@ -45,6 +49,7 @@ function isFramesKey(): bool {
   return keyEndsWith("trace") || keyEndsWith("stack") || keyEndsWith("frames") || keyEndsWith("steparray");
 }
 
+/** An open object or array. The strings are still escaped, and are empty until their key occurs. */
 @unmanaged
 class Container {
   start: usize;
@@ -56,10 +61,12 @@ class Container {
   methodEnd: usize;
   file: usize;
   fileEnd: usize;
+  /** Of several keys for the type or the message, the first with the highest rank wins. */
   typeRank: i32;
   messageRank: i32;
   hasFrames: bool;
   hasCode: bool;
+  /** Whether this or an enclosing container has a key such as `error`, `thrown` or `suppressed`. */
   isInError: bool;
   isThrown: bool;
   isSuppressed: bool;
@@ -110,6 +117,7 @@ class Container {
     } else if (isFramesKey() && startsWith(value, end, "   at ")) this.hasFrames = true;
   }
 
+  /** Python lists the innermost frame last. */
   offerFrame(entry: Container): void {
     if (entry.file == entry.fileEnd || (this.frame.exists && !endsWith(entry.file, entry.fileEnd, ".py"))) return;
     if (find(entry.type, entry.typeEnd, ".") != 0) {
@@ -118,10 +126,12 @@ class Container {
   }
 
   close(): void {
+    // Monolog writes the code and the position instead of frames.
     const hasPosition = this.hasCode && find(this.file, this.fileEnd, ".php:") != 0;
     if (this.typeRank == 0 || this.isSuppressed || !(this.hasFrames || this.isThrown || hasPosition)) return;
     const pathEnd = hasPosition ? findLast(this.file, this.fileEnd, ":") : this.file;
     if (isOwnPath(this.file, pathEnd)) this.frame.set(0, 0, this.file, pathEnd);
+    // The root cause is the object that starts last, because causes are nested or listed after their wrapper.
     if (this.start > rootStart) {
       ROOT.set(this.type, this.typeEnd, this.message, this.messageEnd);
       rootStart = this.start;

@@ -1,4 +1,10 @@
-/** Reads the tracebacks of Python on AWS Lambda. */
+/**
+ * Reads the tracebacks of Python on AWS Lambda, which prints the exception first, and indents with no-break spaces.
+ *
+ *     [ERROR] KeyError: 'currency'
+ *     Traceback (most recent call last):
+ *       File "/var/task/shop.py", line 2, in present
+ */
 
 import { isNamedAsException, thrownAt } from "./exception-lines";
 import { offerPythonFrame } from "./python-traceback";
@@ -24,6 +30,7 @@ export function readLambdaTraceback(title: TraceLine): bool {
   line.copy(title).previous();
   while (line.exists && findEnd(line.start, line.end, "[ERROR] ") == 0) line.previous();
   if (!line.exists || !thrownAt(findEnd(line.start, line.end, "[ERROR] "), line.end)) return false;
+  // An error of the runtime, such as `Runtime.ImportModuleError`, has no frames.
   if (!hasFrames && !isNamedAsException(PARSED.type, PARSED.typeEnd)) return false;
   takeCause();
   if (!wantsFrame) return true;

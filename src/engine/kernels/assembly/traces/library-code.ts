@@ -40,6 +40,7 @@ function contains(start: usize, end: usize, word: usize, length: u32): bool {
   return false;
 }
 
+/** Proxies and other generated classes have `$$` in their names. */
 export function isOwnMethod(at: usize, end: usize): bool {
   if (startsWithAny(LIBRARY_METHODS, at, end) || isDigit(byteAt(at))) return false;
   return find(at, end, ".") != 0 && find(at, end, "$$") == 0;

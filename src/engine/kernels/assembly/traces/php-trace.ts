@@ -1,4 +1,4 @@
-/** Reads PHP's stack traces, and those of Monolog's line format. */
+/** Reads PHP's stack traces, which start with the root cause, and those of Monolog's line format, which end with it. */
 
 import { customClassBefore, customClassIn } from "./custom-classes";
 import { afterName, headingOf, thrownAt } from "./exception-lines";
@@ -27,7 +27,10 @@ function entryOf(line: TraceLine): usize {
   return digitsEnd == number ? 0 : after(digitsEnd, line.end, " ");
 }
 
-/** Starts with the position that `beforePosition` has found, and moves `line` over the entries. */
+/**
+ * Starts with the position that `beforePosition` has found, and moves `line` over the entries. Each entry has the position of a call,
+ * so the function that contains a position is in the next entry.
+ */
 function offerFrames(line: TraceLine): void {
   for (let entry = entryOf(line); entry != 0; entry = entryOf(line.next())) {
     const colon = find(entry, line.end, ": ");
@@ -35,6 +38,7 @@ function offerFrames(line: TraceLine): void {
     const open = find(name, line.end, "(");
     if (isOwnPath(path, pathEnd)) {
       const nameEnd = open == 0 ? line.end : open;
+      // Since PHP 8.4, the name of a closure has its path and line.
       const closure = find(name, nameEnd, "{closure:");
       if (closure == 0) takeFrame(name, nameEnd, path, pathEnd);
       else takeFrame(closure + 1, closure + 8, path, pathEnd);
@@ -51,6 +55,7 @@ function thrownBeforePosition(start: usize, end: usize): bool {
   return start != 0 && thrownAt(start, beforePosition(start, end, " in "));
 }
 
+/** Without a message, the position directly follows the class. */
 function customClassOf(title: TraceLine): bool {
   const heading = PEEK.copy(title).previous();
   return customClassIn(heading.start, beforePosition(heading.start, heading.end, " in "), true) || customClassBefore(title);
@@ -83,6 +88,7 @@ export function readPhpTrace(title: TraceLine): bool {
   return true;
 }
 
+/** Reads `[object] (Type(code: 0): message at /app/Cart.php:12)`. Of several in one line, the last is the root cause. */
 export function isMonologObject(line: TraceLine): bool {
   let type = findEnd(line.start, line.end, "[object] (");
   for (let next = type; next != 0; next = findEnd(type, line.end, "[object] (")) type = next;

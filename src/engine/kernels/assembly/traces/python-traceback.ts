@@ -1,4 +1,4 @@
-/** Reads Python's tracebacks. */
+/** Reads Python's tracebacks, which start with the root cause, and print each exception after its frames. */
 
 import { isLetter } from "../ascii";
 import { isNamedAsException, isParsedType, thrownAt } from "./exception-lines";
@@ -7,6 +7,7 @@ import { after, afterDigits, byteAt, endsWith, find, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
 
+/** How the next exception relates to those so far, if one is expected. */
 const NOTHING = 0;
 const WRAPPER = 1;
 const MEMBER = 2;
@@ -19,6 +20,7 @@ let numberEnd: usize = 0;
 export function pythonPathEnd(line: TraceLine): usize {
   path = after(line.start, line.end, 'File "');
   if (path == 0) return 0;
+  // CSV doubles the quotes.
   path += usize(startsWith(path, line.end, '"'));
   const quote = find(path, line.end, '"');
   if (quote <= path) return 0;
@@ -56,6 +58,7 @@ export function readTraceback(frames: TraceLine): bool {
     hasTitle = hasTitle || endsWith(line.start, line.end, "Traceback (most recent call last):");
     if (hasLink || !isLink(line)) continue;
     hasLink = true;
+    // A cause that was never raised has no frames. A blank line separates it from the link.
     const cause = PEEK.copy(line).previous().previous();
     hasRoot = thrownAt(cause.start, cause.end) && isParsedType();
     if (hasRoot) takeCause();
@@ -69,10 +72,12 @@ export function readTraceback(frames: TraceLine): bool {
       if (next == NOTHING) break;
       frameIndent = line.indent;
     } else if (next == NOTHING) {
+      // `+-+-` precedes the first member of an exception group, and `+--` each of the others.
       if (startsWith(start, line.end, "+--")) break;
       if (isLink(line)) next = WRAPPER;
       else if (startsWith(start, line.end, "+-+-") && endsWith(ROOT.type, ROOT.typeEnd, "Group")) next = MEMBER;
     } else if ((frameIndent < 0 || line.indent <= frameIndent) && thrownAt(start, line.end)) {
+      // Lines of source code are indented further than their frame.
       const isName = isLetter(byteAt(start)) || byteAt(start) == 0x5f;
       if (!isNamedAsException(start, PARSED.typeEnd) && !(hasTitle && line.indent < frameIndent && isName)) continue;
       if (next == MEMBER || !hasRoot) takeCause();

@@ -1,6 +1,6 @@
 /**
- * Computes `_exception`, `_exception_message` and `_exception_signature`. The reference implementation is `src/engine/traces`, whose files
- * have the same names and explain the rules. A first pass lists the few records that may have a stack trace.
+ * Computes `_exception`, `_exception_message` and `_exception_signature`. This directory has a reader for each runtime, and
+ * docs/reference/parsing.md#exceptions summarizes the rules. A first pass lists the few records that may have a stack trace.
  */
 
 import { isDigit } from "../ascii";
@@ -22,8 +22,9 @@ import { RECOGNIZED, TraceLine } from "./trace-line";
 import { FRAME, ROOT, startTrace, takeCause } from "./trace-model";
 import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines";
 
-/** Keep in sync with traces/exception-values.ts. */
+/** A longer value is cut. Keep in sync with traces/exception-finder.ts. */
 const MAX_VALUE_BYTES: usize = 400;
+/** A JSON record may be a string in another one. */
 const MAX_ESCAPE_LEVELS = 2;
 const READERS = 10;
 /** The start of the text of a line whose wrapper does not parse. */
@@ -64,6 +65,7 @@ function read(reader: i32, line: TraceLine): bool {
   return reader == 8 ? readGinRecovery(line) : readLambdaTraceback(line);
 }
 
+/** Each reader runs at most once, so the time is linear. Of several traces, the first counts. */
 function findInLines(start: usize, end: usize, needsFrame: bool): bool {
   const line = RECOGNIZED;
   let tried = 0;
@@ -94,6 +96,7 @@ function findWithoutFrames(levels: i32, workspace: usize): bool {
   return false;
 }
 
+/** Printed frames are the best evidence, then JSON objects, and then a report without frames. */
 function findRootCause(text: u64, workspace: usize, needsFrame: bool): bool {
   let start = spanAddress(text);
   let end = start + spanLength(text);
@@ -110,7 +113,10 @@ function findRootCause(text: u64, workspace: usize, needsFrame: bool): bool {
   return findWithoutFrames(level + 1, target);
 }
 
-/** Appends a name with single backslashes, or a message as it is. It stops one byte after `limit`. */
+/**
+ * Appends a message as it is, or a name with single backslashes: Monolog doubles those of a namespace even where it writes real line
+ * breaks. It stops one byte after `limit`.
+ */
 function append(target: usize, limit: usize, start: usize, end: usize, isName: bool): usize {
   let top = target;
   for (let at = start; at < end && top <= limit; at++) {
@@ -120,6 +126,7 @@ function append(target: usize, limit: usize, start: usize, end: usize, isName: b
   return top;
 }
 
+/** Compilers number lambdas and anonymous classes, as in `lambda$main$0`, `<Load>b__1_0` and `main.func2`. An edit nearby renumbers them. */
 function precedesOrdinal(start: usize, at: usize): bool {
   if (endsWith(start, at, "$") || endsWith(start, at, "__") || endsWith(start, at, "|")) return true;
   return endsWith(start, at, ".func") || endsWith(start, at, "__DisplayClass");
@@ -144,6 +151,7 @@ function appendWord(target: usize, word: string): usize {
   return target + word.length;
 }
 
+/** Without a frame of the application, a general type such as `Error` needs its message to tell failures apart. */
 function writeSignature(target: usize): usize {
   const limit = target + MAX_VALUE_BYTES;
   let top = append(target, limit, ROOT.type, ROOT.typeEnd, true);

@@ -1,4 +1,4 @@
-/** Reads the backtraces of Ruby. */
+/** Reads the backtraces of Ruby, as the interpreter, `Logger`, Rails, Sinatra and Sidekiq print them. Causes come last. */
 
 import { isCapitalized, isIdentifierByte, isNamedAsException } from "./exception-lines";
 import { isOwnPath } from "./library-code";
@@ -32,6 +32,7 @@ function isConstantByte(byte: u32): bool {
   return isIdentifierByte(byte) || byte == COLON;
 }
 
+/** Reads `message (Type)`. */
 function trailingType(start: usize, end: usize): bool {
   if (!endsWith(start, end, ")")) return false;
   let type = end - 1;
@@ -48,6 +49,7 @@ function afterConstant(start: usize, end: usize): usize {
   }
 }
 
+/** Reads `Type (message):`, `Type: message` or `Type - message`, anywhere in a line. */
 function leadingType(start: usize, end: usize): bool {
   for (let type = start; type < end; type++) {
     if (!isUpper(byteAt(type)) || (type > start && isConstantByte(byteAt(type - 1)))) continue;
@@ -84,6 +86,7 @@ export function readBacktrace(frames: TraceLine): bool {
   if (hasRoot) takeCause();
   for (const line = CURSOR.copy(frames); line.exists; line.next()) {
     const isFrame = isRubyFrame(line);
+    // The interpreter adds the message to the first frame of each exception.
     const message = isFrame ? after(labelEnd + 1, line.end, ": ") : 0;
     if (isFrame ? message != 0 && trailingType(message, line.end) : causeIn(line.start, line.end)) {
       takeCause();
@@ -92,6 +95,7 @@ export function readBacktrace(frames: TraceLine): bool {
     if (!hasRoot) break;
     if (!isFrame || !wantsFrame) continue;
     const path = afterLast(line.start, pathEnd, 0x20);
+    // Rails abbreviates the path of a gem to `rack (3.0.8) lib/rack.rb`. A label may start with `block in`.
     if (isOwnPath(path, pathEnd) && !endsWith(line.start, path, ") ")) takeFrame(afterLast(label, labelEnd, 0x20), labelEnd, path, pathEnd);
   }
   return hasRoot;

@@ -1,4 +1,12 @@
-/** Reads Rust's panics, and the errors that anyhow prints with their causes. */
+/**
+ * Reads Rust's panics, and the errors that anyhow prints with their causes. Neither has a type, and the backtrace is optional.
+ *
+ *     thread 'main' panicked at src/main.rs:2:59:      Error: cannot start
+ *     index out of bounds
+ *     stack backtrace:                                 Caused by:
+ *        3: shop::cart::item                               0: cannot read the cart
+ *                  at ./src/main.rs:2:59                   1: No such file or directory
+ */
 
 import { isDigit } from "../ascii";
 import { after, afterDigits, byteAt, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
@@ -15,7 +23,7 @@ function afterHex(start: usize, end: usize): usize {
   return at;
 }
 
-/** Returns the address after the number of a frame or a cause, or 0. */
+/** Returns the address after the number of a frame or a cause, or 0. `RUST_BACKTRACE=full` adds the address of the code. */
 function afterNumber(line: TraceLine): usize {
   const digits = afterDigits(line.start, line.end);
   let at: usize = digits == line.start ? 0 : after(digits, line.end, ": ");
@@ -31,6 +39,7 @@ function isCrate(start: usize, end: usize, name: string): bool {
   return rest != 0 && (startsWith(rest, end, ":") || startsWith(rest, end, "["));
 }
 
+/** Without debug information, a frame has no path. */
 function isRuntimeSymbol(at: usize, end: usize): bool {
   if (startsWith(at, end, "<") || startsWith(at, end, "_")) return true;
   return isCrate(at, end, "std") || isCrate(at, end, "core") || isCrate(at, end, "alloc") || isCrate(at, end, "anyhow") || isCrate(at, end, "tokio");
@@ -40,6 +49,7 @@ function isOwnSource(at: usize, end: usize): bool {
   return find(at, end, ".rs:") != 0 && (find(at, end, "/rustc/") | find(at, end, "cargo/") | after(at, end, "library/")) == 0;
 }
 
+/** Omits closures and the hash of the build. */
 function functionEnd(symbol: usize, end: usize): usize {
   const closure = find(symbol, end, "::{");
   if (closure != 0) return closure;
@@ -66,6 +76,7 @@ export function isRustPanic(line: TraceLine): bool {
   return rest != 0 && (startsWith(rest, line.end, "'") || (find(rest, line.end, ".rs:") != 0 && endsWith(rest, line.end, ":")));
 }
 
+/** Before Rust 1.73, the message precedes the position: `panicked at 'no stock', src/main.rs:2:59`. */
 export function readRustPanic(heading: TraceLine): bool {
   const end = heading.end;
   const type = find(heading.start, end, "panicked at ");
@@ -93,6 +104,7 @@ function hasBacktrace(title: TraceLine): bool {
   return false;
 }
 
+/** A blank line precedes both lists. The causes are numbered if there are several, and the root cause is last. */
 export function readRustError(title: TraceLine): bool {
   const line = CURSOR.copy(title).previous();
   if (line.start < line.end || line.previous().start == line.end) return false;

@@ -76,6 +76,7 @@ export class TraceLine {
   }
 }
 
+/** The margin includes the bars of Python's exception groups and the arrow of loguru. */
 @inline
 function isMargin(byte: u32): bool {
   return byte == 0x20 || byte == 0x09 || byte == 0x7c || byte == 0x3e;

@@ -1,4 +1,7 @@
-/** What the readers have found. Unlike the reference implementation, they keep only the root cause and the first own frame. */
+/**
+ * What the readers have found: the innermost exception, and the first frame of the application's own code along the chain of its wrappers.
+ * A crash without a type has the runtime's word, such as `panic`. A message is only its first line.
+ */
 
 import { afterLast } from "./text";
 
@@ -23,7 +26,10 @@ export class Thrown {
   }
 }
 
-/** A function and the name of its file. Either may be empty. `owner` is a class that the text has apart from its method. */
+/**
+ * A function and the name of its file. Either may be empty. `owner` is a class that the text has apart from its method.
+ * The line number and the directory are omitted, because they change with each release.
+ */
 @unmanaged
 export class Frame {
   owner: usize;

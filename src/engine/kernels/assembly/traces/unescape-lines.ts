@@ -1,4 +1,4 @@
-/** Restores the lines of a stack trace that was written on one line. */
+/** Restores the lines of a stack trace that was written on one line, as in JSON, logfmt and syslog. */
 
 import { isDigit, isHex } from "../ascii";
 import { byteAt, endsWith, find, startsWith } from "./text";
@@ -8,6 +8,7 @@ const BACKSLASH: u32 = 0x5c;
 const NEWLINE: u32 = 0x0a;
 const RETURN: u32 = 0x0d;
 
+/** Tests for a crash on one line, or a JSON object within a string. */
 function hasQuotedTrace(at: usize, end: usize): bool {
   if ((find(at, end, "Exception in thread ") | find(at, end, "PHP Fatal error")) != 0) return true;
   if ((find(at, end, "\rTraceback (") | find(at, end, "\\rTraceback (")) != 0) return true;
@@ -21,6 +22,7 @@ export function mayHaveEscapedTrace(at: usize, end: usize): bool {
   return (find(at, end, "    at ") | find(at, end, "[object] (") | find(at, end, '"code":') | find(at, end, '"code\\":') | find(at, end, '"exc_type')) != 0;
 }
 
+/** Other quotes are part of a text, as in `File "shop.py"`. */
 function opensString(start: usize, quote: usize): bool {
   const at = quote > start && byteAt(quote - 1) == 0x20 ? quote - 1 : quote;
   const byte = at > start ? byteAt(at - 1) : 0;
@@ -55,10 +57,14 @@ function writeCodePoint(code: u32, target: usize): usize {
   return top;
 }
 
-/** Returns the end of the result, which is no longer than the text. It may overwrite 16 more bytes. */
+/**
+ * Decodes one level of backslash and rsyslog escapes, and puts each quoted value on lines of its own. AWS Lambda writes a carriage return
+ * for each line break, and .NET a space. Returns the end of the result, which is no longer than the text. It may overwrite 16 more bytes.
+ */
 export function unescapeLines(start: usize, end: usize, target: usize): usize {
   let top = target;
   let isInString = false;
+  // After a line break outside any string, quotes belong to the trace.
   let isBare = false;
   for (let at = start; at < end; ) {
     const bytes = v128.load(at);
