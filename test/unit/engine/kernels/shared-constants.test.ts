@@ -12,11 +12,11 @@ function constant(file: string, name: string): number {
 }
 
 test.each([
-  ["operators/line-splitter", "MAX_JOINED_LINE_BYTES", "join-texts", "MAX_LINE_BYTES"],
-  ["operators/line-splitter", "MAX_LOOKAHEAD_BYTES", "split-csv", "MAX_LOOKAHEAD_BYTES"],
-  ["operators/record-steps", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
-  ["operators/pick-steps", "ESCAPED", "records", "ESCAPED"],
-  ["operators/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
+  ["formats/steps/line-splitter", "MAX_JOINED_LINE_BYTES", "join-texts", "MAX_LINE_BYTES"],
+  ["formats/steps/line-splitter", "MAX_LOOKAHEAD_BYTES", "split-csv", "MAX_LOOKAHEAD_BYTES"],
+  ["formats/steps/record-steps", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
+  ["formats/steps/pick-steps", "ESCAPED", "records", "ESCAPED"],
+  ["formats/steps/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
   ["operators/group-lookup", "TABLE_BYTES", "distinct-keys", "TABLE_BYTES"],
   ["operators/dictionaries/key-memo", "SET_BITS", "key-memo", "SET_BITS"],
   ["formats/lines/record-shapes", "RECORD_START_BYTES", "record-shapes", "START_BYTES"],
