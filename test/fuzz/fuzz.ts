@@ -7,7 +7,6 @@
 import { RandomStream } from "../support/random-stream.js";
 import { GLOBS } from "./fuzz-globs.js";
 import { GZIP } from "./fuzz-gzip.js";
-import { INFLATE } from "./fuzz-inflate.js";
 import { LINES, RECORDS, TEMPLATES } from "./fuzz-lines.js";
 import { MESSAGES } from "./fuzz-messages.js";
 import { PARTIALS } from "./fuzz-partials.js";
@@ -36,7 +35,6 @@ export const TARGETS: readonly FuzzTarget[] = [
   PARTIALS,
   MESSAGES,
   GZIP,
-  INFLATE,
 ];
 
 export interface FuzzFailure {

@@ -23,7 +23,6 @@ export {
   type RowGroupCells,
   type TypedColumn,
 } from "../columns/columnar-file.js";
-export { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock, Inflater } from "../kernels/inflater.js";
 export { KernelError } from "../kernels/kernel-error.js";
 export { compileKernels, Kernels } from "../kernels/kernels.js";
 export { LOAD_SLACK_BYTES } from "../kernels/layout.js";

@@ -126,9 +126,6 @@ export interface KernelExports {
   fillKeyMemo(memo: number, prefix: number, column: number, groups: number, missedRows: number, missedIndexes: number, found: number, count: number): void;
   entryBytes(rows: number): number;
   composeEntries(locations: number, values: number, target: number, out: number, rows: number): void;
-  initInflateState(state: number): void;
-  resetInflateState(state: number): void;
-  inflate(state: number): number;
   takeInteger(lines: number, rows: number, delimiter: number, mayEnd: number, out: number): number;
   takeIntegerSlow(line: number, delimiter: number, mayEnd: number, out: number, row: number): number;
   parseDigitWord(digits: bigint): bigint;

@@ -42,9 +42,9 @@ export class Kernels {
     this.memory = memory;
   }
 
-  /** Creates an instance with new memory, or with `shared` memory that another thread allocated. */
-  static instantiate(module: WebAssembly.Module = compileKernels(), shared?: WebAssembly.Memory): Kernels {
-    const memory = new LinearMemory(shared);
+  /** Creates an instance with new memory. */
+  static instantiate(module: WebAssembly.Module = compileKernels()): Kernels {
+    const memory = new LinearMemory();
     const env = {
       memory: memory.memory,
       loadPage: (index: number) => kernels.windowHost?.loadPage(index),

@@ -170,16 +170,6 @@ export const TIME_LAYOUT = {
   any: 8,
 } as const;
 
-/** `InflateState` in assembly/inflate-state.ts. The size includes the tables that follow it. */
-export const INFLATE_STATE = {
-  input: 12,
-  inputEnd: 16,
-  output: 20,
-  outputLimit: 24,
-  windowStart: 28,
-  sizeBytes: 10_432,
-} as const;
-
 /**
  * Offsets and markers in the keys of assembly/list-entries.ts. A key has the sort key (16 digits), the file, the
  * offset, a NULL marker and the value.

@@ -4,9 +4,9 @@ import { type Encoding, type EncodingStep, stepsOf } from "../../job/manifest.js
 import { linesOfCarriageReturns } from "./carriage-returns.js";
 import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
-import { gunzip, gunzipPrefix } from "./gunzip.js";
+import { gunzip, gunzipPrefix, gunzipReusing } from "./gunzip.js";
 import { jsonLines } from "./json-converter.js";
-import { FastDecoderError, type Parts, type SeekableBytes, UnsupportedDataError } from "./parts.js";
+import { type Parts, type SeekableBytes, UnsupportedDataError } from "./parts.js";
 import { utf8Of } from "./utf16.js";
 import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js";
 
@@ -15,8 +15,6 @@ export interface DecodingOptions {
   readonly isBeingWritten: boolean;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
-  /** Reads the bytes again from their start. It allows the use of faster decoders, because their failure is then harmless. */
-  readonly reread?: (() => Parts) | undefined;
   /** Whether the consumer is done with each part before it asks for the next, which saves a copy. */
   readonly reusesParts?: boolean;
   /** The same bytes, for Parquet, which is read from its footer. */
@@ -26,13 +24,12 @@ export interface DecodingOptions {
 }
 
 const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptions) => Parts>> = {
-  gzip: gunzip,
+  gzip: (parts, { reusesParts }) => (reusesParts === true ? gunzipReusing(parts) : gunzip(parts)),
   "gzip-prefix": gunzipPrefix,
-  bzip2: (parts, options) => preferProgram("bzip2", parts, bunzip2, options),
-  xz: (parts, options) =>
-    withinMemory(parts, (input) => preferProgram("xz", input, unxz, options), xzWindowBytes, options.memoryBytes),
-  zstd: (parts, options) =>
-    withinMemory(parts, (input) => unzstd(input, options), zstdWindowBytes, options.memoryBytes),
+  bzip2: bunzip2,
+  xz: (parts, { memoryBytes }) => withinMemory(parts, unxz, xzWindowBytes, memoryBytes),
+  zstd: (parts, { memoryBytes, reusesParts }) =>
+    withinMemory(parts, (input) => unzstd(input, reusesParts), zstdWindowBytes, memoryBytes),
   age: decryptAge,
   "utf-16le": (parts) => utf8Of("utf-16le", parts),
   "utf-16be": (parts) => utf8Of("utf-16be", parts),
@@ -49,26 +46,7 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
  * Throws a {@link DecodingError} for corrupt or truncated data and for decompression bombs. Errors from `bytes` pass
  * through.
  */
-export async function* decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
-  let doneBytes = 0;
-  try {
-    for await (const part of decodeSteps(encoding, bytes, options)) {
-      doneBytes += part.length;
-      yield part;
-    }
-  } catch (error) {
-    const { reread } = options;
-    if (reread === undefined || !(error instanceof DecodingError && error.cause instanceof FastDecoderError))
-      throw error;
-    // The bundled decoder either reports what is wrong with the file, or continues where the faster one stopped.
-    for await (const part of decodeSteps(encoding, reread(), { ...options, reread: undefined })) {
-      if (part.length > doneBytes) yield part.subarray(doneBytes);
-      doneBytes = Math.max(0, doneBytes - part.length);
-    }
-  }
-}
-
-function decodeSteps(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
+export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
   const steps = stepsOf(encoding);
   // A constant column alone expands far more than its file does.
   let inputBytes = options.keys === undefined ? 0 : (options.stored?.size ?? 0);
@@ -113,17 +91,6 @@ function decodeSteps(encoding: Encoding, bytes: Parts, options: DecodingOptions)
   return steps.reduce(decode, source());
 }
 
-async function* preferProgram(
-  format: "xz" | "bzip2",
-  parts: Parts,
-  bundled: (parts: Parts) => Parts,
-  options: DecodingOptions,
-): Parts {
-  if (options.reread === undefined) yield* bundled(parts);
-  else
-    yield* (await import("./installed-program.js")).decompressWithProgram(format, parts, bundled, options.memoryBytes);
-}
-
 // These libraries are loaded on demand: they are large, and loading dominates the time of a short query.
 async function* unxz(parts: Parts): Parts {
   yield* (await import("./unxz.js")).unxz(parts);
@@ -142,9 +109,6 @@ async function* decryptAge(parts: Parts): Parts {
   yield* (await import("./age.js")).decryptAge(parts);
 }
 
-async function* unzstd(parts: Parts, { reread, memoryBytes, reusesParts }: DecodingOptions): Parts {
-  const { nativeUnzstd, nativeZstd } = await import("./native-unzstd.js");
-  const native = reread === undefined ? undefined : nativeZstd();
-  if (native === undefined) yield* (await import("./unzstd.js")).unzstd(parts, reusesParts);
-  else yield* nativeUnzstd(native, parts, memoryBytes);
+async function* unzstd(parts: Parts, reusesParts?: boolean): Parts {
+  yield* (await import("./unzstd.js")).unzstd(parts, reusesParts);
 }

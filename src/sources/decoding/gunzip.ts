@@ -2,17 +2,19 @@
 
 import { createGunzip, type Gunzip } from "node:zlib";
 import { messageOf } from "../../base/message-of.js";
+import { releaseBuffer } from "../../runtime/release-buffer.js";
 import { type Parts, UNEXPECTED_END } from "./parts.js";
 
-const BLOCK_BYTES = 256 * 1024;
+/** Each chunk of output is a round trip to another thread. */
+const CHUNK_BYTES = 1024 * 1024;
 const FIRST_MAGIC_BYTE = 0x1f;
 const NEWLINE = 0x0a;
 /** Limits the memory for text without line breaks. */
-const MAX_HELD_PARTS = 256;
+const MAX_HELD_PARTS = 64;
 
 /** One run of members. A write completes only when its output has been read, so memory stays bounded. */
 class Members {
-  readonly stream: Gunzip = createGunzip({ chunkSize: BLOCK_BYTES });
+  readonly stream: Gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
   #failure: Error | undefined;
   #wake = (): void => undefined;
 
@@ -71,6 +73,15 @@ export async function* gunzip(parts: Parts): Parts {
     if (members !== undefined) yield* members.outputOf((done) => last?.once("end", done).end());
   } finally {
     members?.stream.destroy();
+  }
+}
+
+/** Like {@link gunzip}, but each part is valid only until the next. Freeing the chunks at once saves a third of zlib's CPU time. */
+export async function* gunzipReusing(parts: Parts): Parts {
+  for await (const part of gunzip(parts)) {
+    const endsChunk = part.buffer.byteLength === CHUNK_BYTES && part.byteOffset + part.length === CHUNK_BYTES;
+    yield part;
+    if (endsChunk) releaseBuffer(new Uint8Array(part.buffer));
   }
 }
 

@@ -21,9 +21,6 @@ export class UnsupportedDataError extends Error {}
 /** Valid data that needs more memory than the query may use. The message completes a sentence that starts with the file name. */
 export class MemoryLimitError extends Error {}
 
-/** An installed program or Node's zstd decoder failed. The data may still be valid. */
-export class FastDecoderError extends Error {}
-
 /** Encrypted data without a usable key. The message completes a sentence, and says what to do. */
 export class MissingKeyError extends Error {}
 

@@ -5,25 +5,19 @@
 
 import { closeSync, fstatSync, openSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
-import { copyInto } from "../../base/copy-into.js";
-import { compileKernels, Inflater, Kernels } from "../../engine/front/bytes.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { ByteWindow, FrameTable } from "../../ports/executor.js";
 import { contentReader } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
-import { DecodingError, serializeError } from "../decoding/decoding-error.js";
-import { ExpansionGuard } from "../decoding/expansion-guard.js";
-import { nativeZstd } from "../decoding/native-unzstd.js";
+import { serializeError } from "../decoding/decoding-error.js";
 import { PART_BYTES, type Parts, partsFrom, partsOf, type SeekableBytes } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
 import { FrameReader } from "../kept/frame-reader.js";
 import { loadZstd } from "../kept/zstd-codec.js";
 import type { RemoteObject } from "../model/object-url.js";
 import { isBeingWritten } from "../model/quiet-time.js";
-import { FetchError } from "../objects/fetch-error.js";
 import { ObjectReader, type Piece } from "../objects/object-reader.js";
-import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
-import { type BlockSink, GzipMembers } from "./gzip-members.js";
+import { RingWriter, type SharedRing } from "./block-ring.js";
 
 export interface DecoderStart {
   readonly path: string;
@@ -41,14 +35,6 @@ export interface DecoderStart {
   readonly remote?: { readonly object: RemoteObject; readonly known: readonly Piece[] } | undefined;
 }
 
-/** Instantiated in the shared memory of the ring, which all files of this thread use. */
-let kernels: Kernels | undefined;
-
-const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
-
-/** {@link BLOCKS} blocks of this size fit in the shared memory. */
-const BLOCK_BYTES = 256 * 1024;
-
 const WARM_UP_BYTES = 4 * 1024 * 1024;
 /** Whether the first file has been requested, which ends the warm-up. */
 let hasWork = false;
@@ -60,8 +46,7 @@ async function decode(start: DecoderStart): Promise<void> {
   try {
     if (start.frames !== undefined) await loadZstd();
     input = openInput(start);
-    if (start.encoding === "gzip") inflate(input.read, start, writer);
-    else await decodeAny(input, start, writer);
+    for await (const text of textOf(input, start)) writer.write(text);
     writer.end();
   } catch (error) {
     writer.fail(serializeError(error));
@@ -84,33 +69,6 @@ function openInput({ path, within, remote, frames }: DecoderStart): Input {
   return { read: contentReader(descriptor, within?.key), descriptor, close: () => closeSync(descriptor) };
 }
 
-/** The common case: the kernel inflates directly into the memory that the other thread reads. */
-function inflate(readAt: ReadAt, { ring, within = WHOLE }: DecoderStart, writer: RingWriter): void {
-  const memory = new Uint8Array(ring.memory.buffer);
-  const guard = new ExpansionGuard();
-  const sink: BlockSink = {
-    waitForSpace: () => writer.waitForSpace(),
-    take: (block, check) => {
-      guard.check(memory.subarray(block.start, block.start + block.bytes), position - within.start);
-      writer.take(block, check);
-    },
-  };
-  let position = within.start;
-  const read = (target: Uint8Array): number => {
-    const count = readAt(target.subarray(0, within.end - position), position);
-    position += count;
-    return count;
-  };
-  kernels ??= Kernels.instantiate(compileKernels(), ring.memory);
-  kernels.memory.releaseAll();
-  const inflater = new Inflater(kernels);
-  try {
-    new GzipMembers(inflater, read, sink).run();
-  } catch (error) {
-    throw error instanceof FetchError ? error : new DecodingError("gzip", error);
-  }
-}
-
 /** Returns undefined for a kept log, whose size is not known here. */
 function seekable(read: ReadAt, descriptor: number | undefined, task: DecoderStart): SeekableBytes | undefined {
   const fileSize = descriptor === undefined ? task.remote?.object.size : fstatSync(descriptor).size;
@@ -119,36 +77,23 @@ function seekable(read: ReadAt, descriptor: number | undefined, task: DecoderSta
   return { read: (target, position) => read(target, start + position), size: end - start };
 }
 
-async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer: RingWriter): Promise<void> {
-  const { encoding, within, ring, memoryBytes } = task;
-  // The blocks overwrite the kernels' data.
-  kernels = undefined;
+/** Each part is valid until the next. */
+function textOf({ read, descriptor }: Input, task: DecoderStart): Parts {
+  const { encoding, within, memoryBytes, keys } = task;
   const mtimeMs = descriptor === undefined ? 0 : fstatSync(descriptor).mtimeMs;
   const stored = seekable(read, descriptor, task);
-  const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes, stored, keys: task.keys };
-  let blocks = 0;
-  // The bundled zstd decoder copies each part at once, and new memory would cost it a page fault for every 4 KiB.
-  const reused = encoding === "zstd" && nativeZstd() === undefined ? Buffer.allocUnsafe(PART_BYTES) : undefined;
-  const reread = (): Parts => partsFrom(read, within, reused);
-  for await (const text of decodedText(encoding, reread(), { ...options, reread, reusesParts: true })) {
-    for (let at = 0; at < text.length; at += BLOCK_BYTES) {
-      const part = text.subarray(at, at + BLOCK_BYTES);
-      writer.waitForSpace();
-      const start = (blocks % BLOCKS) * BLOCK_BYTES;
-      blocks += 1;
-      copyInto(new Uint8Array(ring.memory.buffer, start, part.length), part);
-      writer.take({ start, bytes: part.length });
-    }
-  }
+  const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes, stored, keys, reusesParts: true };
+  // These decoders are done with a part when they ask for the next, and new memory would cost a page fault for every 4 KiB.
+  const reused = encoding === "zstd" || encoding === "gzip" ? Buffer.allocUnsafe(PART_BYTES) : undefined;
+  return decodedText(encoding, partsFrom(read, within, reused), options);
 }
 
 /** Runs the decoder on the start of a file, so that V8 has optimized it when the query has been planned. */
 async function warmUp(path: string): Promise<void> {
   const descriptor = openSync(path, "r");
   try {
-    const reread = (): Parts => partsOf(descriptor);
     let bytes = 0;
-    for await (const text of decodedText("zstd", reread(), { isBeingWritten: true, reread, reusesParts: true })) {
+    for await (const text of decodedText("zstd", partsOf(descriptor), { isBeingWritten: true, reusesParts: true })) {
       bytes += text.length;
       if (hasWork || bytes >= WARM_UP_BYTES) return;
     }

@@ -7,7 +7,7 @@ import { Worker } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
 import { builtFile } from "../../base/package-root.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
-import { type Encoding, stepsOf } from "../../job/manifest.js";
+import type { Encoding } from "../../job/manifest.js";
 import type { Locator } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { takePrestarted } from "../../runtime/prestarted-threads.js";
@@ -82,7 +82,6 @@ export class EncodedReader implements ByteReader {
   readonly #name: string;
   readonly #decoder: Decoder;
   readonly #ring: RingReader;
-  readonly #mayRunProgram: boolean;
   #position = 0;
   #isAtEnd = false;
 
@@ -94,8 +93,7 @@ export class EncodedReader implements ByteReader {
     const { ring, worker } = this.#decoder;
     const start: DecoderStart = { path, encoding, ring, within, memoryBytes, remote, frames, keys };
     this.#name = name;
-    this.#mayRunProgram = stepsOf(encoding).some((step) => step === "xz" || step === "bzip2");
-    this.#ring = new RingReader(ring, encoding === "gzip");
+    this.#ring = new RingReader(ring);
     worker.postMessage(start);
   }
 
@@ -115,13 +113,8 @@ export class EncodedReader implements ByteReader {
   }
 
   close(): void {
-    const { worker } = this.#decoder;
     if (this.#isAtEnd) keepIdle(this.#decoder);
-    else if (this.#mayRunProgram) {
-      // Only the thread can reap its child process, so it gets time to do that.
-      this.#ring.abandon();
-      setTimeout(() => void worker.terminate(), IDLE_MS).unref();
-    } else void worker.terminate();
+    else void this.#decoder.worker.terminate();
     this.#isAtEnd = false;
   }
 }

@@ -1,6 +1,16 @@
-import { constants, crc32, gunzipSync, gzipSync } from "node:zlib";
+import { crc32, gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { gunzipInKernel } from "./gunzip-in-kernel.js";
+import { decodedText } from "../../../src/sources/decoding/decoded-text.js";
+import { readPrefix } from "../../../src/sources/decoding/parts.js";
+
+/** Decompresses a file that is read in parts of `readBytes`. */
+async function gunzip(file: Buffer, readBytes = file.length): Promise<Buffer> {
+  async function* parts(): AsyncGenerator<Buffer> {
+    for (let at = 0; at < file.length; at += readBytes) yield file.subarray(at, at + readBytes);
+  }
+  const text = decodedText("gzip", parts(), { isBeingWritten: false });
+  return Buffer.from((await readPrefix(text, Number.POSITIVE_INFINITY)).bytes);
+}
 
 const TEXT = "one\ntwo\nthree\n";
 const MEMBER = gzipSync(TEXT);
@@ -25,17 +35,17 @@ function memberWith(flags: number, headerCrc?: number): Buffer {
 describe("members of a gzip file", () => {
   it.each([0, FLAG.text, FLAG.extra, FLAG.name, FLAG.comment, FLAG.headerCrc, 31])(
     "may have headers with the flags %d",
-    (flags) => {
+    async (flags) => {
       const file = memberWith(flags);
       for (const readBytes of [1, file.length]) {
-        expect(gunzipInKernel(file, readBytes).toString()).toBe(gunzipSync(file).toString());
+        expect((await gunzip(file, readBytes)).toString()).toBe(gunzipSync(file).toString());
       }
     },
   );
 
-  it("may have a long name", () => {
+  it("may have a long name", async () => {
     const file = Buffer.concat([memberWith(FLAG.name).subarray(0, 10), Buffer.alloc(600_000, "x"), Buffer.of(0), DATA]);
-    expect(gunzipInKernel(file).toString()).toBe(TEXT);
+    expect((await gunzip(file)).toString()).toBe(TEXT);
   });
 
   it.each([
@@ -44,18 +54,17 @@ describe("members of a gzip file", () => {
     ["empty members", Buffer.concat([MEMBER, gzipSync(""), gzipSync(""), MEMBER]), TEXT + TEXT],
     ["zeros", Buffer.concat([MEMBER, Buffer.alloc(100)]), TEXT],
     ["zeros and trailing data", Buffer.concat([MEMBER, Buffer.from("\0more")]), TEXT],
+    ["zeros and another member", Buffer.concat([MEMBER, Buffer.alloc(100), MEMBER]), TEXT + TEXT],
     ["thirty members", Buffer.concat(Array.from({ length: 30 }, () => MEMBER)), TEXT.repeat(30)],
-  ])("may be followed by %s", (_name, file, text) => {
+  ])("may be followed by %s", async (_name, file, text) => {
     for (const readBytes of [1, MEMBER.length, file.length]) {
-      expect(gunzipInKernel(file, readBytes).toString()).toBe(text);
+      expect((await gunzip(file, readBytes)).toString()).toBe(text);
     }
   });
 
-  it("may have a stored block after a compressed one, wherever a read ends", () => {
-    const text = Buffer.alloc(18_447, Buffer.from([0, 0, 144, 2, 5, 144, 9, 156, 180, 21, 168]));
-    const file = gzipSync(text, { level: 1, memLevel: 1, windowBits: 9, strategy: constants.Z_HUFFMAN_ONLY });
-    for (let readBytes = 1; readBytes < 60; readBytes += 1) {
-      expect(gunzipInKernel(file, readBytes).equals(text)).toBe(true);
+  it("are rejected if the file is truncated at any position", async () => {
+    for (let end = 1; end < MEMBER.length; end += 1) {
+      await expect(gunzip(MEMBER.subarray(0, end))).rejects.toThrow("unexpected end of file");
     }
   });
 
@@ -76,8 +85,8 @@ describe("members of a gzip file", () => {
     ["unexpected end of file", "a header that is cut off behind", Buffer.concat([MEMBER, MEMBER.subarray(0, 5)])],
     ["unexpected end of file", "one byte behind that is no zero", Buffer.concat([MEMBER, Buffer.from("m")])],
     ["unexpected end of file", "another method at the end of the file", changed(MEMBER, 2).subarray(0, 3)],
-  ])("are rejected with: %s, for %s", (message, _name, file) => {
+  ])("are rejected with: %s, for %s", async (message, _name, file) => {
     expect(() => gunzipSync(file)).toThrow(message);
-    for (const readBytes of [1, file.length]) expect(() => gunzipInKernel(file, readBytes)).toThrow(message);
+    for (const readBytes of [1, file.length]) await expect(gunzip(file, readBytes)).rejects.toThrow(message);
   });
 });

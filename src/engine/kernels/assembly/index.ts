@@ -50,7 +50,6 @@ export {
   scatterGroups,
 } from "./key-memo";
 export * from "./list-entries";
-export { resetInflateState, inflate, initInflateState } from "./inflate";
 export * from "./integers";
 export {
   copyRecords,
