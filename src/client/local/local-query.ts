@@ -5,6 +5,7 @@ import { sqlString } from "../../base/sql-text.js";
 import { areRowsWritable } from "../../engine/front/execution.js";
 import { unifyTypes } from "../../engine/front/formats.js";
 import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/sql.js";
+import { mayHaveRows } from "../../engine/plan-ranges.js";
 import { LocalPool } from "../../executor/local-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
 import { extentOf } from "../../job/extent.js";
@@ -48,6 +49,8 @@ interface Attempt extends QueryInputs {
   readonly nowMs: number;
   readonly lookups: LookupTables;
   readonly missing: MissingInputs;
+  /** Files of a type that cannot be read. They are missing unless a condition on `_file` rules them out. */
+  readonly unsupported: readonly InputError[];
   readonly notes: readonly Note[];
   /** Created by the first pass over these inputs. */
   planner?: LocalPlanner | undefined;
@@ -150,15 +153,23 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const nowMs = processClock.wallMs();
   const { missing = new MissingInputs(options.allowIncomplete ?? false) } = options;
   const sampling = { format, threads, extent: extentOf(options), findsDoubts: mayReportDoubts(options) };
+  const unsupported: InputError[] = [];
+  const onUnreadable = (error: unknown, path: string): void => {
+    if (error instanceof InputError && error.code === "unsupported" && /\b_file\b/i.test(sql)) unsupported.push(error);
+    else missing.add(error, path);
+  };
   const inspected: QueryInputs =
     options.inputs === undefined
-      ? await inspectQuery(options, { onUnreadable: missing.add, ...sampling })
+      ? await inspectQuery(options, { onUnreadable, ...sampling })
       : { inputs: options.inputs, sources: undefined };
   const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
+  // A condition on one side of a join says nothing about the files of the other.
+  if (inputs.length === 0 || sources !== undefined || tablesOfQuery(sql).length > 0)
+    for (const error of unsupported.splice(0)) missing.add(error, error.path);
   missing.check(inputs);
   const lookups = await readLookups(queriesOf(options), tablesOfQuery(sql), inspected, format);
-  return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };
+  return { nowMs, inputs, sources, lookups, missing, unsupported, notes: noteOnSkipped(skipped) };
 }
 
 async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: LocalPool): Promise<Pass> {
@@ -185,6 +196,8 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   planner.ruledOut = ruledOut;
   pool.output = directOutput(options, planner);
   const { map, part } = planner.compile(options);
+  for (const error of attempt.unsupported)
+    if (part !== undefined || mayHaveRows(map, { _file: displayName(error.path) })) missing.add(error, error.path);
   const stdin = inputs.some(({ path, locator }) => path === STDIN && locator.kind === STDIN_LOCATOR.kind)
     ? openStdin(0)
     : undefined;

@@ -29,6 +29,7 @@ export class MissingInputs {
     // An error from another thread keeps its name but loses its class.
     const reason = error instanceof Error && error.name === "InputError" ? error : asInputError(error, path);
     if (!this.#isAllowed || reason.name !== "InputError") throw reason;
+    if (this.#errors.get(path) === reason) return;
     this.#errors.set(path, reason);
     const size = sizeOf(path);
     if (size === undefined) this.#isSizeUnknown = true;

@@ -26,6 +26,9 @@ const FIRST_RECORDED_MS = Date.UTC(1980, 0, 3);
 /** The members that mark the documents of Microsoft Office and of OpenDocument. */
 const DOCUMENT_MARKERS = ["[Content_Types].xml", "mimetype"];
 
+/** The method with which Windows Explorer compresses files of more than 2 GB. */
+const DEFLATE64 = 9;
+
 /** Starts each entry of the central directory. */
 const ENTRY_SIGNATURE = Buffer.from("PK\x01\x02", "latin1");
 
@@ -55,7 +58,7 @@ function unwrapEntryCount(zip: ZipFile, read: ReadAt): void {
   if (next.equals(ENTRY_SIGNATURE)) zip.entryCount += 2 ** 16;
 }
 
-/** Returns the regular files. Throws an {@link InputError} if any cannot be extracted. */
+/** Returns the regular files. Throws an {@link InputError} if the archive is encrypted or a document. */
 async function filesOf(zip: ZipFile, { path, size, read }: OpenFile): Promise<readonly Entry[]> {
   const refusal = (problem: string): InputError => new InputError("unsupported", path, `"${path}" ${problem}.`);
   const files: Entry[] = [];
@@ -67,8 +70,6 @@ async function filesOf(zip: ZipFile, { path, size, read }: OpenFile): Promise<re
     if (name.endsWith("/") || ((entry.externalFileAttributes >>> 16) & TYPE_BITS) === SYMLINK) continue;
     if (DOCUMENT_MARKERS.includes(name)) throw refusal("is a spreadsheet or another document. Save it as CSV");
     if (entry.isEncrypted()) throw refusal("is an encrypted ZIP archive. Extract it with its password first");
-    if (!entry.canDecodeFileData())
-      throw refusal(`has "${name}" in the unsupported ZIP method ${entry.compressionMethod}. Extract it first`);
     storedBytes += entry.compressedSize;
     if (storedBytes > size) throw new ExpansionError("has members that overlap");
     files.push(entry);
@@ -85,6 +86,11 @@ async function* contentOf(archive: OpenFile, members: ArchiveMember[]): AsyncGen
   let [end, storedBytes] = [0, 0];
   for (const entry of await filesOf(zip, archive)) {
     const [name, start] = [uniqueName(nameOf(entry), names), end];
+    if (!entry.canDecodeFileData()) {
+      const method = entry.compressionMethod === DEFLATE64 ? "Deflate64" : `ZIP method ${entry.compressionMethod}`;
+      members.push({ name, start, end, unsupportedType: `compressed with ${method}` });
+      continue;
+    }
     let checksum = 0;
     storedBytes += entry.compressedSize;
     for await (const part of (await zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {

@@ -10,6 +10,8 @@ export interface ArchiveMember {
   /** The member's offsets in the archive. */
   readonly start: number;
   readonly end: number;
+  /** Set if the content could not be extracted, as in "compressed with Deflate64". The member is then empty. */
+  readonly unsupportedType?: string;
 }
 
 /** Reads from a position in the archive. Returns the number of bytes read. */

@@ -1,6 +1,6 @@
 /** The local file system as a source. Unlike in a node's directory, a pattern that matches nothing is an error. */
 
-import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { devNull, tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { isUnnamedMetadata } from "../../base/container-metadata.js";
@@ -9,6 +9,7 @@ import { orElse } from "../../base/or-else.js";
 import { NO_ZONE } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { platform } from "../../runtime/platform.js";
+import { fileAbove, MemberPatterns } from "../archives/member-patterns.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
 import { FileVersions, versionWith } from "../files/file-version.js";
 import { CHECKED_BYTES } from "../files/fingerprint.js";
@@ -60,6 +61,7 @@ export function rememberFormats(): void {
 
 export class FileSource implements Source<InputFile> {
   readonly #options: SamplingOptions;
+  readonly #patterns = new MemberPatterns();
 
   constructor(options: SamplingOptions) {
     this.#options = options;
@@ -67,8 +69,11 @@ export class FileSource implements Source<InputFile> {
 
   async list(pattern: string): Promise<Listing> {
     const limits = confinement();
-    if (limits === undefined || limits.files.includes(pattern)) return await listPattern(pattern);
-    return await listWithin(limits, pattern);
+    if (limits !== undefined && !limits.files.includes(pattern)) return await listWithin(limits, pattern);
+    const path = platform.withSlashes(pattern);
+    const archive = existsSync(path) ? undefined : fileAbove(path);
+    this.#patterns.add(path, archive);
+    return await listPattern(archive ?? pattern);
   }
 
   async locateMember({ locator }: InputFile): Promise<InputFile["locator"]> {
@@ -95,7 +100,7 @@ export class FileSource implements Source<InputFile> {
         return openArchive(localArchive(path, descriptor, path), tmpdir());
       };
       const defersDetection = this.#options.defersDetection === true && snapshot.size <= MAX_DEFERRED_FILES;
-      return await describeFile(path, descriptor, {
+      const found = await describeFile(path, descriptor, {
         format,
         isTable,
         findsDoubts,
@@ -105,7 +110,9 @@ export class FileSource implements Source<InputFile> {
         realPath: path,
         location: resolve(path),
         openArchive: open,
+        isSelected: this.#patterns.selectionOf(path),
       });
+      return [...found, ...this.#patterns.unmatched(path, found)];
     } finally {
       closeSync(descriptor);
     }

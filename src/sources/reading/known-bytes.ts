@@ -89,6 +89,12 @@ export const isArchive = (head: Uint8Array): boolean => isTar(head) || isZip(hea
 const knownTypeOf = (head: Uint8Array): FileType | undefined =>
   UNSUPPORTED.find(({ magic }) => startsWith(head, magic)) ?? decodedTypeOf(head);
 
+/** Names the type of a log that cannot be read from an archive, as in "a Windows event log". */
+export const unsupportedTypeOf = (head: Uint8Array): string | undefined =>
+  startsWith(head, JOURNAL_MAGIC)
+    ? "a systemd journal"
+    : UNSUPPORTED.find(({ magic }) => startsWith(head, magic))?.title;
+
 /** Whether bytes must be decoded or extracted, or are of a type that is rejected. Needs the first 512 bytes. */
 export const isEncoded = (head: Uint8Array): boolean => knownTypeOf(head) !== undefined || isArchive(head);
 

@@ -4,6 +4,7 @@ import { isContainerMetadata } from "../../base/container-metadata.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
 import { isTablePath, unrotatedPath } from "../../base/rotated-names.js";
+import { shellWord } from "../../base/shell-word.js";
 import {
   doubtsOf,
   type FormatSample,
@@ -26,7 +27,7 @@ import { endOfLastLine, type ReadAt, readerAt, readerOfBytes, readInto } from ".
 import { InputError } from "../model/input-error.js";
 import type { DeferredDetection, FileOrigin, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
-import { isBinary, isParquet } from "../reading/known-bytes.js";
+import { isBinary, isParquet, unsupportedTypeOf } from "../reading/known-bytes.js";
 import { fileLocator, withReader } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
 import {
@@ -59,6 +60,8 @@ export interface DescribeOptions {
   readonly headBuffer?: Buffer;
   /** Called if the file is an archive. The archive must stay open while its members are read. */
   readonly openArchive: () => Promise<OpenArchive>;
+  /** Tests the path of each member of an archive. By default, all are read. */
+  readonly isSelected?: ((path: string) => boolean) | undefined;
 }
 
 /** The size of a compressed file whose last line is worth reading for its zone. Decoding it takes about a tenth of a second. */
@@ -208,6 +211,9 @@ function detectOrDefer(
   };
 }
 
+/** These are ZIP archives, but of code. */
+const PROGRAM_PACKAGE = /\.(?:jar|war|ear|whl|egg|nupkg|apk)$/i;
+
 async function describeMembers(
   archive: LogFile,
   options: DescribeOptions,
@@ -217,8 +223,8 @@ async function describeMembers(
   const binaries: string[] = [];
   for (const entry of open.members) {
     const { name, start, end, mtimeMs = archive.mtimeMs } = entry;
-    if (isContainerMetadata(name)) continue;
     const path = `${archive.path}/${name}`;
+    if (isContainerMetadata(name) || options.isSelected?.(path) === false) continue;
     const stored = {
       read: readerAt(open.descriptor, start, open.key),
       locator: memberLocator(open, entry),
@@ -227,7 +233,10 @@ async function describeMembers(
     // The time of a ZIP member is usually local, and has no zone.
     const evidence = open.kind === "tar" ? { times: { mtimeMs } } : undefined;
     const member = { ...archive, ...stored, path, versionPath: archive.path, size: end - start, mtimeMs, evidence };
-    if (isBinary(headOf(member))) binaries.push(name);
+    const head = headOf(member);
+    const type = entry.unsupportedType ?? unsupportedTypeOf(head);
+    if (isBinary(head) || PROGRAM_PACKAGE.test(name)) binaries.push(name);
+    else if (type !== undefined) members.push({ member, log: unsupportedMember(path, type, archive.path) });
     else members.push({ member, log: await describeMember(member, archive.path, options) });
   }
   const zones = zonesOfMembers(members.flatMap(({ log }) => (log instanceof InputError ? [] : log)));
@@ -252,8 +261,13 @@ async function describeMember(
   const { path } = member;
   const whole = { ...options, excludesPartialLine: false, defersDetection: false };
   const log = await describeLog(member, headOf(member), whole).catch(keepInputError);
-  const nested = `"${path}" is an archive in an archive. Extract "${archivePath}" first.`;
-  return log === "archive" ? new InputError("unsupported", path, nested) : log;
+  return log === "archive" ? unsupportedMember(path, "an archive in an archive", archivePath) : log;
+}
+
+function unsupportedMember(path: string, type: string, archivePath: string): InputError {
+  const others = shellWord(`${archivePath}/**/*.log`);
+  const advice = `Extract "${archivePath}" first, or select the other members with a condition on _file or a glob such as ${others}.`;
+  return new InputError("unsupported", path, `"${path}" is ${type}, which logmr cannot read. ${advice}`);
 }
 
 /** Returns a function that finds the zone of a member in the newest member of the same log that has evidence of it. */

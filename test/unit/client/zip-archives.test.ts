@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { fileWriter, rowsOf } from "../../support/query-text.js";
 import { zipOf } from "../../support/zip-file.js";
 
@@ -43,7 +44,7 @@ const STORED = zipOf([{ name: "a.log", content: LOG, method: 0 }]);
 test.each([
   ["is a truncated ZIP archive", BUNDLE.subarray(0, -30)],
   ["is an encrypted ZIP archive", zipOf([{ name: "a.log", content: LOG, flags: 1 }])],
-  ["unsupported ZIP method 9", zipOf([{ name: "a.log", content: LOG, method: 9 }])],
+  ["is compressed with Deflate64", zipOf([{ name: "a.log", content: LOG, method: 9 }])],
   ["has an invalid checksum", Buffer.from(STORED.toString("latin1").replace("order", "ORDER"), "latin1")],
   ["Save it as CSV", zipOf([{ name: "[Content_Types].xml", content: "<Types/>" }])],
   ["is an archive in an archive", zipOf([{ name: "inner.zip", content: STORED }])],
@@ -51,4 +52,50 @@ test.each([
   ["has no logs", zipOf([])],
 ])("an archive is refused with: %s", async (message, bytes) => {
   await expect(rowsOf("SELECT count(*)", write("bad.zip", bytes))).rejects.toThrow(message);
+});
+
+const SUPPORT = zipOf([
+  { name: "web/app.log", content: LOG.repeat(3) },
+  { name: "db/db.log", content: LOG },
+  { name: "lib/agent.jar", content: STORED },
+  { name: "System.evtx", content: "ElfFile\0\0\0" },
+  { name: "large.txt", content: LOG, method: 9 },
+]);
+
+test.each([
+  [["web/app.log"], "3"],
+  [["web"], "3"],
+  [["**/*.log"], "4"],
+  [["web/app.log", "db/*", "**/db.log"], "4"],
+  [["{web,lib}/*"], "3"],
+])("the members %j are read without the others", async (patterns, count) => {
+  const path = write("support.zip", SUPPORT);
+  const files = patterns.map((pattern) => `${path}/${pattern}`);
+  const { table } = await runLocalQuery({ sql: "SELECT count(*)", files });
+  expect(table.rows).toEqual([[BigInt(count)]]);
+});
+
+test("an archive that is also named itself is read whole", async () => {
+  const path = write("whole.zip", BUNDLE);
+  const { table } = await runLocalQuery({ sql: "SELECT count(*)", files: [`${path}/web/app.log`, path] });
+  expect(table.rows).toEqual([[6n]]);
+});
+
+test("a member that cannot be read fails a query unless a condition on _file rules it out", async () => {
+  const path = write("support.zip", SUPPORT);
+  expect(await rowsOf("SELECT count(*) WHERE _file LIKE '%.log'", path)).toEqual(["4"]);
+  for (const sql of [
+    "SELECT count(*)",
+    "SELECT count(*) WHERE _file LIKE '%.log' OR _level = 'error'",
+    "SELECT count(*), (SELECT count(*) FROM logs) FROM logs WHERE _file LIKE '%.log'",
+    "SELECT count(*) FROM logs UNION ALL SELECT count(*) FROM logs WHERE _file LIKE '%.log'",
+  ])
+    await expect(rowsOf(sql, path)).rejects.toThrow("is a Windows event log, which logmr cannot read. Extract");
+});
+
+test.each([
+  ["support.zip", SUPPORT],
+  ["plain.log", LOG],
+])("a path into %s that names no member is an error", async (name, bytes) => {
+  await expect(rowsOf("SELECT count(*)", `${write(name, bytes)}/none.log`)).rejects.toThrow("matches none of the logs");
 });
