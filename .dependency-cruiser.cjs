@@ -50,7 +50,7 @@ module.exports = {
     ...orderRules(
       "formats",
       "src/engine/formats",
-      "model lines canonical interpreter steps definitions inference detection doubts",
+      "model lines canonical steps parsing definitions inference detection doubts",
     ),
     ...orderRules(
       "sources",

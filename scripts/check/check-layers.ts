@@ -52,7 +52,7 @@ const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
 };
 
 const FORMATS = "src/engine/formats";
-const FORMAT_LAYERS = ["model", "lines", "canonical", "interpreter", "steps", "definitions", "inference", "detection"];
+const FORMAT_LAYERS = ["model", "lines", "canonical", "steps", "parsing", "definitions", "inference", "detection"];
 
 /** One violation of each rule, by rule name. */
 const CANARY: Readonly<Record<string, { readonly file: string; readonly source: string }>> = {

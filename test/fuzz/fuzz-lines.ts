@@ -1,5 +1,5 @@
 /**
- * Fuzzes every format with mutated lines. The kernels and the reference implementation must read the same rows and
+ * Fuzzes every format with mutated lines. A scan and a parse of one record at a time must read the same rows and
  * values.
  */
 
@@ -71,7 +71,7 @@ function byText(table: readonly (readonly unknown[])[]): ReadonlyMap<string, big
   return counts;
 }
 
-/** Compares a scan with the reference implementation on one or two fields. */
+/** Compares a scan with a parse of one record at a time, on one or two fields. */
 function compareScan(format: string, text: Uint8Array, random: RandomStream): number {
   const fields = formatByName(format).fields.filter(({ name }) => name !== "_file" && name !== "_node");
   const chosen = [random.pick(fields), random.pick(fields)];
@@ -241,7 +241,7 @@ const LOG_WORDS = [
   "x y",
 ];
 
-/** Templates come from the command line. A format built from one must agree with the reference implementation. */
+/** Templates come from the command line. A format built from one must parse a record alone as in a scan. */
 export const TEMPLATES: FuzzTarget = {
   name: "templates",
   weight: 5,

@@ -5,7 +5,7 @@
 
 import { groupBy } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
-import { embeddedValuesOf } from "../../engine/front/search.js";
+import { embeddedValuesOf } from "../../engine/front/formats.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { columnDimensions, type Dimension, type FieldValue, type LogFile, textValuesOf } from "./dimensions.js";

@@ -2,8 +2,8 @@
 
 import { isDimension } from "../../analysis/series/fields.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
-import { embeddedSearchName, embeddedValuesOf, fieldNamesOf, type Search } from "../../engine/front/search.js";
+import { EMBEDDED_PREFIX, embeddedValuesOf } from "../../engine/front/formats.js";
+import { embeddedSearchName, fieldNamesOf, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 
 /** A prime, so that lines of equal length fall into different groups. */

@@ -3,14 +3,8 @@ import { SIGNATURE } from "../../analysis/series/identity.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { plainText } from "../../engine/front/display.js";
-import {
-  embeddedSearchName,
-  embeddedValuesOf,
-  fieldTerm,
-  parseSearch,
-  RECORD_COLUMNS,
-  recordOf,
-} from "../../engine/front/search.js";
+import { embeddedValuesOf } from "../../engine/front/formats.js";
+import { embeddedSearchName, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
 import { EXCEPTION_COLUMNS } from "../../job/exception-columns.js";
 import { parsePodPath } from "../../job/pods.js";
 import { POSITION, readContext, withRecord } from "../../service/operations/read-context.js";

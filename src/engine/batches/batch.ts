@@ -27,6 +27,8 @@ const WIDE_BYTES = 8;
 
 export class Batch {
   readonly kernels: Kernels;
+  /** Maximum number of rows. */
+  readonly capacity: number;
   /** {u32 cursor, u32 end} per line. */
   readonly lines: Address;
   /** {u32 end, u32 lines} per record, for multiline formats. */
@@ -55,17 +57,18 @@ export class Batch {
   /** While a program is compiled: how many of those buffers it uses, by type. */
   #usedBuffers: Map<ValueType, number> | undefined;
 
-  constructor(kernels: Kernels) {
+  constructor(kernels: Kernels, capacity = BATCH_ROWS) {
+    this.capacity = capacity;
     this.kernels = kernels;
-    this.lines = this.#allocate(BATCH_ROWS * LINE_BYTES);
-    this.records = this.#allocate(BATCH_ROWS * LINE_BYTES);
-    this.joinedTexts = this.#allocate(BATCH_ROWS * LINE_BYTES);
-    this.joinedRaws = this.#allocate(BATCH_ROWS * SPAN_BYTES);
-    this.live = this.#allocate(BATCH_ROWS);
-    this.selection = this.#allocate(BATCH_ROWS * 4 + 4);
-    this.nonNullSelection = this.#allocate(BATCH_ROWS * 4 + 4);
-    this.groups = this.#allocate(BATCH_ROWS * 4);
-    this.sources = this.#allocate(BATCH_ROWS * 4);
+    this.lines = this.#allocate(this.capacity * LINE_BYTES);
+    this.records = this.#allocate(this.capacity * LINE_BYTES);
+    this.joinedTexts = this.#allocate(this.capacity * LINE_BYTES);
+    this.joinedRaws = this.#allocate(this.capacity * SPAN_BYTES);
+    this.live = this.#allocate(this.capacity);
+    this.selection = this.#allocate(this.capacity * 4 + 4);
+    this.nonNullSelection = this.#allocate(this.capacity * 4 + 4);
+    this.groups = this.#allocate(this.capacity * 4);
+    this.sources = this.#allocate(this.capacity * 4);
     this.probe = this.#allocateProbe();
     this.#notNull = this.#allocate(1);
     kernels.memory.bytes[this.#notNull] = 0;
@@ -93,7 +96,7 @@ export class Batch {
     const stride = type === "bool" ? 1 : WIDE_BYTES;
     const buffers = this.#usedBuffers === undefined ? [] : (this.#buffers.get(type) ?? []);
     const index = this.#usedBuffers?.get(type) ?? 0;
-    buffers[index] ??= { values: this.#allocate(BATCH_ROWS * stride), nulls: this.#allocate(BATCH_ROWS) };
+    buffers[index] ??= { values: this.#allocate(this.capacity * stride), nulls: this.#allocate(this.capacity) };
     if (this.#usedBuffers !== undefined) this.#buffers.set(type, buffers);
     this.#usedBuffers?.set(type, index + 1);
     return this.#describe(type, buffers[index].values, stride, buffers[index].nulls, 1);
@@ -106,12 +109,12 @@ export class Batch {
 
   /** Allocates a u32 per row, plus one, because branch-free kernels write past the last entry. */
   newList(): Address {
-    return this.#allocate(BATCH_ROWS * 4 + 4);
+    return this.#allocate(this.capacity * 4 + 4);
   }
 
   /** Allocates one string span per row. */
   allocateSpans(): Address {
-    return this.#allocate(BATCH_ROWS * SPAN_BYTES);
+    return this.#allocate(this.capacity * SPAN_BYTES);
   }
 
   /** Creates a column with the same value in every row. */
@@ -196,10 +199,10 @@ export class Batch {
   }
 
   #allocateProbe(): Address {
-    const hashes = this.#allocate(BATCH_ROWS * 8);
-    const keys = this.#allocate(BATCH_ROWS * SPAN_BYTES);
-    const nullMasks = this.#allocate(BATCH_ROWS * 4);
-    const candidates = this.#allocate(BATCH_ROWS * 4);
+    const hashes = this.#allocate(this.capacity * 8);
+    const keys = this.#allocate(this.capacity * SPAN_BYTES);
+    const nullMasks = this.#allocate(this.capacity * 4);
+    const candidates = this.#allocate(this.capacity * 4);
     const probe = this.#allocate(PROBE.sizeBytes);
     const { view } = this.kernels.memory;
     view.setUint32(probe + PROBE.hashes, hashes, true);

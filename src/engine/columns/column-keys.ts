@@ -6,11 +6,11 @@
 import { digestOf } from "../../base/digest.js";
 import { canonicalValue, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
-import { supplies } from "../formats/interpreter/supplied-columns.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
 import { inputsOf, isRequired, neededNames, outputsOf } from "../formats/model/field-dependencies.js";
 import type { Derivation, FieldOperation, Format, KeyedField } from "../formats/model/format.js";
 import { keysOf, pathsOf } from "../formats/model/pick.js";
+import { supplies } from "../formats/model/supplied-columns.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { FieldColumns } from "../formats/steps/field-columns.js";
 import { isConverted } from "../operators/mixed-format-step.js";

@@ -1,4 +1,4 @@
-/** Log formats: detection, type inference and the reference parser. */
+/** Log formats: detection, type inference and the parsing of single records. */
 
 export { type ActorOrigins, actorOrigins } from "../formats/canonical/actor-origins.js";
 export {
@@ -12,7 +12,6 @@ export {
 export { unlabeledStatusOf } from "../formats/canonical/embedded-columns.js";
 export { isResponseTimeKey } from "../formats/canonical/response-times.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
-export { kindOf } from "../formats/crashes/line-kinds.js";
 export { adaptiveFormat, reachOf } from "../formats/definitions/adaptive-formats.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { formatAt, steppedSegmentsOf, stepsOf, withSteps } from "../formats/definitions/clock-steps.js";
@@ -87,13 +86,7 @@ export {
 export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
 export { EDGE_BYTES, type LastTime, type WallClock, wallClockOf } from "../formats/inference/wall-clock.js";
 export { widenOwnTypes } from "../formats/inference/widen-own-types.js";
-export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
-export { runFieldProgram } from "../formats/interpreter/field-program.js";
-export { isContinuation, recordsOf } from "../formats/interpreter/join-records.js";
-export { wrapperReader } from "../formats/interpreter/join-texts.js";
-export { startOfOpenCrash } from "../formats/interpreter/open-crash.js";
-export type { FieldValue } from "../formats/interpreter/values.js";
-export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
+export { kindOf } from "../formats/lines/line-kinds.js";
 export { splitLines } from "../formats/lines/lines.js";
 export { CRASH_REACH_BYTES, RECORD_START_BYTES } from "../formats/lines/record-shapes.js";
 export { isFrameWithHeader } from "../formats/lines/repeated-headers.js";
@@ -122,4 +115,12 @@ export {
 } from "../formats/model/pick.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
 export { synonymsOf } from "../formats/model/synonyms.js";
+export { type FieldExample, fieldExamples } from "../formats/parsing/field-examples.js";
+export { startOfOpenCrash } from "../formats/parsing/open-crash.js";
+export type { FieldValue } from "../formats/parsing/parse-line.js";
+export { runFieldProgram } from "../formats/parsing/parse-line.js";
+export { isContinuation, recordsOf } from "../formats/parsing/split-records.js";
+export { wrapperReader } from "../formats/parsing/unwrap-line.js";
+export { whyUnparsed } from "../formats/parsing/why-unparsed.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";
+export { embeddedValuesOf } from "../search/embedded-values.js";

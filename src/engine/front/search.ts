@@ -12,7 +12,7 @@ export {
   withTerm,
   withValue,
 } from "../search/edit-search.js";
-export { embeddedSearchName, embeddedValuesOf } from "../search/embedded-values.js";
+export { embeddedSearchName } from "../search/embedded-names.js";
 export { fileOrderSql, type OrderedFiles, precedingFilesSql } from "../search/file-order.js";
 export { type GrepFlags, searchTextOf } from "../search/grep-flags.js";
 export { lineCondition } from "../search/line-condition.js";

@@ -5,6 +5,7 @@ export type { Address, VectorAddress } from "./kernel-types.js";
 /** The kernels, which are documented in assembly/. A returned address above 2 GiB is negative: apply `>>> 0`. */
 export interface KernelExports {
   heapBase(): number;
+  takeAccessHeads(lines: number, rows: number, access: number): number;
   takeAccessLines(lines: number, rows: number, access: number): number;
   takeAccessLinesFast(lines: number, from: number, linesEnd: number, access: number, flags: number): number;
   takeAccessLineSlow(line: number, row: number, access: number, isAfterHost: number): number;
@@ -40,6 +41,7 @@ export interface KernelExports {
   copyMemory(target: number, source: number, length: number): void;
   clearMemory(target: number, length: number): void;
   checkRows(table: number, isOrdered: number, from: number, end: number, fixedCount: number, stringCount: number): number;
+  cleanText(from: number, end: number, mode: number, target: number): number;
   lineBytes(lines: number, records: number, rows: number): number;
   cleanLines(lines: number, records: number, rows: number, mode: number, target: number): void;
   cleanSpans(spans: number, rows: number, mode: number, target: number, out: number): void;
@@ -55,6 +57,7 @@ export interface KernelExports {
   compareStrings(operator: number, left: number, right: number, out: number, rows: number): void;
   testNull(column: number, out: number, rows: number): void;
   preferCrashTexts(crashes: number, texts: number, out: number, rows: number): void;
+  kindOf(lineStart: number, lineEnd: number, shapes: number): number;
   findUnstructuredLine(floor: number, at: number, end: number): number;
   beginCrashes(start: number, end: number, shapes: number): void;
   resumeCrashes(start: number, end: number, shapes: number): void;
@@ -70,6 +73,7 @@ export interface KernelExports {
   keepOutcomes(column: number, outcomes: number, mask: number, rows: number): void;
   takeUnreadText(before: number, lines: number, out: number, rows: number): void;
   takeCsv(lines: number, rows: number, delimiter: number, columns: number, slots: number, program: number): number;
+  listCsvTokens(start: number, end: number, delimiter: number, out: number, capacity: number): number;
   splitLast(text: number, delimiter: number, wholeIsAfter: number, before: number, after: number, rows: number): void;
   splitPriority(priority: number, severities: number, facilities: number, severity: number, facility: number, rows: number): void;
   joinUrls(path: number, query: number, separator: bigint, target: number, out: number, rows: number): void;
@@ -137,13 +141,16 @@ export interface KernelExports {
   countUnparsedContinuations(records: number, live: number, rows: number): number;
   copyRecords(lines: number, records: number, rows: number, values: number): void;
   extendToRecords(lines: number, records: number, live: number, rows: number, out: number): void;
+  marksPartialLine(start: number, length: number, partKind: number): number;
   joinTexts(join: number, rows: number): number;
   enterJoined(lines: number, records: number, texts: number, rows: number): void;
   takeJoinedTexts(records: number, texts: number, live: number, out: number, rows: number): void;
   takeJson(lines: number, rows: number, program: number): number;
+  listJsonTokens(start: number, end: number, out: number, capacity: number): number;
   expandLetters(text: number, names: number, out: number, rows: number): void;
   findLevels(text: number, search: number, out: number, rows: number): void;
   skipHeaders(text: number, search: number, layout: number, parameter: bigint, reach: number, out: number, rows: number): void;
+  hasProse(start: number, end: number): number;
   likeStrings(text: number, pattern: number, out: number, rows: number): void;
   splitLines(split: number, lines: number, maxLines: number, batchBytes: number): number;
   findNewlines(split: number, stop: number, lines: number, limit: number): number;
@@ -167,6 +174,7 @@ export interface KernelExports {
   readSideValues(entries: number, entryCount: number, kind: number, q: number, isDouble: number, rows: number, count: number, values: number, nulls: number): void;
   findBestSideRows(side: number, entries: number, entryCount: number, rule: number, fixedCount: number, stringCount: number, rows: number, count: number, found: number): void;
   takeLogfmt(lines: number, rows: number, program: number): number;
+  listLogfmtTokens(start: number, end: number, readsSingleQuotes: number, out: number, capacity: number): number;
   andBools(left: number, right: number, out: number, rows: number): void;
   orBools(left: number, right: number, out: number, rows: number): void;
   notBools(column: number, out: number, rows: number): void;
@@ -300,9 +308,11 @@ export interface KernelExports {
   frameStateBytes(): number;
   aggregateWindowRows(call: number, from: number, count: number): number;
   findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number, inAllLines: number): number;
+  isFoundLabel(): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   findClients(text: number, live: number, words: number, out: number, rows: number): void;
+  listPossibleClients(from: number, to: number, words: number, out: number): number;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
@@ -324,7 +334,12 @@ export interface KernelExports {
   sortEntries(table: number, entries: number, count: number, scratch: number, counters: number): void;
   scatterByDigit(source: number, target: number, count: number, shift: number, counters: number): void;
   gatherRows(table: number, entries: number, from: number, end: number, target: number, capacity: number, written: number): number;
+  isRecordStart(start: number, end: number, shapes: number): number;
+  hasStartShape(start: number, end: number, shapes: number): number;
+  mayBeInTrace(start: number, end: number, shapes: number): number;
+  isException(start: number, end: number): number;
   splitCsv(split: number, lines: number, records: number, maxLines: number, batchBytes: number, delimiter: number, columns: number): number;
+  csvRecordLength(start: number, end: number, delimiter: number, columns: number, isLastText: number): number;
   findStrings(mode: number, text: number, search: number, out: number, rows: number): void;
   findBytes(start: number, end: number, needle: number, length: number): number;
   measureStrings(text: number, out: number, rows: number): void;
@@ -393,6 +408,8 @@ export interface KernelExports {
   convertTimes(tokens: number, kinds: number, layout: number, parameter: bigint, live: number, out: number, rows: number): number;
   escapedBytes(tokens: number, kinds: number, rows: number): bigint;
   convertStrings(tokens: number, kinds: number, isCsv: number, target: number, out: number, rows: number): void;
+  unescapeCsv(start: number, end: number, target: number): number;
+  unescapeJson(start: number, end: number, target: number): number;
   writeRows(table: number, keys: number, columns: number, columnCount: number, isJson: number, from: number, end: number, target: number): number;
   takeValue(lines: number, rows: number, delimiter: number, mayEnd: number, isOptional: number, out: number): number;
   takeBareRequest(lines: number, rows: number, delimiter: bigint, length: number, mayEnd: number, isOptional: number, out: number): number;

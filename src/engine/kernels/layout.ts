@@ -13,6 +13,8 @@ export const LOAD_SLACK_BYTES = 192;
 
 /** A line: {u32 cursor, u32 end}. */
 export const LINE_BYTES = 8;
+/** The cursor of a line on which an operation has failed. */
+export const FAILED_CURSOR = 0xffff_ffff;
 /** A string in a column: {u32 address, u32 length}. */
 export const SPAN_BYTES = 8;
 

@@ -68,6 +68,11 @@ export class LinearMemory {
     return this.#texts;
   }
 
+  /** The size of all regions, including the released ones. */
+  get allocatedBytes(): number {
+    return this.#top - this.#base;
+  }
+
   /** Copies bytes to `address`. See `copyInto`. */
   write(source: Uint8Array, address: Address): void {
     if (source.length > 0) this.texts.fill(source, address, address + source.length);

@@ -4,10 +4,9 @@ import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
 import type { ScanMask } from "../../job/masks.js";
 import { formatByName } from "../formats/definitions/formats.js";
-import { readAccessHead } from "../formats/interpreter/access-head.js";
-import { take } from "../formats/interpreter/take-token.js";
 import type { FieldOperation, Format } from "../formats/model/format.js";
 import { parseSpec } from "../formats/model/spec-syntax.js";
+import { type TakeOperation, withOperations } from "../formats/parsing/take-operation.js";
 import { compileLinePattern } from "../regex/line-pattern.js";
 import type { ColumnCuts, ColumnTest } from "./column-cuts.js";
 import { ALWAYS, columnTestOf } from "./column-tests.js";
@@ -103,12 +102,13 @@ export class ColumnLayout {
       const next = newline < 0 ? log.length : newline;
       // A crash leaves NUL bytes before a record.
       while (log[at] === 0) at += 1;
-      this.#cutLine(log, at, log.toString("latin1", at, next - Number(log[next - 1] === RETURN)), cuts);
+      const line = log.toString("latin1", at, next - Number(log[next - 1] === RETURN));
+      withOperations(line, (take) => this.#cutLine(log, at, line, cuts, take));
       at = next + 1;
     }
   }
 
-  #cutLine(log: Buffer, origin: number, line: string, cuts: ColumnCuts): void {
+  #cutLine(log: Buffer, origin: number, line: string, cuts: ColumnCuts, take: TakeOperation): void {
     // A line that does not parse has no columns to protect, but its named values are still masked.
     const edges: number[] = [];
     let [cursor, tokenStart, previous] = [0, 0, ""];
@@ -123,7 +123,7 @@ export class ColumnLayout {
       remaining -= 1;
       if (operation.kind === "csv") return void this.#cells?.cutRecord(log, origin + cursor, cuts, false);
       if (operation.kind === "enter") cursor = tokenStart;
-      else if (operation.kind !== "joined") cursor = markTokens(operation, line, cursor, mark);
+      else if (operation.kind !== "joined") cursor = markTokens(operation, line, cursor, take, mark);
       if (cursor < 0) return;
       if (cursor === line.length && operation.kind !== "rest") break;
     }
@@ -142,6 +142,7 @@ function markTokens(
   operation: Exclude<FieldOperation, { kind: "enter" | "joined" }>,
   line: string,
   cursor: number,
+  take: TakeOperation,
   mark: (token: string | undefined, start: number, end: number) => void,
 ): number {
   switch (operation.kind) {
@@ -157,24 +158,17 @@ function markTokens(
       }
       return marks === undefined ? -1 : line.length;
     }
-    case "access-head": {
-      const head = readAccessHead(line, cursor);
-      if (head === undefined) return -1;
-      const user = line.lastIndexOf(head.user, head.next - head.user.length);
-      const client = line.indexOf(head.client, cursor + (head.host?.length ?? 0));
-      if (head.host !== null) mark(operation.host, cursor, cursor + head.host.length);
-      if (client >= 0) mark(operation.client, client, client + head.client.length);
-      if (user >= cursor) mark(operation.user, user, user + head.user.length);
-      return head.next;
-    }
+    case "same-directive":
+      return cursor;
     default: {
-      const taken = take(operation, line, cursor);
+      const taken = take(operation, cursor);
       if (taken === undefined) return -1;
-      const [token] = tokensOf(operation);
-      const text = operation.kind === "integer" ? /^\d*/.exec(line.slice(cursor, taken.next))?.[0] : taken.value;
-      const opening = operation.kind === "between" ? operation.open.length : 0;
-      const start = typeof text === "string" ? line.indexOf(text, cursor + opening) : -1;
-      if (typeof text === "string" && start >= 0) mark(token, start, start + text.length);
+      const names = tokensOf(operation);
+      const digits = operation.kind === "integer" ? /^\d*/.exec(line.slice(cursor, taken.next))?.[0] : undefined;
+      if (digits !== undefined) mark(names[0], cursor, cursor + digits.length);
+      for (const [index, span] of taken.tokens.entries())
+        if (span !== undefined && (!span.isNull || operation.kind === "access-head"))
+          mark(names[index], span.start, span.end);
       return taken.next;
     }
   }

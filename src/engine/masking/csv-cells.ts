@@ -1,7 +1,6 @@
 /** Finds the cells of CSV records for a mask, by the rules of the parser. */
 
-import { csvTokens, hasBlanks } from "../formats/interpreter/records.js";
-import { MAX_RECORD_BYTES, recordLength } from "../formats/interpreter/split-csv.js";
+import { csvRecordLength, csvTokens, hasBlanks, MAX_CSV_RECORD_BYTES } from "../formats/lines/tokens.js";
 import type { RecordOperation } from "../formats/model/format.js";
 import type { ColumnCuts, ColumnTest } from "./column-cuts.js";
 
@@ -67,8 +66,8 @@ export class CsvCells {
   }
 
   #recordLength(log: Buffer, start: number): number {
-    const reach = log.subarray(start, start + MAX_RECORD_BYTES);
-    return recordLength(reach, this.#delimiter, this.#tests.length, start + reach.length === log.length) ?? 0;
+    const reach = log.subarray(start, start + MAX_CSV_RECORD_BYTES);
+    return csvRecordLength(reach, this.#delimiter, this.#tests.length, start + reach.length === log.length);
   }
 
   /** In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. */

@@ -1,7 +1,7 @@
 /** Finds the text around a part of a log on which its masks depend, so that they are the same wherever the part starts and ends. */
 
 import type { ByteRange } from "../../job/tree.js";
-import { MAX_RECORD_BYTES } from "../formats/interpreter/split-csv.js";
+import { MAX_CSV_RECORD_BYTES } from "../formats/lines/tokens.js";
 import { isContainerLog, MAX_PART_GAP_BYTES, splitRecordsIn } from "./hidden-texts.js";
 
 /** Returns a range of a log, or less at its end. The bytes are valid until the next call. */
@@ -102,9 +102,9 @@ export function contextOf(read: ReadRange, part: ByteRange, isCsv: boolean): Byt
   const startsInContainer = isContainerLog(read(start, start + HEADER_BYTES));
   if (startsInContainer) start = splitStart(read, start);
   const text = read(start, part.end);
-  const mayBeQuoted = isCsv && text.includes(QUOTE, -MAX_RECORD_BYTES);
+  const mayBeQuoted = isCsv && text.includes(QUOTE, -MAX_CSV_RECORD_BYTES);
   const lastLine = text.lastIndexOf(NEWLINE, -2) + 1;
   const isContainer = startsInContainer || isContainerLog(text.subarray(lastLine, lastLine + HEADER_BYTES));
-  const end = lineEnd(read, start + text.length + (mayBeQuoted ? MAX_RECORD_BYTES : TRAIL_BYTES));
+  const end = lineEnd(read, start + text.length + (mayBeQuoted ? MAX_CSV_RECORD_BYTES : TRAIL_BYTES));
   return { start, end: isContainer ? splitEnd(read, start, end) : end };
 }

@@ -6,9 +6,9 @@
 import type { Batch, Column } from "../batches/batch.js";
 import type { ByteReader } from "../byte-reader.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
-import { runFieldProgram } from "../formats/interpreter/field-program.js";
 import type { Format } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
+import { runFieldProgram } from "../formats/parsing/parse-line.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
 import { readBytes } from "./read-fully.js";
 

@@ -10,7 +10,7 @@ import { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 import { knownLines } from "../formats/inference/known-lines.js";
 import { keyedSpecOf } from "../formats/inference/record-keys.js";
 import { classOfToken } from "../formats/inference/token-classes.js";
-import { jsonTokens, logfmtTokens, pathKey } from "../formats/interpreter/records.js";
+import { jsonTokens, logfmtTokens, pathKey } from "../formats/lines/tokens.js";
 import type { Format } from "../formats/model/format.js";
 import { unicodeOf } from "../formats/model/latin1.js";
 import type { Address } from "../kernels/kernel-exports.js";

@@ -20,7 +20,7 @@ import type { Format } from "../formats/model/format.js";
 import { RECORD_TEXT } from "../formats/model/pick.js";
 import { uncolorStep } from "../formats/steps/cleanup-steps.js";
 import { FieldColumns } from "../formats/steps/field-columns.js";
-import type { RowKind } from "../formats/steps/line-splitter.js";
+import { csvRuleOf, type RowKind } from "../formats/steps/line-splitter.js";
 import { runBetweenNuls } from "../formats/steps/nul-parts.js";
 import { storeNeedles } from "../formats/steps/stored-needles.js";
 import { TextJoiner } from "../formats/steps/text-joiner.js";
@@ -106,9 +106,6 @@ function splitAtSample(given: readonly PlanGroups[], format: Format, isOfSample:
   const names = new Set([...namesOf(groupings), ...(condition ? fieldsOf(condition).map(({ name }) => name) : [])]);
   return { groupings, names, allNames: new Set(namesOf(all)), condition, sampled: given.filter(isSampled) };
 }
-
-const csvRuleOf = ({ required: [start] }: Format): RowKind["csv"] =>
-  start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
 
 export class BatchProgram {
   readonly parts: ProgramParts;

@@ -4,11 +4,13 @@
  */
 
 import { CONTAINER_WRAPPERS } from "../formats/definitions/known/container-logs.js";
-import { DOCKER_PART_BYTES, wrapperReader } from "../formats/interpreter/join-texts.js";
 import { WRAPPED_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import { wrapperReader } from "../formats/parsing/unwrap-line.js";
 
 /** How much of a partial line is kept. It covers a needle in which every character has a color code. */
 const TAIL_BYTES = 4096;
+/** The shortest part of a line that Docker has split. Keep in sync with assembly/join-texts.ts. */
+const DOCKER_PART_BYTES = 16 * 1024 - 4;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;

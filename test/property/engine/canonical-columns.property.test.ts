@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { mixedFormatString } from "../../../src/engine/formats/definitions/mixed-formats.js";
-import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
+import { readLine } from "../../../src/engine/formats/parsing/parse-line.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
@@ -64,7 +64,7 @@ test.each([
   [mixedFormatString([FORMAT, plain({ needsTime: true })], "plain"), prefixed("")],
   [mixedFormatString([FORMAT, "timed"], "syslog:2026-03"), prefixed(SYSLOG, SYSLOG, "")],
   [`ansi:compose:${mixedFormatString(["timed", plain({})], FORMAT)}`, prefixed("web-1  | ", "\x1b[33mdb-1  | ", "")],
-])("the kernels compute the canonical columns of %s like the reference implementation", (format, line) => {
+])("the canonical columns of %s are the same in a scan and line by line", (format, line) => {
   const names = ["_time", "_level", "_message", "_pattern"];
   const keys = [
     field("_offset", "i64"),

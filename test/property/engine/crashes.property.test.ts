@@ -2,8 +2,6 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Batch } from "../../../src/engine/batches/batch.js";
 import { adaptiveFormat } from "../../../src/engine/formats/definitions/adaptive-formats.js";
-import { joinRecords } from "../../../src/engine/formats/interpreter/join-records.js";
-import { joinWrapped } from "../../../src/engine/formats/interpreter/join-texts.js";
 import { recordRule } from "../../../src/engine/formats/lines/record-rule.js";
 import { TextJoiner } from "../../../src/engine/formats/steps/text-joiner.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
@@ -49,7 +47,7 @@ const kernels = Kernels.instantiate();
 const batch = new Batch(kernels);
 
 describe.each(FORMATS)("crashes in %s", (name) => {
-  test("match the reference implementation for any split into ranges and reads", () => {
+  test("are the same for any split into ranges and reads", () => {
     const { startShapes = [] } = adaptiveFormat(name);
     const read = rangeReader(
       kernels,
@@ -57,7 +55,7 @@ describe.each(FORMATS)("crashes in %s", (name) => {
       { records: recordRule(kernels, startShapes, REACH_BYTES) },
       (row, word) => [word(batch.lines + row * 8), word(batch.records + row * 8)],
     );
-    expectSameInAnySplit(bareText, read, (lines) => joinRecords(lines, startShapes, REACH_BYTES), 300);
+    expectSameInAnySplit(bareText, read, { startShapes, reachBytes: REACH_BYTES }, 300);
   });
 
   test("match it on the streams of a container", () => {
@@ -67,7 +65,7 @@ describe.each(FORMATS)("crashes in %s", (name) => {
       const raw = word(batch.joinedRaws + row * 8);
       return [raw, raw + word(batch.joinedRaws + row * 8 + 4)];
     });
-    expectSameInAnySplit(criText, read, (lines) => joinWrapped(joins, lines, 4 * REACH_BYTES), 150);
+    expectSameInAnySplit(criText, read, { joins, reachBytes: 4 * REACH_BYTES }, 150);
   });
 
   test.each([

@@ -32,7 +32,7 @@ const text = fc
   .map((rows) => bytesOf(`id,note,by\n${rows.map(([values, end]) => values.join(",") + end).join("")}`));
 
 describe("CSV values with line breaks", () => {
-  test("match the reference implementation with any read size", () => {
+  test("are the same with any read size", () => {
     fc.assert(
       fc.property(text, fc.integer({ min: 1, max: 300 }), (bytes, maxBytes) => {
         const accumulator = new VertexAccumulator(kernels, BY_NOTE);

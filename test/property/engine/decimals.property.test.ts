@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { bytesOf, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
-import { naiveTable } from "./naive-map.js";
 
 /** Numbers of every length, including longer than one vector load, and near misses. */
 const digits = fc.string({ unit: fc.constantFrom(..."0123456789"), maxLength: 18 });
@@ -34,18 +33,28 @@ const numberLists = fc.oneof(
   fc.array(mostlyShort, { minLength: 8, maxLength: 40 }),
 );
 
-test.each(["f64", "i64"] as const)("numbers parse to %s as in the reference implementation", (type) => {
+const IS_TOKEN = /^(?:[-\d"]|null|true)/;
+
+/** A key has no negative zero. */
+function expectedValue(written: string | undefined, type: "f64" | "i64"): number | bigint | null {
+  const text = written?.replaceAll('"', "") ?? "";
+  if (type === "f64") return /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/.test(text) ? Number(text) + 0 : null;
+  return /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : null;
+}
+
+test.each(["f64", "i64"] as const)("numbers parse to %s as in JavaScript", (type) => {
   const format = `json:[["x","${type}"]]`;
-  const map = plan({ keys: [field("x", type)] });
+  const map = plan({ keys: [field("_offset", "i64"), field("x", type)] });
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
   fc.assert(
     fc.property(numberLists, (numbers) => {
       const text = bytesOf(numbers.map((written) => (written === undefined ? "{}" : `{"x":${written}}`)).join("\n"));
       accumulator.reset();
       accumulator.scan(memoryReader(text), wholeRange(text, format));
-      const expected = naiveTable(text, map, format);
-      expect(tableOf(accumulator, map)).toEqual(expected.table);
-      expect(accumulator.counters).toMatchObject({ unparsed: expected.unparsed });
+      const rows = tableOf(accumulator, map).toSorted(([left], [right]) => Number(left) - Number(right));
+      const valid = numbers.filter((written) => written === undefined || IS_TOKEN.test(written));
+      expect(rows.map(([, value]) => value)).toEqual(valid.map((written) => expectedValue(written, type)));
+      expect(accumulator.counters).toMatchObject({ unparsed: numbers.length - valid.length });
     }),
     { numRuns: 800 },
   );

@@ -1,4 +1,4 @@
-/** Kernels whose fast paths depend on the other rows of a batch, compared with their reference implementations. */
+/** Kernels whose fast paths depend on the other rows of a batch, compared with parsing one line at a time. */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { BYTES, field, memoryReader, plan, STATUS, TIME, tableOf, wholeRange } from "../../unit/engine/plans.js";
 import { naiveTable } from "./naive-map.js";
 
-function expectReferenceTable(
+function expectSameTableAlone(
   logs: fc.Arbitrary<readonly string[]>,
   format: string,
   map: MapPlan,
@@ -74,7 +74,7 @@ const isoTime = joined(
   usually("", "Z", "z", " Z", "+02:00", " -0700", " CET", " UTC+2", " x", " "),
 );
 
-test("timestamps, levels, padding and tokens of any length match the reference implementation", () => {
+test("timestamps, levels, padding and tokens of any length parse as they do alone", () => {
   const line = joined(
     isoTime,
     fc.constant(" ["),
@@ -87,12 +87,12 @@ test("timestamps, levels, padding and tokens of any length match the reference i
   );
   const truncated = fc.tuple(line, fc.nat(600)).map(([text, length]) => text.slice(0, length));
   const keys = [TIME, ...["thread", "severity", "logger", "message"].map((name) => field(name))];
-  expectReferenceTable(many(truncated, 30), "logback", plan({ keys }), 300);
+  expectSameTableAlone(many(truncated, 30), "logback", plan({ keys }), 300);
 });
 
-test("timestamps in JSON match the reference implementation", () => {
+test("timestamps in JSON parse as they do alone", () => {
   const line = isoTime.map((time) => JSON.stringify({ time }));
-  expectReferenceTable(many(line, 30), 'json:[["time","timestamp"]]', plan({ keys: [TIME] }), 200);
+  expectSameTableAlone(many(line, 30), 'json:[["time","timestamp"]]', plan({ keys: [TIME] }), 200);
 });
 
 test("short strings are grouped like any others, also under similar keys in any order", () => {
@@ -108,18 +108,18 @@ test("short strings are grouped like any others, also under similar keys in any 
   const format = `json:${JSON.stringify(names.map((name) => [name, "string"]))}`;
   // A long string pauses the fast path, so each log gets a new accumulator.
   for (let run = 0; run < 30; run += 1) {
-    expectReferenceTable(log, format, plan({ keys: names.slice(run % 3).map((name) => field(name)) }), 1);
+    expectSameTableAlone(log, format, plan({ keys: names.slice(run % 3).map((name) => field(name)) }), 1);
   }
 });
 
-test("an access log line that differs from the previous one in any one place matches the reference implementation", () => {
+test("an access log line that differs from the previous one in any one place parses as it does alone", () => {
   const valid = '192.0.2.7 - - [02/Mar/2026:10:15:31 +0100] "GET / HTTP/1.1" 200 1234567 "-" "curl"';
   const lines = [...valid].flatMap((_, at) => [
     ...[...'/0569: !"#-]é'].map((other) => valid.slice(0, at) + other + valid.slice(at + 1)),
     valid.slice(0, at),
   ]);
   const log = fc.constant(lines.flatMap((line) => [valid, line]));
-  expectReferenceTable(log, "combined", plan({ keys: [field("_raw"), TIME, STATUS, BYTES] }), 1);
+  expectSameTableAlone(log, "combined", plan({ keys: [field("_raw"), TIME, STATUS, BYTES] }), 1);
 });
 
 /** Returns every copy of `valid` with one byte replaced or removed, and every prefix. Each follows two valid lines. */
@@ -137,9 +137,9 @@ test.each([
   ["hadoop", "2026-03-02 10:15:50+0200 INFO [t] shop.cart: saved", []],
   ["syslog:2026-12", "Mar  2 10:15:30 web-1 Google Chrome[17]: saved", ["host", "program", "message"]],
   ["syslog:2026-12", "Mar 2 10:15:30 1 cron[17]: saved", ["host", "program", "message"]],
-])("a line of %s that differs in one place from %s matches the reference implementation", (format, valid, names) => {
+])("a line of %s that differs in one place from %s parses as it does alone", (format, valid, names) => {
   const keys = [field("_raw"), TIME, ...names.map((name) => field(name))];
-  expectReferenceTable(afterValidLines(valid, "/0569:., Zz[]-é"), format, plan({ keys }), 1);
+  expectSameTableAlone(afterValidLines(valid, "/0569:., Zz[]-é"), format, plan({ keys }), 1);
 });
 
 test("the record time in JSON is the same after a similar timestamp as after a different one", () => {

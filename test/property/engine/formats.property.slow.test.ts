@@ -79,7 +79,7 @@ function byText(table: readonly (readonly unknown[])[]): ReadonlyMap<string, big
 
 const kernels = Kernels.instantiate();
 
-describe("on damaged lines, a scan matches the reference implementation in each field", () => {
+describe("on damaged lines, a scan gives each field the value that its record has alone", () => {
   test.each(SAMPLES.map((sample) => [sample.format, sample] as const))("for %s", (format, { lines }) => {
     for (const { name, type } of formatByName(format).fields) {
       if (name === "_file" || name === "_node") continue;

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { ColumnTypes } from "../../../src/engine/formats/inference/column-types.js";
 import { inferJson } from "../../../src/engine/formats/inference/infer-records.js";
 import { knownLines } from "../../../src/engine/formats/inference/known-lines.js";
-import { jsonTokens, logfmtTokens } from "../../../src/engine/formats/interpreter/records.js";
+import { jsonTokens, logfmtTokens } from "../../../src/engine/formats/lines/tokens.js";
 
 const key = fc.constantFrom("a", "b", "2", "1", "time", "é", "__proto__", "a.b", 'q"');
 const scalar = fc.oneof(

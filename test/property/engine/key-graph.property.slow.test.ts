@@ -115,7 +115,7 @@ function scanned(accumulator: VertexAccumulator, map: ReturnType<typeof plan>, t
 }
 
 describe("JSON lines in the key graph", () => {
-  it("match the reference implementation in every token and row, regardless of earlier shapes", () => {
+  it("parse as they do alone in every token and row, regardless of earlier shapes", () => {
     const maps = FIELDS.map((key) => plan({ keys: [key], aggregates: [aggregate("count")] }));
     for (const map of maps) {
       const accumulator = new VertexAccumulator(kernels, map);

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
-import { runFieldProgram } from "../../../src/engine/formats/interpreter/field-program.js";
+import { runFieldProgram } from "../../../src/engine/formats/parsing/parse-line.js";
 import { compileLinePattern } from "../../../src/engine/regex/line-pattern.js";
 import type { PatternProgram } from "../../../src/engine/regex/pattern-program.js";
 import { field, plan, run } from "../../unit/engine/plans.js";

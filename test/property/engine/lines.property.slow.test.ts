@@ -140,7 +140,7 @@ const headedLine = fc
 
 const afterHost = (line: string, format: string): string => (format.startsWith("v") ? `host:80 ${line}` : line);
 
-test("the fields before the timestamp match the reference implementation, regardless of the previous line", () => {
+test("the fields before the timestamp parse as they do alone, regardless of the previous line", () => {
   const map = plan({ keys: [field("host"), field("remote_addr"), field("remote_user")] });
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
   fc.assert(
@@ -165,7 +165,7 @@ describe("fields of any length", () => {
     ["quoted fields", "combined", [field("method"), field("url"), field("referer"), field("user_agent")]],
     ["only the last field", "combined", [field("user_agent")]],
     ["none", "combined", []],
-  ])("match the reference implementation: %s", (_name, format, keys) => {
+  ])("parse as they do alone: %s", (_name, format, keys) => {
     const map = plan({ keys });
     const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
     fc.assert(

@@ -1,10 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Batch } from "../../../src/engine/batches/batch.js";
-import { joinRecords } from "../../../src/engine/formats/interpreter/join-records.js";
-import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { recordRule } from "../../../src/engine/formats/lines/record-rule.js";
 import { RULES } from "../../../src/engine/formats/lines/record-shapes.js";
+import { splitRecords } from "../../../src/engine/formats/parsing/split-records.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
@@ -45,8 +44,8 @@ const readerOf = (shapes: readonly string[]) =>
 const readRecords = readerOf(SHAPES);
 
 describe("multiline records", () => {
-  test("match the reference implementation for any split into ranges and reads", () => {
-    expectSameInAnySplit(text, readRecords, (lines) => joinRecords(lines, SHAPES, REACH_BYTES), 2000);
+  test("are the same for any split into ranges and reads", () => {
+    expectSameInAnySplit(text, readRecords, { startShapes: SHAPES, reachBytes: REACH_BYTES }, 2000);
   });
 
   test.each([[[RULES.text]], [[RULES.text, RULES.exceptions]], [[RULES.text, RULES.padded]]])(
@@ -60,7 +59,7 @@ describe("multiline records", () => {
       const bytes = fc
         .array(fc.array(part, { maxLength: 4 }), { maxLength: 30 })
         .map((lines) => new Uint8Array(Buffer.from(lines.map((parts) => parts.join("")).join("\n"), "latin1")));
-      expectSameInAnySplit(bytes, readerOf(rules), (lines) => joinRecords(lines, rules, REACH_BYTES), 300);
+      expectSameInAnySplit(bytes, readerOf(rules), { startShapes: rules, reachBytes: REACH_BYTES }, 300);
     },
   );
 
@@ -68,7 +67,7 @@ describe("multiline records", () => {
     const trace = "\n\tat some.where(File.java:17)".repeat(9000);
     const bytes = new Uint8Array(Buffer.from(`${`12:34 short\n`.repeat(5000)}12:35${trace}\n12:36 end\n`));
     const { records, lines, bytes: counted } = readRecords(bytes, 0, bytes.length, Number.POSITIVE_INFINITY);
-    const within = joinRecords(splitLines(bytes), SHAPES, REACH_BYTES);
+    const within = splitRecords({ startShapes: SHAPES, reachBytes: REACH_BYTES }, bytes);
     expect(records.length).toBe(within.length);
     expect([lines, counted]).toEqual([14_002, bytes.length]);
   });

@@ -31,7 +31,7 @@ const log = fc.array(fc.record({ pairs, others: fc.array(fc.array(value, { maxLe
 
 const kernels = Kernels.instantiate();
 
-test("logfmt pairs match the reference implementation, regardless of the keys of earlier lines", () => {
+test("logfmt pairs parse as they do alone, regardless of the keys of earlier lines", () => {
   const map = plan({ keys: KEYS.map((key) => field(key, "string")), aggregates: [aggregate("count")] });
   const accumulator = new VertexAccumulator(kernels, map);
   fc.assert(

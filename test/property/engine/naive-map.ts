@@ -1,9 +1,10 @@
-/** The map phase of a query, computed line by line with the reference implementations and the function catalog. */
+/** The map phase of a query, computed one record at a time with the function catalog and naive aggregates. */
 
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
-import { readRecord, recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
-import type { FieldValue } from "../../../src/engine/formats/interpreter/values.js";
 import type { LogRecord } from "../../../src/engine/formats/lines/lines.js";
+import type { FieldValue } from "../../../src/engine/formats/parsing/parse-line.js";
+import { readRecord } from "../../../src/engine/formats/parsing/parse-line.js";
+import { recordsOf } from "../../../src/engine/formats/parsing/split-records.js";
 import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import type { AggregateCall, Expression, MapPlan } from "../../../src/engine/plan.js";
 import type { Value } from "../../../src/job/result.js";

@@ -1,13 +1,13 @@
 /**
- * The invariant for records: any split into ranges and reads matches the reference implementation, and counts each line
+ * The invariant for records: any split into ranges and reads gives the records of the whole text, and counts each line
  * once.
  */
 
 import fc from "fast-check";
 import { expect } from "vitest";
 import type { Batch } from "../../../src/engine/batches/batch.js";
-import type { LogRecord } from "../../../src/engine/formats/lines/lines.js";
 import { splitLines } from "../../../src/engine/formats/lines/lines.js";
+import { type SplitRule, splitRecords } from "../../../src/engine/formats/parsing/split-records.js";
 import type { RowKind } from "../../../src/engine/formats/steps/line-splitter.js";
 import type { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { LineReader } from "../../../src/engine/operators/line-reader.js";
@@ -60,14 +60,14 @@ export function rangeReader(
 export function expectSameInAnySplit(
   text: fc.Arbitrary<Uint8Array>,
   read: ReadRange,
-  reference: (lines: readonly Uint8Array[]) => readonly LogRecord[],
+  rule: SplitRule,
   numRuns: number,
 ): void {
   const cutPlaces = fc.array(fc.nat(), { maxLength: 5 });
   fc.assert(
     fc.property(text, cutPlaces, fc.integer({ min: 1, max: 900 }), (bytes, cuts, maxBytes) => {
       const lines = splitLines(bytes);
-      const expected = reference(lines).map(({ first, text: all, lines: count }) => ({
+      const expected = splitRecords(rule, bytes).map(({ first, text: all, lines: count }) => ({
         start: first.byteOffset - bytes.byteOffset,
         text: Buffer.from(all).toString("latin1"),
         lines: count,

@@ -3,8 +3,8 @@
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { textOfToken } from "../../../src/engine/formats/interpreter/values.js";
-import { cleanText } from "../../../src/engine/formats/model/cleanup.js";
+import { cleanText } from "../../../src/engine/formats/lines/clean-text.js";
+import { textOfToken } from "../../../src/engine/formats/lines/tokens.js";
 import { withoutColors } from "../../../src/engine/formats/model/levels.js";
 import { IndexBuilder, type ReadRange, searchIndex, verifyIndex } from "../../../src/engine/front/text-index.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";

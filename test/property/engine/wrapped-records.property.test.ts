@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Batch } from "../../../src/engine/batches/batch.js";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
-import { joinWrapped } from "../../../src/engine/formats/interpreter/join-texts.js";
 import { TextJoiner } from "../../../src/engine/formats/steps/text-joiner.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
@@ -42,11 +41,11 @@ describe("records inside a container runtime's log", () => {
     return [raw, raw + word(batch.joinedRaws + row * 8 + 4)];
   });
 
-  test("match the reference implementation for any split into ranges and reads", () => {
-    expectSameInAnySplit(text, readRecords, (lines) => joinWrapped(joins, lines, REACH_BYTES), 1000);
+  test("are the same for any split into ranges and reads", () => {
+    expectSameInAnySplit(text, readRecords, { joins, reachBytes: REACH_BYTES }, 1000);
   });
 
-  test("have the values of the reference implementation", () => {
+  test("have the same values in a scan and one at a time", () => {
     const map = plan({ keys: [field("message"), field("severity"), field("stream"), field("_raw")] });
     fc.assert(
       fc.property(text, (bytes) => {
@@ -61,7 +60,7 @@ describe("records inside a container runtime's log", () => {
   });
 });
 
-test("Lines that the runtime split match the reference implementation, although the full lines before a range are skipped", () => {
+test("Lines that the runtime split are joined in any range, although the full lines before a range are skipped", () => {
   const { joins } = formatByName("cri:combined");
   if (joins === undefined) throw new Error("expected partial lines");
   const batch = new Batch(kernels);
@@ -71,5 +70,5 @@ test("Lines that the runtime split match the reference implementation, although 
     const raw = word(batch.joinedRaws + row * 8);
     return [raw, raw + word(batch.joinedRaws + row * 8 + 4)];
   });
-  expectSameInAnySplit(text, readRecords, (lines) => joinWrapped(joins, lines, REACH_BYTES), 1000);
+  expectSameInAnySplit(text, readRecords, { joins, reachBytes: REACH_BYTES }, 1000);
 });

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Batch } from "../../../src/engine/batches/batch.js";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
-import { recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
 import { linesInPiece, xmlPiecesOf } from "../../../src/engine/formats/lines/xml-elements.js";
+import { recordsOf } from "../../../src/engine/formats/parsing/split-records.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { rangeReader } from "./ranges.js";
 
@@ -82,7 +82,7 @@ test.each(["", "\n", "\n    "])("a long run of other elements is read in any spl
   expectRecords(`<log>${gap}${records.join(gap)}${gap}</log>`, records, cuts);
 });
 
-test.each(["event", "*"])("the kernel divides damaged records of xml:%s as the reference does", (element) => {
+test.each(["event", "*"])("damaged records of xml:%s are the same in any split", (element) => {
   const { elements } = formatByName(`xml:${element},time,level,message`);
   const readRows = rangeReader(kernels, batch, { elements, batchRows: 7 }, (row, word) => [
     word(batch.lines + row * 8),

@@ -1,4 +1,4 @@
-/** Adds the fields inside a format's text to its columns. interpreter/embedded-fields.ts defines their syntax. */
+/** Adds the fields inside a format's text to its columns. assembly/embedded-fields.ts defines their syntax. */
 
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
 import type { EmbeddedColumn } from "../model/format-spec.js";

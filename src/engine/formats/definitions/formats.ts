@@ -1,6 +1,6 @@
 /**
- * The registry of formats. A format is data: a field program and a list of typed fields. The kernels run it, and the
- * reference implementation in `formats/interpreter/` defines its meaning. A format that depends on a file is fully
+ * The registry of formats. A format is data: a field program and a list of typed fields. `../steps` compiles it
+ * to kernel calls. A format that depends on a file is fully
  * described by a format string.
  *
  * `known/` has the fixed formats, `templates/` builds formats from server log templates, and `../inference` finds the
@@ -11,13 +11,13 @@ import { unreachable } from "../../../base/assert.js";
 import { CACHES } from "../../../base/cache-limits.js";
 import { RecoveringCache } from "../../../base/recovering-cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
-import type { InnerLines } from "../interpreter/join-texts.js";
-import { cleanText } from "../model/cleanup.js";
+import { cleanText } from "../lines/clean-text.js";
 import type { FieldSpec, Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { type BaseSpec, type FormatSpec, innerSpec, type Prefix } from "../model/format-spec.js";
 import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
 import type { Wrapper } from "../model/wrapper.js";
+import type { InnerLines } from "../parsing/split-records.js";
 import { changingFormat } from "./changing-format.js";
 import { customFormat } from "./custom-formats.js";
 import { embeddingFormat } from "./embedded-keys.js";

@@ -6,11 +6,11 @@
  * Detection yields plain `json:[…]`, which every release can read. The planner adds the prefix.
  */
 
-import { EXCEPT_TIME } from "../interpreter/supplied-columns.js";
 import { RULES } from "../lines/record-shapes.js";
 import type { Derivation, Format, KeyedField, RecordJoin } from "../model/format.js";
 import { JOURNAL_LEVELS, JOURNAL_TEXT } from "../model/pick.js";
 import { parseSpec, printSpec, withPrefix } from "../model/spec-syntax.js";
+import { EXCEPT_TIME } from "../model/supplied-columns.js";
 import { columnName, recordFormat } from "./record-formats.js";
 
 const MESSAGE = "MESSAGE";

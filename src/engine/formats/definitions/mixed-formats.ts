@@ -6,11 +6,11 @@
  * start of the file only, so that appending does not invalidate cached results.
  */
 
-import { EXCEPT_TIME, suppliesTime } from "../interpreter/supplied-columns.js";
 import { RULES } from "../lines/record-shapes.js";
 import type { Format, OtherFormats } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { parseSpec, withPrefix } from "../model/spec-syntax.js";
+import { EXCEPT_TIME, suppliesTime } from "../model/supplied-columns.js";
 import { messageWrapper, wrapFormat } from "./wrappers.js";
 
 /** The canonical columns under both of their names. `_offset` does not depend on the format. */

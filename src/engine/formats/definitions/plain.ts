@@ -1,12 +1,12 @@
 /** The fallback for files in no known format: one row per line, or per line and its stack trace. */
 
 import { layoutOf } from "../../time/date-layouts.js";
-import { hasLevel } from "../interpreter/find-level.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed } from "../model/format.js";
 import type { PlainSpec } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { STATUS_IN_MESSAGE, WHOLE_MESSAGE } from "../model/pick.js";
 import { printBase } from "../model/spec-syntax.js";
+import { hasLevel } from "../parsing/find-level.js";
 
 export const PLAIN: Format = {
   name: "plain",

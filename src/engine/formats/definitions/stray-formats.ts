@@ -1,7 +1,6 @@
 /** The formats in which a scan reads the records that neither a file's main format nor the others in its sample parse. */
 
 import { lazy } from "../../../base/lazy.js";
-import { TORN } from "../crashes/find-crashes.js";
 import { LABEL_PATTERN, STATUS_LINES } from "../lines/classify-line.js";
 import { literal } from "../lines/record-shapes.js";
 import type { Format, MessageFormat, StrayFormat } from "../model/format.js";
@@ -10,6 +9,9 @@ import { FORMATS, formatByName } from "./formats.js";
 import { canMix, supplyOf } from "./mixed-formats.js";
 import { FIND_STATUS, plainFormat, REQUEST_MESSAGES, STATUS_OF_RAILS } from "./plain.js";
 import { recordFormat } from "./record-formats.js";
+
+/** The rest of a JSON or logfmt record whose start is lost, as in `vel":"error"}`. */
+const TORN = /^[^{]*(?:": ?"|","|"\}|=")/;
 
 /** A line that starts with a brace is a damaged record. */
 const withoutObjects = (format: Format): Format => ({

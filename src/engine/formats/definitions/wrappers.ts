@@ -3,7 +3,7 @@
  * such as `docker:combined` names the wrapper and then the inner format.
  */
 
-import { type InnerLines, innerTexts, wrapperReader } from "../interpreter/join-texts.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
 import { sampleCache } from "../lines/sample-cache.js";
 import { namesIn } from "../model/field-dependencies.js";
 import {
@@ -18,6 +18,8 @@ import {
 } from "../model/format.js";
 import { synonymsOf } from "../model/synonyms.js";
 import type { Wrapper } from "../model/wrapper.js";
+import { type InnerLines, innerTexts } from "../parsing/split-records.js";
+import { wrapperReader } from "../parsing/unwrap-line.js";
 import { withCleanup } from "./modifiers.js";
 
 /** Plain text inside a wrapper becomes `message`, since `_raw` includes the wrapper. */
@@ -103,11 +105,16 @@ export const enterRest = (field: string): readonly FieldOperation[] => [
   { kind: "enter", field },
 ];
 
+/** A wrapper's operations are compiled once per identity, and detection tries the same wrappers on every file. */
+const messageWrappers = new WeakMap<Format, Wrapper>();
+
 /**
  * Turns everything before a format's `message` into a wrapper, since a syslog message can be a line of any other
  * format.
  */
-export function messageWrapper(format: Format): Wrapper {
+export const messageWrapper = (format: Format): Wrapper => getOrCreate(messageWrappers, format, newMessageWrapper);
+
+function newMessageWrapper(format: Format): Wrapper {
   const isMessage = (operation: FieldOperation): boolean => operation.kind === "rest" && operation.field === "message";
   return {
     name: format.name,

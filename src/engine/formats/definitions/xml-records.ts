@@ -1,13 +1,13 @@
 /**
  * Logs with one XML element per record, such as Windows events. `xml:Event,SystemTime,Level,Message` names that element, and the
- * fields with the time, the level and the message. All others are fields inside the text; see interpreter/xml-fields.ts.
+ * fields with the time, the level and the message. All others are fields inside the text; see assembly/xml-fields.ts.
  */
 
 import { groupsOf } from "../../../base/group-by.js";
 import { timeOfInstant } from "../canonical/key-derivations.js";
 import { timeOfText } from "../canonical/times.js";
-import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
+import { type TextField, xmlFieldsOf } from "../lines/text-fields.js";
 import { xmlFieldPattern } from "../lines/xml-elements.js";
 import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
 import type { Detector } from "../model/detector.js";
@@ -32,9 +32,7 @@ const LEVEL_NAME = /^(?:(?:log)?[_-]?level|severity|priority|lvl)$/i;
 const MESSAGE_NAME = /^(?:message|msg|te?xt|description)$/i;
 /** These take precedence. Sysmon's `Description`, for example, is that of a program. */
 const CLEAR_MESSAGE_NAME = /^(?:message|msg)$/i;
-/** Each name that matches those patterns has one of these. */
-const TIME_WORDS = ["time", "date", "ts", "millis", "created", "when", "instant", "epoch"];
-const DETAIL_WORDS = ["level", "severity", "priority", "lvl", "message", "msg", "text", "txt", "description"];
+const DETAIL_NAME = new RegExp(`${LEVEL_NAME.source}|${MESSAGE_NAME.source}`, "i");
 const WINDOWS_TIME = "SystemTime";
 /** Log4j 2 writes the first, the second with a `nanoOfSecond`, or both. */
 const LOG4J_TIMES = ["timeMillis", "epochSecond"];
@@ -55,9 +53,7 @@ export function xmlFormatString(head: readonly Uint8Array[]): string | undefined
   const lines = head.slice(0, PROBED_LINES).map(latin1Of);
   const found = recordsIn(lines.join("\n").slice(0, PROBED_BYTES));
   if (found === undefined) return undefined;
-  const { outer, element } = found;
-  // The data that a record names itself, such as a key of Log4j's MDC, is the last resort.
-  const fields = found.fields.toSorted((left, right) => Number(left.isEntry) - Number(right.isEntry));
+  const { outer, element, fields } = found;
   // A Unix time or a zone makes a timestamp unambiguous.
   const time =
     fields.find((field) => /^\d+$|(?:Z|[+-]\d\d:?\d\d)$/.test(field.token.text) && isTime(field)) ??
@@ -72,28 +68,27 @@ export function xmlFormatString(head: readonly Uint8Array[]): string | undefined
   return `xml:${path},${time.name},${nameLike(LEVEL_NAME) ?? "level"},${nameLike(CLEAR_MESSAGE_NAME) ?? vague ?? "message"}`;
 }
 
-const isTime = ({ name, token }: XmlField): boolean => TIME_NAME.test(name) && timeOfText(token.text) !== null;
+const isTime = ({ name, token }: TextField): boolean => TIME_NAME.test(name) && timeOfText(token.text) !== null;
 
 /** Returns the most common name of the records, the outermost element around them, and the fields from the first of them on. */
 function recordsIn(
   text: string,
-): { outer: string | undefined; element: string; fields: readonly XmlField[] } | undefined {
-  const fieldsOf = ({ start, end }: XmlElement, words: readonly string[]): readonly XmlField[] =>
-    xmlFieldsOf(text.slice(start, end), words);
+): { outer: string | undefined; element: string; fields: readonly TextField[] } | undefined {
+  const fieldsOf = ({ start, end }: XmlElement, names: RegExp): readonly TextField[] =>
+    xmlFieldsOf(text.slice(start, end), names);
   const timedByName = new Map<string, number>();
   const timed = (elements: readonly XmlElement[]): readonly XmlElement[] =>
     elements.filter((element) => {
       const count = timedByName.get(element.name) ?? 0;
-      if (TIME_NAME.test(element.name) || (count < PROBED_NAMESAKES && !fieldsOf(element, TIME_WORDS).some(isTime)))
+      if (TIME_NAME.test(element.name) || (count < PROBED_NAMESAKES && !fieldsOf(element, TIME_NAME).some(isTime)))
         return false;
       timedByName.set(element.name, count + 1);
       return true;
     });
-  const hasDetails = (element: XmlElement): boolean =>
-    fieldsOf(element, DETAIL_WORDS).some(({ name }) => LEVEL_NAME.test(name) || MESSAGE_NAME.test(name));
+  const hasDetails = (element: XmlElement): boolean => fieldsOf(element, DETAIL_NAME).length > 0;
   const hasOwnTime = ({ start, end, children }: XmlElement): boolean =>
     children.some(({ name }) => TIME_NAME.test(name)) ||
-    xmlFieldsOf(text.slice(start, children[0]?.start ?? end)).some(isTime);
+    xmlFieldsOf(text.slice(start, children[0]?.start ?? end), TIME_NAME).some(isTime);
   const encloses = (element: XmlElement, isAlone: boolean): boolean => {
     const children = timed(element.children);
     const [first] = children;
@@ -114,10 +109,8 @@ function recordsIn(
         outer,
         element: first.name,
         fields: [
-          ...xmlFieldsOf(text.slice(first.start, namesakes[PROBED_NAMESAKES]?.start), TIME_WORDS).filter(({ name }) =>
-            TIME_NAME.test(name),
-          ),
-          ...xmlFieldsOf(text.slice(first.start), DETAIL_WORDS),
+          ...namesakes.slice(0, PROBED_NAMESAKES).flatMap((one) => fieldsOf(one, TIME_NAME)),
+          ...xmlFieldsOf(text.slice(first.start), DETAIL_NAME),
         ],
       };
     outer ??= wrapper.name;

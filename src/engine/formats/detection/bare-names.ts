@@ -1,10 +1,10 @@
 /** Checks that a column which only spaces delimit has names, and not the first words of messages. */
 
 import { formatByName } from "../definitions/formats.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { GIVE_UP_LINES, spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
 import { IDENTIFIER } from "../model/traits.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 import { recordStarts } from "./prefilter.js";
 
 /** An ordinary word is a name if padding, a bracket, a dash or the start of a sentence follows it. */

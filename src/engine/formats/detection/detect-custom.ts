@@ -3,11 +3,11 @@
 import { masksOf, withMasks, withoutMasks } from "../../../job/masks.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
 import { splitZone, withZone } from "../definitions/modifiers.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { SAMPLED_LINES } from "../lines/sample-lines.js";
 import { withoutFieldSets } from "../model/field-set-prefix.js";
 import { FormatError } from "../model/format-error.js";
 import { parseSpec, printBase, splitPrefix, withPrefix } from "../model/spec-syntax.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 
 /** A built-in format must parse this many times as many lines to win. */
 const CUSTOM_LEAD = 1.5;

@@ -15,6 +15,7 @@ import { withYearOfSample } from "../inference/file-times.js";
 import { withTimeRoles } from "../inference/infer-times.js";
 import { COMPLETIONS } from "../inference/inferred-formats.js";
 import { unparsedZone } from "../inference/written-times.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { clearSampleCaches } from "../lines/sample-cache.js";
 import {
   type FormatSample,
@@ -25,7 +26,7 @@ import {
   startOf,
   withoutComments,
 } from "../lines/sample-lines.js";
-import { type Cleanup, cleanupOf, isPairCleanup } from "../model/cleanup.js";
+import { type Cleanup, isPairCleanup } from "../model/cleanup.js";
 import { withoutFieldSets } from "../model/field-set-prefix.js";
 import { FormatError } from "../model/format-error.js";
 import type { Prefix } from "../model/format-spec.js";

@@ -4,12 +4,13 @@ import { getOrCreate } from "../../../base/get-or-create.js";
 import { segmentsOf } from "../../../job/format-segments.js";
 import { haveDetachedSuffix } from "../../time/date-layouts.js";
 import { fieldOf, formatByName } from "../definitions/formats.js";
-import { type ParsedLine, readLine } from "../interpreter/field-program.js";
-import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
-import { startsRecord } from "../lines/record-shapes.js";
+import { startsRecord } from "../lines/line-kinds.js";
 import { GIVE_UP_LINES, isIndented, spread } from "../lines/sample-lines.js";
+import { namesIn } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { type ParsedLine, readLine, readRecord } from "../parsing/parse-line.js";
+import { recordsOfLines } from "../parsing/split-records.js";
 import { mayParse, recordStarts } from "./prefilter.js";
 
 export interface Fit {
@@ -151,9 +152,12 @@ const noFit = (format: string): Fit => ({
 
 const knownFields = new WeakMap<Format, ReadonlySet<string>>();
 
-/** Returns the fields that {@link isLikely} examines. The interpreter prepares a program once per set. */
+/** Returns the fields that {@link isLikely} examines. */
 function rejectedFields(format: Format): ReadonlySet<string> {
-  return getOrCreate(knownFields, format, () => new Set(Object.keys(format.rejections ?? {})));
+  return getOrCreate(knownFields, format, () => {
+    const own = namesIn(format);
+    return new Set(Object.keys(format.rejections ?? {}).filter((name) => name !== "_raw" && own.has(name)));
+  });
 }
 
 /** Counts the lines of stack traces: each indented line, and the line before it, where Go names the function. */

@@ -4,7 +4,7 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
-import { hasShape } from "../lines/record-shapes.js";
+import { hasShape } from "../lines/line-kinds.js";
 import { sampleCache } from "../lines/sample-cache.js";
 import type { FieldOperation, Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";

@@ -1,9 +1,9 @@
 /** Finds the places in a sample where lines were joined or separated although the text suggests otherwise. */
 
-import { innerTexts } from "../interpreter/join-texts.js";
 import { CLOCK, classifyLine, endsTraceback } from "../lines/classify-line.js";
+import { startsRecord } from "../lines/line-kinds.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { RULES, startsRecord } from "../lines/record-shapes.js";
+import { RULES } from "../lines/record-shapes.js";
 import { continuesUnfinished, introducesLines, isListedAfterHeader } from "../lines/repeated-headers.js";
 import { isIndented } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
@@ -39,13 +39,8 @@ export function boundaryDoubts(
     (joins?.takesBareLines === true && joins.startShapes?.[0]?.startsWith("# ") === true) ||
     (joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? ""));
   const entryOf = (record: LogRecord): Entry => {
-    const [text = record.text] = record.inner
-      ? [record.inner.text]
-      : joins
-        ? innerTexts(joins, [record.text]).lines
-        : [];
     return {
-      lines: splitLines(text).filter(({ length }) => length > 0),
+      lines: splitLines(record.inner?.text ?? record.text).filter(({ length }) => length > 0),
       hasHeader: () => hasHeader(record),
       columns: () => columnsOf(record),
     };

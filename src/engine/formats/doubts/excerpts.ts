@@ -1,9 +1,9 @@
 /** Detection judges only 100 lines of a sample. This module finds the unusual lines among the others, for doubts.ts. */
 
+import { cleanText } from "../lines/clean-text.js";
 import { splitLines } from "../lines/lines.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH } from "../lines/repeated-headers.js";
 import { type FormatSample, partsOf, SAMPLED_LINES } from "../lines/sample-lines.js";
-import { cleanText } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { withoutBanners } from "./banners.js";

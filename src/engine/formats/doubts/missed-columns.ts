@@ -5,12 +5,13 @@
 
 import { formatByName } from "../definitions/formats.js";
 import { recordSpecOf } from "../definitions/record-formats.js";
-import { possibleClients } from "../interpreter/find-client.js";
-import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
 import { rolesOf, WORD } from "../model/actor-words.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { readRecord } from "../parsing/parse-line.js";
+import { possibleClients } from "../parsing/possible-clients.js";
+import { recordsOfLines } from "../parsing/split-records.js";
 
 export const DEFINABLE_COLUMNS = ["_client", "_user", "_level"] as const;
 export type DefinableColumn = (typeof DEFINABLE_COLUMNS)[number];

@@ -16,14 +16,14 @@ import { mayBeVersions } from "../inference/identifiers.js";
 import { headerOf, requestsOf } from "../inference/infer-plain.js";
 import { columnsInLines, keyedSpecOf } from "../inference/record-keys.js";
 import { isInferred } from "../inference/unify-types.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, PART_LINES, partsOf, withoutComments } from "../lines/sample-lines.js";
-import { cleanupOf } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { widerType } from "../model/guessed-types.js";
 import { latin1Of } from "../model/latin1.js";
 import type { RecordColumn } from "../model/record-spec.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 import { HEADER_BYTES as DOUBTED_BYTES, hasSecondLevel } from "./doubts.js";
 import { excerptKindsOf } from "./excerpts.js";
 

@@ -1,8 +1,9 @@
 /** Takes the {@link Census} of a short file that grows. The whole file is its sample, but each line is classified only once. */
 
+import { cleanupOf } from "../lines/clean-text.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, PART_LINES, SAMPLED_LINES } from "../lines/sample-lines.js";
-import { CLEANUPS, type Cleanup, cleanupOf } from "../model/cleanup.js";
+import { CLEANUPS, type Cleanup } from "../model/cleanup.js";
 import { latin1Of } from "../model/latin1.js";
 import { excerptKindsOf } from "./excerpts.js";
 import { type Census, SampleCensus } from "./sample-census.js";

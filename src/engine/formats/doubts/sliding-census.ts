@@ -4,9 +4,10 @@
  */
 
 import { DAY_MS } from "../../../base/time-units.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, PART_LINES, partsOf } from "../lines/sample-lines.js";
-import { CLEANUPS, cleanupOf } from "../model/cleanup.js";
+import { CLEANUPS } from "../model/cleanup.js";
 import { latin1Of } from "../model/latin1.js";
 import { excerptKindsOf } from "./excerpts.js";
 import { type Census, SampleCensus } from "./sample-census.js";

@@ -3,9 +3,9 @@
 import { boundedDoubt } from "../../../job/description-limits.js";
 import { type Measure, scaledMeasureOf } from "../../functions/scalar/quantity.js";
 import { formatByName } from "../definitions/formats.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { type FormatSample, partsOf } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 
 /** The doubts of every file are sent with each job. */
 const MAX_COLUMNS = 128;

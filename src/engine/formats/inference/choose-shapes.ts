@@ -7,7 +7,8 @@
  */
 
 import { classifyLine, endsTraceback, STATUS_LINES } from "../lines/classify-line.js";
-import { hasShape, literal, RULES, SHAPE_CHARACTERS, startsRecord } from "../lines/record-shapes.js";
+import { hasShape, startsRecord } from "../lines/line-kinds.js";
+import { literal, RULES, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
 import { isIndented } from "../lines/sample-lines.js";
 import { levelPattern } from "../model/levels.js";
 

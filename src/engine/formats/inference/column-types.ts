@@ -5,7 +5,7 @@ import { quantityOf } from "../../functions/scalar/quantity.js";
 import { parseSpelledTime } from "../../functions/scalar/spelled-times.js";
 import type { GuessedType } from "../../plan.js";
 import { layoutsOfValue, orderOf, readValue } from "../../time/date-values.js";
-import type { RecordToken } from "../interpreter/records.js";
+import type { RecordToken } from "../lines/tokens.js";
 import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";

@@ -1,8 +1,8 @@
 /** A shortcut of detection. It returns what full detection would, or nothing. */
 
 import { COMBINED, validLines } from "../definitions/known/access-log.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { type FormatSample, partsOf, SAMPLED_LINES } from "../lines/sample-lines.js";
-import { cleanupOf } from "../model/cleanup.js";
 import { latin1Of } from "../model/latin1.js";
 import { recordFormatString } from "../model/record-spec.js";
 import { inferJsonLines } from "./infer-records.js";

@@ -1,6 +1,6 @@
 /** Decides whether the first line of a table has names or values, by comparing each of its cells with the column below. */
 
-import type { RecordToken } from "../interpreter/records.js";
+import type { RecordToken } from "../lines/tokens.js";
 
 const EXAMINED_ROWS = 200;
 /** Numbers, dates, addresses and most IDs. */

@@ -3,7 +3,7 @@
  * line, titles and blank lines.
  */
 
-import { csvTokens, type RecordToken } from "../interpreter/records.js";
+import { csvTokens, type RecordToken } from "../lines/tokens.js";
 import { latin1Of, unicodeOf } from "../model/latin1.js";
 
 /** Number of leading lines to inspect. */

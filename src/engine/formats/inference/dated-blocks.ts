@@ -1,6 +1,7 @@
 /** Recognizes a log of blocks between blank lines, in which the first line of each has its timestamp. */
 
-import { literal, startsRecord } from "../lines/record-shapes.js";
+import { startsRecord } from "../lines/line-kinds.js";
+import { literal } from "../lines/record-shapes.js";
 import { latin1Of } from "../model/latin1.js";
 
 interface Blocks {

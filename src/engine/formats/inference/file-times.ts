@@ -5,13 +5,13 @@ import { parseTime } from "../../time/time-layouts.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, partsOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { type FormatSpec, hasMonth, mapMonths } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 
 const YEAR_MS = 365.25 * DAY_MS;
 const TIME = new Set([RECORD_TIME]);

@@ -4,7 +4,7 @@
  */
 
 import type { GuessedType } from "../../plan.js";
-import type { RecordToken } from "../interpreter/records.js";
+import type { RecordToken } from "../lines/tokens.js";
 import { TOKEN_CLASS } from "../model/guessed-types.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { classOfToken } from "./token-classes.js";

@@ -1,12 +1,12 @@
 /** Infers the columns of CSV, and their types, from a sample. */
 
-import { csvTokens, hasBlanks, type RecordToken } from "../interpreter/records.js";
-import { joinCsvLines } from "../interpreter/split-csv.js";
+import { csvTokens, hasBlanks, type RecordToken } from "../lines/tokens.js";
 import { TOKEN_CLASS, valueTypeOf } from "../model/guessed-types.js";
 import { latin1Of, unicodeOf } from "../model/latin1.js";
 import { levelPattern } from "../model/levels.js";
 import type { Roles } from "../model/pick.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
+import { joinLines, splitRecords } from "../parsing/split-records.js";
 import { ColumnTypes } from "./column-types.js";
 import { judgeFirstLine } from "./csv-first-line.js";
 import { type CsvHead, csvHead, singleColumnHead, tableDelimiters } from "./csv-head.js";
@@ -199,7 +199,9 @@ function recordTexts(lines: readonly Uint8Array[], delimiter: string, columns: n
     if (!text.includes('"'))
       return lines.map(({ byteOffset, length }) => text.slice(byteOffset - start, byteOffset - start + length));
   }
-  return joinCsvLines(lines, delimiter, columns).map(({ text }) => latin1Of(text));
+  return splitRecords({ csv: { delimiter: delimiter.charCodeAt(0), columns } }, joinLines(lines)).map(({ text }) =>
+    latin1Of(text),
+  );
 }
 
 const UPPERCASE_LEVEL = levelPattern("trace", "fatal", "notice", "warning");

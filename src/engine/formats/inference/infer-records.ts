@@ -1,7 +1,7 @@
 /** Infers the columns of JSON lines and logfmt, and their types, from a sample. For CSV, see infer-csv.ts. */
 
-import { jsonTokens, logfmtTokens, type RecordToken } from "../interpreter/records.js";
 import { spread, withoutComments } from "../lines/sample-lines.js";
+import { jsonTokens, logfmtTokens, type RecordToken } from "../lines/tokens.js";
 import { latin1Of } from "../model/latin1.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
 import { ColumnTypes } from "./column-types.js";

@@ -4,13 +4,12 @@ import { lazy } from "../../../base/lazy.js";
 import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profiles.js";
 import { timeOfText } from "../canonical/times.js";
 import { columnName } from "../definitions/record-formats.js";
-import { findEmbeddedField } from "../interpreter/embedded-fields.js";
-import { deriveMessagePart } from "../interpreter/message-derivations.js";
-import { pathKey, type RecordTokens } from "../interpreter/records.js";
-import { textOfToken } from "../interpreter/values.js";
+import { findFields } from "../lines/text-fields.js";
+import { pathKey, type RecordTokens, textOfToken } from "../lines/tokens.js";
 import { levelOfText, withoutColors } from "../model/levels.js";
 import { NESTED_LEVEL_KEYS, normalizedName, type Role, type Roles } from "../model/pick.js";
 import type { RecordColumn } from "../model/record-spec.js";
+import { findLevel } from "../parsing/find-level.js";
 
 /** Number of leading records whose values are examined. */
 const EXAMINED_RECORDS = 30;
@@ -44,15 +43,12 @@ function areTimes(values: readonly string[]): boolean {
 const isLevel = (value: string): boolean => levelOfText(value, "names") !== null && !UNCLEAR_LEVEL.test(value);
 
 const hasLevelWithin = (value: string): boolean =>
-  deriveMessagePart(
-    { kind: "level-within", from: "", search: "strict", field: "" },
-    withoutColors(value.replace(/\\u001b/gi, "\x1b")),
-  ) !== null;
+  findLevel(withoutColors(value.replace(/\\u001b/gi, "\x1b")), "strict") !== null;
 
 function isRecordWithLevel(value: string): boolean {
   if (!value.startsWith('{\\"')) return false;
   const record = textOfToken({ kind: "escaped", text: value }, false);
-  return NESTED_LEVEL_KEYS.some((key) => levelOfText(findEmbeddedField(record, key)?.text ?? "", "common") !== null);
+  return findFields(record, NESTED_LEVEL_KEYS, "pairs").some(({ token }) => levelOfText(token.text, "common") !== null);
 }
 
 /** `tokenize` parses one of the Latin-1 `lines`. Returns undefined if no role was found. */

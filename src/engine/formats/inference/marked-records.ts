@@ -1,7 +1,8 @@
 /** Recognizes a log whose records start with a marker line and have their time in the next line, as ModSecurity's audit log does. */
 
 import { groupsOf } from "../../../base/group-by.js";
-import { hasShape, literal, SHAPE_CHARACTERS, startsRecord } from "../lines/record-shapes.js";
+import { hasShape, startsRecord } from "../lines/line-kinds.js";
+import { literal, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
 import { latin1Of } from "../model/latin1.js";
 
 interface MarkedRecords {

@@ -1,8 +1,8 @@
 /** Classifies the values of records for type inference. This is the reference for assembly/token-classes.ts. */
 
 import { hasUnit } from "../../functions/scalar/quantity.js";
-import type { RecordToken } from "../interpreter/records.js";
-import { convertToken } from "../interpreter/values.js";
+import { parseTime } from "../../time/time-layouts.js";
+import type { RecordToken } from "../lines/tokens.js";
 import { TOKEN_CLASS } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
 
@@ -38,9 +38,7 @@ export function classOfToken({ kind, text: written }: RecordToken): number {
   if (kind === "bare" && (written === "true" || written === "false")) return truth;
   if (hasUnit(unicodeOf(written))) return quantity;
   if (COMMA.test(written)) return comma;
-  return convertToken({ kind, text: written }, { type: "timestamp", layout: "iso" }, false).value === null
-    ? text
-    : time;
+  return parseTime("iso", written)?.length === written.length ? time : text;
 }
 
 function classOfNumber(written: string, digits: string, hasPoint: boolean, isQuoted: boolean): number {

@@ -1,8 +1,8 @@
 /** Decides without detection whether the text of a file's records is that of its lines. */
 
 import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { type FormatSample, partsOf } from "../lines/sample-lines.js";
-import { cleanupOf } from "../model/cleanup.js";
 
 const MARKERS = CONTAINER_WRAPPERS.flatMap(({ markers = [] }) => markers);
 

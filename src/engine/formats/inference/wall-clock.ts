@@ -4,11 +4,11 @@ import { getOrCreate } from "../../../base/get-or-create.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../lines/lines.js";
 import type { FormatSample } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 
 /** Times are local, and count milliseconds as if they were in UTC. */
 export interface WallClock {
@@ -74,7 +74,7 @@ class ClockReader {
   }
 }
 
-/** A node reads the clock of a log after each append, and each new format must be prepared for the interpreter. */
+/** A node reads the clock of a log after each append, and each new format must be compiled. */
 const readers = new WeakMap<Format, Map<string | undefined, ClockReader>>();
 
 function readerOf(text: string, abbreviation: string | undefined): ClockReader {

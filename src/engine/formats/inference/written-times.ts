@@ -7,10 +7,10 @@ import { timeZoneNamed } from "../../time/time-zone.js";
 import { ZONE_MINUTES } from "../../time/zone-names.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
-import { hasProse } from "../interpreter/message-derivations.js";
+import { hasProse } from "../lines/line-kinds.js";
 import { spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 
 interface Clock {
   /** Seconds since midnight, as written. */

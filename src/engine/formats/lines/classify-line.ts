@@ -6,7 +6,8 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { latin1Of } from "../model/latin1.js";
 import { levelPattern } from "../model/levels.js";
-import { hasShape, isException, isTrace, literal } from "./record-shapes.js";
+import { hasShape, isException, isTrace } from "./line-kinds.js";
+import { literal } from "./record-shapes.js";
 import { sampleCache } from "./sample-cache.js";
 
 /** The end of a date and a time of day without separators, as in `0302/101530` and `20260302T101530`. */

@@ -1,4 +1,4 @@
-/** Reference implementation of the line kernels. */
+/** Lines and records as views into a text. */
 
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
@@ -10,7 +10,7 @@ export interface LogRecord {
   readonly lines: number;
   /** The number of NUL bytes before `first`. `_offset` is where they start. */
   readonly nuls?: number;
-  /** For wrapped lines: the joined inner text, and the length of the first line's part. */
+  /** For lines that a wrapper parses: the joined inner text, and the length of the first line's part. */
   readonly inner?: { readonly text: Uint8Array; readonly firstLength: number };
 }
 

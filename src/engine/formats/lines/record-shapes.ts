@@ -5,8 +5,6 @@
  * matches a date and time.
  */
 
-import { getOrCreate } from "../../../base/get-or-create.js";
-import { cleanText } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { levelNames } from "../model/levels.js";
 
@@ -23,7 +21,8 @@ export const RECORD_START_BYTES = 256;
 
 /**
  * The starts of records in common formats. Such a line never continues a record of another format, where it would be
- * hidden in a message. It is counted as unparsed instead.
+ * hidden in a message. It is counted as unparsed instead. The kernel adds two kinds without a fixed start: a JSON object with a key
+ * that logs have, and a line with an access log's timestamp.
  */
 export const COMMON_SHAPES: readonly string[] = [
   ...["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d", "dd/dd/dd dd:dd:d", "dd-^%%-dddd dd:d", "[dd-^%%-dddd dd:"],
@@ -42,22 +41,13 @@ export const COMMON_SHAPES: readonly string[] = [
 ];
 
 /**
- * The same for records without a fixed start: a JSON object with a key that logs have, and a line with an access log's
- * timestamp. Other JSON, such as the body of a response, may be part of a message.
- */
-const OTHER_RECORD = [
-  /^\{.*"(?:time|level|msg"|ts"|@t|\$date|severity)/is,
-  /^(?!\{).*\[..\/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\/....:/s,
-];
-
-/**
  * Rules that a format can list among its shapes. Their order is that of the flags in kernels/assembly/join-records.ts.
  * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
  * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
  * - `only`: the starts of records in other formats do not count, because records have such lines after their marker.
  *
  * Only a scan adds the others; see definitions/adaptive-formats.ts.
- * - `crashes`: the lines of a crash are never divided. See crashes/find-crashes.ts.
+ * - `crashes`: the lines of a crash are never divided. See assembly/crashes/find-crashes.ts.
  * - `crashStarts`: with `crashes`, a crash starts a record even if another one is open.
  * - `lines`: with `crashStarts`, every line outside a crash is a record.
  * - `messages`: with `crashes`, the sentences that directly follow an exception's message continue it, since none can be a record.
@@ -124,22 +114,6 @@ export const TRAILER_SHAPES: readonly string[] = [
   ...["exit status d", "fatal runtime ", "note: ", "r????? 0x", "?s     0x", "dd: 0x"],
 ];
 
-/** A function or a file in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
-const UNINDENTED_FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$|\/[^ ]*\.go:\d)|\d:in /;
-/** The first line of a stack trace or, in Python, also the last. A class with a package can have any suffix. */
-const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(])|[a-z][\w.$\\]*\.[A-Z][\w$\\]*:)/;
-
-const PADDED_TIME = /^ +(?:[^ ]+ )?\[?\d[\d/.-]+[ T]\d\d:\d\d/;
-
-export const isException = (line: Uint8Array): boolean => EXCEPTION.test(headerOf(line));
-
-/** Whether a line is empty, is indented, or belongs to a stack trace. */
-export const isTrace = (line: Uint8Array): boolean =>
-  (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || UNINDENTED_FRAME.test(headerOf(line)) || isException(line);
-
-export const headerOf = (line: Uint8Array): string =>
-  Buffer.from(line.buffer, line.byteOffset, Math.min(line.length, RECORD_START_BYTES)).toString("latin1");
-
 /** A line that starts more than this many bytes after the start of a record is not part of it. */
 export const RECORD_REACH_BYTES = 1024 * 1024;
 
@@ -187,39 +161,3 @@ const CLASSES: Readonly<Record<string, ByteClass>> = {
 /** Returns the class of one of the first 16 bytes of a line with this shape. */
 export const classAt = (shape: string, index: number): ByteClass =>
   CLASSES[shape[index] ?? "?"] ?? { lowest: shape.charCodeAt(index), width: 0 };
-
-/** Cache of the classes of each shape. */
-const knownClasses = new Map<string, readonly ByteClass[]>();
-
-/** Tests whether a line starts a record, either in the format with these shapes or in another one. */
-export function startsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
-  if (shapes.includes(RULES.only)) return line[0] === 0 || hasShape(line, shapes);
-  const hasAnyShape = (text: Uint8Array): boolean => hasShape(text, shapes) || hasShape(text, COMMON_SHAPES);
-  if (line[0] === 0 || hasAnyShape(line)) return true;
-  if (line[0] === 0x20 || line[0] === 0x09) return shapes.includes(RULES.padded) && PADDED_TIME.test(headerOf(line));
-  const first = line.subarray(0, RECORD_START_BYTES);
-  const start = first.includes(0x1b) ? cleanText(first, ["ansi"]) : first;
-  const text = headerOf(start);
-  if (hasAnyShape(start) || OTHER_RECORD.some((pattern) => pattern.test(text))) return true;
-  return shapes.includes(RULES.text) && (isException(start) ? shapes.includes(RULES.exceptions) : !isTrace(start));
-}
-
-export function hasShape(line: Uint8Array, shapes: readonly string[]): boolean {
-  for (const shape of shapes) {
-    if (shape.length <= line.length && matchesClasses(line, shapeClasses(shape)) && !isRule(shape)) return true;
-  }
-  return false;
-}
-
-function shapeClasses(shape: string): readonly ByteClass[] {
-  return getOrCreate(knownClasses, shape, () => Array.from(shape, (_, index) => classAt(shape, index)));
-}
-
-function matchesClasses(line: Uint8Array, classes: readonly ByteClass[]): boolean {
-  for (let index = 0; index < classes.length; index += 1) {
-    const { lowest, width } = classes[index] ?? ANY;
-    const byte = line[index] ?? 0;
-    if (byte < lowest || byte > lowest + width) return false;
-  }
-  return true;
-}

@@ -2,11 +2,12 @@
 
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { markBytes } from "../../byte-order-mark.js";
-import { type Cleanup, cleanText } from "../model/cleanup.js";
+import type { Cleanup } from "../model/cleanup.js";
 import { latin1Of } from "../model/latin1.js";
 import type { SampleLines } from "../model/traits.js";
+import { cleanText } from "./clean-text.js";
+import { isTrace } from "./line-kinds.js";
 import { splitLines } from "./lines.js";
-import { isTrace } from "./record-shapes.js";
 import { sampleCache } from "./sample-cache.js";
 
 /** Parts of a file, and its modification time, which supplies the year for timestamps without one. */

@@ -235,7 +235,7 @@ const known = new WeakMap<ElementRule, XmlElements>();
 
 export const xmlElementsOf = (rule: ElementRule): XmlElements => getOrCreate(known, rule, () => new XmlElements(rule));
 
-/** Divides a whole text. This is the reference for operators/element-reader.ts and assembly/split-elements.ts. */
+/** Divides a whole text. A scan divides a range by the same anchors; see operators/element-reader.ts. */
 export function xmlPiecesOf(rule: ElementRule, text: string): readonly Piece[] {
   const elements = xmlElementsOf(rule);
   const pieces: Piece[] = [];

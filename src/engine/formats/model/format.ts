@@ -126,7 +126,7 @@ export type FieldOperation =
   | { readonly kind: "literal"; readonly text: string }
   /**
    * Reads the start of an access log line through the timestamp's opening bracket: an optional virtual host, the client
-   * or clients, and the user. See `formats/interpreter/access-head.ts`.
+   * or clients, and the user. See `assembly/access-heads.ts`.
    */
   | { readonly kind: "access-head"; readonly host: string; readonly client: string; readonly user: string }
   /** Reads `dd/Mon/yyyy:hh:mm:ss +hhmm`. */
@@ -185,7 +185,7 @@ export interface RecordJoin {
   readonly takesBareLines?: boolean;
   /** Set if the lines stay rows, and only `_exception` reads the joined text. `startShapes` are those of the rows. */
   readonly rows?: { readonly startShapes?: readonly string[] | undefined };
-  /** For journal entries: the fields of the time, in microseconds, and of the priority. See `mayFollow` in join-texts.ts. */
+  /** For journal entries: the fields of the time, in microseconds, and of the priority. See `mayFollow` in assembly/join-texts.ts. */
   readonly entries?: { readonly time: string; readonly priority: string };
 }
 

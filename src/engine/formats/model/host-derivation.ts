@@ -1,4 +1,4 @@
-/** Derivations that have no kernel, because few logs need them. Scans run their reference implementation. */
+/** Derivations that have no kernel, because few logs need them. Scans compute them in steps/host-derivations.ts. */
 
 import type { TimeLayout } from "../../time/time-layout.js";
 

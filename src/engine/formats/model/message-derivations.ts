@@ -26,7 +26,7 @@ export type MessageDerivation =
     };
 
 /**
- * How to find a level in the first {@link LEVEL_REACH} bytes of a message, or in twice as many if those are not prose and the
+ * How to find a level in the first 100 bytes of a message, or in twice as many if those are not prose and the
  * search is `marked`. The default is `marked`.
  * - `marked`: the first name that is uppercase, is enclosed in `[]`, `<>`, `()`, `||` or tabs, or follows `level=` or
  *   `at=`. A common name also counts as the first word, as the last or padded first word in brackets, or before a colon unless it follows a
@@ -42,6 +42,3 @@ export type MessageDerivation =
 export type LevelSearch = (typeof LEVEL_SEARCHES)[number];
 /** In the order of the constants in `kernels/assembly/levels.ts`. */
 export const LEVEL_SEARCHES = ["marked", "bare", "strict"] as const;
-
-/** Must match `kernels/assembly/levels.ts`. */
-export const LEVEL_REACH = 100;

@@ -22,7 +22,7 @@ export type TextDerivation =
   | { readonly kind: "labelled"; readonly from: string; readonly label: string; readonly field: string }
   /** The first group of a pattern that is anchored at the start. NULL if it does not match, or is empty or `-`. */
   | { readonly kind: "match"; readonly from: string; readonly pattern: string; readonly field: string }
-  /** A field inside a text; see interpreter/embedded-fields.ts. `isDecoded`: the escapes of that text were decoded before. */
+  /** A field inside a text; see assembly/embedded-fields.ts. `isDecoded`: the escapes of that text were decoded before. */
   | {
       readonly kind: "embedded";
       readonly from: string;
@@ -36,7 +36,7 @@ export type TextDerivation =
       readonly unless?: string;
       readonly field: string;
     }
-  /** The client or the user that the first line of a message names. See interpreter/find-client.ts and find-user.ts. */
+  /** The client or the user that the first line of a message names. See assembly/find-client.ts and find-user.ts. */
   | { readonly kind: "client" | "user"; readonly from: string; readonly field: string }
   /** Extends a text that ends with the first line of a record to its other lines. Done in place. */
   | { readonly kind: "continued"; readonly from: string; readonly field: string }

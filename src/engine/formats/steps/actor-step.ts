@@ -22,12 +22,16 @@ function storeActorWords(batch: Batch, words: ReadonlyMap<string, number>): numb
   return batch.storeWords(slots);
 }
 
+/** Returns the address of the table, which is stored once per batch. */
+export const actorWordsOf = (batch: Batch): number =>
+  batch.shared("actor words", () => storeActorWords(batch, actorWords()));
+
 export function actorStep(
   context: FieldContext,
   { kind, from, field }: Extract<TextDerivation, { kind: "client" | "user" }>,
 ): Step {
   const { batch } = context;
-  const words = batch.shared("actor words", () => storeActorWords(batch, actorWords()));
+  const words = actorWordsOf(batch);
   const [text, out] = [context.columnOf(from).vector, context.newColumn(field, "string").vector];
   const { call } = batch.kernels;
   if (kind === "user") return (rows) => call.findUsers(text, batch.live, words, out, rows);

@@ -4,27 +4,22 @@ import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
+import { cleanupMode, cleanupPasses, MAX_CLEANUP_GROWTH } from "../lines/clean-text.js";
 import { hasCrashRule } from "../lines/record-shapes.js";
-import { CLEANUPS, type Cleanup, isPairCleanup } from "../model/cleanup.js";
+import { type Cleanup, isPairCleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
-
-/** A byte of Windows-1252 takes up to three in UTF-8. */
-export const MAX_CLEANUP_GROWTH = 3;
 
 /** A bit of `mode` in assembly/clean-text.ts. */
 const TRIMS = 16;
 
 const modeOf = (format: Format, cleanup: readonly Cleanup[]): number =>
-  cleanup.reduce(
-    (mode, name) => mode | (1 << CLEANUPS.indexOf(name)) | (name === "ansi" && hasCrashRule(format) ? TRIMS : 0),
-    0,
-  );
+  cleanupMode(cleanup) | (cleanup.includes("ansi") && hasCrashRule(format) ? TRIMS : 0);
 
 /** Replaces the lines of a batch with cleaned copies. `records` is 0 unless their continuation lines follow them. */
 export function cleanLinesStep(batch: Batch, format: Format, cleanup: readonly Cleanup[], records: Address): Step {
-  const others = cleanup.filter((name) => name !== "single-quotes");
-  if (others.length > 0 && others.length < cleanup.length) {
-    const steps = [others, ["single-quotes"] as const].map((some) => cleanLinesStep(batch, format, some, records));
+  const passes = cleanupPasses(cleanup);
+  if (passes.length > 1) {
+    const steps = passes.map((some) => cleanLinesStep(batch, format, some, records));
     return (rows, failures) => {
       for (const step of steps) step(rows, failures);
     };

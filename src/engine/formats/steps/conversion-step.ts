@@ -4,7 +4,7 @@ import { unreachable } from "../../../base/assert.js";
 import type { Column } from "../../batches/batch.js";
 import { quantityOf } from "../../functions/scalar/quantity.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS, VECTOR } from "../../kernels/layout.js";
+import { VECTOR } from "../../kernels/layout.js";
 import type { Conversion } from "../model/format.js";
 import { type FieldContext, layoutArguments } from "./field-context.js";
 
@@ -99,7 +99,7 @@ function doubleStep(
   out: Column,
 ): ConversionStep {
   const { kernels } = context.batch;
-  const slow = kernels.memory.allocate(BATCH_ROWS * 4).address;
+  const slow = kernels.memory.allocate(context.batch.capacity * 4).address;
   return (rows, live) => {
     const outcome = kernels.call.convertDoubles(tokens.vector, kinds, divisor, live, out.vector, slow, rows);
     let failures = outcome % 2 ** SLOW_SHIFT;

@@ -23,7 +23,7 @@ import { resolveField } from "../model/synonyms.js";
 import { cleanColumn, cleanLinesStep } from "./cleanup-steps.js";
 import { derivationStep, requireStep } from "./derivation-steps.js";
 import { FieldContext, type KeySlot, type KeyWatcher } from "./field-context.js";
-import { fuseOperations } from "./fused-operations.js";
+import { type FusedOperation, fuseOperations } from "./fused-operations.js";
 import { emptyStep, operationSteps } from "./operation-steps.js";
 import { optionalStep } from "./optional-step.js";
 import { type StoredZone, storeZone } from "./stored-zone.js";
@@ -33,6 +33,17 @@ export interface FieldOptions {
   readonly ignored?: Address;
   /** See `MapPlan.findsKeys`. */
   readonly unlistedKeys?: KeyWatcher | undefined;
+  /** Set outside a scan. A changed directive is then no error, and the canonical columns are added only if `names` has one. */
+  readonly isSingleRecord?: boolean;
+  /** If set, all optional operations run, and this is called before each. Those that no field needs count no failures. */
+  readonly beforeOptional?: (operation: FusedOperation) => void;
+}
+
+function formatForRecord(base: Format, names: ReadonlySet<string>): Format {
+  const isOwn = (name: string): boolean => base.fields.some((field) => field.name === name);
+  const format = [...names].every(isOwn) ? base : withCanonicalFields(base);
+  const required = format.required.filter(({ kind }) => kind !== "same-directive");
+  return required.length === format.required.length ? format : { ...format, required };
 }
 
 export class FieldColumns {
@@ -59,8 +70,8 @@ export class FieldColumns {
 
   /** `names` are the fields that the plan reads; those that the format lacks are NULL. */
   constructor(batch: Batch, base: Format, names: ReadonlySet<string>, options: FieldOptions = {}) {
-    const { ignored = 0, unlistedKeys } = options;
-    const format = withCanonicalFields(base);
+    const { ignored = 0, unlistedKeys, isSingleRecord = false, beforeOptional } = options;
+    const format = isSingleRecord ? formatForRecord(base, names) : withCanonicalFields(base);
     this.#batch = batch;
     this.format = format;
     this.#file = batch.constant("string", null);
@@ -106,7 +117,7 @@ export class FieldColumns {
       });
     }
     this.#steps.push(...lateSteps);
-    this.#addOptional();
+    this.#addOptional(beforeOptional);
     this.#addDerivations();
     this.#steps.push((rows, failures) => this.#context.dropped.report(format, this.#context.columns, rows, failures));
   }
@@ -124,6 +135,11 @@ export class FieldColumns {
   /** Returns a field's column, or undefined if the format lacks the field. */
   find(name: string): Column | undefined {
     return this.#context.columns.get(this.#resolveName(name));
+  }
+
+  /** Like {@link find}, but a synonym does not count. */
+  findExactly(name: string): Column | undefined {
+    return this.#context.columns.get(name);
   }
 
   /** Returns the tokens of a key that a pick or a check reads. */
@@ -244,7 +260,7 @@ export class FieldColumns {
     return lateSteps;
   }
 
-  #addOptional(): void {
+  #addOptional(before: FieldOptions["beforeOptional"]): void {
     const neededCount = neededOptional(this.format, this.#context.needed);
     const { columns } = this.#context;
     /** For each operation, the values that it and the later ones fill. */
@@ -255,8 +271,13 @@ export class FieldColumns {
       const own: string[] = [];
       outputs.push(own);
       for (const names of outputs) names.push(...[...columns.keys()].slice(known));
+      if (before !== undefined) this.#steps.push(() => before(operation));
       this.#steps.push(optionalStep(this.#context, take, own), ...late);
       if (operation.kind === "rest") this.#extendToRecords(operation.field);
+    }
+    if (before === undefined) return;
+    for (const operation of fuseOperations(this.format.optional.slice(neededCount), true)) {
+      this.#steps.push(() => before(operation), operationSteps(this.#context, operation, this.#typeOf, true).take);
     }
   }
 

@@ -5,7 +5,7 @@ import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { ScanFailures } from "../../batches/step.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS, TIME_LAYOUT } from "../../kernels/layout.js";
+import { TIME_LAYOUT } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { patternBytes } from "../../time/strptime.js";
 import type { RecordOperation, TimeLayout } from "../model/format.js";
@@ -87,7 +87,7 @@ export class FieldContext {
 
   /** Allocates one token kind byte per row. */
   allocateKinds(): Address {
-    return this.batch.kernels.memory.allocate(BATCH_ROWS).address;
+    return this.batch.kernels.memory.allocate(this.batch.capacity).address;
   }
 
   newBuffer(): ScratchBuffer {

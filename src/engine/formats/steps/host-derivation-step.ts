@@ -3,9 +3,9 @@
 import type { Column } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
 import { VECTOR } from "../../kernels/layout.js";
-import { deriveOnHost } from "../interpreter/host-derivations.js";
 import type { HostDerivation } from "../model/host-derivation.js";
 import type { FieldContext } from "./field-context.js";
+import { deriveOnHost } from "./host-derivations.js";
 
 const CELL_BYTES = 8;
 

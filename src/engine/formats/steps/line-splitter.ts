@@ -4,7 +4,7 @@ import type { Address } from "../../kernels/kernel-exports.js";
 import type { Kernels } from "../../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LINE_BYTES, LINE_SPLIT } from "../../kernels/layout.js";
 import type { RecordRule } from "../lines/record-rule.js";
-import type { ElementRule } from "../model/format.js";
+import type { ElementRule, Format } from "../model/format.js";
 
 /**
  * A half-open byte range of a file. Its lines and records may extend past `end`, up to `scanSize`. Both are Infinity if
@@ -35,6 +35,9 @@ export interface RowKind {
   /** Set for CSV, whose values may contain line breaks. */
   readonly csv?: { readonly delimiter: number; readonly columns: number } | undefined;
 }
+
+export const csvRuleOf = ({ required: [start] }: Format): RowKind["csv"] =>
+  start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
 
 /** The position of a batch's lines within the range, as addresses. */
 export interface SplitLines {

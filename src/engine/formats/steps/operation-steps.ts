@@ -30,7 +30,7 @@ export function operationSteps(
     assert(!isOptional, "record operations are never optional");
     return recordSteps(context, operation);
   }
-  assert(operation.kind !== "access-head", "an access-head operation is fused into an access-line");
+  if (operation.kind === "access-head") return { take: accessHeadStep(context, operation), late: [] };
   if (operation.kind === "pattern") return { take: patternStep(context, operation), late: [] };
   return { take: takeStep(context, operation, typeOf, isOptional), late: [] };
 }
@@ -208,6 +208,22 @@ function accessLineStep(
     host === undefined ? 0 : 1,
   ]);
   return (rows) => call.takeAccessLines(lines, rows, access);
+}
+
+/** In a scan, the head is always fused into an `access-line`. */
+function accessHeadStep(
+  context: FieldContext,
+  { host, client, user }: Extract<FieldOperation, { kind: "access-head" }>,
+): (rows: number) => number {
+  const { kernels, lines } = context.batch;
+  const laterFields = [0, 0, 0, 0];
+  const access = context.batch.storeWords([
+    ...fieldColumns(context, [client, null, user]),
+    ...laterFields,
+    context.outOf(host, "string"),
+    1,
+  ]);
+  return (rows) => kernels.call.takeAccessHeads(lines, rows, access);
 }
 
 /** Returns the output column of each field, or 0 if it is not needed, padded with zeros to {@link MAX_FUSED_FIELDS}. */

@@ -2,14 +2,14 @@
 
 import type { Column } from "../../batches/batch.js";
 import type { OperationSteps, Step } from "../../batches/step.js";
-import { BATCH_ROWS, LINE_BYTES } from "../../kernels/layout.js";
+import { LINE_BYTES } from "../../kernels/layout.js";
 import type { FieldContext } from "./field-context.js";
 
 /** `outputs` are the values that a failure leaves NULL. */
 export function optionalStep(context: FieldContext, take: OperationSteps["take"], outputs: readonly string[]): Step {
   const { batch } = context;
   const { call, memory } = batch.kernels;
-  const before = batch.shared("lines before an operation", () => memory.allocate(BATCH_ROWS * LINE_BYTES).address);
+  const before = batch.shared("lines before an operation", () => memory.allocate(batch.capacity * LINE_BYTES).address);
   let unread: Column | undefined;
   const countMalformed = context.dropped.watch(outputs, () =>
     unread === undefined ? [] : [{ tokens: unread, kinds: 0, cause: "layout" }],

@@ -6,8 +6,7 @@ import type { Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { VECTOR } from "../../kernels/layout.js";
 import { timeOfText } from "../canonical/times.js";
-import { fillTemplate } from "../interpreter/fill-template.js";
-import { textOfToken } from "../interpreter/values.js";
+import { textOfToken } from "../lines/tokens.js";
 import { levelOfText } from "../model/levels.js";
 import {
   type KeySource,
@@ -19,6 +18,7 @@ import {
 } from "../model/pick.js";
 import { conversionStep, type Tokens } from "./conversion-step.js";
 import type { FieldContext, KeySlot } from "./field-context.js";
+import { fillTemplate } from "./fill-template.js";
 import { LevelCache, levelSpan } from "./level-cache.js";
 
 /** Token kinds. Keep in sync with assembly/records.ts. */

@@ -5,12 +5,12 @@ import type { Column } from "../../batches/batch.js";
 import type { OperationSteps, Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { KEY_GRAPH, RECORD_NONE } from "../../kernels/layout.js";
-import { hasBlanks, pathKey } from "../interpreter/records.js";
+import { delimiterCode, hasBlanks, pathKey } from "../lines/tokens.js";
 import { recordFieldsOf } from "../model/field-dependencies.js";
 import type { RecordField, RecordOperation } from "../model/format.js";
 import { normalizedName, pathsOf } from "../model/pick.js";
 import { conversionStep } from "./conversion-step.js";
-import { asciiCodes, type FieldContext, type KeySlot, type KeyWatcher } from "./field-context.js";
+import type { FieldContext, KeySlot, KeyWatcher } from "./field-context.js";
 import { spellingTrie } from "./key-spellings.js";
 import { typeCheckStep } from "./type-checks.js";
 
@@ -96,8 +96,7 @@ function recordKernel(
     const slotOfColumn = batch.storeWords(order.map((slot) => (slot < 0 ? RECORD_NONE : slot)));
     const texts = [operation.header, ...(operation.others ?? [])];
     const others = texts.map((text) => batch.storeSpans([new TextEncoder().encode(text)]));
-    const [code = 0] = asciiCodes(operation.delimiter);
-    const delimiter = hasBlanks(operation) ? code | CSV_WITH_BLANKS : code;
+    const delimiter = delimiterCode(operation.delimiter, hasBlanks(operation));
     const { length } = operation.columns;
     return (rows) => {
       for (const text of others) call.ignoreMatchingLines(batch.lines, rows, text, context.ignored);
@@ -113,8 +112,6 @@ const NO_GRAPH = 0;
 const PROGRAM_SLOTS_OFFSET = 8;
 const SLOT_BYTES = 12;
 const SLOT_USED_OFFSET = 8;
-/** Keep in sync with assembly/csv.ts. */
-const CSV_WITH_BLANKS = 0x100;
 
 /** Allocates an empty `KeyGraph` (assembly/key-graph.ts). */
 function storeKeyGraph({ batch }: FieldContext): Address {

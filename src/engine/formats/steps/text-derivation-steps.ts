@@ -3,7 +3,6 @@
 import { unreachable } from "../../../base/assert.js";
 import type { Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS } from "../../kernels/layout.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import { asciiLowerCase } from "../model/latin1.js";
 import { FIELD_SYNTAXES, type TextDerivation } from "../model/text-derivation.js";
@@ -126,7 +125,7 @@ const IS_NULL = 4;
 function rowsWithout(context: FieldContext, field: string): (rows: number) => Address {
   const { live, kernels } = context.batch;
   const { vector } = context.columnOf(field);
-  const mask = kernels.memory.allocate(BATCH_ROWS).address;
+  const mask = kernels.memory.allocate(context.batch.capacity).address;
   return (rows) => {
     kernels.call.copyMemory(mask, live, rows);
     kernels.call.keepOutcomes(vector, IS_NULL, mask, rows);

@@ -6,20 +6,35 @@ import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { noFailures } from "../../batches/step.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import { LINE_BYTES, SPAN_BYTES, TEXT_JOIN } from "../../kernels/layout.js";
+import { MAX_CLEANUP_GROWTH } from "../lines/clean-text.js";
 import { recordRule } from "../lines/record-rule.js";
 import { entryGapOf, wrappedReachOf } from "../lines/record-shapes.js";
 import { type Format, keepEmpty, type RecordJoin } from "../model/format.js";
-import { MAX_CLEANUP_GROWTH } from "./cleanup-steps.js";
 import { FieldColumns } from "./field-columns.js";
 import type { JoinedRows, RowJoiner, SplitLines } from "./line-splitter.js";
 
-const PART_KINDS = { tag: 1, "no-line-end": 2 } as const;
+export const PART_KINDS = { tag: 1, "no-line-end": 2 } as const;
 const KEYS = [TEXT_JOIN.key0, TEXT_JOIN.key1, TEXT_JOIN.key2, TEXT_JOIN.key3] as const;
 /** Extra space for inserted newlines, and for kernel loads past the end of the text. */
 const SLACK_BYTES = 4096;
 
 export const isNestedWrapper = (wrapper: RecordJoin["wrapper"]): boolean =>
   wrapper.filter(({ kind }) => kind === "enter").length > 1;
+
+/** Returns a format that parses only the wrapper, and has these of its values as fields. */
+export const wrapperFormatOf = (
+  { wrapper, cleanup }: Pick<RecordJoin, "wrapper" | "cleanup">,
+  names: ReadonlySet<string>,
+): Format => ({
+  name: "wrapper",
+  description: "",
+  // An empty line inside a record belongs to it.
+  required: wrapper.map(keepEmpty),
+  optional: [],
+  derivations: [],
+  fields: [...names].map((name) => ({ name, type: "string", description: "" })),
+  ...(cleanup && { cleanup }),
+});
 
 export class TextJoiner implements RowJoiner {
   readonly reachBytes: number;
@@ -52,17 +67,7 @@ export class TextJoiner implements RowJoiner {
     this.#batch = batch;
     this.#growth = 1 + (cleanup === undefined ? 1 : MAX_CLEANUP_GROWTH);
     const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), ...Object.values(entries ?? {})]);
-    const format: Format = {
-      name: "wrapper",
-      description: "",
-      // An empty line inside a record belongs to it.
-      required: wrapper.map(keepEmpty),
-      optional: [],
-      derivations: [],
-      fields: [...names].map((name) => ({ name, type: "string", description: "" })),
-      ...(cleanup && { cleanup }),
-    };
-    this.#columns = new FieldColumns(batch, format, names);
+    this.#columns = new FieldColumns(batch, wrapperFormatOf({ wrapper, ...(cleanup && { cleanup }) }, names), names);
     this.#raw = batch.allocateSpans();
     this.#buffer = new ScratchBuffer(batch);
     this.#join = memory.allocate(TEXT_JOIN.sizeBytes).address;

@@ -191,7 +191,7 @@ function compareParts(leftText: string, rightText: string): bigint | null {
 }
 
 /** Strips the brackets and the port of a single address. Returns a list unchanged. */
-export function withoutPort(text: string): string {
+function withoutPort(text: string): string {
   const [, long, short] = /^(?:\[([^\],]*:[^\],]*)\](?::\d+)?|([^:,[][^:,]*):\d+)$/.exec(text) ?? [];
   return long ?? short ?? text;
 }

@@ -57,12 +57,6 @@ export function maskMessage(message: string): string {
   return pattern.slice(0, end).replace(/ $/, "");
 }
 
-/** A longer method is binary data or an attack. */
-const MAX_METHOD_BYTES = 32;
-
-export const requestPattern = (method: string | null, status: bigint): string =>
-  `${method !== null && method !== "" && method.length <= MAX_METHOD_BYTES ? method : ANY} <path> ${status}`;
-
 /** Computes the `_pattern` of a line that does not parse. Queries cannot call it. */
 export const PATTERN_OF: ScalarFunction = {
   ...stringFunction("pattern_of", "string", (text) =>

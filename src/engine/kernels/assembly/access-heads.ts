@@ -1,6 +1,14 @@
 /**
- * Parses the part of an access log line that precedes the timestamp: an optional virtual host, one or more clients, and
- * a user. formats/interpreter/access-head.ts is the reference implementation and documents the rules.
+ * Parses the part of an access log line before the timestamp. A server may log a virtual host before the client, or
+ * X-Forwarded-For in place of it. The variants start alike, so all the words are needed to tell them apart:
+ *
+ *     192.0.2.7 - ada [                       client
+ *     www.example.org:443 192.0.2.7 - ada [   host, client
+ *     192.0.2.7 www.example.org - ada [       client, host
+ *     203.0.113.9, 192.0.2.7 - ada [          list of clients, optionally after a host
+ *
+ * Trying each format in turn would confuse a two-word user name with a host. A line with any other prefix is not a row: a
+ * wrong client address would go unnoticed, whereas an unparsed line is reported.
  */
 
 import { findEnd } from "./delimited-fields";
@@ -62,6 +70,16 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
     store<u32>(line, u32(client));
   }
   return line;
+}
+
+/** Parses only the part before the timestamp, and returns the number of lines that fail. */
+export function takeAccessHeads(lines: usize, rows: u32, access: AccessLine): u32 {
+  let failed: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (access.host != 0) setNoToken(changetype<Vector>(access.host), row);
+    failed += takeHeadSlow(lines + (usize(row) << 3), row, access, false);
+  }
+  return failed;
 }
 
 /**

@@ -28,8 +28,13 @@ let table: usize = 0;
 
 /** Makes the first line of a row's text the current text, which is empty for NULL. `words` is the address of the table. */
 export function useFirstLine(text: Vector, live: usize, row: u32, words: usize): void {
+  useLine(load<u8>(live + row) != 0 && isNull(text, row) == 0 ? u64(i64At(text, row)) : 0, words);
+}
+
+/** The same for a span. */
+@inline
+export function useLine(span: u64, words: usize): void {
   table = words;
-  const span: u64 = load<u8>(live + row) != 0 && isNull(text, row) == 0 ? u64(i64At(text, row)) : 0;
   let length = spanLength(span);
   for (let offset: u32 = 0; offset < length; offset += 16) {
     const bits = i8x16.bitmask(i8x16.eq(v128.load(spanAddress(span) + offset), i8x16.splat(i8(NEWLINE))));

@@ -11,7 +11,7 @@ const BACKSLASH: u8 = 0x5c;
 /** `\u001b[` as a little-endian word. */
 const JSON_ESCAPE: u64 = 0x5b62313030755c;
 
-/** Bits of `mode`. Keep in sync with formats/steps/cleanup-steps.ts. */
+/** Bits of `mode`. Keep in sync with formats/lines/clean-text.ts. */
 export const COLORS: u32 = 1;
 const WINDOWS_1252: u32 = 2;
 const AUDIT_PAIRS: u32 = 4;

@@ -4,6 +4,7 @@
  */
 
 import { BARE, clearRow, ESCAPED, NULL_VALUE, RecordProgram, setSlot } from "./records";
+import { beginList, endList, listValue } from "./token-list";
 
 const FAILED: u32 = 0xffffffff;
 
@@ -29,7 +30,7 @@ export function takeCsv(
     clearRow(program, row);
     if (start == FAILED) continue;
     const end = load<u32>(line, 4);
-    if (parseValues(start, end, delimiter, columns, slots, program, row)) {
+    if (parseValues(start, end, delimiter, columns, slots, program, row, false)) {
       store<u32>(line, end);
     } else {
       store<u32>(line, FAILED);
@@ -39,6 +40,13 @@ export function takeCsv(
   return failed;
 }
 
+/** Lists the values of one line, whatever their number. See token-list.ts. */
+export function listCsvTokens(start: usize, end: usize, delimiter: u32, out: usize, capacity: u32): i32 {
+  return endList(parseValues(start, end, delimiter, u32.MAX_VALUE, 0, beginList(out, capacity), 0, true));
+}
+
+/** It is inlined, so that a scan does not test `isListing`. */
+@inline
 function parseValues(
   start: usize,
   end: usize,
@@ -47,11 +55,12 @@ function parseValues(
   slots: usize,
   program: RecordProgram,
   row: u32,
+  isListing: bool,
 ): bool {
   const separator = i8x16.splat(i8(delimiter));
   let at = start;
   for (let column: u32 = 0; column < columns; column++) {
-    const slot = load<u32>(slots + (usize(column) << 2));
+    const slot = isListing ? 0 : load<u32>(slots + (usize(column) << 2));
     if (at < end && load<u8>(at) == 0x22) {
       const value = at + 1;
       const close = endOfQuoted(value, end);
@@ -71,6 +80,8 @@ function parseValues(
       if (at > end) at = end;
       setSlot(program, slot, row, at == value ? NULL_VALUE : BARE, value, at);
     }
+    if (isListing) listValue(at, at);
+    if (isListing && at == end) return true;
     if (column + 1 == columns) return at == end;
     if (at >= end || load<u8>(at) != u8(delimiter)) return false;
     at++;

@@ -1,6 +1,24 @@
 /**
- * Finds a field in the text of a record. formats/interpreter/embedded-fields.ts defines the syntax. Every loop consumes what it
- * has scanned, so the time is linear even if a quote or a bracket is never closed.
+ * Finds a field in the text of a record.
+ *
+ * | written as | by |
+ * |---|---|
+ * | `key=value`, `key="a b"`, `key='a b'`, `key=[a b]` | klog, logfmt, most programs |
+ * | `"key"="value"` | klogr |
+ * | `key=<value>` | Postfix, and klog for a value of several lines |
+ * | `user=ada,app=pgAdmin 4,client=…` | PostgreSQL's prefix |
+ * | `a=1 ; b=two words`, and likewise between tabs, `;`, `, ` or bars | sudo, LEEF |
+ * | `a=two words b=1` after `CEF:0` | the Common Event Format |
+ * | `, key: value` | nginx's error log |
+ * | `key: value` or `Two Words: value` at the start of another clause; see labeled-values.ts | application messages |
+ * | `<key>value</key>`; see xml-fields.ts | Windows events |
+ * | `{"key":"value","user":{"id":7}}`, which may be truncated | zap, Monolog |
+ *
+ * The first line that has a field supplies it. Later lines have no labels, and the calls in traces of Python and PHP have no fields.
+ * Quoted text has none, so `err="no user=eve"` is one field. Of several fields with one name,
+ * those in the fewest brackets apply, because brackets often quote another record.
+ *
+ * Every loop consumes what it has scanned, so the time is linear even if a quote or a bracket is never closed.
  */
 
 import { findNewline } from "./lines";
@@ -75,6 +93,11 @@ export function findEmbeddedFields(text: Vector, name: usize, live: usize, token
     if (foundKind >= IN_ATTRIBUTE) encodedBytes += u32(spanLength(foundSpan));
   }
   return encodedBytes;
+}
+
+/** Whether the field of the last row is a label that follows no comma, and may thus be part of a sentence. */
+export function isFoundLabel(): bool {
+  return foundKind < IN_ATTRIBUTE && isBestLabel && !isBestFirm;
 }
 
 /** Decodes the values of XML and CEF to `target`. In CEF, a backslash escapes an equals sign or another backslash. */

@@ -1,7 +1,10 @@
-/** Finds the address of the client in a message. formats/interpreter/find-client.ts defines the rules. */
+/**
+ * Finds the address of the client in a message. That is the first address after a word such as `client`, or else after one such as
+ * `from`, or else the only address that may be a client's. An IPv4-mapped address becomes IPv4.
+ */
 
 import { isDigit, isHex, isLetter } from "./ascii";
-import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine } from "./actor-words";
+import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine, useLine } from "./actor-words";
 import { APOSTROPHE, byteAt, COLON, COMMA, DOT, EQUALS, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
 import { isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -246,6 +249,39 @@ function isSameText(one: u64, other: u64): bool {
   return spanLength(one) == spanLength(other) && memory.compare(spanAddress(one), spanAddress(other), spanLength(one)) == 0;
 }
 
+/** Returns the span of the address whose first dot or colon is at `mark`, or 0. */
+@inline
+function addressAround(mark: usize): u64 {
+  let start = mark;
+  while (mark - start < 4 && isHex(byteAt(start - 1))) start--;
+  const before = byteAt(start - 1);
+  if (isIdentifierAt(start - 1) || before == DOT || (before == DASH && isLetter(byteAt(start - 2)))) return 0;
+  const end = byteAt(mark) == DOT ? endOfV4(start) : endOfV6(start);
+  return end == 0 || (byteAt(end) == DOT && isIdentifierAt(end + 1)) ? 0 : spanOf(start, u32(end - start));
+}
+
+/** Whether the numbers before `at` are a package version or the start of a range, as in `1.2.5.1-2` and `1.2.5.1+dfsg`. */
+@inline
+function startsSuffix(at: usize): bool {
+  const mark = byteAt(at);
+  return (mark == DASH || mark == 0x2b || mark == 0x7e) && isIdentifierAt(at + 1); // + ~
+}
+
+/** Writes the spans of the addresses in a text's first line that no word or position rules out as a client. Returns their number. */
+export function listPossibleClients(from: usize, to: usize, words: usize, out: usize): u32 {
+  useLine(spanOf(from, u32(to - from)), words);
+  let count: u32 = 0;
+  for (let mark = nextMark(textStart); mark < textEnd; mark = nextMark(mark + 1)) {
+    const address = addressAround(mark);
+    if (address == 0) continue;
+    const start = spanAddress(address);
+    mark = start + spanLength(address);
+    const isOther = introductionOf(start) == TARGET || isLookedUp(start, mark);
+    if (!isOther && load<u16>(mark - 2) != 0x302e && !startsSuffix(mark)) store<u64>(out + (usize(count++) << 3), address); // .0
+  }
+  return count > 0 && hasOtherTopic() ? 0 : count;
+}
+
 /** Returns a span, or 0. */
 function findClient(): u64 {
   let isFirst = true;
@@ -258,14 +294,12 @@ function findClient(): u64 {
   let hasSuffix = false;
   let isOutgoing = false;
   for (let mark = nextMark(textStart); mark < textEnd; mark = nextMark(mark + 1)) {
-    let start = mark;
-    while (mark - start < 4 && isHex(byteAt(start - 1))) start--;
-    const before = byteAt(start - 1);
-    if (isIdentifierAt(start - 1) || before == DOT || (before == DASH && isLetter(byteAt(start - 2)))) continue;
-    const end = byteAt(mark) == DOT ? endOfV4(start) : endOfV6(start);
-    if (end == 0 || (byteAt(end) == DOT && isIdentifierAt(end + 1))) continue;
+    const address = addressAround(mark);
+    if (address == 0) continue;
+    const start = spanAddress(address);
+    const length = spanLength(address);
+    const end = start + length;
     mark = end;
-    const length = u32(end - start);
     let role = introductionOf(start);
     if (role == 0 && isLookedUp(start, end)) role = TARGET;
     const mayImply = role == 0;
@@ -278,8 +312,7 @@ function findClient(): u64 {
       origin = spanOf(start, length);
       isChange = end + 4 <= textEnd && load<u32>(end) == 0x206f7420; // " to "
     }
-    const after = byteAt(end);
-    if (role == 0 && (after == DASH || after == 0x2b || after == 0x7e) && isIdentifierAt(end + 1)) hasSuffix = true; // + ~
+    if (role == 0 && startsSuffix(end)) hasSuffix = true;
     if (role != 0 || (load<u16>(end - 2) == 0x302e && length < u32(textEnd - textStart))) continue; // .0
     if (only != 0 && !isSameText(only, spanOf(start, length))) hasSeveral = true;
     only = spanOf(start, length);

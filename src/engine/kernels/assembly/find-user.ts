@@ -1,4 +1,4 @@
-/** Finds the name of the user in a message. formats/interpreter/find-user.ts defines the rules. */
+/** Finds the name of the user in a message. */
 
 import { isDigit, isLetter } from "./ascii";
 import { ACCOUNT, AFTER_NAME, ATTRIBUTE, BEFORE_USER, COMMAND, isInWord, ORDINARY, PLACEHOLDER, PREPOSITION, REJECTED, rolesOf, SIGN_IN, useFirstLine, USER } from "./actor-words";

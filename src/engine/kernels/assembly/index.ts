@@ -16,6 +16,7 @@
  * Measure kernels with `npm run bench` and `npm run tool -- scan-time`; see docs/internals/measurements.md.
  */
 
+export { takeAccessHeads } from "./access-heads";
 export * from "./access-lines";
 export { codeIntegers, loadCodes, loadDeltas, loadIntegers, spansOfLengths, splitPlanes, stageCodes, stageIntegers } from "./columns";
 export { refineKeys, refineShortKeys } from "./distinct-keys";
@@ -25,10 +26,11 @@ export * from "./arithmetic";
 export { listBestSideRows, updateBestSideRows } from "./best-side-rows";
 export { clearMemory, copyMemory } from "./bytes";
 export { checkRows } from "./check-rows";
-export { cleanLines, cleanSpans, lineBytes } from "./clean-text";
+export { cleanLines, cleanSpans, cleanText, lineBytes } from "./clean-text";
 export * from "./clf-time";
 export * from "./compare";
 export { preferCrashTexts } from "./crashes/crashes-in-rows";
+export { kindOf } from "./crashes/line-kinds";
 export { findUnstructuredLine } from "./crashes/row-crashes";
 export { beginCrashes, resumeCrashes, endOfSettledLines, hasFrame, isCrashBoundary, markTraces, mayHaveCrashes, recordsOfLines } from "./crashes/text-crashes";
 export * from "./dropped-values";
@@ -60,7 +62,7 @@ export {
   skipRecord,
   splitRecords,
 } from "./join-records";
-export { enterJoined, joinTexts, takeJoinedTexts } from "./join-texts";
+export { enterJoined, joinTexts, marksPartialLine, takeJoinedTexts } from "./join-texts";
 export * from "./json";
 export * from "./levels";
 export * from "./like";
@@ -109,7 +111,7 @@ export { gatheredTextBytes, gatherValues, markChanges } from "./windows/pages";
 export * from "./windows/row-functions";
 export * from "./windows/frame-aggregates";
 export * from "./embedded-fields";
-export { findClients } from "./find-client";
+export { findClients, listPossibleClients } from "./find-client";
 export { findUsers } from "./find-user";
 export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
@@ -119,7 +121,8 @@ export { findWrappedCandidate, skipLinesBefore } from "./prefilter-wrapped";
 export * from "./merge-sorted";
 export * from "./pack-rows";
 export * from "./sort-rows";
-export { splitCsv } from "./split-csv";
+export { hasStartShape, isException, isRecordStart, mayBeInTrace } from "./record-shapes";
+export { csvRecordLength, splitCsv } from "./split-csv";
 export * from "./strings";
 export * from "./substrings";
 export { findTimes, takeHasRepeatedTime, useLogZone } from "./time-layouts";
@@ -133,7 +136,7 @@ export * from "./delimited-fields";
 export { decodeCountryTable, findCountries } from "./countries";
 export { urlHosts, urlRoutes } from "./urls";
 export { decodeUrls, urlParameters, urlPaths } from "./url-parts";
-export { convertBools, convertDoubles, convertIntegers, convertStrings, convertTimes, escapedBytes } from "./values";
+export { convertBools, convertDoubles, convertIntegers, convertStrings, convertTimes, escapedBytes, unescapeCsv, unescapeJson } from "./values";
 export { writeRows } from "./write-rows";
 export * from "./optional-quotes";
 export { takeBracketed, takeHost, takeLevel, takeProgram } from "./message-prefix";

@@ -54,10 +54,14 @@ function hashOf(column: usize, row: u32, seed: u64): u64 {
 function isPartOfLine(join: TextJoin, row: u32): bool {
   if (join.part == 0 || isNull(changetype<Vector>(join.part), row) != 0) return false;
   const span = u64(i64At(changetype<Vector>(join.part), row));
-  const length = spanLength(span);
+  return marksPartialLine(spanAddress(span), spanLength(span), join.partKind);
+}
+
+/** Whether the value of a wrapper's `part` field shows that the line continues in the next one of its stream. */
+export function marksPartialLine(start: usize, length: u32, partKind: u32): bool {
   if (length == 0) return false;
-  if (join.partKind == TAG) return load<u8>(spanAddress(span)) == 0x50;
-  return length >= DOCKER_PART_BYTES && load<u8>(spanAddress(span) + length - 1) != 0x0a;
+  if (partKind == TAG) return load<u8>(start) == 0x50;
+  return length >= DOCKER_PART_BYTES && load<u8>(start + length - 1) != 0x0a;
 }
 
 /** Returns the address of the stream with this hash, or 0. */
@@ -79,7 +83,6 @@ function oldestStream(): usize {
   return oldest;
 }
 
-/** Keep in sync with interpreter/join-texts.ts. */
 const MAX_PAUSE_MICROS: i64 = 1000000;
 const INFO: u32 = 0x36;
 
@@ -93,7 +96,10 @@ function priorityOf(join: TextJoin, row: u32): u32 {
   return spanLength(span) == 0 ? 0 : u32(load<u8>(spanAddress(span)));
 }
 
-/** See `mayFollow` in interpreter/join-texts.ts. */
+/**
+ * Whether a journal entry may continue the previous one of its process. It must follow closely, and must not have a priority of
+ * its own. A JSON object is complete, and so is a stack trace before the next exception.
+ */
 function mayFollow(join: TextJoin, previous: u32, row: u32, role: u32): bool {
   if (startOf(join, row) - startOf(join, previous) > usize(join.gap)) return false;
   if (abs<i64>(valueAt(join.time, row) - valueAt(join.time, previous)) > MAX_PAUSE_MICROS) return false;

@@ -9,7 +9,8 @@ import { CLOSE, isRecording, OPEN, recordMark, recordValue, SCALAR, STRING } fro
 import { parseLines } from "./key-graph-walk";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { endOfString, takeJsonValue } from "./record-values";
-import { findEntry, NESTED, NONE, RecordProgram, setSlot, takeOtherSlot } from "./records";
+import { ABSENT, findEntry, NESTED, NONE, RecordProgram, setSlot, takeOtherSlot } from "./records";
+import { beginList, endList, isListing, listToken, listValue } from "./token-list";
 
 /** Maximum object nesting. Deeper lines are unparsed. */
 const MAX_DEPTH: u32 = 64;
@@ -37,6 +38,11 @@ function frameAt(depth: u32): Frame {
 /** Parses each line as a JSON object, and returns the number that fail. */
 export function takeJson(lines: usize, rows: u32, program: RecordProgram): u32 {
   return parseLines(lines, rows, program, parseObject);
+}
+
+/** Lists the members of one object at any depth. See token-list.ts. */
+export function listJsonTokens(start: usize, end: usize, out: usize, capacity: u32): i32 {
+  return endList(parseObject(start, end, beginList(out, capacity), 0));
 }
 
 function parseObject(start: usize, end: usize, program: RecordProgram, row: u32): bool {
@@ -70,6 +76,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
         frame.spelling = spelling;
         spelling = spelled;
         if (entry.slot != NONE) recordMark(OPEN, entry.slot, at + 1);
+        if (isListing()) listToken(key, keyEnd, ABSENT, at, at);
         node = entry.child;
         pathHash = keyHash;
         at = skipWhitespace(at + 1, end);
@@ -79,6 +86,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
         if (slot == NONE) slot = takeOtherSlot(program);
         const valueEnd = takeJsonValue(at, end, program, slot, row);
         if (valueEnd == 0) return false;
+        if (isListing()) listValue(key, keyEnd);
         if (isRecording()) {
           const isString = load<u8>(at) == 0x22;
           recordValue(isString ? STRING : SCALAR, slot, at + usize(isString), valueEnd, contextOf(node, spelling, depth), keyHash);
@@ -96,6 +104,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
       spelling = frame.spelling;
       setSlot(program, frame.slot, row, NESTED, frame.start, at);
       if (frame.slot != NONE) recordMark(CLOSE, frame.slot, at);
+      if (isListing()) listToken(at, at, NESTED, frame.start, at);
     }
     at = skipWhitespace(at + 1, end);
   }

@@ -1,4 +1,4 @@
-/** Finds the clauses in which `key: value` is a field. formats/interpreter/labeled-values.ts defines them. */
+/** Finds the clauses in which `key: value` is a field. */
 
 import { isDigit } from "./ascii";
 import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";

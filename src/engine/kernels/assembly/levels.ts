@@ -1,4 +1,4 @@
-/** Finds log levels and headers within messages. formats/interpreter/message-derivations.ts is the reference. */
+/** Finds log levels and headers within messages. */
 
 import { isLetter } from "./ascii";
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
@@ -268,7 +268,7 @@ function isDetailLabel(level: usize, search: LevelSearch): bool {
 }
 
 /** Whether the text has a capitalized word or two lowercase words. Words are delimited by spaces. */
-function hasProse(start: usize, end: usize): bool {
+export function hasProse(start: usize, end: usize): bool {
   let words: u32 = 0;
   for (let at = start; at < end; at++) {
     const from = at;

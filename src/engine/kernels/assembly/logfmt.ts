@@ -9,6 +9,7 @@ import { isCloser, isOpener } from "./field-text";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { isWhitespace, takeLogfmtValue } from "./record-values";
 import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt, takeOtherSlot } from "./records";
+import { beginList, endList, isListing, listValue } from "./token-list";
 import { i64At, spanAddress } from "./vector";
 
 const EQUALS: u8 = 0x3d;
@@ -19,6 +20,13 @@ const AFTER_VALUE: u64 = 1;
 /** Parses each line into pairs, and returns the number that fail. */
 export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32 {
   return parseLines(lines, rows, program, parsePairs);
+}
+
+/** Lists the pairs of one line. See token-list.ts. */
+export function listLogfmtTokens(start: usize, end: usize, readsSingleQuotes: u32, out: usize, capacity: u32): i32 {
+  const program = beginList(out, capacity);
+  program.readsSingleQuotes = readsSingleQuotes;
+  return endList(parsePairs(start, end, program, 0));
 }
 
 /**
@@ -45,17 +53,19 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     const isInPart = depth != 0 || isOpener(load<u8>(key));
     if (isInPart) {
       stopRecording();
-      if (isSetBefore(program, slot, row, partStart)) slot = NONE;
+      if (!isListing() && isSetBefore(program, slot, row, partStart)) slot = NONE;
       depth = depthAfter(depth, key, at);
     }
     if (next != EQUALS) {
       setSlot(program, slot, row, NULL_VALUE, at, at);
+      if (isListing()) listValue(key, at, isInPart ? partStart : 0);
       stopRecording();
       continue;
     }
     const value = at + 1;
     at = takeLogfmtValue(value, end, program, slot, row);
     if (at == 0) return false;
+    if (isListing()) listValue(key, key + keyLength, isInPart ? partStart : 0);
     hasPair = true;
     if (isInPart && load<u8>(value) != QUOTE) depth = depthAfter(depth, value, at);
     if (!isRecording()) continue;

@@ -1,4 +1,4 @@
-/** Tests whether a line starts a record. The reference implementation is formats/lines/record-shapes.ts. */
+/** Tests whether a line starts a record. formats/lines/record-shapes.ts has the shapes and the rules. */
 
 import { cleanText, COLORS, ESCAPE } from "./clean-text";
 import { monthOf } from "./timestamps";
@@ -47,6 +47,21 @@ const TRACEBACK: u64 = 0x6361626563617254;
 @inline
 export function startsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   return hasShape(start, end, shapes) || beginsOtherwise(start, min(end, start + START_BYTES), shapes);
+}
+
+/** {@link startsRecord} for the host, which cannot call an inlined function. */
+export function isRecordStart(start: usize, end: usize, shapes: RecordShapes): bool {
+  return startsRecord(start, end, shapes);
+}
+
+/** {@link hasShape} for the host. */
+export function hasStartShape(start: usize, end: usize, shapes: RecordShapes): bool {
+  return hasShape(start, end, shapes);
+}
+
+/** Whether a line is empty, is indented, or belongs to a stack trace. */
+export function mayBeInTrace(start: usize, end: usize, shapes: RecordShapes): bool {
+  return start == end || load<u8>(start) <= 0x20 || isException(start, end) || isTraceLine(start, end, shapes);
 }
 
 export function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes): bool {
@@ -165,7 +180,10 @@ export function hasShapeOf(list: u32, start: usize, end: usize, shapes: RecordSh
   return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT + usize(index) * SHAPE_BYTES, (shapes.listCounts >> (8 * list)) & 0xff);
 }
 
-/** See `EXCEPTION` in record-shapes.ts. */
+/**
+ * Whether a line is the first of a stack trace or, in Python, also the last: `Traceback `, `TypeError: no cart`, or a class with a
+ * package and any suffix, as in `shop.Gone: no cart`.
+ */
 export function isException(start: usize, end: usize): bool {
   let at = start;
   let lastName = start;

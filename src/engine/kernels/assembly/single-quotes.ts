@@ -1,4 +1,4 @@
-/** Rewrites `key='value'` with double quotes, for the logfmt parser. See `requote` in formats/model/cleanup.ts. */
+/** Rewrites `key='value'` with double quotes, for the logfmt parser. See formats/model/cleanup.ts. */
 
 import { isWordByte } from "./vector";
 

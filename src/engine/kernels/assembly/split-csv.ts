@@ -95,6 +95,12 @@ function hasOddQuotes(start: usize, end: usize): bool {
   return ((count + popcnt(i8x16.bitmask(i8x16.eq(v128.load(at), quote)) & within)) & 1) != 0;
 }
 
+/** Returns the length of the record at `start` without its newline, or 0 if no record of `columns` values starts there. */
+export function csvRecordLength(start: usize, end: usize, delimiter: u32, columns: u32, isLastText: bool): u32 {
+  const recordEnd = endOfRecord(start, end, delimiter, columns, isLastText, isLastText);
+  return recordEnd == NONE ? 0 : u32(recordEnd - start);
+}
+
 /**
  * Returns the address of the newline or end of input that terminates a record of `columns` values. Returns NONE if
  * there is no such record, or MORE_TEXT if more input is needed to decide.

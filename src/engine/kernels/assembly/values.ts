@@ -210,7 +210,7 @@ export function convertStrings(tokens: Vector, kinds: usize, isCsv: u32, target:
   }
 }
 
-function unescapeCsv(start: usize, end: usize, target: usize): usize {
+export function unescapeCsv(start: usize, end: usize, target: usize): usize {
   let out = target;
   let at = start;
   while (at < end) {

@@ -1,4 +1,12 @@
-/** Finds a field in XML. formats/interpreter/xml-fields.ts defines the syntax. */
+/**
+ * Finds a field in XML. Declarations are not read, so no custom entity is expanded.
+ *
+ * | field | written as |
+ * |---|---|
+ * | an attribute | `<event user="ada">` |
+ * | an element | `<user>ada</user>`, `<user value="ada"/>` |
+ * | an entry, which an attribute names | `<Data Name="user">ada</Data>`, `<item key="user" value="ada"/>` |
+ */
 
 import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, findName, foundSpan, has, isKeyByte, isKeyStart, isName, keep } from "./field-text";
 import { nameEnd, nameStart, QUOTE, skipWhitespace, textEnd, textStart, useName, useRange } from "./field-text";

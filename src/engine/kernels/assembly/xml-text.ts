@@ -1,4 +1,4 @@
-/** The markup of XML, and the decoding of its values. See formats/interpreter/xml-fields.ts. */
+/** The markup of XML, and the decoding of its values. See xml-fields.ts. */
 
 import { isDigit } from "./ascii";
 import { APOSTROPHE, byteAt, has, NEWLINE, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { formatByName } from "../../../../src/engine/formats/definitions/formats.js";
-import { fieldExamples } from "../../../../src/engine/formats/interpreter/field-examples.js";
+import { fieldExamples } from "../../../../src/engine/formats/parsing/field-examples.js";
 
 const encode = (line: string): Uint8Array => new TextEncoder().encode(line);
 

@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { arePlainCombined, COMBINED, validLines } from "../../../../src/engine/formats/definitions/known/access-log.js";
-import { runFieldProgram } from "../../../../src/engine/formats/interpreter/field-program.js";
 import { splitLines } from "../../../../src/engine/formats/lines/lines.js";
+import { runFieldProgram } from "../../../../src/engine/formats/parsing/parse-line.js";
 import { logText } from "../../../support/log-text.js";
 
 const line = (time: string, agent = "curl"): Uint8Array =>

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { FORMATS } from "../../../../src/engine/formats/definitions/formats.js";
 import { mayParse } from "../../../../src/engine/formats/detection/prefilter.js";
-import { readLine } from "../../../../src/engine/formats/interpreter/field-program.js";
+import { readLine } from "../../../../src/engine/formats/parsing/parse-line.js";
 import { SAMPLES } from "./sample-lines.js";
 
 const CORPUS = join(import.meta.dirname, "corpus");

@@ -14,7 +14,10 @@ function constant(file: string, name: string): number {
 test.each([
   ["formats/steps/line-splitter", "MAX_JOINED_LINE_BYTES", "join-texts", "MAX_LINE_BYTES"],
   ["formats/steps/line-splitter", "MAX_LOOKAHEAD_BYTES", "split-csv", "MAX_LOOKAHEAD_BYTES"],
-  ["formats/steps/record-steps", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
+  ["formats/lines/tokens", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
+  ["formats/lines/tokens", "MAX_CSV_RECORD_BYTES", "split-csv", "MAX_RECORD_BYTES"],
+  ["formats/lines/text-fields", "ESCAPED", "records", "ESCAPED"],
+  ["formats/parsing/open-crash", "MAX_MESSAGE_LINES", "crashes/find-crashes", "MAX_MESSAGE_LINES"],
   ["formats/steps/pick-steps", "ESCAPED", "records", "ESCAPED"],
   ["formats/steps/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
   ["operators/group-lookup", "TABLE_BYTES", "distinct-keys", "TABLE_BYTES"],

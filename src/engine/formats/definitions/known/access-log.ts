@@ -4,8 +4,6 @@
  * line. The formats differ only in the fields that `SELECT *` shows.
  */
 
-import { runFieldProgram } from "../../interpreter/field-program.js";
-import type { FieldValue } from "../../interpreter/values.js";
 import type { Detector } from "../../model/detector.js";
 import {
   CLIENT_WITHOUT_PORT,
@@ -15,6 +13,8 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
+import type { FieldValue } from "../../parsing/parse-line.js";
+import { runFieldProgram } from "../../parsing/parse-line.js";
 import { NOT_A_USER, templateWithoutFalseUser } from "./access-users.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [

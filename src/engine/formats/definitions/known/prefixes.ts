@@ -4,6 +4,7 @@
  * then also skips the `[info]` of Fly.io. An export puts its timestamp before each event, but not before the event's further lines.
  */
 
+import { getOrCreate } from "../../../../base/get-or-create.js";
 import { GIVE_UP_LINES, spread } from "../../lines/sample-lines.js";
 import type { Detector } from "../../model/detector.js";
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
@@ -15,10 +16,15 @@ import { SPACES, skip, TIME, word } from "./message-log.js";
 
 const NAME = /^prefix\((time,)?(\d)(,info)?\)$/;
 
+/** By name, of which there are 40. */
+const wrappers = new Map<string, Wrapper>();
+
 /** Returns undefined for the name of any other wrapper. */
-export function prefixWrapper(name: string): Wrapper | undefined {
+export const prefixWrapper = (name: string): Wrapper | undefined =>
+  NAME.test(name) ? getOrCreate(wrappers, name, newPrefixWrapper) : undefined;
+
+function newPrefixWrapper(name: string): Wrapper {
   const [, time, count, info] = NAME.exec(name) ?? [];
-  if (count === undefined) return undefined;
   const words = Array.from({ length: Number(count) }, (_, index) => `prefix${index + 1}`);
   const start: readonly FieldOperation[] =
     time === undefined ? [] : [SPACES, skip("["), TIME, skip("]"), skip("\t"), skip(" "), ...enterRest("message")];

@@ -1,10 +1,10 @@
 /** Logs of databases, operating systems and other services. */
 
-import { readLine } from "../../interpreter/field-program.js";
 import type { Format } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
 import { DETAILS, levelPattern } from "../../model/levels.js";
 import { WHOLE_MESSAGE } from "../../model/pick.js";
+import { readLine } from "../../parsing/parse-line.js";
 import { FIND_STATUS, hasBareRequest } from "../plain.js";
 import {
   bracketed,

@@ -1,4 +1,4 @@
-/** Combines the crashes in a stream with its format's own rule for the start of a record. See formats/crashes/crash-starts.ts. */
+/** Combines the crashes in a stream with its format's own rule for the start of a record. */
 
 import { CRASH_STARTS, hasShape, LINES_BEGIN, RecordShapes, startsRecord } from "../record-shapes";
 import { startsWith } from "../traces/text";
@@ -10,7 +10,11 @@ function isDeath(kind: u32): bool {
   return kind == OPENER || kind == RAISED || kind == FATAL;
 }
 
-/** Whether a crash that starts with this line starts a record after another. `open` is {u32 start, u32 end} of the first line of that. */
+/**
+ * Whether a crash that starts with this line starts a record after another. `open` is {u32 start, u32 end} of the first line of that.
+ * A text record takes the stack traces that follow it, unlike a structured record and another crash. Only one that reports a problem
+ * takes what a dying program prints. Python's loggers print a traceback in the same words.
+ */
 export function endsRecord(start: usize, end: usize, open: u64, shapes: RecordShapes): bool {
   if (load<u8>(start) <= 0x20) return false;
   const before = kindOf(usize(u32(open)), usize(open >> 32), shapes);

@@ -1,4 +1,16 @@
-/** Finds the head and the end of the stack trace around a frame. formats/crashes/find-crashes.ts explains the rules. */
+/**
+ * Finds the crashes among the lines of one stream.
+ *
+ *     panic: no cart             the head: the lines before the first frame that introduce it
+ *
+ *     goroutine 1 [running]:     a frame
+ *     main.total(...)            the tail of that frame, which reaches the next one
+ *         /app/cart.go:3         a frame
+ *     exit status 2              the tail of the last frame
+ *
+ * Only a frame proves a crash, so sentences and damaged records never become one. Each decision depends on the lines within two
+ * windows of a frame, so a scan that starts anywhere finds the same crashes.
+ */
 
 import { isDigit, isLetter } from "../ascii";
 import { MESSAGES } from "../record-shapes";

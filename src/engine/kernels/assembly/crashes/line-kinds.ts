@@ -1,4 +1,25 @@
-/** Classifies a line, to find crashes. The reference implementation, formats/crashes/line-kinds.ts, explains the kinds. */
+/**
+ * Classifies a line by its first 256 bytes, to find crashes.
+ * - STRUCTURED: a JSON or logfmt record, which nothing continues.
+ * - HEADER: the first line of a text record.
+ * - OPENER: what a runtime prints first when a program dies.
+ * - RAISED: the same in Ruby, which starts each cause in the same way.
+ * - EXCEPTION: the name of an exception, with or without its message.
+ * - LINK: announces a cause or a wrapper.
+ * - TRAILER: what a runtime prints last.
+ * - TRACE: any other line that is indented or occurs in stack traces.
+ *
+ * The lines that prove a stack trace, by runtime:
+ * - AT: `\tat com.shop.Cart.total(Cart.java:3)`, on the JVM, in .NET and in Node.js;
+ * - PYTHON: `  File "cart.py", line 2, in total`;
+ * - NUMBERED: `#0 /app/cart.php(3): total()`, also in Dart and in native code;
+ * - GOROUTINE: `goroutine 1 [running]:`;
+ * - FATAL: `thread 'main' panicked at src/main.rs:2:5:`, or another report of a runtime that may have no frames;
+ * - SOURCE: `\t/app/cart.go:3 +0x1b` or `\tfrom cart.rb:3:in 'total'`. Loggers also print such a line as the origin of a record,
+ *   so it needs a head that reports a problem. The same holds for the last line of Node.js, and for the list of causes in Rust.
+ *
+ * Each needs the exact syntax of its runtime, since addresses, settings and rankings look similar.
+ */
 
 import { isDigit, isLetter } from "../ascii";
 import { cleanText, COLORS, ESCAPE } from "../clean-text";
@@ -281,7 +302,7 @@ function hasWord(word: string): bool {
   return false;
 }
 
-/** Tests the line that was last classified. See `PROBLEM`. */
+/** Whether the line that was last classified has a word that may introduce a stack trace. */
 export function mentionsProblem(): bool {
   return hasWord("error") || hasWord("exception") || hasWord("fail") || hasWord("fatal") || hasWord("critical") || hasWord("panic");
 }

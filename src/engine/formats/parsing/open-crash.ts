@@ -1,13 +1,14 @@
 /** Finds the crash at the end of a growing log, which further lines may continue. It errs on the side of an earlier start. */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
-import { MAX_MESSAGE_LINES } from "../crashes/find-crashes.js";
-import { isBoundary, isFrame, kindOf, type LineKind } from "../crashes/line-kinds.js";
+import { isFrame, kindOf, type LineKind } from "../lines/line-kinds.js";
 import { CRASH_REACH_BYTES, crashWindowOf, RULES } from "../lines/record-shapes.js";
 import type { Format } from "../model/format.js";
-import { wrapperReader } from "./join-texts.js";
+import { wrapperReader } from "./unwrap-line.js";
 
 const NEWLINE = 0x0a;
+/** More lines of text before a frame are not the message of its exception. Keep in sync with assembly/crashes/find-crashes.ts. */
+const MAX_MESSAGE_LINES = 8;
 /** A stream without a line among this many is not in the middle of a crash. */
 const RECENT_LINES = 16;
 
@@ -34,7 +35,7 @@ class StreamEnd {
     if (isFrame(kind)) [this.#frame, this.#sentences] = [offset, 0];
     if (kind === "text" || kind === "exception") this.#sentences += 1;
     const isFar = this.#sentences > MAX_MESSAGE_LINES || this.#frame - offset > crashWindowOf(CRASH_REACH_BYTES);
-    this.isDone = isBoundary(kind) || isFar;
+    this.isDone = kind === "structured" || kind === "header" || isFar;
   }
 }
 

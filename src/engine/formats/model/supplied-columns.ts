@@ -1,6 +1,6 @@
 /** Decides which columns each of the other formats in a mixed file supplies. See mixed-formats.ts. */
 
-import type { Format, OtherFormats } from "../model/format.js";
+import type { Format, OtherFormats } from "./format.js";
 
 export const EXCEPT_TIME = /^(?:_|record )(?:level|message|pattern|client|user)$|^filled message$/;
 export const LEVEL_COLUMN = /^(?:_|record )level$/;

@@ -3,9 +3,8 @@
  * Serilog's console output, strings have no quotes and objects are JSON. Strings are Latin-1, one character per byte.
  */
 
+import { jsonTokens, pathKey, type RecordTokens, textOfToken } from "../lines/tokens.js";
 import { withoutColors } from "../model/levels.js";
-import { jsonTokens, pathKey, type RecordTokens } from "./records.js";
-import { textOfToken } from "./values.js";
 
 /** An escaped brace, or a hole with its name, alignment and format. */
 const HOLE = /\{\{|\}\}|\{[@$]?([\w.\x80-\xff]+)(?:,(-?\d{1,3}))?(?::([^{}]+))?\}/g;

@@ -3,8 +3,9 @@
 import { assert } from "../../../base/assert.js";
 import type { ResultColumn, Value } from "../../../job/result.js";
 import { COMMON_FIELDS, type FieldSpec, type Format } from "../model/format.js";
-import { readRecord, recordsOfLines } from "./join-records.js";
-import type { FieldValue } from "./values.js";
+import type { FieldValue } from "./parse-line.js";
+import { readRecord } from "./parse-line.js";
+import { recordsOfLines } from "./split-records.js";
 
 /** A field with its first non-NULL value in the sample, or null. */
 export interface FieldExample extends FieldSpec {
@@ -12,7 +13,7 @@ export interface FieldExample extends FieldSpec {
   readonly example: Value;
 }
 
-/** Returns the format's own fields in order, as `SELECT *` does. `lines` must be views into one buffer. */
+/** Returns the format's own fields in order, as `SELECT *` does. */
 export function fieldExamples(format: Format, lines: readonly Uint8Array[]): readonly FieldExample[] {
   const fields = format.fields.filter(
     ({ name, isAlias }) => isAlias !== true && !COMMON_FIELDS.some((common) => common.name === name),
