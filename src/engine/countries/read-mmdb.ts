@@ -2,9 +2,12 @@
  * Reads the countries from a MaxMind DB file, such as GeoLite2-Country.mmdb or dbip-country-lite.mmdb. The file is a
  * binary trie over the bits of an address, followed by the records that its leaves point to. See
  * https://maxmind.github.io/MaxMind-DB/.
+ *
+ * mmdb-lib decodes the metadata and the records. It cannot list the networks, and looking up each one takes almost three times as
+ * long as walking the trie.
  */
 
-import { getOrCreate } from "../../base/get-or-create.js";
+import { Reader, type Response } from "mmdb-lib";
 import { CountryRanges } from "./country-table.js";
 
 /** Precedes the metadata at the end of the file. */
@@ -23,21 +26,22 @@ export class MmdbError extends Error {
   override readonly name = "MmdbError";
 }
 
-const damaged = (): MmdbError => new MmdbError("the database is damaged");
+const damaged = (cause?: unknown): MmdbError => new MmdbError("the database is damaged", { cause });
 
-/** Throws an {@link MmdbError}. */
-export function readMmdb(file: Buffer): CountryRanges {
+/** The library has no error class of its own. */
+function decoded<Value>(decode: () => Value): Value {
   try {
-    return new Tree(file).ranges();
-  } catch (error) {
-    // A read went past the end of the file.
-    if (!(error instanceof RangeError)) throw error;
-    throw damaged();
+    return decode();
+  } catch (cause) {
+    throw damaged(cause);
   }
 }
 
+/** Throws an {@link MmdbError}. */
+export const readMmdb = (file: Buffer): CountryRanges => new Tree(file).ranges();
+
 class Tree {
-  readonly #records: Records;
+  readonly #reader: Reader<Response>;
   readonly #nodes: number;
   /** Two children per node, for bits 0 and 1. Values from the node count upward are leaves. */
   readonly #children: Uint32Array;
@@ -50,18 +54,12 @@ class Tree {
   constructor(file: Buffer) {
     const mark = file.lastIndexOf(METADATA_MARKER);
     if (mark < 0) throw new MmdbError("this is not a MaxMind database (.mmdb)");
-    const metadata = new Records(file.subarray(mark + METADATA_MARKER.length)).value(0);
-    const [nodes, recordBits, version] = ["node_count", "record_size", "ip_version"].map((key) =>
-      member(metadata, key),
-    );
-    if (typeof nodes !== "number" || typeof recordBits !== "number" || ![24, 28, 32].includes(recordBits))
-      throw damaged();
-    const treeBytes = (nodes * recordBits) / 4;
-    if (treeBytes + GAP_BYTES > mark) throw damaged();
-    this.#nodes = nodes;
-    this.#children = childrenOf(file, nodes, recordBits);
-    this.#isV6 = version === 6;
-    this.#records = new Records(file.subarray(treeBytes + GAP_BYTES, mark));
+    this.#reader = decoded(() => new Reader(file));
+    const { nodeCount, recordSize, searchTreeSize, ipVersion } = this.#reader.metadata;
+    if (!Number.isInteger(nodeCount) || nodeCount < 0 || searchTreeSize + GAP_BYTES > mark) throw damaged();
+    this.#nodes = nodeCount;
+    this.#children = childrenOf(file, nodeCount, recordSize);
+    this.#isV6 = ipVersion === 6;
   }
 
   ranges(): CountryRanges {
@@ -75,7 +73,7 @@ class Tree {
 
   #walkV4(node: number, address: number, depth: number): void {
     if (node >= this.#nodes || depth === 32) {
-      this.#found.add(0, address, this.#countryOf(node));
+      this.#add(node, 4, 0, address);
       return;
     }
     this.#walkV4(this.#next(node, 0), address, depth + 1);
@@ -86,7 +84,7 @@ class Tree {
   #walkV6(node: number, high: number, low: number, depth: number, v4: number): void {
     if (node >= this.#nodes || node === v4 || depth === V6_DEPTH) {
       // Addresses that start with 64 zero bits are IPv4.
-      if (high > 0 || low > 0) this.#found.add(high, low, this.#countryOf(this.#firstLeaf(node, v4)));
+      if (high > 0 || low > 0) this.#add(this.#firstLeaf(node, v4), 6, high, low);
       return;
     }
     const bit = 2 ** (31 - (depth % 32));
@@ -107,10 +105,15 @@ class Tree {
     return this.#children[node * 2 + bit] ?? 0;
   }
 
-  /** Returns an empty string for no country. */
-  #countryOf(leaf: number): string {
-    if (leaf <= this.#nodes) return "";
-    return getOrCreate(this.#countries, leaf, () => codeOf(this.#records.value(leaf - this.#nodes - GAP_BYTES)));
+  /** Adds the network that starts at an address and ends in `leaf`. */
+  #add(leaf: number, version: 4 | 6, high: number, low: number): void {
+    let country = leaf <= this.#nodes ? "" : this.#countries.get(leaf);
+    if (country === undefined) {
+      const address = version === 4 ? v4Text(low) : v6Text(high, low);
+      country = codeOf(decoded(() => this.#reader.get(address)));
+      this.#countries.set(leaf, country);
+    }
+    this.#found.add(high, low, country);
   }
 }
 
@@ -146,81 +149,11 @@ function codeOf(record: unknown): string {
   return /^[A-Z]{2}$/.test(text) && !NO_COUNTRIES.includes(text) ? text : "";
 }
 
-const member = (value: unknown, key: string): unknown => (value instanceof Map ? value.get(key) : undefined);
+const member = (value: unknown, key: string): unknown =>
+  typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined;
 
-/** Data types, by the number in the control byte. */
-const TYPE = { extended: 0, pointer: 1, text: 2, double: 3, map: 7, list: 11, boolean: 14 } as const;
-/** The unsigned integer types. */
-const NUMBERS: readonly number[] = [5, 6, 9, 10];
-/** The bias of pointers of 1 to 4 bytes. */
-const POINTER_STARTS = [0, 2048, 526_336, 0] as const;
-/** The bias of sizes of 1 to 3 extra bytes. */
-const LONG_SIZES = [29, 285, 65_821] as const;
-const MAX_DEPTH = 32;
+const v4Text = (address: number): string => [24, 16, 8, 0].map((shift) => (address >>> shift) & 0xff).join(".");
 
-class Records {
-  readonly #bytes: Buffer;
-  #at = 0;
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  /**
-   * Decodes maps, arrays, strings and integers, and returns undefined for other types. Throws a RangeError past the
-   * end.
-   */
-  value(at: number): unknown {
-    this.#at = at;
-    return this.#next(0);
-  }
-
-  #next(depth: number): unknown {
-    if (depth > MAX_DEPTH) throw damaged();
-    const control = this.#number(1);
-    const short = control >>> 5;
-    if (short === TYPE.pointer) return this.#pointed(control, depth);
-    const type = short === TYPE.extended ? this.#number(1) + 7 : short;
-    const size = this.#size(control & 31);
-    if (type === TYPE.boolean) return undefined;
-    if (type === TYPE.list) return Array.from({ length: this.#countable(size) }, () => this.#next(depth + 1));
-    if (type === TYPE.map) {
-      const pair = (): [unknown, unknown] => [this.#next(depth + 1), this.#next(depth + 1)];
-      return new Map(Array.from({ length: this.#countable(size) }, pair));
-    }
-    if (NUMBERS.includes(type) && size <= 6) return this.#number(size);
-    const start = this.#at;
-    this.#at += size;
-    return type === TYPE.text ? this.#bytes.toString("utf8", start, this.#at) : undefined;
-  }
-
-  #pointed(control: number, depth: number): unknown {
-    const size = (control >>> 3) & 3;
-    const top = size === 3 ? 0 : (control & 7) * 2 ** (8 * (size + 1));
-    const target = top + this.#number(size + 1) + (POINTER_STARTS[size] ?? 0);
-    const resumeAt = this.#at;
-    this.#at = target;
-    const value = this.#next(depth + 1);
-    this.#at = resumeAt;
-    return value;
-  }
-
-  #size(short: number): number {
-    if (short < 29) return short;
-    const bytes = short - 28;
-    return this.#number(bytes) + (LONG_SIZES[bytes - 1] ?? 0);
-  }
-
-  /** Checks that this many elements can fit in the remaining bytes, at one byte or more each. */
-  #countable(size: number): number {
-    if (size > this.#bytes.length - this.#at) throw damaged();
-    return size;
-  }
-
-  #number(bytes: number): number {
-    if (bytes === 0) return 0;
-    const value = this.#bytes.readUIntBE(this.#at, bytes);
-    this.#at += bytes;
-    return value;
-  }
-}
+/** Formats the address that starts with these two words. */
+const v6Text = (high: number, low: number): string =>
+  `${[high >>> 16, high & 0xffff, low >>> 16, low & 0xffff].map((group) => group.toString(16)).join(":")}::`;
