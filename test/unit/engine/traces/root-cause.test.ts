@@ -77,6 +77,32 @@ test("a signature survives a deployment to another directory, with other line nu
   }
 });
 
+test.each(["{grpc.method: /shop.Cart/Total}", '{user: "a [b] {c}", tenant: 7}'])(
+  "the labels %s of a goroutine do not change a panic",
+  (labels) => {
+    const text = recordedTrace("go-index").replace("[running]:", `[running] ${labels}:`);
+    expect(text).toContain(labels);
+    expect(signatureOf(text)).toBe(SIGNATURES["go-index"]);
+    expect(signatureOf(JSON.stringify({ stack: text }))).toBe(SIGNATURES["go-index"]);
+  },
+);
+
+test("a traceback that is the message of an exception has the root cause", () => {
+  const wrapped = (message: string): string =>
+    [
+      "Traceback (most recent call last):",
+      '  File "/usr/lib/python3/dist-packages/billiard/pool.py", line 362, in workloop',
+      "    result = (True, prepare_result(fun(*args, **kwargs)))",
+      `billiard.einfo.ExceptionWithTraceback: ${message}`,
+      '"""',
+      recordedTrace("python-reserve").replace(/^.*?(?=Traceback)/s, ""),
+      '"""',
+    ].join("\n");
+  expect(signatureOf(wrapped(""))).toBe(SIGNATURES["python-reserve"]);
+  expect(signatureOf(JSON.stringify({ exc_info: wrapped("") }))).toBe(SIGNATURES["python-reserve"]);
+  expect(rootCauseOf(wrapped("lost"))?.type).toBe("billiard.einfo.ExceptionWithTraceback");
+});
+
 test("of two unrelated traces, the first counts", () => {
   const [python, java] = [recordedTrace("python-custom"), recordedTrace("java-uncaught")];
   expect(rootCauseOf(`${python}\n${recordedTrace("python-reserve")}`)?.type).toBe("OutOfStock");

@@ -14,6 +14,7 @@
 
 import { isDigit, isLetter } from "../ascii";
 import { MESSAGES } from "../record-shapes";
+import { shellReportIn } from "../traces/abort-lines";
 import { byteAt, find, isUpper, startsWith } from "../traces/text";
 import { crashShapes, kindAt, nextLine, positionOf, previousLine, windowBytes } from "./crash-text";
 import { AT, BLANK, EXCEPTION, GOROUTINE, HEADER, isBoundary, isFrame, isNameByte, LINK, mentionsProblem, NO_KIND, OPENER, FATAL, PYTHON, RAISED, SOURCE, STRUCTURED, TEXT, textBody, textEnd, textStart, TRACE, TRAILER } from "./line-kinds";
@@ -139,9 +140,11 @@ function tailOf(frame: usize, own: u32): usize {
   const isPython = own == PYTHON;
   let awaitsMessage = false;
   let isIndented = false;
+  let isFromShell = false;
   if (isPython || own == FATAL) {
     kindAt(frame);
     isIndented = textBody > textStart;
+    isFromShell = shellReportIn(textStart, textEnd);
     awaitsMessage = isPython ? byteAt(textBody) != 0x7c : byteAt(textEnd - 1) == 0x3a;
   }
   let messageLines = 0;
@@ -149,8 +152,12 @@ function tailOf(frame: usize, own: u32): usize {
   hasLink = false;
   for (let count = 1; ; count++) {
     const at = nextLine(last);
-    const kind = kindAt(at);
+    let kind = kindAt(at);
+    // Each line of the JVM's report of a fatal error starts with `#`.
+    if (own == FATAL && (kind == FATAL || kind == TEXT) && byteAt(textStart) == 0x23 && isNear(frame, at)) kind = TRACE;
     kindAfterTail = kind;
+    // The report of a shell ends the crash of its child.
+    if (kind == FATAL && !isFromShell && isNear(frame, at) && shellReportIn(textStart, textEnd)) return at;
     if (kind == NO_KIND || isFrame(kind) || isBoundary(kind)) break;
     const near = isNear(frame, at);
     if (kind == BLANK) {

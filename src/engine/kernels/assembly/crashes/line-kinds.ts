@@ -24,6 +24,7 @@
 import { isDigit, isLetter } from "../ascii";
 import { cleanText, COLORS, ESCAPE } from "../clean-text";
 import { hasShape, hasShapeOf, isException, isTraceLine, LINKS, OPENERS, RecordShapes, START_BYTES, TRAILERS } from "../record-shapes";
+import { abortIn, afterSourcePosition, mayBeAbort, shellReportIn } from "../traces/abort-lines";
 import { after, byteAt, equals, find, findEnd, startsWith } from "../traces/text";
 
 /** Stands for a line that does not exist. */
@@ -65,14 +66,14 @@ export function isBoundary(kind: u32): bool {
   return kind == STRUCTURED || kind == HEADER;
 }
 
-/** Returns false for most lines that are not frames, by their first four bytes and their last two. */
+/** Returns false for most lines that are not frames, by their first and last bytes. */
 @inline
 export function mayBeFrame(start: usize, end: usize): bool {
   const word = load<u32>(start);
   const first = word & 0xff;
   if (first <= 0x23) return first == 0x20 || first == 0x09 || first == 0x23 || first == u32(ESCAPE);
   // A frame of Ruby ends with a quote, which a carriage return may follow.
-  return first != 0x7b && first - 0x30 >= 10 && (startsLikeFrame(word) || byteAt(end - 1) == 0x27 || byteAt(end - 2) == 0x27);
+  return first != 0x7b && first - 0x30 >= 10 && (startsLikeFrame(word) || byteAt(end - 1) == 0x27 || byteAt(end - 2) == 0x27 || mayBeAbort(start, end));
 }
 
 /** Like {@link mayBeFrame}, by the first two bytes. Records mostly start with a brace, a bracket, a digit, or a key for the time or the level. */
@@ -120,7 +121,7 @@ export function evidentKind(start: usize, lineEnd: usize, shapes: RecordShapes):
   while (at < end && (byteAt(at) == 0x20 || byteAt(at) == 0x09)) at++;
   if (startsObject(at, end) || startsWithPair(start, end)) return STRUCTURED;
   if (start == end || !(byteAt(start) == 0 || hasShape(start, end, shapes))) return NO_KIND;
-  const isFalse = startsWith(start, end, "panic: ") || startsWith(start, end, "fatal error: ") || startsWith(start, end, "Fatal error: ") || startsWith(start, end, "PC=0x");
+  const isFalse = startsWith(start, end, "panic: ") || startsWith(start, end, "fatal error: ") || startsWith(start, end, "Fatal error: ") || startsWith(start, end, "Fatal glibc ") || startsWith(start, end, "PC=0x");
   return isFalse ? NO_KIND : HEADER;
 }
 
@@ -232,7 +233,18 @@ function hasAddress(start: usize, end: usize, extension: string): bool {
   return false;
 }
 
+/** The signature of a C++ function can fill the examined bytes of a failed assertion. A warning has a label in its place. */
+function isCutAssertion(start: usize, end: usize): bool {
+  const signature: usize = end - start < START_BYTES ? 0 : afterSourcePosition(start, end);
+  const space: usize = signature == 0 ? 0 : find(signature, end, " ");
+  if (space == 0) return false;
+  return find(signature, end, ": Assertion ") != 0 || (byteAt(space - 1) != 0x3a && find(signature, end, "::") != 0);
+}
+
 function isFatalReport(start: usize, end: usize): bool {
+  if (mayBeAbort(start, end) && (abortIn(start, end) || shellReportIn(start, end))) return true;
+  if (startsWith(start, end, "# A fatal error has been detected by the Java ") || startsWith(start, end, "# There is insufficient memory for the Java ")) return true;
+  if (isCutAssertion(start, end)) return true;
   if (startsWith(start, end, "** (")) {
     const close = find(start, end, ")");
     return close != 0 && startsWith(close, end, ") ");

@@ -105,7 +105,9 @@ export function mayHaveCrashes(split: LineSplit, lines: usize, rows: u32, areAll
   const end = lines + (usize(rows) << 3);
   if (areAll) {
     const isUniform = split.commonStart != 0 && !mayStartFrame(split.commonStart);
-    for (let entry = lines; entry < end && !isUniform; entry += 8) if (mayBeFrame(load<u32>(entry), load<u32>(entry, 4)) && isFrame(kindAt(load<u32>(entry)))) return true;
+    // A failed assertion starts with the name of any program, and may be alone in its batch.
+    const tested = isUniform ? min(end, lines + 8) : end;
+    for (let entry = lines; entry < tested; entry += 8) if (mayBeFrame(load<u32>(entry), load<u32>(entry, 4)) && isFrame(kindAt(load<u32>(entry)))) return true;
   } else {
     for (let entry = lines; entry < end; entry += 8) {
       const line = usize(load<u32>(entry));

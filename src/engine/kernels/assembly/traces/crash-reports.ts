@@ -3,6 +3,7 @@
  * These rules apply only to a record in which no other reader has found a trace. The functions leave their result in `PARSED`.
  */
 
+import { abortIn, mayBeAbort, shellReportIn } from "./abort-lines";
 import { isIdentifierByte, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
 import { after, afterLast, byteAt, endsWith, find, findEnd, isUpper, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
@@ -10,7 +11,7 @@ import { PARSED } from "./trace-model";
 
 /** These phrases mark a crash even in a record of one line. */
 export function hasOneLineCrash(start: usize, end: usize): bool {
-  return find(start, end, "Exception in thread ") != 0 || find(start, end, "PHP Fatal error") != 0;
+  return find(start, end, "Exception in thread ") != 0 || find(start, end, "PHP Fatal error") != 0 || startsWith(start, end, "terminate called ");
 }
 
 /**
@@ -118,12 +119,46 @@ function framelessAt(line: TraceLine): bool {
   return !(followsValue(next.start, next.end) && precedesValue(PEEK.copy(line).previous()));
 }
 
-export function crashReportIn(start: usize, end: usize): bool {
-  if (find(start, end, "\n") == 0 && !hasOneLineCrash(start, end)) return false;
-  if (fatalErrorIn(start, end) || uncaughtInCpp(start, end)) return true;
+/** The type is the last two words of `heading`, and the message is the next line that has a text. */
+function hasJvmReport(start: usize, end: usize, heading: string, evidence: string): bool {
+  const at = findPhrase(start, end, heading);
+  if (at == 0 || !startsWith(PEEK.start, PEEK.end, evidence)) return false;
+  const typeEnd = at + usize(heading.length);
+  do PEEK.next();
+  while (PEEK.start + 1 == PEEK.end);
+  let message = PEEK.start;
+  while (message < PEEK.end && (byteAt(message) == 0x23 || byteAt(message) == 0x20)) message++;
+  return PARSED.set(afterLast(at, afterLast(at, typeEnd, 0x20) - 1, 0x20), typeEnd, message, PEEK.end);
+}
+
+/** Reads the reports of the JVM that name no signal. */
+function jvmReportIn(start: usize, end: usize): bool {
+  return (
+    hasJvmReport(start, end, "# A fatal error", "has been detected by the Java Runtime") ||
+    hasJvmReport(start, end, "# There is insufficient memory", "for the Java Runtime")
+  );
+}
+
+/** An abort is never indented, unlike the same words in a quotation or in source code. */
+function abortAt(line: TraceLine): bool {
+  return line.indent == 0 && mayBeAbort(line.start, line.end) && abortIn(line.start, line.end);
+}
+
+/** A shell names only the signal, so any report of the process itself takes precedence. */
+function shellReportAmong(start: usize, end: usize): bool {
   const line = CURSOR;
-  for (line.open(start, end); line.exists; line.next()) {
+  for (line.open(start, end); line.exists; line.next()) if (line.indent == 0 && shellReportIn(line.start, line.end)) return true;
+  return false;
+}
+
+export function crashReportIn(start: usize, end: usize): bool {
+  const line = CURSOR;
+  line.open(start, end);
+  if (line.last == end && !hasOneLineCrash(start, end)) return abortAt(line) || shellReportAmong(start, end);
+  if (fatalErrorIn(start, end) || uncaughtInCpp(start, end)) return true;
+  for (; line.exists; line.next()) {
+    if (abortAt(line)) return true;
     if (signalAt(line) || bracketedIn(line.start, line.end) || elixirErrorIn(line.start, line.end) || framelessAt(line)) return true;
   }
-  return uncaughtOnJvm(start, end);
+  return uncaughtOnJvm(start, end) || jvmReportIn(start, end) || shellReportAmong(start, end);
 }

@@ -5,9 +5,10 @@ import { afterLast, endsWith, equals, find, findEnd, findLast, startsWith } from
 import { CURSOR, TraceLine } from "./trace-line";
 import { FRAME, PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 
+/** Tests for `goroutine 19 [running]:`. Since Go 1.27, labels may precede the colon, as in `[running] {grpc.method: /shop.Cart/Total}:`. */
 export function isGoroutine(line: TraceLine): bool {
-  if (!endsWith(line.start, line.end, "]:")) return false;
-  return endsWith(line.start, line.end, " [running]:") || startsWith(line.start, line.end, "goroutine ");
+  const stateEnd: usize = endsWith(line.start, line.end, "]:") ? line.end - 2 : endsWith(line.start, line.end, "}:") ? find(line.start, line.end, "] {") : 0;
+  return stateEnd != 0 && (endsWith(line.start, stateEnd, " [running") || startsWith(line.start, line.end, "goroutine "));
 }
 
 function headingIn(start: usize, end: usize): bool {

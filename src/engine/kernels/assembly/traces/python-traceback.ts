@@ -3,14 +3,14 @@
 import { isLetter } from "../ascii";
 import { isNamedAsException, isParsedType, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { after, afterDigits, byteAt, endsWith, find, startsWith } from "./text";
+import { after, afterDigits, byteAt, endsWith, equals, find, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
 
 /** How the next exception relates to those so far, if one is expected. */
 const NOTHING = 0;
 const WRAPPER = 1;
-const MEMBER = 2;
+const INNER = 2;
 
 /** The start of the path, and the end of the line number, in the latest frame that `pythonPathEnd` has accepted. */
 let path: usize = 0;
@@ -49,6 +49,14 @@ function offerFrames(first: usize, exception: TraceLine): void {
   }
 }
 
+/** Whether the message of an exception is the traceback of another, between `"""` lines. Celery thus wraps the errors of its workers. */
+function quotesTraceback(exception: TraceLine): bool {
+  const line = PEEK.copy(exception).next();
+  if (ROOT.message < ROOT.messageEnd || !equals(line.start, line.end, '"""')) return false;
+  line.next();
+  return equals(line.start, line.end, "Traceback (most recent call last):");
+}
+
 export function readTraceback(frames: TraceLine): bool {
   let hasTitle = false;
   let hasLink = false;
@@ -75,16 +83,17 @@ export function readTraceback(frames: TraceLine): bool {
       // `+-+-` precedes the first member of an exception group, and `+--` each of the others.
       if (startsWith(start, line.end, "+--")) break;
       if (isLink(line)) next = WRAPPER;
-      else if (startsWith(start, line.end, "+-+-") && endsWith(ROOT.type, ROOT.typeEnd, "Group")) next = MEMBER;
+      else if (startsWith(start, line.end, "+-+-") && endsWith(ROOT.type, ROOT.typeEnd, "Group")) next = INNER;
     } else if ((frameIndent < 0 || line.indent <= frameIndent) && thrownAt(start, line.end)) {
       // Lines of source code are indented further than their frame.
       const isName = isLetter(byteAt(start)) || byteAt(start) == 0x5f;
       if (!isNamedAsException(start, PARSED.typeEnd) && !(hasTitle && line.indent < frameIndent && isName)) continue;
-      if (next == MEMBER || !hasRoot) takeCause();
+      const isRoot = next == INNER || !hasRoot;
+      if (isRoot) takeCause();
       else takeWrapper();
       offerFrames(first, line);
       hasRoot = true;
-      next = NOTHING;
+      next = isRoot && quotesTraceback(line) ? INNER : NOTHING;
       frameIndent = -1;
       first = line.last;
     }

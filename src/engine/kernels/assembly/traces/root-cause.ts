@@ -6,6 +6,7 @@
 import { isDigit } from "../ascii";
 import { maskMessage } from "../mask-patterns";
 import { i64At, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "../vector";
+import { mayBeAbort } from "./abort-lines";
 import { isAtFrame, readAtFrames } from "./at-frames";
 import { crashReportIn } from "./crash-reports";
 import { ginPathEnd, readGinRecovery } from "./gin-recovery";
@@ -34,7 +35,7 @@ const SLACK_BYTES: usize = 64;
 
 /**
  * A line break, and pairs of bytes: `\n`, `#0`, `xc`, `Er` and `HP`, and at a distance of three, those of `throw` and `Traceback (`.
- * Every trace has one of them. Each byte is repeated 16 times, because a v128 constant is rebuilt on every iteration.
+ * Every trace but an abort has one of them. Each byte is repeated 16 times, because a v128 constant is rebuilt on every iteration.
  */
 const HINT_BYTES = "\n\\n#0xcErHPhwc(";
 const HINTS = memory.data(15 * 16, 16);
@@ -217,7 +218,9 @@ export function listPossibleTraces(texts: Vector, records: usize, joined: usize,
   let longest: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const text = textOf(texts, records, joined, row);
-    if (!hasHint(spanAddress(text), spanAddress(text) + spanLength(text))) continue;
+    const start = spanAddress(text);
+    const end = start + spanLength(text);
+    if (!hasHint(start, end) && !mayBeAbort(start, end)) continue;
     store<u32>(list + (usize(count++) << 2), row);
     longest = max(longest, spanLength(text));
   }
