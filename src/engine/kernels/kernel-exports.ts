@@ -94,10 +94,10 @@ export interface KernelExports {
   loadEntryStrings(entries: number, accumulatorBytes: number, out: number, rows: number): void;
   loadWideResults(entries: number, flagsOffset: number, valueOffset: number, out: number, rows: number): void;
   loadBoolResults(entries: number, flagsOffset: number, out: number, rows: number): void;
-  loadCachedGroups(entries: number, offset: number, generation: number, selection: number, count: number, groups: number, missedRows: number, missedIndexes: number): number;
-  storeCachedGroups(entries: number, offset: number, generation: number, groups: number, missedRows: number, missedIndexes: number, found: number, count: number): void;
   storeWideResults(entries: number, flagsOffset: number, valueOffset: number, column: number, count: number): void;
   storeBoolResults(entries: number, flagsOffset: number, column: number, count: number): void;
+  scatterGroups(selection: number, groups: number, count: number, out: number): void;
+  gatherGroups(byRow: number, selection: number, count: number, groups: number): void;
   appendRows(table: number, probe: number, order: number, from: number, end: number): number;
   dropAfterBound(table: number, order: number, column: number, live: number, rows: number, limit: number, entries: number): void;
   keepUpToBound(table: number, order: number, from: number, end: number): number;
@@ -122,12 +122,6 @@ export interface KernelExports {
   rehashSlots(table: number, from: number, end: number): void;
   probeRows(table: number, probe: number, sources: number, from: number, end: number, maxRows: number, bucket: number, bucketCount: number): number;
   endOfWholeRows(table: number, from: number, end: number): number;
-  assignKeyIds(memo: number, prefix: number, column: number, selection: number, count: number, out: number): void;
-  probeKeyMemo(memo: number, prefix: number, column: number, selection: number, count: number, groups: number, missedRows: number, missedIndexes: number): number;
-  reprobeMissed(memo: number, prefix: number, column: number, groups: number, missedRows: number, missedIndexes: number, from: number, count: number): number;
-  scatterGroups(selection: number, groups: number, count: number, out: number): void;
-  gatherGroups(byRow: number, selection: number, count: number, groups: number): void;
-  fillKeyMemo(memo: number, prefix: number, column: number, groups: number, missedRows: number, missedIndexes: number, found: number, count: number): void;
   entryBytes(rows: number): number;
   composeEntries(locations: number, values: number, target: number, out: number, rows: number): void;
   takeInteger(lines: number, rows: number, delimiter: number, mayEnd: number, out: number): number;

@@ -14,7 +14,6 @@ import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
-import type { SharedKeys } from "./dictionaries/shared-keys.js";
 import { conversionsIn, droppedConversionSteps, whereTrue } from "./dropped-conversions.js";
 import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
@@ -45,8 +44,6 @@ interface PlanContext {
   readonly rowLimit?: RowLimit | undefined;
   /** Expressions whose columns are filled before the plan's steps run. */
   readonly common?: readonly { readonly expression: Expression; readonly column: Column }[];
-  /** Group lookups shared with the other plans. */
-  readonly sharedKeys?: SharedKeys | undefined;
   /** Shared with the other plans. Its owner begins each batch. */
   readonly dropped?: DroppedRows | undefined;
 }
@@ -92,7 +89,7 @@ export class PlanSteps {
     schema: PartialSchema,
     plan: MapPlan,
     fields: FieldSource,
-    { rowLimit, common = [], sharedKeys, dropped: shared }: PlanContext = {},
+    { rowLimit, common = [], dropped: shared }: PlanContext = {},
   ) {
     const [groups, ...sides] = tables;
     assert(groups !== undefined, "a partial has a group table");
@@ -112,10 +109,7 @@ export class PlanSteps {
     this.#conversionSteps = conversionSteps(compiler, dropped, plan);
     this.#firstRows = TopNFilter.of(compiler, plan, rowLimit);
     const keys = plan.keys.map((key) => compiler.compile(key));
-    this.#lookup =
-      plan.rows === undefined && sharedKeys !== undefined
-        ? sharedKeys.lookup(compiler, groups.groups, plan.keys, batch.selection)
-        : compileGroupLookup(compiler, groups.groups, keys, batch.selection);
+    this.#lookup = compileGroupLookup(compiler, groups.groups, keys, batch.selection);
     const updates = schema.results.flatMap((result): readonly Update[] =>
       result.kind === "listed"
         ? []

@@ -1,7 +1,7 @@
 /**
  * Derives one plan's groups from those of another plan in the same scan, such as paths from URLs. This happens after
  * the base groups are complete. The work is then done once per distinct value instead of once per row, and on one
- * thread, with no merge. This saves 10% of an HTML report's CPU time.
+ * thread, with no merge. Without it, the main scan of an HTML report takes about 10% more CPU time.
  */
 
 import type { Batch, Column } from "../batches/batch.js";

@@ -11,7 +11,6 @@ import { DroppedRows } from "../formats/steps/dropped-rows.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { conjunctsOf, countsMalformed, isInfallible, mayFail, mayOverflow } from "../operators/conditions.js";
 import { Dictionary } from "../operators/dictionaries/dictionary.js";
-import { SharedKeys } from "../operators/dictionaries/shared-keys.js";
 import { expressionsOf, stringUses } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
@@ -23,6 +22,8 @@ import type { PlanGroups } from "./plan-groups.js";
 
 /** A call that this many plans make after their filters is evaluated once, before those filters. */
 const MANY_PLANS = 4;
+/** Size at which a dictionary is reset. Strings that repeat tend to repeat soon, and a larger dictionary is slower. */
+const MAX_DICTIONARY_BYTES = 20 * 1024 * 1024;
 
 type Grouping = Pick<PlanGroups, "plan" | "tables" | "schema" | "rowLimit" | "code" | "keepBounded">;
 
@@ -47,7 +48,7 @@ export class SharedSteps {
   readonly #commonFilter: readonly Step[];
   readonly #common: readonly Step[];
   readonly #plans: readonly MapSteps[];
-  readonly #sharedKeys: SharedKeys | undefined;
+  readonly #dictionaries: readonly Dictionary[];
   readonly #dropped: DroppedRows;
   /** Set if they are reported for all rows, because no single filter selects the records. */
   readonly #unfilteredKeys: FieldSource["unlistedKeys"];
@@ -59,7 +60,7 @@ export class SharedSteps {
     this.#batch = batch;
     this.#parsed = batch.newList();
     const compiler = new ExpressionCompiler(batch, fields);
-    // The sides of a join return rows, which gain nothing from dictionaries or shared keys.
+    // The sides of a join return rows, which gain nothing from dictionaries.
     const plans = groupings.flatMap(({ plan }) => (plan.rows === undefined && plan.unnests === undefined ? plan : []));
     const conditions = plans.length < groupings.length ? [] : earlyConditions(plans);
     for (const condition of conditions) {
@@ -72,15 +73,10 @@ export class SharedSteps {
     const common = commonExpressions(plans, new Set(known.map(({ expression }) => expressionText(expression)))).map(
       (expression) => ({ expression, column: compiler.compile(expression) }),
     );
-    const owners = new Map(
-      defined.flatMap(({ dictionary, columns }) =>
-        columns.map(({ expression }) => [expressionText(expression), dictionary] as const),
-      ),
-    );
-    this.#sharedKeys = plans.length < 2 ? undefined : new SharedKeys(compiler, plans, owners);
+    this.#dictionaries = defined.map(({ dictionary }) => dictionary);
     this.#common = compiler.takeSteps();
     this.#dropped = new DroppedRows(batch);
-    const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys, dropped: this.#dropped };
+    const context = { common: [...known, ...common], dropped: this.#dropped };
     this.#plans = groupings.map((grouping) => {
       const { tables, schema, plan, rowLimit, code } = grouping;
       // The shared columns have a value per row, not per element.
@@ -112,7 +108,7 @@ export class SharedSteps {
     if (others.length === 0) return first?.run(rows, failures) ?? 0;
     for (const step of this.#commonFilter) step(rows, failures);
     if (!this.#batch.hasLiveRow(rows)) return 0;
-    this.#sharedKeys?.keepBounded();
+    for (const dictionary of this.#dictionaries) if (dictionary.arenaBytes > MAX_DICTIONARY_BYTES) dictionary.reset();
     for (const step of this.#common) step(rows, failures);
     call.copyMemory(this.#parsed, live, rows);
     const matched = first?.run(rows, failures) ?? 0;
@@ -143,16 +139,7 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
     const source = compiler.compile(subject);
     // Already interned, such as a constant.
     if (source.isInterned === true) return [];
-    const texts = new Set([subject, ...calls].map(expressionText));
-    const owned = plans.filter(({ keys: [key, other] }) => {
-      return key !== undefined && other === undefined && texts.has(expressionText(key));
-    });
-    const dictionary = new Dictionary(batch, source, {
-      subject,
-      calls,
-      scratch: scratchBatch,
-      ownGroups: owned.length,
-    });
+    const dictionary = new Dictionary(batch, source, { subject, calls, scratch: scratchBatch });
     compiler.addStep((rows) => dictionary.fill(rows));
     const results = dictionary.results.map((column, index) => ({ expression: calls[index], column }));
     const columns = [{ expression: subject, column: dictionary.column }, ...results].flatMap(

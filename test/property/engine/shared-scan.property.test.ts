@@ -1,5 +1,5 @@
 /**
- * Queries that share a scan also share dictionaries, key IDs and memos. Their results must equal those of separate
+ * Queries that share a scan also share dictionaries and expressions. Their results must equal those of separate
  * scans.
  */
 

@@ -5,7 +5,6 @@
  */
 
 import { ROW_HEADER_BYTES } from "./group-table";
-import { listMissed } from "./key-memo";
 import { boolAt, i64At, isNull, nullsAt, spanOf, Vector } from "./vector";
 
 /** Result flags. A result with no flags set is NULL. */
@@ -76,49 +75,6 @@ export function loadBoolResults(entries: usize, flagsOffset: u32, out: Vector, r
   }
 }
 
-/**
- * Looks up groups whose key depends only on the dictionary string. Each entry caches {u32 group, u32 generation} at
- * `offset`; a value from another generation is stale. Writes the groups by position in the selection, lists the rows
- * and positions of the misses, and returns their count.
- */
-export function loadCachedGroups(
-  entries: usize,
-  offset: u32,
-  generation: u32,
-  selection: usize,
-  count: u32,
-  groups: usize,
-  missedRows: usize,
-  missedIndexes: usize,
-): u32 {
-  const slot = ROW_HEADER_BYTES + offset;
-  for (let at: usize = 0; at < usize(count); at++) {
-    const row = usize(load<u32>(selection + (at << 2)));
-    const cached = load<u64>(usize(load<u32>(entries + (row << 2))) + slot);
-    store<u32>(groups + (at << 2), u32(cached) & (0 - u32(u32(cached >> 32) == generation)));
-  }
-  return listMissed(groups, selection, count, missedRows, missedIndexes);
-}
-
-/** Caches the groups in `found` for the rows that missed, and fills them into `groups`. */
-export function storeCachedGroups(
-  entries: usize,
-  offset: u32,
-  generation: u32,
-  groups: usize,
-  missedRows: usize,
-  missedIndexes: usize,
-  found: usize,
-  count: u32,
-): void {
-  for (let at: usize = 0; at < usize(count); at++) {
-    const row = usize(load<u32>(missedRows + (at << 2)));
-    const group = load<u32>(found + (at << 2));
-    store<u64>(usize(load<u32>(entries + (row << 2))) + ROW_HEADER_BYTES + offset, u64(group) | (u64(generation) << 32));
-    store<u32>(groups + (usize(load<u32>(missedIndexes + (at << 2))) << 2), group);
-  }
-}
-
 /** Stores the first `count` values of an 8-byte column as a result of the entries. */
 export function storeWideResults(entries: usize, flagsOffset: u32, valueOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
@@ -134,5 +90,21 @@ export function storeBoolResults(entries: usize, flagsOffset: u32, column: Vecto
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
     store<u8>(results + flagsOffset, (IS_PRESENT | (boolAt(column, at) * IS_TRUE)) & (isNull(column, at) - 1));
+  }
+}
+
+/** Copies groups from an array indexed by position in the selection to one indexed by row. */
+export function scatterGroups(selection: usize, groups: usize, count: u32, out: usize): void {
+  for (let at: usize = 0; at < usize(count); at++) {
+    const row = usize(load<u32>(selection + (at << 2)));
+    store<u32>(out + (row << 2), load<u32>(groups + (at << 2)));
+  }
+}
+
+/** The inverse of {@link scatterGroups}, for a selection of rows. */
+export function gatherGroups(byRow: usize, selection: usize, count: u32, groups: usize): void {
+  for (let at: usize = 0; at < usize(count); at++) {
+    const row = usize(load<u32>(selection + (at << 2)));
+    store<u32>(groups + (at << 2), load<u32>(byRow + (row << 2)));
   }
 }

@@ -43,14 +43,6 @@ export { appendRows, dropAfterBound, indexRows, keepUpToBound } from "./top-n";
 export { addGrams, foldColumn, packColumn } from "./grams";
 export * from "./group-keys";
 export * from "./group-table";
-export {
-  gatherGroups,
-  fillKeyMemo,
-  assignKeyIds,
-  probeKeyMemo,
-  reprobeMissed,
-  scatterGroups,
-} from "./key-memo";
 export * from "./list-entries";
 export * from "./integers";
 export {

@@ -3,7 +3,6 @@
  * that depend only on that string. Log values repeat heavily, so most rows need no computation.
  */
 
-import { assert } from "../../../base/assert.js";
 import type { Batch, Column } from "../../batches/batch.js";
 import { noFailures, type Step } from "../../batches/step.js";
 import { GroupTable } from "../../kernels/group-table.js";
@@ -14,16 +13,12 @@ import { type GroupLookup, stringLookup } from "../group-lookup.js";
 import { type EntryLayout, entryLayout } from "./entry-layout.js";
 import type { StringUse } from "./string-uses.js";
 
-/** {u32 group, u32 age} */
-const OWN_GROUP_BYTES = 8;
 const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
 /** What to cache for each string. */
 interface DictionaryUse extends StringUse {
   /** Returns the batch in which calls on new strings are evaluated. */
   readonly scratch: () => Batch;
-  /** Number of plans whose only group key is the string or a call on it. */
-  readonly ownGroups: number;
 }
 
 export class Dictionary {
@@ -41,14 +36,13 @@ export class Dictionary {
   /** Placeholder entry for rows that are not live. Its string and all its results are NULL. */
   readonly #nullEntry: Address;
   readonly #layout: EntryLayout;
-  #nextSlot = 0;
 
   /** Without `use`, the dictionary only interns strings. */
   constructor(batch: Batch, source: Column, use?: DictionaryUse) {
-    const { calls = [], ownGroups = 0 } = use ?? {};
+    const { calls = [] } = use ?? {};
     this.#batch = batch;
     this.#source = source;
-    this.#layout = entryLayout(calls, ownGroups * OWN_GROUP_BYTES);
+    this.#layout = entryLayout(calls);
     this.#table = new GroupTable(batch.kernels, this.#layout.sizeBytes, SLOT_SEED);
     this.#lookUp = stringLookup(batch, this.#table, source, batch.selection);
     this.#entries = batch.newList();
@@ -56,42 +50,6 @@ export class Dictionary {
     this.column = { ...batch.newColumn("string"), isInterned: true };
     this.#newStrings = use === undefined || calls.length === 0 ? undefined : new NewStrings(this.#layout, use);
     this.results = calls.map(({ type }) => ({ ...batch.newColumn(type), isInterned: type === "string" }));
-  }
-
-  /**
-   * Compiles a lookup for a table whose key depends only on the string. Groups are cached in the entries, and `compile`
-   * provides the lookup for misses.
-   */
-  ownGroups(table: GroupTable, selection: Address, compile: (selection: Address) => GroupLookup): GroupLookup {
-    const { kernels, groups } = this.#batch;
-    const { call } = kernels;
-    const [entries, offset] = [this.#entries, this.#reserveSlot()];
-    const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
-    const lookUp = compile(missedRows);
-    return (count) => {
-      const generation = table.resetCount;
-      const missed = call.loadCachedGroups(
-        entries,
-        offset,
-        generation,
-        selection,
-        count,
-        found,
-        missedRows,
-        missedIndexes,
-      );
-      if (missed > 0) {
-        lookUp(missed);
-        call.storeCachedGroups(entries, offset, generation, found, missedRows, missedIndexes, groups, missed);
-      }
-      call.copyMemory(groups, found, count * 4);
-    };
-  }
-
-  #reserveSlot(): number {
-    this.#nextSlot += OWN_GROUP_BYTES;
-    assert(this.#nextSlot <= this.#layout.slotBytes, "every slot of a dictionary entry was declared in advance");
-    return this.#nextSlot - OWN_GROUP_BYTES;
   }
 
   /** Memory used by the entries and their results, in bytes. */

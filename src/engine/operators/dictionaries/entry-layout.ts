@@ -1,5 +1,5 @@
 /**
- * Layout of a dictionary entry's accumulators, in order: per-plan slots, 8 bytes per non-boolean result, one flags byte
+ * Layout of a dictionary entry's accumulators, in order: 8 bytes per non-boolean result, one flags byte
  * per result, and one byte that is 1 once the results are computed. Every row reads its entry, so the layout is
  * compact.
  */
@@ -10,7 +10,6 @@ const WORD_BYTES = 8;
 
 /** Offsets are in bytes from the start of the accumulators. */
 export interface EntryLayout {
-  readonly slotBytes: number;
   /** One per call, in order. A boolean is stored in its flags and has no `value`. */
   readonly results: readonly { readonly flags: number; readonly value: number | undefined }[];
   readonly isComputed: number;
@@ -18,18 +17,16 @@ export interface EntryLayout {
   readonly sizeBytes: number;
 }
 
-/** `slotBytes` must be a multiple of 8. */
-export function entryLayout(calls: readonly Expression[], slotBytes: number): EntryLayout {
+export function entryLayout(calls: readonly Expression[]): EntryLayout {
   const wide = calls.filter(({ type }) => type !== "bool");
-  const flags = slotBytes + wide.length * WORD_BYTES;
+  const flags = wide.length * WORD_BYTES;
   const isComputed = flags + calls.length;
   return {
-    slotBytes,
     results: calls.map((call, index) => ({
       flags: flags + index,
-      value: call.type === "bool" ? undefined : slotBytes + wide.indexOf(call) * WORD_BYTES,
+      value: call.type === "bool" ? undefined : wide.indexOf(call) * WORD_BYTES,
     })),
     isComputed,
-    sizeBytes: calls.length === 0 ? slotBytes : Math.ceil((isComputed + 1) / WORD_BYTES) * WORD_BYTES,
+    sizeBytes: calls.length === 0 ? 0 : Math.ceil((isComputed + 1) / WORD_BYTES) * WORD_BYTES,
   };
 }

@@ -21,7 +21,6 @@ test.each([
   ["formats/steps/pick-steps", "ESCAPED", "records", "ESCAPED"],
   ["formats/steps/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
   ["operators/group-lookup", "TABLE_BYTES", "distinct-keys", "TABLE_BYTES"],
-  ["operators/dictionaries/key-memo", "SET_BITS", "key-memo", "SET_BITS"],
   ["formats/lines/record-shapes", "RECORD_START_BYTES", "record-shapes", "START_BYTES"],
   ["kernels/layout", "BATCH_ROWS", "text-join", "MAX_ROWS"],
   ["traces/exception-finder", "SLACK_BYTES", "traces/root-cause", "SLACK_BYTES"],
