@@ -1,14 +1,15 @@
 /**
- * Generates the TypeScript signatures of the kernels from their AssemblyScript source. With `--check`, fails if the
- * generated file is out of date.
+ * Generates the TypeScript signatures of the kernels, and the constants that they share with the host, from their
+ * AssemblyScript source. With `--check`, fails if a generated file is out of date.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../build/setup.mjs";
+import { sharedConstantsOf } from "./kernel-constants.mjs";
 
 const KERNELS = "src/engine/kernels";
-const target = join(root, KERNELS, "kernel-exports.ts");
+const HEADER = "// Generated from assembly/ by scripts/generate/kernel-exports.mjs. Do not edit.";
 
 const read = (module) => readFileSync(join(root, KERNELS, "assembly", `${module}.ts`), "utf8");
 
@@ -29,7 +30,7 @@ function functionsOf(module) {
 const reexported = [...read("index").matchAll(/^export (\*|\{[^}]*\}) from "\.\/(.+)";/gm)].flatMap(
   ([, list, module]) => functionsOf(module).filter(({ name }) => list === "*" || list.match(/\w+/g).includes(name)),
 );
-const text = `// Generated from assembly/ by scripts/generate/kernel-exports.mjs. Do not edit.
+const signatures = `${HEADER}
 
 export type { Address, VectorAddress } from "./kernel-types.js";
 
@@ -39,9 +40,19 @@ ${[...functionsOf("index"), ...reexported].map(({ signature }) => signature).joi
 }
 `;
 
-if (!process.argv.includes("--check")) {
-  writeFileSync(target, text);
-} else if (readFileSync(target, "utf8") !== text) {
-  console.error(`${KERNELS}/kernel-exports.ts is out of date: run npm run generate`);
-  process.exitCode = 1;
+const constants = readdirSync(join(root, KERNELS, "assembly"), { recursive: true })
+  .filter((file) => file.endsWith(".ts"))
+  .map((file) => file.replaceAll("\\", "/").slice(0, -".ts".length))
+  .sort()
+  .flatMap((module) => sharedConstantsOf(read(module)).map((line) => `${line} // ${module}.ts`));
+
+const generated = { "kernel-exports.ts": signatures, "kernel-constants.ts": `${HEADER}\n\n${constants.join("\n")}\n` };
+for (const [file, text] of Object.entries(generated)) {
+  const target = join(root, KERNELS, file);
+  if (!process.argv.includes("--check")) {
+    writeFileSync(target, text);
+  } else if (readFileSync(target, "utf8") !== text) {
+    console.error(`${KERNELS}/${file} is out of date: run npm run generate`);
+    process.exitCode = 1;
+  }
 }

@@ -1,6 +1,7 @@
 /** Collects one column from the batches of a block, and encodes it. */
 
 import type { Column } from "../batches/batch.js";
+import { VALUE_DICTIONARY } from "../kernels/kernel-constants.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
@@ -15,7 +16,7 @@ const MAX_VALUES = 2 ** 14;
 const MAX_VALUE_BYTES = 512 * 1024;
 const SLOTS = 2 * MAX_VALUES;
 /** Offsets in the state. It starts with the `ValueDictionary` of assembly/columns.ts, or the output of `codeIntegers`. */
-const COUNT_AT = 8;
+const COUNT_AT = VALUE_DICTIONARY.count;
 const SLOTS_AT = 32;
 const BOUNDS_AT = SLOTS_AT + 2 * SLOTS;
 const VALUES_AT = BOUNDS_AT + 4 * (MAX_VALUES + 1);

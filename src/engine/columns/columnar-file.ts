@@ -2,11 +2,7 @@
 
 import type { Address } from "../kernels/kernel-exports.js";
 
-/** A plain string is UTF-8 that needs no escapes. A printed cell is the span of its JSON. Keep in sync with assembly/cells.ts. */
-export const CELL_KINDS = { i64: 0, f64: 1, bool: 2, timestamp: 3, string: 4, plainString: 5, printed: 6 } as const;
-
-/** The kernels handle the timestamps from 1970 to this Unix time. */
-export const MAX_CELL_SECONDS = 9_000_000_000n;
+export { CELL_KINDS, MAX_CELL_SECONDS } from "../kernels/kernel-constants.js";
 
 export interface TypedColumn {
   readonly name: string;

@@ -4,6 +4,7 @@ import { assert } from "../../base/assert.js";
 import type { Batch, Column } from "../batches/batch.js";
 import { ScratchBuffer } from "../batches/scratch-buffer.js";
 import type { GroupTable } from "../kernels/group-table.js";
+import { DISTINCT_KEYS_BYTES } from "../kernels/kernel-constants.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_KIND } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
@@ -61,8 +62,6 @@ export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column
   };
 }
 
-/** The scratch memory of `refineKeys`. */
-const TABLE_BYTES = 32768;
 /** Fewer rows are not worth clearing that memory. */
 const MIN_DISTINCT_ROWS = 128;
 /** After a batch with too many keys or a long one, this many batches are looked up directly. */
@@ -81,7 +80,7 @@ function distinctLookup(
   const strings = keys.filter(({ type }) => type === "string");
   if (strings.length === 0 || keys.some(({ type }) => type === "f64" || type === "bool")) return lookUpAll;
   const { seen, distinct, ids } = batch.shared("distinct keys", () => ({
-    seen: memory.allocate(TABLE_BYTES).address,
+    seen: memory.allocate(DISTINCT_KEYS_BYTES).address,
     distinct: batch.newList(),
     ids: batch.newList(),
   }));

@@ -1,6 +1,7 @@
 /** Merges rows that are already in canonical order, in one pass and without a hash table. See assembly/merge-sorted.ts. */
 
 import type { Batch } from "../batches/batch.js";
+import { MERGE_OUTCOME, SORTED_MERGE } from "../kernels/kernel-constants.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { GroupBucket } from "./group-bucket.js";
 import { RowWindow, type TableInput, type TableLayout } from "./row-window.js";
@@ -16,28 +17,11 @@ const MIN_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 256 * 1024;
 const OUTPUT_BYTES = 120 * 1024;
 
-/** The fields of `SortedMerge`, which are all u32. */
-const FIELDS = [
-  "leaves",
-  "tree",
-  "cursors",
-  "top",
-  "limit",
-  "last",
-  "groups",
-  "sources",
-  "pairs",
-  "rows",
-  "input",
-  "bucket",
-  "bucketCount",
-] as const;
-type Field = (typeof FIELDS)[number];
+type Field = Exclude<keyof typeof SORTED_MERGE, "sizeBytes">;
 
 const STATE_BYTES = 64;
 const NODE_BYTES = 8;
 const CURSOR = { row: 0, end: 4, isLast: 8, sizeBytes: 16 } as const;
-const OUTCOME = { done: -1, full: -2, unordered: -3 } as const;
 
 export class SortedMerge {
   readonly #table: TableLayout;
@@ -98,7 +82,7 @@ export class SortedMerge {
     const output = this.#windowAt(this.#leaves);
     for (;;) {
       const outcome = kernels.call.mergeSorted(table.address, this.#state, BATCH_ROWS);
-      if (outcome === OUTCOME.unordered) return false;
+      if (outcome === MERGE_OUTCOME.unordered) return false;
       const pairs = this.#get("pairs");
       for (const { aggregate, offset } of schema.accumulators)
         aggregate.mergeKernel(kernels.call)(groups, sources, pairs, offset);
@@ -107,7 +91,7 @@ export class SortedMerge {
         continue;
       }
       const [top, last, rows] = [this.#get("top"), this.#get("last"), this.#get("rows")];
-      if (outcome === OUTCOME.done) return rows === 0 || take(output, top, rows);
+      if (outcome === MERGE_OUTCOME.done) return rows === 0 || take(output, top, rows);
       if (rows === 1 && top > output + OUTPUT_BYTES) return false;
       if (rows === 1) continue;
       // Another input may still add to the last row.
@@ -130,14 +114,13 @@ export class SortedMerge {
   }
 
   #get(field: Field): number {
-    return this.#table.kernels.memory.view.getUint32(this.#state + 4 * FIELDS.indexOf(field), true);
+    return this.#table.kernels.memory.view.getUint32(this.#state + SORTED_MERGE[field], true);
   }
 
   #set(values: Partial<Record<Field, number>>): void {
     const { view } = this.#table.kernels.memory;
-    for (const [index, field] of FIELDS.entries()) {
-      const value = values[field];
-      if (value !== undefined) view.setUint32(this.#state + 4 * index, value, true);
+    for (const [field, value] of Object.entries(values)) {
+      view.setUint32(this.#state + SORTED_MERGE[field as Field], value, true);
     }
   }
 }

@@ -2,12 +2,9 @@
 
 import type { Batch } from "../batches/batch.js";
 import { ScratchBuffer } from "../batches/scratch-buffer.js";
+import { MAX_EXCEPTION_BYTES, TRACE_SLACK_BYTES } from "../kernels/kernel-constants.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { LIBRARY_LISTS } from "./library-code.js";
-
-/** Keep both in sync with assembly/traces/root-cause.ts. */
-const SLACK_BYTES = 64;
-const MAX_VALUE_BYTES = 400;
 
 export interface ExceptionColumns {
   readonly texts: VectorAddress;
@@ -36,8 +33,8 @@ export function exceptionFinder(
   return (rows) => {
     const listed = call.listPossibleTraces(...input, list, rows);
     const [count, longest] = [Number(listed & 0xffffffffn), Number(listed >> 32n)];
-    const workspace = decoded.take(3 * (longest + SLACK_BYTES));
-    const target = values.take(3 * (count + 1) * MAX_VALUE_BYTES);
+    const workspace = decoded.take(3 * (longest + TRACE_SLACK_BYTES));
+    const target = values.take(3 * (count + 1) * MAX_EXCEPTION_BYTES);
     call.findExceptions(...input, list, count, libraries, workspace, target, types, messages, signatures, rows);
   };
 }

@@ -6,6 +6,7 @@
 import { assert } from "../../base/assert.js";
 import type { ReadColumn, SortedBatches } from "../batches/row-batches.js";
 import { overflowError } from "../errors/scalar-error.js";
+import { PAGE_FLAGS_AT, PAGE_ROWS } from "../kernels/kernel-constants.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_TEXT_BYTES, OUTPUT_TYPE } from "../kernels/layout.js";
@@ -14,10 +15,9 @@ import type { RowColumn, ValueType } from "../plan.js";
 import type { MemoryBudget } from "../spill-space.js";
 import { storeWords } from "./store-words.js";
 
-/** Must match assembly/windows/pages.ts. */
-export const PAGE_ROWS = 1024;
-const FLAGS_AT = 64;
-const COLUMNS_AT = FLAGS_AT + PAGE_ROWS;
+export { PAGE_ROWS } from "../kernels/kernel-constants.js";
+
+const COLUMNS_AT = PAGE_FLAGS_AT + PAGE_ROWS;
 const NULLS_AT = PAGE_ROWS * 8;
 const COLUMN_BYTES = NULLS_AT + PAGE_ROWS;
 const STARTS_PEERS = 1;
@@ -127,7 +127,7 @@ export class RowPages {
     const count = Math.min(PAGE_ROWS, this.total - from);
     const page = this.#newPage(0);
     for (let filled = 0; filled < count; ) filled += this.#append(page, filled, count - filled);
-    const flags = page.values.address + FLAGS_AT;
+    const flags = page.values.address + PAGE_FLAGS_AT;
     memory.bytes.fill(0, flags, flags + count);
     if (index === 0) memory.bytes[flags] = STARTS_PARTITION;
     this.#filledPages += 1;

@@ -2,6 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
+import { FRAME_UNITS } from "../kernels/kernel-constants.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { FrameBound, OutputColumn, WindowCall, WindowFrame, WindowStep } from "../plan.js";
@@ -20,7 +21,6 @@ const AGGREGATES = [
 /** In the order of `WindowFunction` in assembly/windows/window-call.ts. */
 const FUNCTION_CODES = [...RANKING, ...SHIFTING, ...SELECTING, ...AGGREGATES];
 
-const UNITS = { rows: 0, range: 1, groups: 2 } as const;
 const EDGE_KINDS = {
   "unbounded-preceding": 0,
   "unbounded-following": 0,
@@ -65,7 +65,7 @@ export class KernelCall {
     const keyWords = [pages.descriptorOf(key?.column), Number(key?.descending ?? 0), Number(key?.nullsFirst ?? 0)];
     const cursor = storeWords(
       kernels,
-      [pages.address, pages.total, UNITS[frame.unit], ...edges, ...keyWords],
+      [pages.address, pages.total, FRAME_UNITS[frame.unit], ...edges, ...keyWords],
       STRUCTURE_BYTES,
     );
     const [value, second, defaults] = operands;

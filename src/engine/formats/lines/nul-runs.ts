@@ -5,8 +5,7 @@
 
 import type { Format } from "../model/format.js";
 
-/** A run starts a record only within this distance from the start of its line. */
-export const MAX_PARTIAL_BYTES = 4096;
+export { MAX_PARTIAL_BYTES } from "../../kernels/kernel-constants.js";
 
 /** Text without fields is read byte for byte, and wrapped lines are parsed before they become records. */
 export const skipsNuls = ({ required, optional, joins }: Format): boolean =>

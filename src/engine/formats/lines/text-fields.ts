@@ -4,6 +4,7 @@
  */
 
 import { withText } from "../../batches/scratch.js";
+import { TOKEN_KIND } from "../../kernels/kernel-constants.js";
 import { VECTOR } from "../../kernels/layout.js";
 import { asciiLowerCase } from "../model/latin1.js";
 import { FIELD_SYNTAXES, type FieldSyntax } from "../model/text-derivation.js";
@@ -16,9 +17,6 @@ export interface TextField {
   /** Set for `key: value` that follows no comma, which may be part of a sentence. */
   readonly isLabel: boolean;
 }
-
-/** `ESCAPED` in assembly/records.ts. */
-const ESCAPED = 2;
 
 /** Returns those of the names that are fields of a text, ignoring the case of ASCII letters. */
 export function findFields(text: string, names: readonly string[], syntax: FieldSyntax): readonly TextField[] {
@@ -52,7 +50,11 @@ export function findFields(text: string, names: readonly string[], syntax: Field
         if (encodedBytes > 0) call.decodeFieldValues(found, kind, end + 1, 1);
         const at = view.getUint32(value, true);
         const written = texts.toString("latin1", at, at + view.getUint32(value + 4, true));
-        return { name, token: { kind: texts[kind] === ESCAPED ? "escaped" : "text", text: written }, isLabel };
+        return {
+          name,
+          token: { kind: texts[kind] === TOKEN_KIND.escaped ? "escaped" : "text", text: written },
+          isLabel,
+        };
       }),
     );
   });

@@ -1,6 +1,9 @@
 /** The words and keys that introduce a client or a user. Case, `_`, `-` and `.` are ignored. */
 
 import { lazy } from "../../../base/lazy.js";
+import { WORD } from "../../kernels/kernel-constants.js";
+
+export { WORD } from "../../kernels/kernel-constants.js";
 
 /** Keys whose value is the client, best first. */
 export const CLIENT_KEYS =
@@ -14,41 +17,6 @@ export const VAGUE_CLIENT_KEYS = "client remote peer src ip ip_address ip_addr";
 export const USER_KEYS =
   "remote_user user user_name usr usr_name TargetUserName auth_user sasl_username suser acct user_login " +
   "userPrincipalName account_name user_email user_id";
-
-/** What a word says about the text around it. Keep in sync with kernels/assembly/actor-words.ts. */
-export const WORD = {
-  /** The next address is the client. */
-  client: 1,
-  /** The same, unless a `client` word introduces another address. */
-  origin: 2,
-  /** The next address is not a client. */
-  target: 4,
-  /** The preceding word decides, as in `server address`. */
-  neutral: 8,
-  /** The message is about a listening address or a version. */
-  topic: 16,
-  /** A name follows. */
-  user: 32,
-  /** A name follows, but only as a pair, a label or in quotes, and a `user` word takes precedence. */
-  account: 64,
-  /** Precedes `user NAME`. */
-  beforeUser: 128,
-  /** Precedes `user NAME` where a client has chosen the name, which can be any word. */
-  rejected: 256,
-  /** Precedes `for NAME` or `as NAME`. */
-  signIn: 512,
-  preposition: 1024,
-  /** Follows a name. */
-  afterName: 2048,
-  /** Is not a name, unless it is quoted. */
-  ordinary: 4096,
-  /** Follows a name and a colon or brackets at the start of a message, as for sudo and cron. */
-  command: 8192,
-  /** Stands for a missing name, even in quotes. */
-  placeholder: 16384,
-  /** After a `user` word, it acts like `account`, as in `User Name: ada`. */
-  attribute: 32768,
-} as const;
 
 const AFTER_NAME =
   "from logged logs signed authenticated connected disconnected not has was is does doesn did failed successfully on at by with via";

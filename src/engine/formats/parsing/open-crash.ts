@@ -1,14 +1,13 @@
 /** Finds the crash at the end of a growing log, which further lines may continue. It errs on the side of an earlier start. */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
+import { MAX_MESSAGE_LINES } from "../../kernels/kernel-constants.js";
 import { isFrame, kindOf, type LineKind } from "../lines/line-kinds.js";
 import { CRASH_REACH_BYTES, crashWindowOf, RULES } from "../lines/record-shapes.js";
 import type { Format } from "../model/format.js";
 import { wrapperReader } from "./unwrap-line.js";
 
 const NEWLINE = 0x0a;
-/** More lines of text before a frame are not the message of its exception. Keep in sync with assembly/crashes/find-crashes.ts. */
-const MAX_MESSAGE_LINES = 8;
 /** A stream without a line among this many is not in the middle of a crash. */
 const RECENT_LINES = 16;
 

@@ -2,20 +2,18 @@
 
 import type { Batch } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
+import { ACTOR_WORD_SLOTS } from "../../kernels/kernel-constants.js";
 import { actorWords } from "../model/actor-words.js";
 import type { TextDerivation } from "../model/text-derivation.js";
 import type { FieldContext } from "./field-context.js";
 
-/** Keep in sync with assembly/actor-words.ts. */
-const SLOTS = 2048;
-
 /** Stores a hash table with linear probing. A slot has the address of a word (u32), its length (u16) and its roles (u16). */
 function storeActorWords(batch: Batch, words: ReadonlyMap<string, number>): number {
-  const slots = new Array<number>(2 * SLOTS).fill(0);
+  const slots = new Array<number>(2 * ACTOR_WORD_SLOTS).fill(0);
   let address: number = batch.storeBytes(Buffer.from([...words.keys()].join("")));
   for (const [word, roles] of words) {
-    let slot = Buffer.from(word).reduce((hash, byte) => (hash * 31 + byte) % SLOTS, 0);
-    while (slots[2 * slot] !== 0) slot = (slot + 1) % SLOTS;
+    let slot = Buffer.from(word).reduce((hash, byte) => (hash * 31 + byte) % ACTOR_WORD_SLOTS, 0);
+    while (slots[2 * slot] !== 0) slot = (slot + 1) % ACTOR_WORD_SLOTS;
     slots.splice(2 * slot, 2, address, word.length + roles * 2 ** 16);
     address += word.length;
   }

@@ -3,14 +3,12 @@
 import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Step } from "../../batches/step.js";
+import { TRIMS } from "../../kernels/kernel-constants.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { cleanupMode, cleanupPasses, MAX_CLEANUP_GROWTH } from "../lines/clean-text.js";
 import { hasCrashRule } from "../lines/record-shapes.js";
 import { type Cleanup, isPairCleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
-
-/** A bit of `mode` in assembly/clean-text.ts. */
-const TRIMS = 16;
 
 const modeOf = (format: Format, cleanup: readonly Cleanup[]): number =>
   cleanupMode(cleanup) | (cleanup.includes("ansi") && hasCrashRule(format) ? TRIMS : 0);

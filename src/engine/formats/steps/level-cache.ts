@@ -1,11 +1,10 @@
 /** Memoizes `levelOfText` in kernel memory, so that JavaScript runs once per distinct token instead of once per row. */
 
 import type { Batch } from "../../batches/batch.js";
+import { LEVEL_CACHE_BYTES } from "../../kernels/kernel-constants.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { Level } from "../model/levels.js";
 
-/** Keep in sync with assembly/picks.ts. */
-const TABLE_BYTES = 1024 * 32;
 /** Half of the table's entries. A full cache is emptied. */
 const MAX_TOKENS = 512;
 /** Longer tokens are not cached. */
@@ -24,9 +23,9 @@ export class LevelCache {
   constructor(batch: Batch) {
     const { memory, call } = batch.kernels;
     this.#batch = batch;
-    this.address = memory.allocate(TABLE_BYTES).address;
+    this.address = memory.allocate(LEVEL_CACHE_BYTES).address;
     this.#tokens = memory.allocate(MAX_TOKENS * MAX_TOKEN_BYTES).address;
-    call.clearMemory(this.address, TABLE_BYTES);
+    call.clearMemory(this.address, LEVEL_CACHE_BYTES);
   }
 
   /** Caches the level of a token, and returns the level as a string span, or 0 for null. */
@@ -35,7 +34,7 @@ export class LevelCache {
     const span = level === null ? 0n : levelSpan(this.#batch, level);
     if (token.length > MAX_TOKEN_BYTES) return span;
     if (this.#count === MAX_TOKENS) {
-      call.clearMemory(this.address, TABLE_BYTES);
+      call.clearMemory(this.address, LEVEL_CACHE_BYTES);
       this.#count = 0;
     }
     const copy = this.#tokens + this.#count * MAX_TOKEN_BYTES;

@@ -3,6 +3,7 @@
 import type { Batch, Column } from "../../batches/batch.js";
 import type { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Step } from "../../batches/step.js";
+import { TOKEN_KIND } from "../../kernels/kernel-constants.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { VECTOR } from "../../kernels/layout.js";
 import { timeOfText } from "../canonical/times.js";
@@ -20,10 +21,6 @@ import { conversionStep, type Tokens } from "./conversion-step.js";
 import type { FieldContext, KeySlot } from "./field-context.js";
 import { fillTemplate } from "./fill-template.js";
 import { LevelCache, levelSpan } from "./level-cache.js";
-
-/** Token kinds. Keep in sync with assembly/records.ts. */
-const ABSENT = 0;
-const ESCAPED = 2;
 
 /** The buffers that the sources of one pick share. */
 interface Target {
@@ -98,7 +95,7 @@ function spellingsAttemptOf(
       return { tokens: batch.newColumn("string"), kinds: context.allocateKinds(), isCsv: false, usedFlag: 0 };
     });
     attempt ??= attemptOf(context, as, source, [last], target, false);
-    memory.bytes.fill(ABSENT, last.kinds, last.kinds + rows);
+    memory.bytes.fill(TOKEN_KIND.absent, last.kinds, last.kinds + rows);
     for (const { tokens, kinds } of slots.filter(isUsed))
       call.keepLaterTokens(tokens.vector, kinds, last.tokens.vector, last.kinds, rows);
     attempt(rows);
@@ -136,7 +133,7 @@ function attemptOf(
       const count = pending(rows);
       call.pickTexts(tokens.vector, kinds, selection, count, out.vector, marks);
       for (let at = 0; isTemplate && at < count; at += 1)
-        if (batch.kernels.memory.bytes[marks + rowAt(at)] !== ABSENT) target.templateRows.push(rowAt(at));
+        if (batch.kernels.memory.bytes[marks + rowAt(at)] !== TOKEN_KIND.absent) target.templateRows.push(rowAt(at));
     };
   }
   if (as === "time") {
@@ -233,7 +230,7 @@ export function tokenAt(batch: Batch, { tokens, kinds, isCsv }: Tokens, row: num
   const [start, length] = isInteger ? [cell, 8] : [view.getUint32(cell, true), view.getUint32(cell + 4, true)];
   const bytes = Buffer.from(memory.buffer, start, length);
   if (isInteger) return { bytes, text: String(view.getBigInt64(cell, true)) };
-  const kind = kinds !== 0 && memory[kinds + row] === ESCAPED ? "escaped" : "text";
+  const kind = kinds !== 0 && memory[kinds + row] === TOKEN_KIND.escaped ? "escaped" : "text";
   return { bytes, text: textOfToken({ kind, text: bytes.toString("latin1") }, isCsv) };
 }
 

@@ -2,17 +2,19 @@
 
 import type { Batch } from "../../batches/batch.js";
 import { SHORT_ESCAPED } from "../../functions/scalar/escapes.js";
+import {
+  NEEDLE_BYTES_AT,
+  NEEDLE_HASH_BITS,
+  NEEDLE_HASH_FACTOR,
+  NEEDLE_MASKS_AT,
+} from "../../kernels/kernel-constants.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { MAX_NEEDLE_BYTES, type Needle } from "../../regex/needles.js";
 
-const BYTES_AT = 16;
-const MASKS_AT = BYTES_AT + MAX_NEEDLE_BYTES;
 const CASE_BIT = 0x20;
 const ESCAPE = 0x1b;
 const NON_ASCII = 0x80;
 const IN_ESCAPES = "\\0123456789ABCDEFabcdefnrtux";
-const HASH_BITS = 14;
-const HASH_FACTOR = 0x9e37_79b9_7f4a_7c15n;
 /** Limits the number of grams per needle, and so the load of the hash table. */
 const MAX_STRIDE = 12;
 
@@ -28,7 +30,7 @@ export function storeNeedles(batch: Batch, all: readonly Needle[]): Address {
   // A longer gram has fewer false matches, but needs a shorter stride.
   const gramBytes = Math.min(shortest, 8, Math.max(4, Math.ceil(shortest * 0.6)));
   const stride = Math.min(shortest - gramBytes + 1, MAX_STRIDE);
-  const chains = new Uint32Array(2 ** HASH_BITS);
+  const chains = new Uint32Array(2 ** Number(NEEDLE_HASH_BITS));
   const flags = new Uint8Array(chains.length);
   for (const { bytes, address } of stored) {
     for (let offset = 0; offset < stride; offset += 1) {
@@ -60,17 +62,17 @@ function storeAlphabet(batch: Batch, needles: readonly Needle[]): Address {
 
 function hashOf(gram: Uint8Array): number {
   const word = gram.reduceRight((bits, byte) => (bits << 8n) | BigInt(byte | CASE_BIT), 0n);
-  const product = BigInt.asUintN(64, (word * HASH_FACTOR) << BigInt(64 - 8 * gram.length));
-  return Number(product >> BigInt(64 - HASH_BITS));
+  const product = BigInt.asUintN(64, (word * NEEDLE_HASH_FACTOR) << BigInt(64 - 8 * gram.length));
+  return Number(product >> (64n - NEEDLE_HASH_BITS));
 }
 
 function storeNeedle(batch: Batch, { bytes, ignoresCase }: Needle): Address {
-  const stored = new Uint8Array(MASKS_AT + MAX_NEEDLE_BYTES);
+  const stored = new Uint8Array(NEEDLE_MASKS_AT + MAX_NEEDLE_BYTES);
   new Uint32Array(stored.buffer).set([bytes.length, ...rarestOffsets(bytes)]);
   for (const [offset, byte] of bytes.entries()) {
     const mask = ignoresCase && /[a-z]/i.test(String.fromCharCode(byte)) ? 0xff - CASE_BIT : 0xff;
-    stored[BYTES_AT + offset] = byte & mask;
-    stored[MASKS_AT + offset] = mask;
+    stored[NEEDLE_BYTES_AT + offset] = byte & mask;
+    stored[NEEDLE_MASKS_AT + offset] = mask;
   }
   return batch.storeBytes(stored);
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Value } from "../../../job/result.js";
+import { BIN_SHIFT } from "../../kernels/kernel-constants.js";
 import { doubleOfOrdered } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { COUNT } from "./count.js";
@@ -12,8 +13,6 @@ import { indexOfRank, rankOfQuantile, totalCount } from "./frequencies.js";
 import { invalidSideRow } from "./invalid-side-row.js";
 import { type ListedAggregate, sideTableKind } from "./listed-aggregate.js";
 
-/** The low bits of an order-preserving double that its bin ignores. */
-const BIN_SHIFT = 46n;
 const MAX_I64 = 2n ** 63n - 1n;
 const MIN_I64 = -(2n ** 63n);
 

@@ -4,6 +4,7 @@
  * the rows into one integer and rounds it once.
  */
 
+import { KEY_INFINITY, KEY_MINUS_INFINITY, KEY_NAN } from "../../kernels/kernel-constants.js";
 import { invalidSideRow } from "./invalid-side-row.js";
 import type { SideRows } from "./listed-aggregate.js";
 import { SUM } from "./sum.js";
@@ -13,9 +14,6 @@ const ORDERS_OF_PART = 10;
 const VALUE_ORDER = 1075;
 const SQUARE_ORDER = 2 * VALUE_ORDER;
 const LAST_VALUES_KEY = 204;
-const KEY_NAN = 210n;
-const KEY_INFINITY = 211n;
-const KEY_MINUS_INFINITY = 212n;
 const FIRST_SQUARES_KEY = 300;
 const LAST_SQUARES_KEY = 714;
 /** The key of the row that counts the values, in a side table of moments. */

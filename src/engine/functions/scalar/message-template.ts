@@ -3,8 +3,11 @@
  * This is the reference implementation. The kernel in `kernels/assembly/message-templates.ts` handles ASCII messages.
  */
 
+import { MAX_TEMPLATED_LENGTH } from "../../kernels/kernel-constants.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, stringFunction } from "./define-function.js";
+
+export { MAX_TEMPLATED_LENGTH } from "../../kernels/kernel-constants.js";
 
 /** The values that can start at a word. None of these patterns is ambiguous, so each runs in linear time. */
 const VALUES: readonly string[] = [
@@ -30,8 +33,6 @@ const SEVERAL = /<\*>(?:[.:]<\*>)+/g;
 const SIGN = /(?:^|[^A-Za-z0-9)\]>])[+-]$/;
 /** One or two digits after letters are part of a name, as in `ssh2`. */
 const LONG_NUMBER = /\d{3,}/g;
-/** Messages differ near their start, so the rest, such as a stack trace, is dropped. Keep in sync with the kernel. */
-export const MAX_TEMPLATED_LENGTH = 500;
 
 const [QUOTE, COLON, DASH, SPACE, COMMA] = [0x22, 0x3a, 0x2d, 0x20, 0x2c];
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;

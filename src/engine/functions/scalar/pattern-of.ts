@@ -3,11 +3,11 @@
  * is `kernels/assembly/mask-patterns.ts`, and docs/investigate.md summarizes the rules.
  */
 
+import { MAX_PATTERN_BYTES } from "../../kernels/kernel-constants.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { stringFunction } from "./define-function.js";
 
-/** Messages differ near their start, so a longer pattern is cut. Keep in sync with the kernel. */
-export const MAX_PATTERN_BYTES = 400;
+export { MAX_PATTERN_BYTES } from "../../kernels/kernel-constants.js";
 
 const ANY = "<*>";
 /** Matches white space, a quoted word that is not a JSON key, a word, the start of a closing tag, or any other byte. */

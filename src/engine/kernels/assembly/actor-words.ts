@@ -3,23 +3,39 @@
 import { DOT, NEWLINE, useText } from "./field-text";
 import { i64At, isNull, isWordByte, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
+/** What a word says about the text around it. This one means that the next address is the client. @sharedGroup WORD */
 export const CLIENT: u32 = 1;
+/** The same, unless a CLIENT word introduces another address. */
 export const ORIGIN: u32 = 2;
+/** The next address is not a client. */
 export const TARGET: u32 = 4;
+/** The preceding word decides, as in `server address`. */
 export const NEUTRAL: u32 = 8;
+/** The message is about a listening address or a version. */
 export const TOPIC: u32 = 16;
+/** A name follows. */
 export const USER: u32 = 32;
+/** A name follows, but only as a pair, a label or in quotes, and a USER word takes precedence. */
 export const ACCOUNT: u32 = 64;
+/** Precedes `user NAME`. */
 export const BEFORE_USER: u32 = 128;
+/** Precedes `user NAME` where a client has chosen the name, which can be any word. */
 export const REJECTED: u32 = 256;
+/** Precedes `for NAME` or `as NAME`. */
 export const SIGN_IN: u32 = 512;
 export const PREPOSITION: u32 = 1024;
+/** Follows a name. */
 export const AFTER_NAME: u32 = 2048;
+/** Is not a name, unless it is quoted. */
 export const ORDINARY: u32 = 4096;
+/** Follows a name and a colon or brackets at the start of a message, as for sudo and cron. */
 export const COMMAND: u32 = 8192;
+/** Stands for a missing name, even in quotes. */
 export const PLACEHOLDER: u32 = 16384;
+/** After a USER word, it acts like ACCOUNT, as in `User Name: ada`. */
 export const ATTRIBUTE: u32 = 32768;
 
+/** @shared ACTOR_WORD_SLOTS */
 const SLOTS: u32 = 2048;
 const MAX_WORD_BYTES: u32 = 24;
 const PLAIN_WORD = memory.data(32);

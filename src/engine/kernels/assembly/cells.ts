@@ -6,16 +6,16 @@
 import { isIllFormed } from "./utf8";
 import { spanAddress, spanLength, Vector } from "./vector";
 
-/** Keep in sync with `CELL_KINDS` in columns/columnar-file.ts. */
-const INTEGER: u32 = 0;
-const DOUBLE: u32 = 1;
-const BOOLEAN: u32 = 2;
+/** A plain string is UTF-8 that needs no escapes. A printed cell is the span of its JSON. @sharedGroup CELL_KINDS */
+const I64: u32 = 0;
+const F64: u32 = 1;
+const BOOL: u32 = 2;
 const TIMESTAMP: u32 = 3;
 const STRING: u32 = 4;
 const PLAIN_STRING: u32 = 5;
 const PRINTED: u32 = 6;
 
-/** Keep in sync with columns/columnar-file.ts. */
+/** The kernels handle the timestamps from 1970 to this Unix time. @shared MAX_CELL_SECONDS */
 const MAX_SECONDS: u64 = 9000000000;
 
 const POWERS = memory.data<u64>([
@@ -100,17 +100,17 @@ export function measureCells(kind: u32, digits: u32, cells: usize, nulls: usize,
   const end = cells + (rows << 3);
   let total: u64 = 0;
   let zeroBytes: u32 = 0;
-  if (kind == INTEGER) {
+  if (kind == I64) {
     zeroBytes = 1;
     for (let at = cells; at < end; at += 8) total += digitsOf(u64(abs(load<i64>(at)))) + u32(load<u64>(at) >> 63);
-  } else if (kind == DOUBLE) {
+  } else if (kind == F64) {
     zeroBytes = 3;
     for (let at = cells; at < end; at += 8) {
       const decimals = decimalsOf(load<u64>(at));
       if (decimals == 0) return -1;
       total += u32(load<u64>(at) >> 63) + digitsOf(i64(abs(load<f64>(at)))) + 1 + decimals;
     }
-  } else if (kind == BOOLEAN) {
+  } else if (kind == BOOL) {
     zeroBytes = 5;
     for (let at = cells; at < end; at += 8) total += 5 - load<u64>(at);
   } else if (kind == TIMESTAMP) {
@@ -211,12 +211,12 @@ function printCell(out: usize, kind: u32, digits: u32, cell: u64): usize {
   if (kind == PLAIN_STRING) return printByte(printBytes(printByte(out, 0x22), spanAddress(cell), spanLength(cell)), 0x22);
   if (kind == STRING) return printByte(printString(printByte(out, 0x22), cell), 0x22);
   if (kind == TIMESTAMP) return printByte(printTimestamp(printByte(out, 0x22), cell, digits), 0x22);
-  if (kind == BOOLEAN) {
+  if (kind == BOOL) {
     store<u64>(out, cell != 0 ? 0x65757274 : 0x65736c6166); // true, false
     return out + 5 - usize(cell);
   }
   const start = i64(cell) < 0 ? printByte(out, 0x2d) : out;
-  if (kind == INTEGER) return printDigits(start, u64(abs(i64(cell))), digitsOf(u64(abs(i64(cell)))));
+  if (kind == I64) return printDigits(start, u64(abs(i64(cell))), digitsOf(u64(abs(i64(cell)))));
   const decimals = decimalsOf(cell);
   const scale = powerOfTen(decimals);
   const scaled = u64(nearest(abs(reinterpret<f64>(cell)) * f64(scale)));

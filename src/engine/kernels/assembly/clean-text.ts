@@ -17,7 +17,7 @@ const WINDOWS_1252: u32 = 2;
 const AUDIT_PAIRS: u32 = 4;
 /** Cannot be combined with the others. */
 const SINGLE_QUOTES: u32 = 8;
-/** Also removes the last lines of a record if they become empty. */
+/** Also removes the last lines of a record if they become empty. @shared */
 const TRIMS: u32 = 16;
 
 /** The code points of bytes 0x80 to 0x9f. Every higher byte equals its code point. */

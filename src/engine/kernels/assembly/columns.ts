@@ -10,7 +10,7 @@ import { boolAt, i64At, isNull, spanAddress, spanLength, spanOf, Vector } from "
 /** Marks NULL among staged integers. A column that has this value cannot be stored. */
 const STAGED_NULL: i64 = i64.MIN_VALUE;
 
-/** The distinct values of a column. Keep in sync with columns/column-encoder.ts. */
+/** The distinct values of a column. @shared VALUE_DICTIONARY */
 @unmanaged
 class ValueDictionary {
   /** A hash table of u16 codes. */

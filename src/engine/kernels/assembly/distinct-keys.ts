@@ -3,8 +3,9 @@
 import { MASKS } from "./bytes";
 import { spanAddress, spanLength, Vector } from "./vector";
 
-/** Keep in sync with operators/group-lookup.ts. An entry is {u64 value, u32 prefix, u32 ID plus 1}. */
+/** An entry is {u64 value, u32 prefix, u32 ID plus 1}. */
 const ENTRY_BITS = 11;
+/** The scratch memory of `refineKeys`. @shared DISTINCT_KEYS_BYTES */
 const TABLE_BYTES: usize = 32768;
 const MAX_KEYS: u32 = 512;
 

@@ -19,6 +19,7 @@ const CACHED_SLOTS: u32 = 1 << 15;
 /** The slots and rows of this many keys stay in the caches and the TLB from one pass to the next. */
 const CHUNK_KEYS: u32 = 512;
 
+/** @shared GROUP_TABLE */
 @unmanaged
 export class GroupTable {
   /** Must be odd. */
@@ -44,7 +45,7 @@ export class GroupTable {
   probedTo: usize;
 }
 
-/** The keys of a batch lookup, indexed by position. */
+/** The keys of a batch lookup, indexed by position. @shared PROBE */
 @unmanaged
 export class Probe {
   hashes: usize;

@@ -64,7 +64,7 @@ export function skipNuls(lines: usize, rows: u32): void {
 
 /** A shorter run inside a line may be data. */
 const MIN_RUN_BYTES: u32 = 32;
-/** A run starts a record only within this distance from the start of its line. Keep in sync with formats/lines/nul-runs.ts. */
+/** A run starts a record only within this distance from the start of its line. @shared */
 const MAX_PARTIAL_BYTES: u32 = 4096;
 
 @inline

@@ -28,7 +28,7 @@ export const END: u32 = 6;
 /** Number of lines that move through the graph together. A set of them is a `u64` with one bit for each. */
 export const BLOCK_LINES: u32 = 64;
 const MAX_TEXT: u32 = 32;
-/** Must match layout.ts. */
+/** @shared KEY_GRAPH_BYTES */
 const GRAPH_BYTES: usize = 64 * 1024;
 /** Some logs use IDs as keys. */
 const MAX_EDGES_PER_STATE: u32 = 32;
@@ -83,6 +83,7 @@ export class KeyGraph {
   steps: u32;
   cost: u32;
 }
+/** @shared KEY_GRAPH_HEADER_BYTES */
 const HEADER_BYTES: usize = 64;
 
 @inline

@@ -8,7 +8,7 @@ const WINDOW_BYTES: usize = 16 * 1024;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const NEWLINE = memory.data<u8>([0x0a]);
 
-/** State of a split. The host resumes it until `lineStart` reaches `rangeEnd` or the text runs out. */
+/** State of a split. The host resumes it until `lineStart` reaches `rangeEnd` or the text runs out. @shared LINE_SPLIT */
 @unmanaged
 export class LineSplit {
   /** First byte of the next line. */

@@ -5,6 +5,7 @@ import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 import { writeInteger } from "./write-rows";
 
+/** Messages differ near their start, so a longer pattern is cut. @shared */
 const MAX_PATTERN_BYTES: usize = 400;
 const MAX_QUOTED_BYTES: usize = 200;
 const MAX_METHOD_BYTES: u32 = 32;

@@ -3,16 +3,16 @@
 import { parsedDouble, isExact, parseDouble } from "./numbers";
 import { copyNulls, f64At, i64At, isNull, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
-/** Must match layout.ts. */
-const ABSOLUTE: u32 = 0;
+/** The operators of `mapDoubles`. @sharedGroup DOUBLE_FUNCTION */
+const ABS: u32 = 0;
 const FLOOR: u32 = 1;
-const CEILING: u32 = 2;
+const CEIL: u32 = 2;
+const TRUNC: u32 = 3;
 
-/** `operator`: 0 abs, 1 floor, 2 ceil, 3 trunc. */
 export function mapDoubles(operator: u32, column: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const x = f64At(column, row);
-    const value = operator == ABSOLUTE ? abs(x) : operator == FLOOR ? floor(x) : operator == CEILING ? ceil(x) : trunc(x);
+    const value = operator == ABS ? abs(x) : operator == FLOOR ? floor(x) : operator == CEIL ? ceil(x) : trunc(x);
     setF64(out, row, value + 0.0);
   }
   copyNulls(column, out, rows);

@@ -11,12 +11,12 @@ const INPUT_MASK: u64 = 255;
 /** Sorts after every row, because no input has the number 255. */
 const ENDED: u64 = 0xffffffffffffffff;
 
-/** Keep in sync with partial/sorted-merge.ts. */
-const MERGE_DONE: i32 = -1;
-const MERGE_FULL: i32 = -2;
-const MERGE_UNORDERED: i32 = -3;
+/** @sharedGroup MERGE_OUTCOME */
+const DONE: i32 = -1;
+const FULL: i32 = -2;
+const UNORDERED: i32 = -3;
 
-/** Keep in sync with partial/sorted-merge.ts. */
+/** @shared SORTED_MERGE */
 @unmanaged
 export class SortedMerge {
   /** A power of two. */
@@ -63,8 +63,8 @@ export function beginSortedMerge(merge: SortedMerge): void {
 }
 
 /**
- * Appends the next rows that are in the bucket to the output. Returns an input that needs more rows, or `MERGE_DONE`, or
- * `MERGE_FULL` if there is no space for rows or pairs, or `MERGE_UNORDERED` if a row sorts before the previous one.
+ * Appends the next rows that are in the bucket to the output. Returns an input that needs more rows, or `DONE`, or
+ * `FULL` if there is no space for rows or pairs, or `UNORDERED` if a row sorts before the previous one.
  */
 export function mergeSorted(table: GroupTable, merge: SortedMerge, maxPairs: u32): i32 {
   const leaves = merge.leaves;
@@ -77,7 +77,7 @@ export function mergeSorted(table: GroupTable, merge: SortedMerge, maxPairs: u32
   let input = merge.input;
   let pairs: u32 = 0;
   let rows = merge.rows;
-  let outcome = MERGE_FULL;
+  let outcome = FULL;
   while (top <= limit && pairs < maxPairs) {
     let cursor = cursors + (input << 4);
     let row = usize(load<u32>(cursor));
@@ -96,7 +96,7 @@ export function mergeSorted(table: GroupTable, merge: SortedMerge, maxPairs: u32
       key ^= swap;
     }
     if (key == ENDED) {
-      outcome = MERGE_DONE;
+      outcome = DONE;
       break;
     }
     input = u32(key & INPUT_MASK);
@@ -107,7 +107,7 @@ export function mergeSorted(table: GroupTable, merge: SortedMerge, maxPairs: u32
     if (u32((u64(load<u32>(row, 4)) * merge.bucketCount) >> 32) != merge.bucket) continue;
     if (last != 0 && load<u64>(last) >= load<u64>(row)) {
       const order = compareRows(table, last, row);
-      if (order > 0) return MERGE_UNORDERED;
+      if (order > 0) return UNORDERED;
       if (order == 0) {
         store<u32>(merge.groups + (pairs << 2), u32(last));
         store<u32>(merge.sources + (pairs << 2), u32(row));

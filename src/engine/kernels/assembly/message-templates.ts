@@ -5,6 +5,7 @@ import { copyBytes } from "./bytes";
 import { endOfDate, endOfValue } from "./template-values";
 import { copyNulls, i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
+/** Messages differ near their start, so the rest, such as a stack trace, is dropped. @shared MAX_TEMPLATED_LENGTH */
 const MAX_LENGTH: u32 = 500;
 
 const QUOTE: u32 = 0x22;

@@ -20,7 +20,9 @@ class Needle {
   second: u32;
 }
 
+/** @shared NEEDLE_BYTES_AT */
 const BYTES_AT: usize = 16;
+/** @shared NEEDLE_MASKS_AT */
 const MASKS_AT: usize = 80;
 
 /** An entry in a hash chain. */
@@ -48,8 +50,9 @@ export class NeedleSet {
   chains: usize;
 }
 
-/** Keep these in sync with formats/steps/stored-needles.ts. */
+/** @shared NEEDLE_HASH_BITS */
 const HASH_BITS: u64 = 14;
+/** @shared NEEDLE_HASH_FACTOR */
 const HASH_FACTOR: u64 = 0x9e3779b97f4a7c15;
 const LOWERCASE: u64 = 0x2020202020202020;
 

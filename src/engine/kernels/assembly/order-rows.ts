@@ -29,6 +29,7 @@ const LONGER: u32 = 16;
 /** Strings that are equal in this many parts are compared in full. */
 const MAX_PARTS: u32 = 32;
 
+/** @shared ROW_ORDER */
 @unmanaged
 export class RowOrder {
   /** {u32 kind, u32 index or offset, u32 null-mask bit, u32 flags} per sort key. */

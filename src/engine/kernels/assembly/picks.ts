@@ -211,6 +211,7 @@ export function countUnpicked(out: Vector, marks: usize, rows: u32): u32 {
  * probing whose entries are {v128 head, u32 length + 1, u32 token, u64 level}. A level of 0 is NULL.
  */
 const LEVEL_ENTRY_BYTES: usize = 32;
+/** @shared */
 const LEVEL_CACHE_BYTES: usize = 1024 * LEVEL_ENTRY_BYTES;
 
 /** Returns the entry for a token, or else the free entry where it belongs. */

@@ -6,6 +6,7 @@
 import { equalBytes } from "./bytes";
 import { setI64, spanOf, Vector } from "./vector";
 
+/** The kinds of tokens. This one stands for a missing key. @sharedGroup TOKEN_KIND */
 export const ABSENT: u32 = 0;
 /** A string without escapes. */
 export const TEXT: u32 = 1;
@@ -20,6 +21,7 @@ export const NULL_VALUE: u32 = 5;
 /** The raw text of an object or array. */
 export const NESTED: u32 = 6;
 
+/** Marks a missing slot, entry or node in a record program. @shared RECORD_NONE */
 export const NONE: u32 = 0xffffffff;
 
 /** Number of rows in the batch that is being parsed. */

@@ -19,7 +19,7 @@ export function selectNonNull(column: Vector, selection: usize, count: u32, out:
   return u32(top - out) >> 2;
 }
 
-/** Number of low bits of a double that do not affect its bin. This leaves 64 bins per power of two. */
+/** Number of low bits of a double that do not affect its bin. This leaves 64 bins per power of two. @shared */
 const BIN_SHIFT: u32 = 46;
 
 /**
@@ -62,9 +62,11 @@ const IMPLIED_BIT: u64 = 0x0010000000000000;
  * Number of binary exponents that share a key. A 53-bit significand shifted by up to this much still fits in an i64.
  */
 const EXPONENTS_PER_KEY: u32 = 10;
-/** Keys for non-finite values. functions/aggregates/exact-parts.ts decodes them. */
+/** Keys for non-finite values. functions/aggregates/exact-parts.ts decodes them. @shared */
 const KEY_NAN: i64 = 210;
+/** @shared */
 const KEY_INFINITY: i64 = 211;
+/** @shared */
 const KEY_MINUS_INFINITY: i64 = 212;
 /** First key used for sums of squares. */
 const KEY_SQUARES: i64 = 300;

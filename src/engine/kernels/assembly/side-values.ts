@@ -6,9 +6,11 @@
 import { updateBest } from "./best-side-rows";
 import { GroupTable, ROW_HEADER_BYTES } from "./group-table";
 
-/** Must match `SIDE_VALUE` in layout.ts. The remaining kind is the median. */
+/** The aggregates that are finalized here. @sharedGroup SIDE_VALUE */
 const ROW_COUNT: u32 = 0;
 const QUANTILE: u32 = 1;
+const MEDIAN: u32 = 2;
+
 const BEST_ROW = memory.data(8);
 
 @inline

@@ -1,9 +1,9 @@
 /** The state that the steps of a join of wrapped lines share. See join-texts.ts. */
 
-/** `BATCH_ROWS` in layout.ts. */
+/** Maximum number of lines in a batch. @shared BATCH_ROWS */
 export const MAX_ROWS = 8192;
 
-/** Input and output of the join for one batch of unwrapped lines. Keep in sync with `TEXT_JOIN` in layout.ts. */
+/** Input and output of the join for one batch of unwrapped lines. @shared TEXT_JOIN */
 @unmanaged
 export class TextJoin {
   /** {u32 start, u32 end} of each raw line. */

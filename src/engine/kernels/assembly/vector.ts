@@ -1,7 +1,8 @@
 /**
- * Descriptor of a batch column. The host writes it using the offsets in layout.ts. A stride of 0 makes the column
+ * Descriptor of a batch column. The host writes it. A stride of 0 makes the column
  * constant. A value takes 8 bytes (i64, f64, timestamp or string span) or 1 byte (boolean, 0 or 1). `nulls` holds one
  * byte per row, 1 for NULL. The value of a NULL row is unspecified, but its span never points outside memory.
+ * @shared VECTOR
  */
 @unmanaged
 export class Vector {

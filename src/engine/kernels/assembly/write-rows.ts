@@ -29,6 +29,7 @@ const MAX_EXACT: f64 = 1e15;
 const QUOTE: u32 = 0x22;
 const BACKSLASH: u32 = 0x5c;
 
+/** @shared TEXT_TARGET */
 @unmanaged
 export class TextTarget {
   start: usize;

@@ -1,4 +1,4 @@
-/** The kernels are compiled separately, so they cannot import the host's constants. Each pair must be equal. */
+/** These constants are not in kernel-constants.ts, so the host and a kernel each declare them. Each pair must be equal. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -16,16 +16,7 @@ test.each([
   ["formats/steps/line-splitter", "MAX_LOOKAHEAD_BYTES", "split-csv", "MAX_LOOKAHEAD_BYTES"],
   ["formats/lines/tokens", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
   ["formats/lines/tokens", "MAX_CSV_RECORD_BYTES", "split-csv", "MAX_RECORD_BYTES"],
-  ["formats/lines/text-fields", "ESCAPED", "records", "ESCAPED"],
-  ["formats/parsing/open-crash", "MAX_MESSAGE_LINES", "crashes/find-crashes", "MAX_MESSAGE_LINES"],
-  ["formats/steps/pick-steps", "ESCAPED", "records", "ESCAPED"],
-  ["formats/steps/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
-  ["operators/group-lookup", "TABLE_BYTES", "distinct-keys", "TABLE_BYTES"],
   ["formats/lines/record-shapes", "RECORD_START_BYTES", "record-shapes", "START_BYTES"],
-  ["kernels/layout", "BATCH_ROWS", "text-join", "MAX_ROWS"],
-  ["traces/exception-finder", "SLACK_BYTES", "traces/root-cause", "SLACK_BYTES"],
-  ["traces/exception-finder", "MAX_VALUE_BYTES", "traces/root-cause", "MAX_VALUE_BYTES"],
-  ["functions/scalar/pattern-of", "MAX_PATTERN_BYTES", "mask-patterns", "MAX_PATTERN_BYTES"],
 ])("%s: %s is the same in %s", (hostFile, hostName, kernelFile, kernelName) => {
   expect(constant(hostFile, hostName)).toBe(constant(`kernels/assembly/${kernelFile}`, kernelName));
 });

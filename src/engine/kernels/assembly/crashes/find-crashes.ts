@@ -24,6 +24,7 @@ export const OUTSIDE: u32 = 0;
 export const FIRST: u32 = 1;
 export const INSIDE: u32 = 2;
 
+/** @shared */
 const MAX_MESSAGE_LINES = 8;
 const MAX_GAP_LINES = 16;
 

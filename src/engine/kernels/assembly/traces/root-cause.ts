@@ -23,14 +23,14 @@ import { RECOGNIZED, TraceLine } from "./trace-line";
 import { FRAME, ROOT, startTrace, takeCause } from "./trace-model";
 import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines";
 
-/** A longer value is cut. Keep in sync with traces/exception-finder.ts. */
+/** A longer value is cut. @shared MAX_EXCEPTION_BYTES */
 const MAX_VALUE_BYTES: usize = 400;
 /** A JSON record may be a string in another one. */
 const MAX_ESCAPE_LEVELS = 2;
 const READERS = 10;
 /** The start of the text of a line whose wrapper does not parse. */
 const FAILED: u32 = 0xffffffff;
-/** Room for the vector stores and loads after a decoded text. */
+/** Room for the vector stores and loads after a decoded text. @shared TRACE_SLACK_BYTES */
 const SLACK_BYTES: usize = 64;
 
 /**

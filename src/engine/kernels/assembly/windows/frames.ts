@@ -5,9 +5,12 @@
 
 import { bitsAt, DOUBLE, findFlag, flagsAt, isNullAt, orderedAt, orderedDouble, PagedColumn, STARTS_PARTITION, STARTS_PEERS } from "./pages";
 
-/** Must match windows/window-calls.ts. */
+/** @sharedGroup FRAME_UNITS */
 const ROWS: u32 = 0;
 const RANGE: u32 = 1;
+const GROUPS: u32 = 2;
+
+/** The first two of `EDGE_KINDS` in windows/window-calls.ts. */
 export const UNBOUNDED: u32 = 0;
 const CURRENT_ROW: u32 = 1;
 

@@ -22,7 +22,9 @@ export declare function allocateState(bytes: f64): usize;
 export declare function releaseState(address: usize): void;
 
 const PAGE_SHIFT: u32 = 10;
+/** @shared */
 const PAGE_ROWS: u32 = 1 << PAGE_SHIFT;
+/** @shared PAGE_FLAGS_AT */
 const FLAGS_AT: usize = 64;
 
 /** The flags of a row that differs from the previous one in the window's order, or also in its partition. */
