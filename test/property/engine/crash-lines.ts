@@ -1,9 +1,11 @@
 /** Logs that mix the lines of real stack traces with records, sentences and each other. */
 
 import fc from "fast-check";
-import { RECORDED_TRACES } from "../../unit/engine/traces/recorded-traces.js";
+import { RECORDED_ABORTS, RECORDED_TRACES } from "../../unit/engine/traces/recorded-traces.js";
 
-const TRACES = [...RECORDED_TRACES.values()].map((text) => text.split("\n").map((line) => line.slice(0, 150)));
+const TRACES = [...RECORDED_TRACES.values(), ...RECORDED_ABORTS.values()].map((text) =>
+  text.split("\n").map((line) => line.slice(0, 150)),
+);
 
 const OTHER_LINES = [
   ...['{"time":"2026-03-02T10:00:00Z","level":"info","msg":"served"}', 'level=info msg="served"', '  {"a":1}'],
