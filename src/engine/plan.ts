@@ -206,8 +206,6 @@ export interface MapPlan {
    * unparsed. Input that the filter excludes need not be read.
    */
   readonly withUnparsed?: true;
-  /** The formats were detected, so the records of a program that no sample shows count as parsed. See operators/stray-records.ts. */
-  readonly withStrays?: true;
   /** The scan also counts the records that the plan almost matches. See operators/plan-near-misses.ts. */
   readonly countsNearMisses?: true;
   /** With `countsNearMisses`, it also counts the rows that call the reading of their log into question. See operators/guess-rules.ts. */

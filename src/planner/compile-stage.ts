@@ -92,10 +92,6 @@ function withNearMisses(state: QueryState, plan: QueryPlan): QueryPlan {
   return nearMissRules(map, formats).length === 0 ? plan : { ...plan, map };
 }
 
-/** `--format` makes every other line unparsed, and `records()` has all lines anyway. */
-const takesStrays = (state: QueryState, { withUnparsed }: MapPlan): boolean =>
-  withUnparsed !== true && isDetected(state.request.format);
-
 const showsAllKeys = ({ request }: QueryState): boolean => showsAllColumns(request.sql) && !hasDeclaredColumns(request);
 
 /** Sets the record keys of each map phase and, in a join, its files. With `wantsAllKeys`, it looks for those that no sample has. */
@@ -108,7 +104,6 @@ function withInputs(state: QueryState, variants: QueryVariants, plan: QueryPlan,
     const findsKeys = wantsAllKeys && [...filesOf(state, from)].some((file) => state.traitsOf(file).hasUnlistedKeys);
     return {
       ...withKeys,
-      ...(takesStrays(state, map) && { withStrays: true }),
       ...(isAdaptive && { isAdaptive }),
       ...(findsKeys && { findsKeys }),
     };

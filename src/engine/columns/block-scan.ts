@@ -162,7 +162,7 @@ export class BlockScan {
       firstRow = rows.end;
       if (start < part.start || start >= end || end > part.end || !this.#canReplay(own)) continue;
       // A block has no values for lines that do not parse.
-      if ((leaf.hasStrays ?? leaf.unparsed > 0) && this.#context.program.readsStrays) continue;
+      if (leaf.unparsed > 0 && program.readsStrays) continue;
       if (leaf.unparsed > 0 && (program.readsUnparsedTraces || program.nearMisses?.counts("unparsed"))) continue;
       if (leaf.hasStrays === true && program.nearMisses?.counts("foreign")) continue;
       if (leaf.hasRepeats !== false && program.nearMisses?.counts("repeated")) continue;

@@ -39,7 +39,7 @@ export interface LeafCounters {
   readonly lines: number;
   readonly bytes: number;
   readonly unparsed: number;
-  /** See operators/stray-records.ts. Absent in the blocks of earlier releases. */
+  /** Whether a row has a format that no sample had. Absent in the blocks of earlier releases. */
   readonly hasStrays?: boolean;
   /** For syslog: whether a line may stand for several. See operators/repeated-message-rule.ts. Absent in the blocks of 0.8. */
   readonly hasRepeats?: boolean;

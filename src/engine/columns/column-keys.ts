@@ -13,7 +13,7 @@ import { keysOf, pathsOf } from "../formats/model/pick.js";
 import { supplies } from "../formats/model/supplied-columns.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { FieldColumns } from "../formats/steps/field-columns.js";
-import { isConverted } from "../operators/mixed-format-step.js";
+import { isConverted } from "../operators/other-format-reader.js";
 import { hasSampleChecks } from "../operators/sample-checks.js";
 import { hasTimeChecks } from "../operators/time-checks.js";
 
@@ -140,12 +140,13 @@ export function columnKeys(
   names: readonly string[],
   parser: FieldColumns,
   readsAll: boolean,
+  takesTimedRows = false,
 ): ColumnKeys {
   const main = new RunningSteps(format, names);
   const others = format.others?.supply === "records" && !readsAll ? undefined : format.others;
   const supplied = names.filter((name) => others?.columns.test(name)).sort();
   const parsers = others?.formats.map((other) => new RunningSteps(other, supplied)) ?? [];
-  /** See mixed-format-step.ts. Other formats write to a column under each of its names that the plan reads. */
+  /** See other-format-reader.ts. Other formats write to a column under each of its names that the plan reads. */
   const describeOthers = (name: string): unknown => {
     const column = parser.find(name);
     const aliases = supplied.filter((other) => parser.find(other) === column);
@@ -172,6 +173,7 @@ export function columnKeys(
       others?.supply,
       [main, ...parsers].map((one) => describeLayout(one.format)),
       ...(format.traceJoin === undefined ? [] : ["adaptive"]),
+      ...(takesTimedRows ? ["timed rows"] : []),
       // The findings of the checks are stored with the columns.
       ...(hasSampleChecks(format) ? ["checked"] : []),
       ...(hasTimeChecks(format) ? ["times checked"] : []),

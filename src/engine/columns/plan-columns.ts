@@ -43,7 +43,13 @@ export class PlanColumns {
 
   constructor(batch: Batch, program: BatchProgram) {
     const { plans, fields, format, names, positions } = program.parts;
-    const { layout, keyOf } = columnKeys(format, names, fields, plans[0]?.withUnparsed === true);
+    const { layout, keyOf } = columnKeys(
+      format,
+      names,
+      fields,
+      plans[0]?.withUnparsed === true,
+      program.takesTimedRows,
+    );
     const parsed = names.flatMap((name) => {
       const column = fields.find(name);
       if (name === "_raw" || column === undefined || column.isConstant === true) return [];

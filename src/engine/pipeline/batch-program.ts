@@ -17,7 +17,6 @@ import type { RecordRule } from "../formats/lines/record-rule.js";
 import { recordRule } from "../formats/lines/record-rule.js";
 import { recordReachOf } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
-import { RECORD_TEXT } from "../formats/model/pick.js";
 import { uncolorStep } from "../formats/steps/cleanup-steps.js";
 import { FieldColumns } from "../formats/steps/field-columns.js";
 import { csvRuleOf, type RowKind } from "../formats/steps/line-splitter.js";
@@ -27,23 +26,20 @@ import { TextJoiner } from "../formats/steps/text-joiner.js";
 import { collectFindings } from "../formats/steps/type-checks.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
-import { adaptiveParser, type Parser } from "../operators/adaptive-rows.js";
 import { ArrivalTimes } from "../operators/arrival-times.js";
 import type { CrashEvidence, CrashTimes, ScannedText } from "../operators/crash-times.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
 import { expressionText } from "../operators/expression-text.js";
 import { FirstUnparsed, type UnparsedLine } from "../operators/first-unparsed.js";
+import { fillsTimedLines, foreignFieldsOf, type MainParser, takesTimedRows } from "../operators/foreign-formats.js";
 import { InheritedTimes } from "../operators/inherited-times.js";
 import { keepUnparsedStep } from "../operators/keep-unparsed.js";
 import { prefilterOf } from "../operators/line-prefilter.js";
-import { messageDetailsStep, messageFieldsOf } from "../operators/message-details.js";
-import { mixedFormatStep, type TakeRows } from "../operators/mixed-format-step.js";
 import { NearMissCounter } from "../operators/near-miss-counter.js";
 import { nearMissRules } from "../operators/plan-near-misses.js";
 import { fieldsRead } from "../operators/plan-steps.js";
-import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js";
-import { strayDetector, strayFieldsOf, strayRecordsStep } from "../operators/stray-records.js";
-import { takesStrayRows, withStrayRows } from "../operators/stray-rows.js";
+import { recordParser, timedLinesStep } from "../operators/record-parser.js";
+import { hasNonAsciiText } from "../operators/sample-checks.js";
 import { UnlistedKeys } from "../operators/unlisted-keys.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
 import { type Expression, inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
@@ -64,31 +60,6 @@ interface ProgramParts {
   readonly names: readonly string[];
   readonly fields: FieldColumns;
   readonly positions: readonly Column[];
-}
-
-/** Returns the step that parses a batch in a format and in the others of a mixed file, and checks it against the sample. */
-function parseStep(
-  batch: Batch,
-  { format, fields, names, ignored }: Omit<Parser, "parse">,
-  plan: MapPlan,
-  takeKnown: TakeRows | undefined,
-): Step {
-  const readDetails = messageDetailsStep(batch, format, fields, names);
-  // The formats that the sample has shown for messages go first.
-  const readRest = format.others?.supply === "details" ? readDetails : undefined;
-  const mixed = mixedFormatStep(batch, format, fields, {
-    names,
-    ignored,
-    readsAll: plan.withUnparsed === true,
-    readRest,
-    takeKnown,
-  });
-  const parse: Step = mixed ?? ((rows, failures) => fields.run(rows, failures));
-  const withDetails: Step = (rows, failures) => {
-    parse(rows, failures);
-    readDetails?.(batch.live, rows);
-  };
-  return withSampleChecks(batch, withCanonicalFields(format), fields, mixed && readRest ? mixed : withDetails);
 }
 
 const findsKeys = (groupings: readonly PlanGroups[]): boolean => groupings.some(({ plan }) => plan.findsKeys);
@@ -159,8 +130,10 @@ export class BatchProgram {
   /** Whether the result is the first rows in input order, so that findings need their positions. */
   readonly isLimitedByPosition: boolean;
 
-  /** Whether lines that do not parse can have values. See operators/stray-records.ts. */
+  /** Whether lines that do not parse can have values. See `fillsTimedLines`. */
   readonly readsStrays: boolean;
+  /** Whether such lines count as parsed. */
+  readonly takesTimedRows: boolean;
   /** Whether the plan reads the exceptions of lines that do not parse. */
   readonly readsUnparsedTraces: boolean;
 
@@ -195,16 +168,14 @@ export class BatchProgram {
     this.#splitsAtNuls = splitsAtNuls(format);
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
-    const strayFields = plan.withUnparsed === true ? strayFieldsOf(format, names) : [];
-    const takesStrays = takesStrayRows(format, plan);
-    this.readsStrays = takesStrays || strayFields.length > 0;
+    this.readsStrays = fillsTimedLines(format, plan, names);
+    this.takesTimedRows = takesTimedRows(format, plan);
     this.readsUnparsedTraces = plan.withUnparsed === true && readsTraces;
     const rules = plan.countsNearMisses === true ? nearMissRules(groupings[0]?.plan ?? plan, [format]) : [];
     const texts = [
-      ...(strayFields.length > 0 ? [RECORD_TEXT] : []),
       ...(rules.some(({ cause }) => cause === "unparsed") ? ["_raw"] : []),
       ...(rules.some(({ cause }) => cause === "repeated") ? ["message"] : []),
-      ...messageFieldsOf(format, names),
+      ...foreignFieldsOf(format, plan, names),
     ];
     const unlistedKeys = findsKeys(given) ? UnlistedKeys.of(batch, format) : undefined;
     this.#fields = new FieldColumns(batch, format, new Set([...names, ...texts]), {
@@ -212,14 +183,17 @@ export class BatchProgram {
       unlistedKeys,
     });
     this.nearMisses = rules.length === 0 ? undefined : new NearMissCounter(batch, this.#fields, rules);
-    const parser = { format, fields: this.#fields, names, ignored: this.#ignored };
-    const adaptive = this.#adaptiveParser(parser, plan);
+    const parser = { batch, format, fields: this.#fields, names };
+    const onStrays = (rows: number): void => {
+      this.#strayBatches += 1;
+      this.nearMisses?.markForeign(rows);
+    };
+    const adaptive = recordParser({ ...parser, ignored: this.#ignored, onStrays }, plan);
     this.sample = condition && this.#sampleOf(condition, sampled, format);
     this.#crashTimes = adaptive.crashTimes;
     this.#arrivalTimes = ArrivalTimes.of(batch, this.#fields, this.#ignored);
     this.readsBack = adaptive.crashTimes !== undefined || this.sample?.program.readsBack === true;
-    const parse = this.#recorded(format, adaptive.parse);
-    this.#parse = takesStrays ? withStrayRows(batch, { ...parser, parse }) : parse;
+    this.#parse = this.#recorded(adaptive.parse);
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
     this.inheritedTimes = times && new InheritedTimes(batch, format, times);
     const needles = given.length > 1 || !isWhole || times !== undefined ? undefined : prefilterOf(plan, format);
@@ -244,7 +218,7 @@ export class BatchProgram {
       plans.some(hasNonAsciiText) &&
       plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
-    this.#keepUnparsed = plan.withUnparsed === true ? this.#keepUnparsedStep(format, strayFields) : undefined;
+    this.#keepUnparsed = plan.withUnparsed === true ? this.#keepUnparsedStep(parser) : undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !this.#hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
   }
@@ -255,38 +229,30 @@ export class BatchProgram {
     return (joining ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
   }
 
-  #adaptiveParser(parser: Omit<Parser, "parse">, plan: MapPlan): ReturnType<typeof adaptiveParser> {
-    return adaptiveParser(this.#batch, parser, {
-      parseWith: (takeKnown) => parseStep(this.#batch, parser, plan, takeKnown),
-      onStrays: (rows) => {
-        this.#strayBatches += 1;
-        this.nearMisses?.markForeign(rows);
-      },
-    });
-  }
-
   #sampleOf(condition: Expression, sampled: readonly PlanGroups[], format: Format): BatchProgram["sample"] {
     const rows = new SampledRows(this.#batch, this.#fields, condition);
     return { rows, program: new BatchProgram(this.#batch, sampled, format, true) };
   }
 
-  #keepUnparsedStep(format: Format, strayFields: readonly string[]): Step {
-    const readStrays = strayFields.length > 0 && strayRecordsStep(this.#batch, format, this.#fields, strayFields);
+  #keepUnparsedStep(parser: MainParser): Step {
+    const readStrays = lazy(() => timedLinesStep(parser));
     return keepUnparsedStep(this.#batch, this.#fields.parsedColumns, (rows) => {
       this.nearMisses?.markParsed(rows, this.#ignored);
-      if (!readStrays) return;
-      readStrays(rows);
+      if (!this.readsStrays) return;
+      readStrays()(rows);
       this.nearMisses?.markStrays(rows);
     });
   }
 
   /** Returns a step that runs `parse`, through the recorder while there is one. */
-  #recorded(format: Format, parse: Step): Step {
-    const withStrays = lazy(() => strayDetector(this.#batch, format));
+  #recorded(parse: Step): Step {
     return (rows, failures) => {
       if (this.recorder === undefined) return parse(rows, failures);
       const before = this.#strayBatches;
-      const findsStrays = (): boolean => withStrays()(rows, () => parse(rows, failures)) || this.#strayBatches > before;
+      const findsStrays = (): boolean => {
+        parse(rows, failures);
+        return this.#strayBatches > before;
+      };
       this.recorder.record(findsStrays, rows, failures);
     };
   }

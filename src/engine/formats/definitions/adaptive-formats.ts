@@ -80,12 +80,9 @@ function withCrashes(format: Format, main: Format): Format | undefined {
   const startShapes = crashShapesOf(format, main);
   const { others } = format;
   const joining = (one: Format): Format => ({ ...one, startShapes });
-  const firstPlain = others?.formats.findIndex(({ isPlain }) => isPlain) ?? -1;
   return {
     ...joining(format),
-    ...(others && {
-      others: { ...others, formats: others.formats.map(joining), ...(firstPlain >= 0 && { firstPlain }) },
-    }),
+    ...(others && { others: { ...others, formats: others.formats.map(joining) } }),
     ...(main.isPlain === true
       ? { messageFormats: undatedRecordFormats }
       : { strays: () => strayFormats(main).map((stray) => mapStray(stray, joining)) }),

@@ -362,8 +362,6 @@ export interface OtherFormats {
    * - `details`: they supply the canonical columns of rows that the main format has parsed.
    */
   readonly supply: "rows" | "records" | "details";
-  /** Set by adaptive-formats.ts. The index of the first `plain` one. Those yield to the well-known formats. */
-  readonly firstPlain?: number;
   /** The columns that they supply. */
   readonly columns: RegExp;
   /** Those that they read with the query's type. Only these can be booleans, or widen that type. */

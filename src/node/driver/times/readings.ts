@@ -21,7 +21,7 @@ export function readingOf(map: MapPlan, format: string, request: Pick<JobRequest
     const time = timeSourceOf(fields, format);
     return {
       time: digestOf(JSON.stringify([masks, timeIdentityOf(format, time), time, map.isAdaptive === true])),
-      rows: map.withUnparsed ? "all" : map.withStrays ? "strays" : "parsed",
+      rows: map.withUnparsed ? "all" : map.isAdaptive ? "strays" : "parsed",
       fields: fields.map((name) => digestOf(`${format}\0${name}`)),
     };
   });
