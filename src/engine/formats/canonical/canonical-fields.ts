@@ -29,7 +29,14 @@ import { ACTOR_FIELDS, withActorColumns } from "./actor-columns.js";
 import { withClientAddress } from "./client-address.js";
 import { withEmbeddedColumns } from "./embedded-columns.js";
 import { EXCEPTION_FIELDS, withExceptionColumns } from "./exception-columns.js";
-import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, timeOfInstant, writtenTimeOf } from "./key-derivations.js";
+import {
+  FILLED_TEMPLATE,
+  filledTemplateOf,
+  mayHaveTemplates,
+  templateKeyOf,
+  timeOfInstant,
+  writtenTimeOf,
+} from "./key-derivations.js";
 import { FIND_SEVERITY } from "./message-codes.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
@@ -134,8 +141,9 @@ export function extendLike(format: Format, sampled: Format): Format {
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: inner });
   }
   if (templateKey !== undefined) add(FILLED_FIELD, FILLED_TEMPLATE);
+  else if (mayHaveTemplates(sampled)) add(FILLED_FIELD, canonicalValue("_message"));
   // The other formats of a mixed file need a column to write to.
-  else if (sampled.others?.formats.some(templateKeyOf) === true) add(FILLED_FIELD, { as: "text", sources: [] });
+  else if (sampled.others?.formats.some(mayHaveTemplates) === true) add(FILLED_FIELD, { as: "text", sources: [] });
   if (keys !== undefined) {
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));

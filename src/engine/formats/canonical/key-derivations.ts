@@ -64,6 +64,13 @@ export function templateKeyOf(format: Format): string | undefined {
   return [...TEMPLATE_KEYS].find(([key, rendered]) => has(key) && !has(rendered))?.[0];
 }
 
+/** Whether a log is Serilog's, so that any record may have a template, even if the sample has only rendered messages. */
+export function mayHaveTemplates(format: Format): boolean {
+  const operation = recordOperationOf(format);
+  const keys = ["@t", ...[...TEMPLATE_KEYS].flat()];
+  return operation?.kind === "json" && operation.fields.some(({ field }) => keys.includes(field));
+}
+
 /** The intermediate value behind {@link FILLED_MESSAGE}. */
 export const FILLED_TEMPLATE = `${FILLED_MESSAGE} of the record`;
 

@@ -33,6 +33,16 @@ function labeledFormat(): Format {
   };
 }
 
+/** As in `[mysql] 2026/03/02 10:16:30 packets.go:37: unexpected EOF`. */
+function labeledTimedFormat(): Format {
+  const timed = timedStrayFormat();
+  const starts = [LABEL_PATTERN, String.raw`[^ ]+ +\[?\d{4}[-/]`];
+  const checks = starts.map((start, at) => ({ kind: "match", pattern: `()${start}`, field: `start ${at}` }) as const);
+  return { ...timed, rejections: { message: TORN }, required: [...checks, ...timed.required] };
+}
+
+const LABEL_STARTS = ["^", "%", "[", "/", "(node:"];
+
 const HEADER: MessageFormat["evidence"] = ["_time", "_level"];
 
 /** Other logs match some formats by accident, which only a sample can rule out. */
@@ -86,7 +96,8 @@ export function strayFormats(main: Format): readonly StrayFormat[] {
     { format: timed, shapes: timed.startShapes ?? [], evidence: "trace" },
     { format: plainFormat({ level: "marked" }), evidence: "trace" },
     { format: plainFormat({ level: "marked" }), shapes: STATUS_LINES, evidence: [] },
-    { format: labeledFormat(), shapes: ["^", "%", "[", "/", "(node:"], evidence: [] },
+    { format: labeledTimedFormat(), shapes: LABEL_STARTS, evidence: [], omitsHeader: true },
+    { format: labeledFormat(), shapes: LABEL_STARTS, evidence: [] },
   ];
   // A line that the main format rejects is damaged, whatever a variant of that format finds in it.
   const kind = main.required[0]?.kind;

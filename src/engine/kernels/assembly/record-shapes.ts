@@ -2,6 +2,7 @@
 
 import { cleanText, COLORS, ESCAPE } from "./clean-text";
 import { monthOf } from "./timestamps";
+import { isHeader } from "./unread-values";
 import { isWordByte, lowBytes } from "./vector";
 
 /**
@@ -71,9 +72,9 @@ export function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes):
   if (first == 0) return true;
   if ((shapes.rules & ONLY_SHAPES) != 0) return false;
   if ((shapes.rules & TEXT_BEGINS) != 0 && isOrdinaryText(start, end, shapes)) return true;
-  if (findByte(start, end, ESCAPE) == end) return beginsByRule(start, end, shapes) || isOtherRecord(start, end);
+  if (findByte(start, end, ESCAPE) == end) return beginsByRule(start, end, shapes) || isOtherRecord(start, end, shapes);
   const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
-  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
+  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd, shapes) || beginsByRule(UNCOLORED, cleanEnd, shapes);
 }
 
 /** A space, `.`, `:`, `i` and ESC. Loaded from memory, because V8 rebuilds a v128 constant on every use. */
@@ -224,11 +225,23 @@ function isGoFile(start: usize, end: usize): bool {
 }
 
 /** See `OTHER_RECORD` in record-shapes.ts. */
-function isOtherRecord(start: usize, end: usize): bool {
+function isOtherRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   const isObject = load<u8>(start) == 0x7b;
   const opener: u8 = isObject ? 0x22 : 0x5b;
   for (let at = findByte(start, end, opener); at < end; at = findByte(at + 1, end, opener)) {
     if (isObject ? isLogKey(at + 1, end) : isAccessTime(at + 1, end)) return true;
+  }
+  return !isObject && hasEarlyTimestamp(start, end) && isHeader(start, end) && !isException(start, end) && !isTraceLine(start, end, shapes);
+}
+
+/** Whether at most two words precede a timestamp, as in `[7] 2026/03/02 10:16` and `main Mar 2, 2026 10:16`. */
+function hasEarlyTimestamp(start: usize, end: usize): bool {
+  let at = start;
+  for (let words = 0; words <= 4 && at < end; words++) {
+    const followsDay = words > 0 && load<u8>(at - 2) == 0x2c; // ,
+    if ((words <= 2 || followsDay) && startsTimestamp(at, end)) return true;
+    at = findByte(at, end, 0x20);
+    while (at < end && load<u8>(at) == 0x20) at++;
   }
   return false;
 }

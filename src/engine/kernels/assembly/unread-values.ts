@@ -137,19 +137,20 @@ export function findLocalTime(time: Vector, kinds: usize, spans: usize, live: us
   return rows;
 }
 
-/** Takes four bytes, such as `INF]`, `DBG]`, `WRN]`, `ERR]` or `FTL]`. */
+/** Takes four bytes, such as `TRC]`, `INF]`, `DBG]`, `WRN]`, `ERR]` or `FTL]`. */
 function isAbbreviatedLevel(word: u32): bool {
-  return word == 0x5d464e49 || word == 0x5d474244 || word == 0x5d4e5257 || word == 0x5d525245 || word == 0x5d4c5446;
+  return word == 0x5d435254 || word == 0x5d464e49 || word == 0x5d474244 || word == 0x5d4e5257 || word == 0x5d525245 || word == 0x5d4c5446;
 }
 
 /** Whether a line has a date, a time of day and then a level in uppercase. */
-function isHeader(start: usize, end: usize): bool {
+export function isHeader(start: usize, end: usize): bool {
   const clock = endOfClock(start, min(end, start + HEADER_BYTES));
   for (let at = clock; clock != 0 && at + 4 <= min(end, clock + HEADER_BYTES); at++) {
     const word = load<u32>(at);
     if (load<u8>(at - 1) == 0x5b && isAbbreviatedLevel(word)) return true; // [
     if ((word & LOWERCASE) != 0 || isWordByte(load<u8>(at - 1))) continue;
     if (word == 0x4f464e49 || word == 0x55424544 || isProblemAt(at, end)) return true; // INFO, DEBU
+    if (word == 0x43415254 || word == 0x45564553 || word == 0x49544f4e) return true; // TRAC, SEVE, NOTI
   }
   return false;
 }
