@@ -13,7 +13,7 @@ export interface SearchedLogs {
   readonly fields: ReadonlySet<string>;
   readonly traits: Pick<
     SearchScope,
-    "hasNodes" | "hasContainerText" | "hasTemplates" | "hasStructuredLog" | "hasOneFormat"
+    "hasNodes" | "hasContainerText" | "hasTemplates" | "hasHeaders" | "hasStructuredLog" | "hasOneFormat"
   >;
   /** The local files. Empty on a cluster. */
   readonly paths: readonly string[];

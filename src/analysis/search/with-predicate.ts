@@ -11,8 +11,16 @@ export async function searchScopeOf(
   { fields, traits, paths }: Logs,
   searches: readonly Search[],
 ): Promise<SearchScope> {
-  const { hasNodes, hasContainerText, hasTemplates, hasStructuredLog, hasOneFormat } = traits;
-  const scope = { hasNodes, hasContainerText, hasTemplates, hasStructuredLog, hasOneFormat, columns: fields };
+  const { hasNodes, hasContainerText, hasTemplates, hasHeaders, hasStructuredLog, hasOneFormat } = traits;
+  const scope = {
+    hasNodes,
+    hasContainerText,
+    hasTemplates,
+    hasHeaders,
+    hasStructuredLog,
+    hasOneFormat,
+    columns: fields,
+  };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;

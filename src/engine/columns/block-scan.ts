@@ -9,6 +9,7 @@ import type { ByteRange } from "../../job/tree.js";
 import type { Batch } from "../batches/batch.js";
 import { noFailures, type ScanFailures } from "../batches/step.js";
 import { isSyslog } from "../formats/definitions/mixed-formats.js";
+import { IGNORED_LINE } from "../formats/model/pick.js";
 import type { LineRange } from "../formats/steps/line-splitter.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { BatchProgram } from "../pipeline/batch-program.js";
@@ -152,6 +153,7 @@ export class BlockScan {
     const filter = isComplete ? undefined : plan.filterOver((key) => block.has(key));
     if (failures === undefined || block.isRefused(PARSED) || (!isComplete && filter === undefined))
       return "insufficient";
+    if (!block.head.areAllParsed && program.parts.names.includes(IGNORED_LINE)) return "insufficient";
     const load = this.#decode(block, (filter ?? plan).columns);
     if (load === undefined) return "damaged";
     let [firstRow, textStart] = [0, part.start];
@@ -201,6 +203,7 @@ export class BlockScan {
       this.#decoders.push(new ColumnDecoder(batch, column, encoded, rows, isPosition ? filePosition : 0n));
     }
     return (from, count) => {
+      program.clearIgnored();
       for (const decoder of this.#decoders) decoder.load(from, count);
       kernels.call.copyMemory(live, allLive, count);
       if (!needsParsed) return;

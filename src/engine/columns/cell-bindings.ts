@@ -7,7 +7,7 @@ import { escapedName } from "../formats/model/escaped-names.js";
 import { neededNames, outputsOf } from "../formats/model/field-dependencies.js";
 import type { Format, KeyedField } from "../formats/model/format.js";
 import { FINAL_TYPES } from "../formats/model/guessed-types.js";
-import { keysOf, normalizedName, type Source } from "../formats/model/pick.js";
+import { IGNORED_LINE, keysOf, normalizedName, type Source } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { BatchProgram } from "../pipeline/batch-program.js";
 import { MAX_CELL_SECONDS, type TypedColumn } from "./columnar-file.js";
@@ -99,6 +99,6 @@ export function bindCells(program: BatchProgram, columns: readonly TypedColumn[]
     bindings.push({ ...found, target, source });
   }
   const isFilled = (name: string): boolean =>
-    fields.isUniform(name) || bindings.some(({ target }) => target === fields.find(name));
+    name === IGNORED_LINE || fields.isUniform(name) || bindings.some(({ target }) => target === fields.find(name));
   return names.every(isFilled) ? bindings : undefined;
 }

@@ -2,6 +2,7 @@
 
 import type { Batch, Column } from "../batches/batch.js";
 import type { Step } from "../batches/step.js";
+import { IGNORED_LINE } from "../formats/model/pick.js";
 import { VECTOR } from "../kernels/layout.js";
 import { conjunctsOf, isSilent, mayOverflow } from "../operators/conditions.js";
 import { fieldsOf } from "../operators/dictionaries/string-uses.js";
@@ -52,7 +53,7 @@ export class PlanColumns {
     );
     const parsed = names.flatMap((name) => {
       const column = fields.find(name);
-      if (name === "_raw" || column === undefined || column.isConstant === true) return [];
+      if (name === "_raw" || name === IGNORED_LINE || column === undefined || column.isConstant === true) return [];
       return { name, column, key: column === fields.offset ? OFFSETS : keyOf(name) };
     });
     // A column that cannot be NULL is the text of the record.

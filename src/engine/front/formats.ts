@@ -110,6 +110,7 @@ export {
   EMBEDDED_NAMES,
   EMBEDDED_PREFIX,
   FILLED_MESSAGE,
+  IGNORED_LINE,
   isOptionalColumn,
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";

@@ -326,6 +326,11 @@ export class BatchProgram {
     return areAllSampled ? sampled : matched;
   }
 
+  /** Call it before stored columns fill a batch. They replace only text that has no ignored lines, if the plan tests for those. */
+  clearIgnored(): void {
+    this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + BATCH_ROWS);
+  }
+
   /** Like {@link run}, for a batch whose columns and `live` are already filled. */
   runParsed(rows: number, failures: ScanFailures): number {
     this.zoneMap?.add(rows);

@@ -11,7 +11,13 @@ import { type Note, noteOf } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import { QueryError } from "../errors/query-error.js";
-import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
+import {
+  CONTAINER_TEXT,
+  EMBEDDED_NAMES,
+  FILLED_MESSAGE,
+  IGNORED_LINE,
+  isOptionalColumn,
+} from "../formats/model/pick.js";
 import { isCidrRange } from "../functions/scalar/addresses.js";
 import { quantityOf } from "../functions/scalar/quantity.js";
 import type { Search } from "./parse-search.js";
@@ -32,7 +38,7 @@ export class SearchCompiler {
   constructor(searches: readonly Search[], scope: SearchScope) {
     this.#searches = searches;
     this.#scope = scope;
-    this.#fields = new Set([...searches.flatMap(fieldNamesOf), EMBEDDED_NAMES]);
+    this.#fields = new Set([...searches.flatMap(fieldNamesOf), EMBEDDED_NAMES, IGNORED_LINE]);
     if (scope.hasContainerText !== false) this.#fields.add(CONTAINER_TEXT);
     if (scope.hasTemplates !== false && searches.some(({ root }) => hasSeveralWords(root)))
       this.#fields.add(FILLED_MESSAGE);

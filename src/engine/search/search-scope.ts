@@ -11,6 +11,8 @@ export interface SearchScope {
   readonly hasContainerText?: boolean | undefined;
   /** Whether any log has message templates. If undefined, the first query finds out. */
   readonly hasTemplates?: boolean | undefined;
+  /** Whether any log may have headers or comments, which an empty search must not match. */
+  readonly hasHeaders?: boolean | undefined;
   /** Whether any log has its own field `node`. If undefined, the first query finds out. */
   readonly hasNodeField?: boolean | undefined;
   /** Whether all logs are known to have the same format, and so all of the `columns`. */

@@ -1,7 +1,13 @@
 /** Translates a search to a SQL condition, given which names are fields. `compile-search.ts` finds that out. */
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
-import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
+import {
+  CONTAINER_TEXT,
+  EMBEDDED_NAMES,
+  FILLED_MESSAGE,
+  IGNORED_LINE,
+  isOptionalColumn,
+} from "../formats/model/pick.js";
 import { asciiLike } from "./ascii-like.js";
 import { columnConditions, columnTestsOf } from "./element-sql.js";
 import { fieldTest } from "./field-sql.js";
@@ -67,12 +73,29 @@ export function searchPredicate(
     if (node.kind === "not") return `(${compile(node.operand)}) IS NOT TRUE`;
     return node.kind === "field" ? compileField(node) : textTest(node);
   };
-  const predicate = root.kind === "or" ? nested(root) : compile(root);
+  const isEmpty = "operands" in root && root.operands.length === 0;
+  const skipsIgnored = isField(IGNORED_LINE) && !needsPositiveTerm(root) && (!isEmpty || scope.hasHeaders === true);
+  // A header, a comment or an empty line matches only a positive term.
+  const isRecord = (): string =>
+    anyOf([`${sqlName(IGNORED_LINE)} IS NOT TRUE`, ...positiveTextsOf(root).map(textTest)]);
+  const matches = root.kind === "or" ? nested(root) : compile(root);
+  const predicate = skipsIgnored ? [...(isEmpty ? [] : [matches]), isRecord()].join(" AND ") : matches;
   // Decoding doubles the size of a search for a long list of IDs.
   const isTooLong = decodes && Buffer.byteLength(predicate) > MAX_PREDICATE_BYTES;
   if (!isTooLong) return predicate;
   const hasSampledNames = scope.hasOneFormat !== true && fieldNamesOf(search).some((name) => scope.columns?.has(name));
   return searchPredicate(search, isField, { ...scope, hasOneFormat: true }, hasSampledNames);
+}
+
+/** Whether every match of a search has the text or the field of a term that is not negated. */
+function needsPositiveTerm(node: SearchNode): boolean {
+  if (!("operands" in node)) return node.kind !== "not";
+  return node.kind === "or" ? node.operands.every(needsPositiveTerm) : node.operands.some(needsPositiveTerm);
+}
+
+function positiveTextsOf(node: SearchNode): readonly Pattern[] {
+  if ("operands" in node) return node.operands.flatMap(positiveTextsOf);
+  return node.kind === "not" || node.kind === "field" ? [] : [node];
 }
 
 /** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */

@@ -4,10 +4,12 @@ import {
   type CanonicalOrigins,
   CONTAINER_TEXT,
   canonicalOrigins,
+  directiveOf,
   FILLED_MESSAGE,
   type FieldSpec,
   FORMATS,
   formatByName,
+  IGNORED_LINE,
   isInferred,
   recordSpecOf,
   shadowsCanonical,
@@ -73,6 +75,15 @@ const HAS_STRUCTURED_LOG = "(a log is structured)";
 /** In {@link suppliedFields}, marks logs that have the fields of an access log between them, although none is one. */
 const HAS_NO_ACCESS_LOG = "(no log is an access log)";
 
+/** In {@link suppliedFields}, marks a log that may have headers or comments. */
+const HAS_HEADERS = "(a log has headers)";
+
+const hasHeaders = (format: string): boolean =>
+  directiveOf(format) !== undefined ||
+  formatByName(format).required.some(
+    (step) => step.kind === "csv" || step.kind === "header" || (step.kind === "not" && step.text.startsWith("#")),
+  );
+
 const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
 
 const haveAccessFields = (fields: readonly FieldSpec[]): boolean =>
@@ -88,12 +99,13 @@ export function suppliedFields(given: readonly string[], computed: readonly stri
   const formats = orAllFormats(given);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
     formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
-  const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
+  const missing = [IGNORED_LINE, ...(["_time", "_level", "_message"] as const).filter((name) => !hasSource(name))];
   const fields = fieldsOfFormats(formats);
   return [
     ...new Set([...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)), ...computed]),
     ...(fields.some(shadowsCanonical) ? [HAS_SHADOWING_KEY] : []),
     ...(formats.some(isInferred) ? [HAS_STRUCTURED_LOG] : []),
+    ...(given.some(hasHeaders) ? [HAS_HEADERS] : []),
     ...(haveAccessFields(fields) && !formats.some(isAccessFormat) ? [HAS_NO_ACCESS_LOG] : []),
   ];
 }
@@ -111,6 +123,8 @@ export interface FormatTraits {
   readonly hasTemplates: boolean;
   /** Whether a log has the entries of a systemd journal. */
   readonly hasJournal: boolean;
+  /** Whether a log may have headers or comments, as CSV and W3C logs do. */
+  readonly hasHeaders: boolean;
 }
 
 /** Separates the names in a list of {@link suppliedFields} from its markers. */
@@ -127,6 +141,7 @@ export function parseSuppliedFields(supplied: readonly string[]): {
     hasContainerText: fields.delete(CONTAINER_TEXT) || fields.has("__REALTIME_TIMESTAMP"),
     hasTemplates: fields.delete(FILLED_MESSAGE),
     hasJournal: fields.has("__CURSOR"),
+    hasHeaders: fields.delete(HAS_HEADERS),
   };
   return { fields, traits };
 }

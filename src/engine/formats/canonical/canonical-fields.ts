@@ -14,6 +14,7 @@ import {
   CONTAINER_TEXT,
   DATE_AND_TIME,
   FILLED_MESSAGE,
+  IGNORED_LINE,
   INSTANT,
   INSTANT_KEYS,
   LEVEL_IN_MESSAGE,
@@ -51,8 +52,20 @@ export const CANONICAL_FIELDS: readonly FieldSpec[] = [
   { name: "_zone", type: "string", description: "the zone of the node in _node, or NULL", isHidden: true },
 ];
 
+const IGNORED_FIELD: FieldSpec = {
+  name: IGNORED_LINE,
+  type: "bool",
+  description: "a header, a comment or empty",
+  isHidden: true,
+};
+
 /** The columns that every format gets. A key of the same name is another object. */
-export const ADDED_FIELDS: readonly FieldSpec[] = [...CANONICAL_FIELDS, ...ACTOR_FIELDS, ...EXCEPTION_FIELDS];
+export const ADDED_FIELDS: readonly FieldSpec[] = [
+  ...CANONICAL_FIELDS,
+  ...ACTOR_FIELDS,
+  ...EXCEPTION_FIELDS,
+  IGNORED_FIELD,
+];
 
 /** Returns the intermediate value that holds a canonical column, even if the log's own key has taken its name. */
 export const canonicalValue = (name: string): string => `record ${name.slice(1)}`;
@@ -122,8 +135,8 @@ export function extendLike(format: Format, sampled: Format): Format {
     ...(templateKey === undefined && operation?.kind === "json" ? [messageWithLaterTemplates(messages)] : []),
   ];
   derivations.push(patternOf(sampled, sources, request, message));
-  const fields: FieldSpec[] = [];
   const taken = new Set(sampled.fields.map(({ name }) => name.toLowerCase()));
+  const fields: FieldSpec[] = taken.has(IGNORED_LINE) ? [] : [IGNORED_FIELD];
   const add = (field: FieldSpec, from: string | Pick<PickDerivation, "as" | "sources">): void => {
     if (taken.has(field.name)) return;
     fields.push(field.isHidden === true ? field : { ...field, isHidden: true });

@@ -135,9 +135,12 @@ export const EMBEDDED_PREFIX = "_fields.";
  */
 export const EMBEDDED_NAMES = "embedded fields";
 
+/** A hidden boolean column of `records()`: whether the line is a header, a comment or empty, and so is no row of `logs`. */
+export const IGNORED_LINE = "ignored line";
+
 /** Whether a search tries a column without knowing that it exists. No log has a key of that name. */
 export const isOptionalColumn = (name: string): boolean =>
-  [CONTAINER_TEXT, FILLED_MESSAGE, EMBEDDED_NAMES].includes(name);
+  [CONTAINER_TEXT, FILLED_MESSAGE, EMBEDDED_NAMES, IGNORED_LINE].includes(name);
 
 /** Returns the keys that a record must have for a source to apply. The source's own key is first. */
 export const keysOf = (source: Source): readonly string[] =>

@@ -18,7 +18,7 @@ import { CUSTOM_FORMAT } from "../model/computed-fields.js";
 import { isRequired, neededNames, neededOptional, outputsOf } from "../model/field-dependencies.js";
 import { customNameOf } from "../model/field-set-prefix.js";
 import { type Format, mayBeEmpty } from "../model/format.js";
-import { keysOf, normalizedName, RECORD_TEXT } from "../model/pick.js";
+import { IGNORED_LINE, keysOf, normalizedName, RECORD_TEXT } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
 import { cleanColumn, cleanLinesStep } from "./cleanup-steps.js";
 import { derivationStep, requireStep } from "./derivation-steps.js";
@@ -100,6 +100,8 @@ export class FieldColumns {
     this.#context.columns.set("_file", this.#file);
     this.#context.columns.set("_node", this.#node);
     this.#context.columns.set(RECORD_ZONE, this.#nodeZone);
+    if (names.has(IGNORED_LINE) && ignored !== 0)
+      this.#context.columns.set(IGNORED_LINE, batch.newColumnOver("bool", ignored));
     if (names.has(CUSTOM_FORMAT))
       this.#context.columns.set(CUSTOM_FORMAT, batch.constant("string", encoder.encode(customNameOf(format.name))));
     for (const name of this.#podFields) this.#context.columns.set(name, batch.constant("string", null));

@@ -397,6 +397,8 @@ export interface LogTraits {
   /** It has message templates. */
   hasTemplates: boolean;
   hasJournal: boolean;
+  /** It may have headers or comments, as CSV does. */
+  hasHeaders: boolean;
 }
 
 /** The query is too large, or a holder has failed. Submit it with the same client_key. */
@@ -1900,6 +1902,7 @@ function createBaseLogTraits(): LogTraits {
     hasContainerText: false,
     hasTemplates: false,
     hasJournal: false,
+    hasHeaders: false,
   };
 }
 
@@ -1922,6 +1925,9 @@ export const LogTraits: MessageFns<LogTraits> = {
     }
     if (message.hasJournal !== false) {
       writer.uint32(48).bool(message.hasJournal);
+    }
+    if (message.hasHeaders !== false) {
+      writer.uint32(56).bool(message.hasHeaders);
     }
     return writer;
   },
@@ -1985,6 +1991,14 @@ export const LogTraits: MessageFns<LogTraits> = {
             }
 
             message.hasJournal = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.hasHeaders = reader.bool();
             continue;
           }
         }
