@@ -105,8 +105,6 @@ export const CACHES = {
   formats: row("formats", 4 * MIB, "thread", "formats by their string"),
   adaptiveFormats: row("formats", 2 * MIB, "thread", "the same with the rules for unusual records"),
   keyedFormats: row("formats", 2 * MIB, "thread", "the same with the keys of a query"),
-  lineKinds: row("line-kinds", 1536 * KIB, "node", "the kinds of sampled lines"),
-  lineKindNames: row("line-kinds", 1536 * KIB, "node", "the names of those kinds"),
   keyPatterns: row("key-patterns", 512 * KIB, "node", "the patterns that find new keys"),
   xmlTags: row("xml-tags", 32 * KIB, "small object", "the patterns for the tags of one XML format"),
   maskLayouts: row("mask-layouts", 1 * MIB, "thread", "the columns that a mask covers"),

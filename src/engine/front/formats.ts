@@ -38,6 +38,7 @@ export { pairKeysOf } from "../formats/definitions/pairs.js";
 export { columnName, recordSpecOf, withRecordSpec } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
+export { daysOf, fitsColumns, problemsOfLines } from "../formats/doubts/appended-lines.js";
 export { arrayDoubt, arrayDoubts, bracketDoubt } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf, NO_ZONE } from "../formats/doubts/doubts.js";
 export { LEVEL_SCALE, levelScaleDoubts } from "../formats/doubts/level-scale.js";
@@ -50,9 +51,6 @@ export {
   missedColumnsOf,
 } from "../formats/doubts/missed-columns.js";
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
-export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
-export { ShortCensus } from "../formats/doubts/short-census.js";
-export { SlidingCensus } from "../formats/doubts/sliding-census.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";

@@ -84,6 +84,8 @@ export interface FileOrigin {
 
 export interface Sample extends FormatSample {
   readonly origin?: FileOrigin | undefined;
+  /** The size of the whole text, if it is seekable. */
+  readonly textBytes?: number;
 }
 
 /** What the sample of a file shows. */

@@ -5,7 +5,6 @@ import {
   arrayDoubts,
   blankDoubtsOf,
   doubtsOf,
-  type FormatSample,
   findingBlanks,
   hasOtherEncoding,
   isInferred,
@@ -30,11 +29,11 @@ export const SAMPLE_BYTES = 128 * 1024;
 const PART_BYTES = 16 * 1024;
 
 /** Samples `size` bytes of seekable text. `head` is its first {@link SAMPLE_BYTES}, if the caller has already read them. */
-export function sampleOf(read: ReadAt, size: number, mtimeMs: number, head?: Uint8Array): FormatSample {
+export function sampleOf(read: ReadAt, size: number, mtimeMs: number, head?: Uint8Array): Sample {
   const bytes = head?.subarray(0, size) ?? readRange(read, 0, Math.min(size, SAMPLE_BYTES));
   const isWhole = size <= SAMPLE_BYTES;
   const [middle, end] = isWhole ? [] : laterSamplesOf(size).map(({ start }) => readRange(read, start, PART_BYTES));
-  return { bytes, isWhole, ...(middle && end && { middle, end }), referenceMs: mtimeMs };
+  return { bytes, isWhole, ...(middle && end && { middle, end }), referenceMs: mtimeMs, textBytes: size };
 }
 
 /** Returns the ranges that are sampled after the start of a text that is larger than {@link SAMPLE_BYTES}. */

@@ -1,14 +1,12 @@
 /**
  * Remembers the formats of files, so that an ordinary append costs no detection. A file is recognized by its text, so its format
- * survives rotation.
- *
- * A format is reused only if detection has already returned it for samples like the current one: the start of the file is the
- * same, and each count of its {@link Census} is between the counts of those samples. A new kind of line, or a share that keeps
- * rising, therefore causes a detection, which either confirms the format and widens the bounds, or replaces it.
+ * survives rotation. It is detected again when:
+ * - its start has been rewritten, or it has doubled;
+ * - its new lines stop parsing, in a way that no earlier detection has seen;
+ * - it is short, and its new lines have other keys or types;
+ * - its zone may have changed, or the day that determines its year.
  */
 
-import { isUtf8 } from "node:buffer";
-import { isDeepStrictEqual } from "node:util";
 import { crc32 } from "node:zlib";
 import { Cache } from "../../base/cache.js";
 import { CACHES } from "../../base/cache-limits.js";
@@ -16,37 +14,47 @@ import { digestOf } from "../../base/digest.js";
 import {
   arrayDoubts,
   blankDoubtsOf,
-  type Census,
+  daysOf,
   findingBlanks,
-  MISSED_COLUMN_BYTES,
-  missedColumnDoubts,
-  missedColumnsOf,
-  SampleCensus,
+  fitsColumns,
+  problemsOfLines,
   unitDoubts,
-  wholeCharactersOf,
 } from "../../engine/front/formats.js";
 import type { Sample, SampledFormat } from "../model/source.js";
-import { formatOf } from "../reading/sample.js";
+import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 import { keepsZone } from "../zones/log-zone.js";
 
 /** The memory of an entry without its format. */
 const FILE_BYTES = 800;
-const MAX_KINDS = 256;
-export const KEY_BYTES = 1024;
-/** A file that has been idle for longer gets a census only once it changes. */
-const ACTIVE_MS = 10 * 60_000;
+/** Each line of a shorter file can change its format. */
+const KEY_BYTES = 1024;
+/** A file with more kinds of problems is not detected again for another. */
+const MAX_PROBLEMS = 32;
 const NEWLINE = 0x0a;
-
-/** The least and the greatest count of each kind. */
-type Bounds = ReadonlyMap<string, readonly [number, number]>;
 
 export interface KnownFile {
   readonly sampled: SampledFormat;
+  /** The size of the text when its format was detected. */
+  readonly detectedBytes: number;
+  /** See `daysOf`. */
+  readonly days: string;
+  /** The problems of appended lines after which detection has returned the same format. See `problemsOfLines`. */
+  readonly problems: readonly string[];
+  /** The last sample that was read whole. `rest` identifies everything in it except the head. */
+  readonly textBytes: number;
   readonly headBytes: number;
   readonly headCrc32: number;
-  /** Identifies everything else in the last sample. */
   readonly rest: string;
-  readonly bounds: Bounds | undefined;
+}
+
+/** A file that has only grown. */
+export interface Growth {
+  /** The size of its text now. */
+  readonly textBytes: number;
+  /** The whole lines that were appended. For a long file, the last of them suffice. */
+  readonly appended: Uint8Array;
+  /** Has at least the first and the last page of the text. */
+  readonly edges: Sample;
 }
 
 /** Returns a function like `detect`, which remembers its results. */
@@ -69,74 +77,54 @@ export function knownFormats(detect = formatOf): typeof formatOf {
 
 /** Returns what is known about a file after another sample. `last` may be about any text. */
 export function knownAfter(last: KnownFile | undefined, sample: Sample, detect: () => SampledFormat): KnownFile {
-  const { bytes, middle = "", end = "", referenceMs } = sample;
-  const seen = {
-    headBytes: bytes.length,
-    headCrc32: crc32(bytes),
-    rest: `${crc32(middle)} ${crc32(end)} ${referenceMs}`,
-  };
-  const isSameHead = last?.headBytes === seen.headBytes && last.headCrc32 === seen.headCrc32;
-  const isSameText = last !== undefined && (isSameHead || isAppendedTo(last, bytes));
-  const known = isSameText && keepsZone(last.sampled, sample) ? last : undefined;
-  const next = known !== undefined && isSameHead && known.rest === seen.rest ? known : update(known, sample, detect);
-  return { ...next, ...seen };
-}
-
-const isAppendedTo = ({ headBytes, headCrc32 }: KnownFile, bytes: Uint8Array): boolean =>
-  bytes[headBytes - 1] === NEWLINE && crc32(bytes.subarray(0, headBytes)) === headCrc32;
-
-function update(
-  known: KnownFile | undefined,
-  sample: Sample,
-  detect: () => SampledFormat,
-): Pick<KnownFile, "sampled" | "bounds"> {
-  const startFrom = (sampled: SampledFormat): Pick<KnownFile, "sampled" | "bounds"> => {
-    const isActive = known !== undefined || Date.now() - sample.referenceMs < ACTIVE_MS;
-    const counts = isActive ? [...new SampleCensus(sampled.format).take(sample)] : undefined;
-    return { sampled, bounds: counts && new Map(counts.map(([kind, count]) => [kind, [count, count]])) };
-  };
-  if (known?.bounds === undefined) return startFrom(detect());
-  const { bounds, headBytes, sampled: lasting } = known;
-  const { format, doubts } = lasting;
-  const census = new SampleCensus(format);
-  const counts = census.take(sample);
-  const isOrdinaryAppend = (): boolean => {
-    const { result, blanks } = findingBlanks(() => census.isOrdinaryAppend(sample, headBytes, bounds));
-    return result && String(blankDoubtsOf(format, blanks)) === String(blankDoubtsOf(format, doubts));
-  };
-  // Columns are inferred from the start of a file, which still grows while the file is short.
-  const hasSameColumns = (): boolean =>
-    isUtf8(sample.bytes.subarray(headBytes)) &&
-    [...arrayDoubts(format, sample.bytes), ...unitDoubts(format, sample)].every((doubt) => doubts?.includes(doubt)) &&
-    (headBytes > MISSED_COLUMN_BYTES ||
-      isDeepStrictEqual(missedColumnsOf(missedColumnDoubts(format, sample.bytes)), missedColumnsOf(doubts))) &&
-    isOrdinaryAppend();
-  const hasSameEncoding =
-    lasting.hasInvalidUtf8 ||
-    wholeCharactersOf(sample)
-      .slice(1)
-      .every((part) => isUtf8(part));
-  if (hasSameEncoding && isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
-    return { sampled: lasting, bounds };
+  const { bytes, middle = "", end = "", textBytes = bytes.length } = sample;
+  const seen = { textBytes, headBytes: bytes.length, headCrc32: crc32(bytes), rest: `${crc32(middle)} ${crc32(end)}` };
+  const known = last && crc32(bytes.subarray(0, last.headBytes)) === last.headCrc32 ? last : undefined;
+  const appended =
+    known && (known.textBytes === textBytes && known.rest === seen.rest ? NO_TEXT : appendedIn(sample, known));
+  if (known && appended && keepsFormat(known, { textBytes, appended, edges: sample })) return { ...known, ...seen };
   const sampled = detect();
-  const isConfirmed = sampled.format === format && String(sampled.doubts) === String(doubts);
-  return isConfirmed && bounds.size < MAX_KINDS ? { sampled, bounds: widened(bounds, counts) } : startFrom(sampled);
+  const isConfirmed = appended !== undefined && sampled.format === known?.sampled.format;
+  const problems = isConfirmed ? [...new Set([...known.problems, ...problemsOfLines(sampled.format, appended)])] : [];
+  return { ...seen, sampled, detectedBytes: textBytes, days: daysOf(sampled.format, sample), problems };
 }
 
-export function isWithin(counts: Census, bounds: Bounds): boolean {
-  for (const kind of counts.keys()) if (!bounds.has(kind)) return false;
-  for (const [kind, [min, max]] of bounds) {
-    const count = counts.get(kind) ?? 0;
-    if (count < min || count > max) return false;
-  }
-  return true;
+const NO_TEXT = new Uint8Array();
+
+/** Returns undefined unless the text has grown. A short one must have grown by whole lines. */
+function appendedIn({ bytes, end, textBytes = bytes.length }: Sample, known: KnownFile): Uint8Array | undefined {
+  const count = textBytes - known.textBytes;
+  if (count <= 0) return undefined;
+  if (end !== undefined) return lastLinesOf(end, count);
+  return bytes[known.textBytes - 1] === NEWLINE && bytes.at(-1) === NEWLINE ? bytes.subarray(-count) : undefined;
 }
 
-function widened(bounds: Bounds, counts: Census): Bounds {
-  return new Map(
-    [...bounds.keys(), ...counts.keys()].map((kind) => {
-      const [[min, max], count] = [bounds.get(kind) ?? [0, 0], counts.get(kind) ?? 0];
-      return [kind, [Math.min(min, count), Math.max(max, count)]];
-    }),
+/** Returns the whole lines of `end`, which may start within a line, that are at least partly in its last `count` bytes. */
+export function lastLinesOf(end: Uint8Array, count: number): Uint8Array {
+  const before = count >= end.length ? -1 : end.lastIndexOf(NEWLINE, end.length - count - 1);
+  return end.subarray((before < 0 ? end.indexOf(NEWLINE) : before) + 1, end.lastIndexOf(NEWLINE) + 1);
+}
+
+/** Whether a file that has only grown keeps its format without another detection. */
+export function keepsFormat(known: KnownFile, { textBytes, appended, edges }: Growth): boolean {
+  const { sampled, detectedBytes, problems } = known;
+  const isShort = textBytes <= SAMPLE_BYTES;
+  if (!keepsZone(sampled, edges) || daysOf(sampled.format, edges) !== known.days) return false;
+  if (textBytes === detectedBytes) return true;
+  if (detectedBytes < KEY_BYTES || textBytes >= 2 * detectedBytes || isShort !== detectedBytes <= SAMPLE_BYTES)
+    return false;
+  if (appended.length === 0) return true;
+  const isSeen = (problem: string): boolean => problems.length >= MAX_PROBLEMS || problems.includes(problem);
+  if (![...problemsOfLines(sampled.format, appended)].every(isSeen)) return false;
+  return !isShort || hasSameColumns(sampled, { bytes: appended, isWhole: true, referenceMs: edges.referenceMs });
+}
+
+/** A query relies on the sample of a short file to have all of its keys and types. */
+function hasSameColumns({ format, doubts }: SampledFormat, appended: Sample): boolean {
+  const { result, blanks } = findingBlanks(() => fitsColumns(format, appended.bytes));
+  return (
+    result &&
+    String(blankDoubtsOf(format, blanks)) === String(blankDoubtsOf(format, doubts)) &&
+    [...arrayDoubts(format, appended.bytes), ...unitDoubts(format, appended)].every((doubt) => doubts?.includes(doubt))
   );
 }

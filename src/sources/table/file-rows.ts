@@ -25,7 +25,7 @@ import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } f
 import { type TextState, textStateOf } from "./text-state.js";
 
 /** Estimates of memory. */
-const BYTES = { row: 900, census: 8_000, description: 300, digest: 60 };
+const BYTES = { row: 900, description: 300, digest: 60 };
 /** The sample of keys depends on the number of files, so a file can have any number of descriptions. */
 const MAX_DESCRIPTIONS = 4;
 const SWEEP_BATCH = 256;
@@ -67,8 +67,8 @@ const keyOf = (file: Version, { format }: RowRequest): string => `${identityOf(f
 
 const variantOf = ({ detail, keySampleBytes, path }: RowRequest): string => `${detail} ${keySampleBytes} ${path}`;
 
-function bytesOf({ location, text, described }: Row): number {
-  let bytes = BYTES.row + location.length + ((text?.census ?? text?.shortCensus) === undefined ? 0 : BYTES.census);
+function bytesOf({ location, described }: Row): number {
+  let bytes = BYTES.row + location.length;
   for (const [variant, { files }] of described) {
     const [file] = files;
     if (file === undefined || file instanceof InputError) continue;
@@ -152,7 +152,7 @@ export class FileRows {
     // Without a description, nothing shows whether the file is padded.
     const same = before?.described.length && isCurrent(before, file, request.wallMs, descriptor) ? before : undefined;
     const checksSample = needsSample || (before !== undefined && isOverdue(before, request.wallMs));
-    // The census of the old row moves on, so that row must not outlive a failure.
+    // The searched lines of the old row move on, so that row must not outlive a failure.
     this.#rows.delete(key);
     const staysSlow = before !== undefined && size > before.version.size && size < 2 * before.slowBytes;
     let text: TextState | undefined;

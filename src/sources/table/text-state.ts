@@ -1,19 +1,16 @@
 /** What the file table knows about the text of a plain file. After an append, it needs only the new lines and two pages. */
 
-import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { isTablePath } from "../../base/rotated-names.js";
-import { directiveOf, type ShortCensus, SlidingCensus } from "../../engine/front/formats.js";
+import { directiveOf } from "../../engine/front/formats.js";
 import { CHECKED_BYTES, type Fingerprint, hasHead, headSampleOf } from "../files/fingerprint.js";
 import { endOfLastLine, type ReadAt, readerAt, readInto, readRange } from "../files/read-at.js";
 import type { ExactStats } from "../model/file-state.js";
-import type { FileOrigin, Sample, SampledFormat } from "../model/source.js";
+import type { FileOrigin, SampledFormat } from "../model/source.js";
 import { isPlainText } from "../reading/encodings.js";
-import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
-import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
+import { formatOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
+import { type KnownFile, keepsFormat, knownAfter, lastLinesOf } from "../sampling/known-formats.js";
 import { SearchedLines } from "../sampling/sample-keys.js";
-import { keepsZone } from "../zones/log-zone.js";
-import { keepsShortFormat, shortCensusOf } from "./short-text.js";
 
 /** The search for the last newline goes back this far. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -32,10 +29,6 @@ export interface TextState extends Omit<Fingerprint, "offset"> {
   readonly known: KnownFile;
   /** Absent for a short file. */
   readonly searched?: SearchedLines;
-  /** Absent until a long file has grown. */
-  readonly census?: SlidingCensus;
-  /** Absent until a short file has grown without a check of its sample. */
-  readonly shortCensus?: ShortCensus | undefined;
   /** Whether the file has grown since its whole sample was read, so that an edit in place may have gone unnoticed. */
   readonly isPresumed: boolean;
 }
@@ -107,7 +100,6 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const { path, descriptor, stats, format, excludesPartialLine } = request;
   const { size, mtimeMs } = stats;
   const origin = originOf(request);
-  const hasGrown = before !== undefined && before.scanSize > SAMPLE_BYTES && size > before.size;
   const tailStart = Math.max(
     0,
     size - MAX_TAIL_BYTES,
@@ -120,26 +112,20 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
   const sealedSize = searchStart + lineEnd;
   const scanSize = excludesPartialLine ? sealedSize : size;
   const sizes = { size, scanSize, sealedSize, lastCrc32: crc32(text.pageBefore(size)) };
-  const short = before && size > before.size && size <= SAMPLE_BYTES && grownShortText(request, before, text, sizes);
-  if (short) return short;
-  const page = hasGrown && scanSize >= before.scanSize ? text.range(0, CHECKED_BYTES) : undefined;
-  let census: SlidingCensus | undefined;
-  if (before && page && hasHead(page, before) && crc32(text.pageBefore(before.size)) === before.lastCrc32) {
-    const isPresumed = !request.checksSample;
-    census = (isPresumed && before.census) || new SlidingCensus(before.sampled.format);
-    const hasSameHead = isPresumed || crc32(text.range(0, SAMPLE_BYTES)) === before.known.headCrc32;
+  const isLonger = before !== undefined && size > before.size && scanSize >= before.scanSize;
+  const page = isLonger ? text.range(0, Math.min(size, CHECKED_BYTES)) : undefined;
+  const hasGrown = before && page && hasHead(page, before) && crc32(text.pageBefore(before.size)) === before.lastCrc32;
+  if (hasGrown && !request.checksSample) {
+    const appended = appendedLines(text, before, sizes);
     const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, origin };
-    if (hasSameHead && hasSameFormat(before, census, text, edges, scanSize))
-      return { ...before, ...sizes, census, isPresumed };
+    if (appended && keepsFormat(before.known, { textBytes: scanSize, appended, edges }))
+      return { ...before, ...sizes, ...headSampleOf(page, size), isPresumed: true };
   }
   // Detection may keep parts of its sample.
   const head = Buffer.from(text.range(0, Math.min(size, SAMPLE_BYTES)));
   if (head[0] === 0 || !isPlainText(path, head, head.length === size, format)) return undefined;
   const sample = { ...sampleOf(text.read, scanSize, mtimeMs, head), origin, isTable: isTablePath(path) };
-  // Each line of a very short file can change its format.
-  const isComparable = before !== undefined && before.scanSize >= KEY_BYTES;
-  const last = isComparable && before.sampled.isFullySampled === sample.isWhole ? before.known : undefined;
-  const known = knownAfter(last, sample, () => formatOf(sample, format));
+  const known = knownAfter(before?.known, sample, () => formatOf(sample, format));
   const { sampled } = known;
   if (directiveOf(sampled.format) !== undefined) return undefined;
   return {
@@ -147,51 +133,19 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     sampled,
     known,
     isPresumed: false,
-    ...(!sample.isWhole && { searched: (census && before?.searched) ?? new SearchedLines() }),
+    ...(!sample.isWhole && { searched: (hasGrown ? before.searched : undefined) ?? new SearchedLines() }),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     ...headSampleOf(head, size),
-    ...(census && sampled.format === before?.sampled.format && { census }),
   };
 }
 
-/** Returns the state of a short file, if its new lines show that it keeps its format. Each time that it doubles, it is sampled anew. */
-function grownShortText(
-  request: TextRequest,
+/** See `Growth.appended`. Returns undefined for a short file with a partial line, which detection would see. */
+function appendedLines(
+  text: Text,
   before: TextState,
-  text: Text,
-  sizes: Pick<TextState, "size" | "scanSize" | "sealedSize" | "lastCrc32">,
-): TextState | undefined {
-  const [{ size, scanSize, sealedSize }, { known }] = [sizes, before];
-  const hasWholeLines = before.scanSize === before.sealedSize && scanSize === sealedSize && scanSize >= before.scanSize;
-  if (!hasWholeLines || known.headBytes < KEY_BYTES || scanSize >= 2 * known.headBytes || request.checksSample)
-    return undefined;
-  const page = text.range(0, Math.min(size, CHECKED_BYTES));
-  if (!hasHead(page, before) || crc32(text.pageBefore(before.size)) !== before.lastCrc32) return undefined;
-  const shortCensus = before.shortCensus ?? shortCensusOf(text.range(0, before.scanSize), known);
-  const edges = {
-    bytes: page,
-    end: text.pageBefore(scanSize),
-    referenceMs: request.stats.mtimeMs,
-    origin: originOf(request),
-  };
-  const appended = text.range(before.scanSize, scanSize);
-  const isSame = shortCensus && (appended.length === 0 || keepsShortFormat(known, shortCensus, appended, edges));
-  return isSame ? { ...before, ...sizes, ...headSampleOf(page, size), shortCensus, isPresumed: true } : undefined;
-}
-
-/** Whether `knownAfter` would keep the format for the current sample. */
-function hasSameFormat(
-  { sampled, known: { bounds }, isPresumed: wasWithinBounds }: TextState,
-  census: SlidingCensus,
-  text: Text,
-  edges: Sample,
-  scanSize: number,
-): boolean {
-  const [middle, end] = laterSamplesOf(scanSize);
-  if (bounds === undefined || middle === undefined || end === undefined) return false;
-  if (!keepsZone(sampled, edges)) return false;
-  const input = { read: text.range, parts: [middle, end], edges, isUtf8 } as const;
-  if (wasWithinBounds && census.staysUniform(input)) return true;
-  const counts = census.take(input);
-  return counts !== undefined && isWithin(counts, bounds);
+  { scanSize, sealedSize }: Pick<TextState, "scanSize" | "sealedSize">,
+): Uint8Array | undefined {
+  if (scanSize > SAMPLE_BYTES) return lastLinesOf(text.pageBefore(scanSize), scanSize - before.scanSize);
+  const hasWholeLines = before.scanSize === before.sealedSize && scanSize === sealedSize;
+  return hasWholeLines ? text.range(before.scanSize, scanSize) : undefined;
 }

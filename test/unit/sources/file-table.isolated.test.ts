@@ -79,8 +79,8 @@ function settle(): void {
 }
 
 /** Reads each file from scratch, with the code that also describes compressed files. */
-async function describeAfresh(detail: DescribeRequest["detail"], wallMs: number): Promise<readonly unknown[]> {
-  const files: unknown[] = [];
+async function describeAfresh(detail: DescribeRequest["detail"], wallMs: number): Promise<readonly FileDescription[]> {
+  const files: FileDescription[] = [];
   const keySampleBytes = samplesKeys ? KEY_SAMPLE_BYTES / fs.readdirSync(logs).length : 0;
   for (const path of fs.readdirSync(logs).sort()) {
     const location = join(logs, path);
@@ -120,14 +120,21 @@ function changeOneFile(random: SeededRandom, write: ReturnType<typeof logWriter>
   else if (kind > 8) fs.appendFileSync(path, write(pick(random, [1, 2, 8, 40, 400])));
 }
 
+/** Returns the descriptions that a file may have: its current one, with what its sample showed at any size above half. */
+function withRecentSamples(fresh: FileDescription, earlier: readonly FileDescription[]): readonly FileDescription[] {
+  const recent = earlier.filter(({ scanSize }) => scanSize <= fresh.scanSize && 2 * scanSize > fresh.scanSize);
+  return [fresh, ...recent.map(({ format, doubts }) => ({ ...fresh, format, doubts }))];
+}
+
 // Seed 21 has a line with two levels among others that start like it, and seed 62 a request among lines of text.
 test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => index + 1), 21, 62])])(
-  "The table describes a changing directory as reading it from scratch does (seed %d)",
+  "The table describes a changing directory as reading it from scratch does, with a recent sample (seed %d)",
   async (seed) => {
     const random = new SeededRandom(seed);
     const write = logWriter(random);
     samplesKeys = seed % 2 === 0;
     fs.writeFileSync(join(logs, "app.log"), write(pick(random, [1000, 2500, 2500]), true));
+    const earlier: FileDescription[] = [];
     for (let step = 0; step < 25; step += 1) {
       changeOneFile(random, write, step);
       const [detail, wallMs] = [
@@ -136,7 +143,11 @@ test.each([...new Set([...Array.from({ length: SEEDS }, (_, index) => index + 1)
       ];
       const files = await list(detail, wallMs);
       const plain = files.map(({ generation: _, identity: __, listedVersion: ___, ...file }) => file);
-      expect(plain, `step ${step}`).toEqual(await describeAfresh(detail, wallMs));
+      const fresh = await describeAfresh(detail, wallMs);
+      expect(plain).toHaveLength(fresh.length);
+      for (const [n, file] of fresh.entries())
+        expect(withRecentSamples(file, earlier), `step ${step}`).toContainEqual(plain[n]);
+      earlier.push(...fresh);
       for (const file of detail === "sizes" ? files : []) {
         const descriptor = fs.openSync(join(logs, file.path), "r");
         const bytes = fs.readFileSync(descriptor);
@@ -172,7 +183,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
       const files = (await list("sizes", wallMs)).map(({ identity: _, listedVersion: __, ...file }) => file);
       const fresh = await describeAfresh("sizes", wallMs);
       for (const [n, file] of files.entries()) {
-        // A table reuses a format for counts between those that it has seen, although detection may differ there.
+        // A table keeps a format until the file doubles or stops parsing, although detection may differ before that.
         const scope = { directory: logs, linkTargets: [], pinned: new Set<string>(), wallMs, samplesKeys };
         const { files: alone, loan } = await checking.describe({ ...scope, glob: file.path, detail: "sizes" });
         checking.release(loan?.id ?? "");

@@ -27,12 +27,31 @@ test.each(Object.keys(LOGS).flatMap((name) => [20_000, 200_000].map((size) => [n
     const detect = vi.fn(formatOf);
     const [cached, text] = [knownFormats(detect), linesOf(4000, LOGS[name])];
     for (let step = 0; step < 10; step += 1) {
-      const sample = sampleAt(text, text.indexOf("\n", from + step * 3000) + 1);
+      const sample = sampleAt(text, text.indexOf("\n", from + step * 2000) + 1);
       expect(cached(sample, undefined)).toEqual(formatOf(sample, undefined));
     }
     expect(detect).toHaveBeenCalledTimes(1);
   },
 );
+
+test.each([20_000, 200_000])("a log of %d bytes is detected again when it has doubled", (from) => {
+  const detect = vi.fn(formatOf);
+  const [cached, text] = [knownFormats(detect), linesOf(8000, LOGS.text)];
+  const detectionsAt = (size) => {
+    cached(sampleAt(text, text.indexOf("\n", size) + 1), undefined);
+    return detect.mock.calls.length;
+  };
+  expect([1, 1.9, 2.1, 2.2].map((factor) => detectionsAt(factor * from))).toEqual([1, 1, 2, 2]);
+});
+
+test("lines that do not parse cause one detection, however often they recur", () => {
+  const detect = vi.fn(formatOf);
+  const cached = knownFormats(detect);
+  const text = linesOf(4000, (n) => (n > 3000 && n % 10 === 0 ? `<${n}> unknown` : LOGS.access(n)));
+  for (let line = 2900; line < 4000; line += 50)
+    cached(sampleAt(text, text.indexOf("\n", text.indexOf(`id=${line + 1} `)) + 1), undefined);
+  expect(detect).toHaveBeenCalledTimes(2);
+});
 
 test.each([{ user: "ann" }, { took: 1.5 }, { took: "slow" }, { msg: ["a"] }])(
   "appending %j to a short log changes what is known of it",
@@ -73,7 +92,7 @@ test("a format is not reused for another request or a rewritten file", () => {
   expect(cached(sampleAt(text), undefined).format).toContain("wait");
 });
 
-test("a log that grows, and changes to another format, is read as it would be without the cache", () => {
+test("a log that grows, and changes to another format, is read as it was at more than half its size", () => {
   const logs = readdirSync(CORPUS)
     .map((name) => join(CORPUS, name, "input.log"))
     .filter(existsSync)
@@ -84,9 +103,12 @@ test("a log that grows, and changes to another format, is read as it would be wi
     const repeated = (index, bytes) => logs[index].repeat(Math.ceil(bytes / logs[index].length));
     const start = repeated(first, size + 3 * stride);
     const [cached, text] = [knownFormats(), Buffer.from(start + repeated(second, 9 * stride), "latin1")];
+    const fresh = new Map();
     for (let step = -3; step < 9; step += 1) {
       const sample = sampleAt(text, text.indexOf("\n", start.length + step * stride) + 1);
-      expect(cached(sample, undefined), `${[first, second, size, stride, step]}`).toEqual(formatOf(sample, undefined));
+      fresh.set(sample.textBytes, formatOf(sample, undefined));
+      const recent = [...fresh].flatMap(([bytes, sampled]) => (2 * bytes > sample.textBytes ? sampled : []));
+      expect(recent, `${[first, second, size, stride, step]}`).toContainEqual(cached(sample, undefined));
     }
   }
 });

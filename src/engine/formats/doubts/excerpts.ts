@@ -17,15 +17,6 @@ const FRAME_HINT = /[ \tt1"]at [\w/]|", line |:in [`']|\+0x|#0 /;
 /** `2026-03` and `2025-12` are of one kind, and so are `Mar  2` and `Dec 26`. */
 const kindOf = (line: string): string => line.slice(0, 3).replace(/\d/g, "0").replace(/[a-z]/g, "a");
 
-/** Returns a name for each kind of line in a text for which {@link excerptsOf} may return an excerpt. */
-export function excerptKindsOf(text: string): ReadonlySet<string> {
-  const lines = text.split("\n");
-  const kinds = new Set([...new Set(lines.map((line) => line.slice(0, 3)))].map(kindOf));
-  if (FRAME_HINT.test(text) && lines.some((line) => FRAME_AFTER_HEADER.test(line.slice(0, FRAME_REACH))))
-    kinds.add("frame");
-  return kinds;
-}
-
 /** Returns runs of adjacent lines around those that start unlike any `sampled` line, or have a header and a frame. */
 export function excerptsOf(
   { cleanup = [] }: Format,
