@@ -49,7 +49,7 @@ export class ForeignRecords {
   readonly #texts: Address;
   /** The pending rows that have the shape of any format. */
   readonly #shaped: Address;
-  readonly #anyShape: () => Address;
+  #anyShape: Address | undefined;
   readonly #traces: () => TraceMarks;
 
   /** `unparsed` has the rows of each batch as they were before the main `format` parsed them. */
@@ -64,7 +64,6 @@ export class ForeignRecords {
     this.#isChosen = batch.newColumnOver("bool", this.#chosen);
     this.#texts = list.text === undefined ? 0 : batch.allocateSpans();
     this.#shaped = batch.newList();
-    this.#anyShape = lazy(() => storeShapes(batch, [...new Set(list.formats.flatMap(({ shapes = [] }) => shapes))]));
     this.#traces = lazy(() => new TraceMarks(batch, format));
   }
 
@@ -108,8 +107,9 @@ export class ForeignRecords {
   /** Most rows have none of the shapes, so one test of all shapes saves dozens. Returns the length of the list. */
   #listShaped(format: ForeignFormat, pending: Address, rows: number): number {
     const { call } = this.#batch.kernels;
+    this.#anyShape ??= storeShapes(this.#batch, [...new Set(this.#list.formats.flatMap(({ shapes = [] }) => shapes))]);
     const listed = call.selectLive(pending, rows, this.#shaped);
-    return this.#choose(format, this.#anyShape(), listed, pending, rows)
+    return this.#choose(format, this.#anyShape, listed, pending, rows)
       ? call.selectLive(this.#chosen, rows, this.#shaped)
       : 0;
   }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { fileWriter, rowsOf } from "../../support/query-text.js";
+import { fileWriter, matchCountOf, rowsOf } from "../../support/query-text.js";
 
 const write = fileWriter("foreign-lines");
 
@@ -15,5 +15,35 @@ describe.each([
     const path = write("app.log", `${`${usual}\n`.repeat(before)}${line}\n${`${usual}\n`.repeat(16_000 - before)}`);
     const sql = `SELECT CAST(_time AS VARCHAR), coalesce(_level, 'none') WHERE _offset = ${(usual.length + 1) * before}`;
     expect(await rowsOf(sql, path)).toEqual([values]);
+  });
+});
+
+test("a search finds a Serilog template that the sample lacks", async () => {
+  const rendered = '{"@t":"2026-03-02T10:00:00Z","@m":"order placed by a customer"}\n';
+  const template = '{"@t":"2026-03-02T10:00:00Z","@mt":"User {Name} failed","Name":"ada","@l":"Error"}\n';
+  const path = write("serilog.json", rendered.repeat(5000) + template + rendered.repeat(15_000));
+  expect(await matchCountOf('"ada failed"', path)).toBe(1);
+});
+
+describe("headers, comments and empty lines match only a positive term", () => {
+  const LOGS = {
+    "iis.log":
+      "#Version: 1.0\n#Fields: date time c-ip sc-status\n2026-03-14 10:00:00 192.0.2.1 200\n2026-03-14 10:00:01 192.0.2.1 500\n",
+    "export.csv": "time,status,text\n2026-03-14T10:00:00Z,200,paid\n\n2026-03-14T10:00:01Z,500,lost\n",
+    "app.json": '{"status":200}\n\n{"status":500}\n',
+  } as const;
+
+  test.each([
+    ["iis.log", "-status:200", 1],
+    ["iis.log", "-500", 1],
+    ["iis.log", "", 2],
+    ["iis.log", "Fields", 1],
+    ["iis.log", "Fields -500", 1],
+    ["iis.log", "Version OR -status:200", 2],
+    ["export.csv", "-status:200", 1],
+    ["export.csv", "", 2],
+    ["app.json", "-status:200", 1],
+  ] as const)("in %s, %j has %d matches", async (name, search, count) => {
+    expect(await matchCountOf(search, write(name, LOGS[name]))).toBe(count);
   });
 });

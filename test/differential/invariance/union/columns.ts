@@ -15,7 +15,10 @@ import { fieldsOfFormats } from "../../../../src/sources/model/format-fields.js"
 import { type Judgment, textOf } from "./answers.js";
 
 /** A computed field for each column that every format has. */
-const COMPUTED = ADDED_FIELDS.map(({ name }) => ({ name: `computed${name}`, sql: name }));
+const COMPUTED = ADDED_FIELDS.filter(({ name }) => name.startsWith("_")).map(({ name }) => ({
+  name: `computed${name}`,
+  sql: name,
+}));
 
 const FORMATS_FILE = JSON.stringify({
   every: { format: "auto", files: "*", fields: Object.fromEntries(COMPUTED.map(({ name, sql }) => [name, { sql }])) },
