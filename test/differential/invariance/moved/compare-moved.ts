@@ -115,7 +115,7 @@ class Round {
   /** Names the limits that an answer alone does not show. The moved lines can tip the choice of the main format. */
   async #explained(comparison: Comparison): Promise<Comparison> {
     const { scenario, place, form, difference } = comparison;
-    if (difference === undefined || difference.limit !== undefined) return comparison;
+    if (difference === undefined || difference.limit !== undefined || difference.isDecided) return comparison;
     if (form === "kept" && /unknown column/.test(difference.text) && scenario.host.name.includes("without pairs"))
       return { ...comparison, difference: { ...difference, limit: "a node refuses a pair that no sample has" } };
     const isSame = (await this.#formatOf(scenario, "start", "plain")) === (await this.#formatOf(scenario, place, form));
@@ -141,7 +141,7 @@ class Round {
     const all = await this.#query(given, "start", "plain", "*");
     const own = typeof all === "string" ? [] : Object.keys(all.rows[0] ?? {}).filter((name) => name !== "_raw");
     // The sample chooses the types, so values are compared as text.
-    const quoted = [...new Set([...CANONICAL, ...own])].map((name) => `"${name.replaceAll('"', '""')}"`);
+    const quoted = [...new Set([...CANONICAL, ...own, "_raw"])].map((name) => `"${name.replaceAll('"', '""')}"`);
     const columns = quoted.map((name) => `CAST(${name} AS VARCHAR) AS ${name}`).join(", ");
     const expected = await this.#query(given, "start", "plain", columns);
     // On another stream, a stack trace cannot continue a record.

@@ -19,6 +19,8 @@ export interface Difference {
   readonly text: string;
   /** Undefined for a defect. */
   readonly limit: string | undefined;
+  /** Set if a record decides the value itself, so that no limit can explain the difference. */
+  readonly isDecided?: true;
 }
 
 /** These describe the sample of a file, so they appear only if it has the moved lines. */
@@ -53,9 +55,26 @@ function differenceOfRows(expected: readonly Row[], found: readonly Row[]): stri
   for (const [index, row] of expected.entries()) {
     const other = found[index] ?? {};
     for (const [name, value] of Object.entries(row)) {
-      if (other[name] === value || (/^_?time$/.test(name) && hasOuterTime(other, row))) continue;
+      if (name === "_raw" || other[name] === value || (/^_?time$/.test(name) && hasOuterTime(other, row))) continue;
       return `row ${index}, ${name}: ${JSON.stringify(other[name])} instead of ${JSON.stringify(value)}`.slice(0, 300);
     }
+  }
+  return undefined;
+}
+
+/** A date with its year first and a time of day, after at most two words or under a usual key. No sample is needed to read it. */
+const OWN_TIME =
+  /^(?:(?:[^\s"=]+ +){0,2}\[?|.*\b(?:time|timestamp|ts)"?[:=] ?"?)\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d/;
+
+/** Each expected record with its own timestamp must be a row again, with the same time and level. */
+function differenceOfDated(expected: readonly Row[], found: readonly Row[]): string | undefined {
+  let next = 0;
+  for (const { _raw, _time, _level } of expected.filter(
+    (row) => row._time !== null && OWN_TIME.test(String(row._raw)),
+  )) {
+    next = found.findIndex((row, index) => index >= next && row._time === _time && row._level === _level) + 1;
+    if (next === 0)
+      return `no row has the time ${_time} and the level ${_level} of ${JSON.stringify(_raw)}`.slice(0, 300);
   }
   return undefined;
 }
@@ -65,6 +84,8 @@ const exceptionsOf = ({ rows }: Result): string => rows.flatMap((row) => row._ex
 export function differenceOf(expected: Answer, found: Answer): Difference | undefined {
   if (typeof found === "string" || typeof expected === "string")
     return found === expected ? undefined : { text: JSON.stringify(found).slice(0, 300), limit: undefined };
+  const ofDated = differenceOfDated(expected.rows, found.rows);
+  if (ofDated !== undefined) return { text: ofDated, limit: undefined, isDecided: true };
   const gained = found.notes.filter((code) => !expected.notes.includes(code));
   const lost = expected.notes.filter((code) => !found.notes.includes(code));
   const text = differenceOfRows(expected.rows, found.rows);
