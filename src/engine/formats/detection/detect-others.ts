@@ -10,7 +10,7 @@ import { formatByName, wrapperByName } from "../definitions/formats.js";
 import { canMix, isSyslog, mixedFormatString, supplyOf } from "../definitions/mixed-formats.js";
 import { plainFormatString } from "../definitions/plain.js";
 import { messageWrapper, unwrapLines } from "../definitions/wrappers.js";
-import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../inference/choose-shapes.js";
+import { startsWithBanner, strayShapes, tracesAsRecords } from "../inference/choose-shapes.js";
 import { inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { CLOCK, classifyLine } from "../lines/classify-line.js";
 import { hasShape, startsRecord } from "../lines/line-kinds.js";
@@ -72,7 +72,7 @@ function mixedWith(
   const own = supply === "rows" ? main.startShapes : undefined;
   const hasBanner = own !== undefined && startsWithBanner(sampled, own);
   const isShared = hasBanner || isInSharedWrapper || main.indentsMessages === true;
-  const strayStarts = own === undefined ? [] : [...strayShapes(own, sampled, isShared), ...timedShapes(own, sampled)];
+  const strayStarts = own === undefined ? [] : strayShapes(own, sampled, isShared);
   const strays = sampled.filter(
     (line) => strayStarts.length > 0 && startsRecord(line, strayStarts) && !startsRecord(line, own ?? []),
   );

@@ -11,14 +11,14 @@ import { edgeTimeMs, isYearless } from "../inference/file-times.js";
 import { mayBeVersions } from "../inference/identifiers.js";
 import { columnsInLines, keyedSpecOf } from "../inference/record-keys.js";
 import { isInferred } from "../inference/unify-types.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { LineClass } from "../lines/classify-line.js";
+import { cleanupOf } from "../lines/clean-text.js";
 import { splitLines } from "../lines/lines.js";
 import type { FormatSample } from "../lines/sample-lines.js";
-import { cleanupOf } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { widerType } from "../model/guessed-types.js";
 import { latin1Of } from "../model/latin1.js";
+import { runFieldProgram } from "../parsing/parse-line.js";
 import { HEADER_BYTES, hasSecondLevel } from "./doubts.js";
 
 const [LEVEL, MESSAGE] = [canonicalValue("_level"), canonicalValue("_message")];

@@ -8,9 +8,8 @@
 
 import { classifyLine, endsTraceback, STATUS_LINES } from "../lines/classify-line.js";
 import { hasShape, startsRecord } from "../lines/line-kinds.js";
-import { literal, RULES, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
+import { literal, RULES } from "../lines/record-shapes.js";
 import { isIndented } from "../lines/sample-lines.js";
-import { levelPattern } from "../model/levels.js";
 
 type Lines = readonly Uint8Array[];
 type Shapes = readonly string[];
@@ -83,23 +82,6 @@ export function strayShapes(startShapes: Shapes, lines: Lines, isShared: boolean
   return stray.length > continuing.length
     ? textShapes(stray)
     : literalShapes(stray.filter((line) => classifyLine(line).isLabeled));
-}
-
-const TIMESTAMP = /^(?:\S+ +){0,2}\[?(?:\d{4}[-/]\d\d[-/]\d\d[ T]|[A-Z][a-z]{2} \d\d?, \d{4} )\d\d:\d\d:\d\d/;
-const LEVEL = new RegExp(
-  String.raw`^.{0,64}(?:\b${levelPattern("trace", "fatal", "warning")}\b|\[(?:TRC|DBG|INF|WRN|ERR|FTL)\])`,
-);
-
-/** Returns shapes for the lines that have a timestamp and a level of their own, but that `startShapes` would append to a record. */
-export function timedShapes(startShapes: Shapes, lines: Lines): Shapes {
-  // An error or an unfinished line may quote the output of another program.
-  const starts = looseLines(lines, startShapes).stray.map((line) => classifyLine(line).start);
-  const classOf = (character: string): string =>
-    /\d/.test(character) ? "d" : /[A-Z]/.test(character) ? "^" : /[a-z]/.test(character) ? "%" : "?";
-  const shapes = starts
-    .filter((start) => TIMESTAMP.test(start) && LEVEL.test(start))
-    .map((start) => start.slice(0, SHAPE_CHARACTERS).replace(/[\w^%!]|[^ -~]/g, classOf));
-  return [...new Set(shapes)].slice(0, MAX_STRAY_SHAPES);
 }
 
 /** Returns `headers` and the starts of the stray lines, or undefined unless most lines without a header continue a message. */

@@ -224,7 +224,10 @@ function isGoFile(start: usize, end: usize): bool {
   return false;
 }
 
-/** See `OTHER_RECORD` in record-shapes.ts. */
+/**
+ * Recognizes the records of other programs that have no fixed start: a JSON object with a key that logs have, a line with an access
+ * log's timestamp, and a line with an early timestamp and a level. Other JSON, such as the body of a response, may be part of a message.
+ */
 function isOtherRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   const isObject = load<u8>(start) == 0x7b;
   const opener: u8 = isObject ? 0x22 : 0x5b;
