@@ -5,7 +5,7 @@
 
 import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
-import type { ActorOrigins, CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
+import type { ActorOrigins, CanonicalOrigins, ColumnExample } from "../engine/front/formats.js";
 import type { SearchScope } from "../engine/front/search.js";
 import type { FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
 import type { AbsentMember } from "../job/absent-member.js";
@@ -229,7 +229,7 @@ export interface DetectedFile {
   readonly hasOtherSampleCounts: boolean;
   /** The notes that a query of the canonical columns would have. */
   readonly notes: readonly Note[];
-  readonly columns: readonly Pick<FieldExample, "name" | "type" | "holds" | "example">[];
+  readonly columns: readonly Pick<ColumnExample, "name" | "type" | "holds" | "example" | "isInText">[];
   readonly canonical: CanonicalOrigins & ActorOrigins;
   readonly leftOut: UnparsedLines | undefined;
 }

@@ -26,6 +26,7 @@ import { emptyColumnSearch } from "./columns/empty-columns.js";
 import { nextMisfitProbe } from "./columns/misfits.js";
 import { withRecordKeys } from "./columns/named-keys.js";
 import { nestedColumns } from "./columns/nested-columns.js";
+import { numberSearch, withNumberColumns } from "./columns/number-columns.js";
 import { withContainerColumns } from "./columns/query-containers.js";
 import { podColumnsOf } from "./columns/query-pods.js";
 import { distinctFormats, filesOf, hasDeclaredColumns, type QueryState } from "./columns/query-state.js";
@@ -46,6 +47,8 @@ export interface Stage {
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
 export function compileStage(state: QueryState, variants = new QueryVariants(state)): Stage {
+  const numbers = numberSearch(state, (assumed) => compileQueries(assumed, new QueryVariants(assumed)));
+  if (numbers !== undefined) return { plan: withInputs(state, variants, numbers.plan), search: numbers };
   try {
     const { sql, code } = state.request;
     const rows = compileQueries(state, variants);
@@ -195,7 +198,7 @@ function fieldsOf(state: QueryState, variants: QueryVariants, from: string | nul
   const files = fieldsOfFiles(formats, podColumnsOf(state), allComputedNames(state, from));
   const columns = variants.resolve(from, [
     ...nestedColumns(state, from, formats).columns,
-    ...withContainerColumns(files.fields, formats, state),
+    ...withContainerColumns(withNumberColumns(state, from, files.fields), formats, state),
   ]);
   return {
     ...files,

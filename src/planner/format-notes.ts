@@ -14,6 +14,7 @@ import { type QueryFacts, queryFactsOf, showsAllColumns, tablesOfQuery } from ".
 import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note.js";
 import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
+import { ambiguousNameNotes } from "./ambiguous-name-notes.js";
 import { canonicalNotes, isCanonicalEnough, levelScaleNotes, type NotedState, wordedNote } from "./canonical-notes.js";
 import { containerNotes } from "./columns/query-containers.js";
 import { podNotes } from "./columns/query-pods.js";
@@ -74,6 +75,9 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       MEASURES.find((measure) =>
         state.formats.some((_, file) => traitsOf(file).doubts?.includes(unitDoubt(column, measure))),
       ),
+    ),
+    ...ambiguousNameNotes(facts, (doubt) =>
+      namesWhere(state, nameOf, (_, file) => traitsOf(file).doubts?.includes(doubt) === true),
     ),
     ...podNotes(state),
     ...maskNotes(state, (format) => namesWhere(state, nameOf, (other) => other === format)),

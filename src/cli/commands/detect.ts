@@ -51,12 +51,18 @@ function totalUnparsed(detected: readonly DetectedFile[]): UnparsedLines | undef
 }
 
 function jsonOf({ file, format, lines, parsed, zone, columns, canonical }: DetectedFile): string {
-  const fields = columns.map(
-    ({ name, type, example }) =>
-      `{"name":${JSON.stringify(name)},"type":${JSON.stringify(type)},"example":${jsonText(example, type)}}`,
-  );
+  const listOf = (isInText: boolean): string =>
+    columns
+      .filter((column) => (column.isInText === true) === isInText)
+      .map(
+        ({ name, type, example }) =>
+          `{"name":${JSON.stringify(name)},"type":${JSON.stringify(type)},"example":${jsonText(example, type)}}`,
+      )
+      .join(",");
   const head = JSON.stringify({ file, format, lines, parsed, zone }).slice(0, -1);
-  return safeJson(`${head},"columns":[${fields.join(",")}],"canonical":${JSON.stringify(canonical)}}`);
+  return safeJson(
+    `${head},"columns":[${listOf(false)}],"canonical":${JSON.stringify(canonical)},"fieldsInText":[${listOf(true)}]}`,
+  );
 }
 
 const SAMPLE_LEGEND = `
@@ -136,9 +142,10 @@ const CONVERTED_STRINGS: Readonly<Partial<Record<TextContent, string>>> = {
 
 const columnsTable = ({ columns }: DetectedFile): ResultTable => ({
   columns: ["column", "type", "example"].map((name) => ({ name, type: "string" })),
-  rows: columns.map(({ name, type, holds, example }) => {
+  rows: columns.map(({ name, type, holds, example, isInText }) => {
     const text = example === null ? null : fitWidth(safeText(plainText(example, type)), MAX_EXAMPLE_COLUMNS);
-    return [name, (holds && CONVERTED_STRINGS[holds]) ?? type, text];
+    const kind = (holds && CONVERTED_STRINGS[holds]) ?? type;
+    return [name, isInText === true ? `${kind}, inside the text` : kind, text];
   }),
   counters: NO_COUNTERS,
 });

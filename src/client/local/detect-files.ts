@@ -3,8 +3,8 @@ import { isTablePath } from "../../base/rotated-names.js";
 import {
   actorOrigins,
   canonicalOrigins,
+  columnExamples,
   type FormatSample,
-  fieldExamples,
   formatByName,
   resolveFormat,
   SAMPLED_LINES,
@@ -39,7 +39,7 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const reason = resolveFormat(given, { ...sample, isTable: isTablePath(input.path) }).reason();
     const { columns, canonical } = await withComputedExamples(
       {
-        columns: fieldExamples(formatByName(format), sampleLines(sample)),
+        columns: columnExamples(format, sampleLines(sample)),
         canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
       },
       // Standard input cannot be read again for the examples.

@@ -6,7 +6,7 @@ import { unrotatedPath } from "../../base/rotated-names.js";
 import {
   actorOrigins,
   canonicalOrigins,
-  fieldExamples,
+  columnExamples,
   formatByName,
   PREFER_CANONICAL,
   shortName,
@@ -58,7 +58,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
       const format = copies[0]?.format ?? "plain";
       const columns = await withComputedExamples(
         {
-          columns: fieldExamples(formatByName(format), sample),
+          columns: columnExamples(format, sample),
           canonical: { ...canonicalOrigins(formatByName(format)), ...actorOrigins(formatByName(format)) },
         },
         { name: file, format, requested: options.format },

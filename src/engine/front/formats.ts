@@ -38,6 +38,7 @@ export { pairKeysOf } from "../formats/definitions/pairs.js";
 export { columnName, recordSpecOf, withRecordSpec } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
+export { ambiguousNameDoubts, hiddenPairDoubt, repeatedNameDoubt } from "../formats/doubts/ambiguous-names.js";
 export { daysOf, fitsColumns, problemsOfLines } from "../formats/doubts/appended-lines.js";
 export { arrayDoubt, arrayDoubts, bracketDoubt } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf, NO_ZONE } from "../formats/doubts/doubts.js";
@@ -53,7 +54,8 @@ export {
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
-export { typeOfValues } from "../formats/inference/column-types.js";
+export { type ColumnExample, columnExamples } from "../formats/inference/column-examples.js";
+export { areNumbers, typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, NO_ROWS, withDeclaredColumns } from "../formats/inference/declared-columns.js";
 export { formatAsOf, isYearless } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
@@ -113,6 +115,7 @@ export {
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
+export { mayBeNumeric } from "../formats/model/standard-fields.js";
 export { synonymsOf } from "../formats/model/synonyms.js";
 export { type FieldExample, fieldExamples } from "../formats/parsing/field-examples.js";
 export { startOfOpenCrash } from "../formats/parsing/open-crash.js";

@@ -72,7 +72,7 @@ export interface KernelExports {
   leastToken(tokens: number, list: number, count: number, maxBytes: number): bigint;
   keepOutcomes(column: number, outcomes: number, mask: number, rows: number): void;
   takeUnreadText(before: number, lines: number, out: number, rows: number): void;
-  takeCsv(lines: number, rows: number, delimiter: number, columns: number, slots: number, program: number): number;
+  takeCsv(lines: number, rows: number, delimiter: number, fewest: number, columns: number, slots: number, program: number): number;
   listCsvTokens(start: number, end: number, delimiter: number, out: number, capacity: number): number;
   splitLast(text: number, delimiter: number, wholeIsAfter: number, before: number, after: number, rows: number): void;
   splitPriority(priority: number, severities: number, facilities: number, severity: number, facility: number, rows: number): void;
@@ -332,8 +332,8 @@ export interface KernelExports {
   hasStartShape(start: number, end: number, shapes: number): number;
   mayBeInTrace(start: number, end: number, shapes: number): number;
   isException(start: number, end: number): number;
-  splitCsv(split: number, lines: number, records: number, maxLines: number, batchBytes: number, delimiter: number, columns: number): number;
-  csvRecordLength(start: number, end: number, delimiter: number, columns: number, isLastText: number): number;
+  splitCsv(split: number, lines: number, records: number, maxLines: number, batchBytes: number, delimiter: number, fewest: number, columns: number): number;
+  csvRecordLength(start: number, end: number, delimiter: number, fewest: number, columns: number, isLastText: number): number;
   findStrings(mode: number, text: number, search: number, out: number, rows: number): void;
   findBytes(start: number, end: number, needle: number, length: number): number;
   measureStrings(text: number, out: number, rows: number): void;
@@ -363,6 +363,7 @@ export interface KernelExports {
   drainClasses(): number;
   firstRowOf(bit: number): number;
   recordClasses(tokens: number, kinds: number, live: number, onlyCodes: number, rows: number): void;
+  classOf(kind: number, start: number, end: number): number;
   takeLiteral(lines: number, rows: number, text: bigint, length: number, isOptional: number): number;
   takeQuoted(lines: number, rows: number, suffix: bigint, suffixLength: number, isOptional: number, out: number): number;
   takeQuotedFast(lines: number, from: number, linesEnd: number, suffix: bigint, suffixLength: number, out: number): number;

@@ -14,6 +14,7 @@ const PLAIN_TITLE = /^[\p{L}_ -]+$/u;
 
 export class CsvCells {
   readonly #delimiter: number;
+  readonly #fewest: number;
   readonly #skipsBlanks: boolean;
   /** The cells of the header, which stay as they are. */
   readonly #titles: readonly string[];
@@ -26,6 +27,7 @@ export class CsvCells {
     const titles = csvTokens(operation.header, operation.delimiter, this.#skipsBlanks) ?? [];
     this.#titles = titles.map(({ text }) => text);
     this.#tests = tests;
+    this.#fewest = operation.fewest ?? tests.length;
     this.#hasTests = tests.some((test) => test !== undefined);
   }
 
@@ -67,7 +69,13 @@ export class CsvCells {
 
   #recordLength(log: Buffer, start: number): number {
     const reach = log.subarray(start, start + MAX_CSV_RECORD_BYTES);
-    return csvRecordLength(reach, this.#delimiter, this.#tests.length, start + reach.length === log.length);
+    return csvRecordLength(
+      reach,
+      this.#delimiter,
+      this.#fewest,
+      this.#tests.length,
+      start + reach.length === log.length,
+    );
   }
 
   /** In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. */

@@ -21,6 +21,7 @@ export type ProbeName =
   | "embedded"
   | "emptyEmbedded"
   | "values"
+  | "numbers"
   | "misfit";
 
 /** Subqueries have positive IDs. These negative ones are in the manifests of released versions, so they cannot change. */
@@ -35,6 +36,7 @@ export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: P
     anyEmbedded: -(2 ** 45) - slot,
     emptyEmbedded: -(2 ** 44) - slot,
     values: -(2 ** 46) - slot,
+    numbers: -(2 ** 41) - slot,
     pair: -(2 ** 42) - slot,
     misfit: -(2 ** 43) - slot,
     words: -(2 ** 47) - slot,

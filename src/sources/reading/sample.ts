@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import {
+  ambiguousNameDoubts,
   arrayDoubts,
   blankDoubtsOf,
   doubtsOf,
@@ -52,6 +53,7 @@ export function formatOf(original: Sample, requested: string | undefined, findsD
     (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));
   const doubts = [
     ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
+    ...ambiguousNameDoubts(format, bytes),
     ...arrayDoubts(format, bytes),
     ...levelScaleDoubts(format, bytes),
     ...unitDoubts(format, sample),

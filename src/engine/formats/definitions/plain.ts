@@ -2,7 +2,7 @@
 
 import { layoutOf } from "../../time/date-layouts.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed } from "../model/format.js";
-import type { PlainSpec } from "../model/format-spec.js";
+import { type LevelPlace, type PlainSpec, WORD_SEPARATORS } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { STATUS_IN_MESSAGE, WHOLE_MESSAGE } from "../model/pick.js";
 import { printBase } from "../model/spec-syntax.js";
@@ -69,9 +69,28 @@ export const plainFormatString = (options: PlainSpec): string =>
 
 const [EPOCH, UNIX, WRITTEN] = ["Unix time as text", "Unix time", "time without a year"];
 
+const [PLACED_LEVEL, FOUND_LEVEL] = ["level in its place", "level anywhere"];
+
+function patternOfPlace([word, part]: LevelPlace): string {
+  const marks = String.raw`[^\w${WORD_SEPARATORS}]`;
+  const words = `(?:[^${WORD_SEPARATORS}]+[${WORD_SEPARATORS}]+){${word}}`;
+  return String.raw` *${words}${marks}*(?:\w+${marks}+){${part}}([A-Za-z]+)(?:\W|$)`;
+}
+
+function levelDerivations({ level, levelPlace }: PlainSpec): readonly (Derivation & { readonly field: string })[] {
+  if (level === undefined) return [];
+  const search = { kind: "level-within", from: "message", search: level === "bare" ? level : "marked" } as const;
+  if (levelPlace === undefined) return [{ ...search, field: "level" }];
+  return [
+    { ...search, field: FOUND_LEVEL },
+    { kind: "match", from: "message", pattern: patternOfPlace(levelPlace), field: PLACED_LEVEL },
+    { kind: "pick", as: "level", sources: [{ field: PLACED_LEVEL }, { field: FOUND_LEVEL }], field: "level" },
+  ];
+}
+
 /** The fields are hidden from `SELECT *`. */
 export function plainFormat(options: PlainSpec): Format {
-  const { time = "iso", reach = 0, month, level, keepsHeader, hasRequests, needsTime, begins } = options;
+  const { time = "iso", reach = 0, month, keepsHeader, hasRequests, needsTime, begins } = options;
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   const { epochColumn } = options;
@@ -96,16 +115,9 @@ export function plainFormat(options: PlainSpec): Format {
     if (reach > 0)
       derivations.push({ kind: "pick", as: "time", sources: [{ field: UNIX }, { field: WRITTEN }], field: "time" });
   }
-  if (level !== undefined) {
-    derivations.push({
-      kind: "level-within",
-      from: "message",
-      search: level === "bare" ? level : "marked",
-      field: "level",
-    });
-  }
+  derivations.push(...levelDerivations(options));
   const names = [
-    ...derivations.map(({ field }) => field).filter((name) => ![EPOCH, UNIX, WRITTEN].includes(name)),
+    ...derivations.map(({ field }) => field).filter((name) => name === "time" || name === "level"),
     "message",
   ];
   if (keepsHeader === true) derivations.push({ kind: "copy", from: "message", field: WHOLE_MESSAGE });

@@ -59,7 +59,14 @@ export function recordFormat(spec: RecordSpec): Format {
   });
   const operation: RecordOperation =
     spec.kind === "csv"
-      ? { kind: "csv", delimiter: spec.delimiter ?? ",", header: spec.header ?? "", others: otherLines(spec), columns }
+      ? {
+          kind: "csv",
+          delimiter: spec.delimiter ?? ",",
+          header: spec.header ?? "",
+          others: otherLines(spec),
+          fewest: spec.fewest,
+          columns,
+        }
       : { kind: spec.kind, fields: kept };
   return {
     name: recordFormatString(spec),

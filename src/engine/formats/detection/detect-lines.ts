@@ -138,7 +138,10 @@ function bestCandidate(sample: SampleLines, depth: number): Fit | undefined {
   const plain = inferPlain(sample);
   const isMissed = (name: string): boolean =>
     (countWith(plain, name) - countWith(best.format, name)) * 2 > probes.length;
-  if (!loose.map(canonicalValue).some(isMissed)) return best;
+  const { base } = parseSpec(plain);
+  const searchesLevel = formatByName(best.format).derivations.some(({ kind }) => kind === "level-within");
+  const isLevelMisread = searchesLevel && base.kind === "plain" && base.options.levelPlace !== undefined;
+  if (!isLevelMisread && !loose.map(canonicalValue).some(isMissed)) return best;
   const strict = [...candidates(SCORED_PRIORITIES, sample, depth)].filter((format) => !formatByName(format).loose);
   return bestFit(strict, sample.sampled);
 }

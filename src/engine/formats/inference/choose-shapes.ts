@@ -90,6 +90,14 @@ export function shapesWith(headers: Shapes, lines: Lines): Shapes | undefined {
   return continuing.length > stray.length ? [...headers, ...literalShapes(stray)] : undefined;
 }
 
+/** Returns the shapes with which only a line with a time starts a record, or undefined if another program seems to write the others. */
+export function clockShapes(lines: Lines): Shapes | undefined {
+  const { continuing, stray, isInTrace } = looseLines(lines, [RULES.clock]);
+  if (continuing.length >= stray.length) return [RULES.clock, ...literalShapes(stray)];
+  const isShared = isInTrace || stray[0] === lines[0] || stray.some((line) => classifyLine(line).isLabeled);
+  return isShared ? undefined : [RULES.clock];
+}
+
 /** A word or a step of a script, as in `==> Launching`. The rest of a damaged record does not start like this. */
 const BANNER = /^(?!Caused by)(?:[A-Z][A-Za-z]+:? +\S|(?:[=-]*>|\+| \*) \S)/;
 

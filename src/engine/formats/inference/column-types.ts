@@ -109,3 +109,8 @@ export function typeOfValues(name: string, values: readonly string[]): GuessedTy
   for (const token of tokens) types.add(JSON.stringify([name]), token);
   return types.columns("logfmt", () => tokens)[0]?.type ?? "string";
 }
+
+/** Whether a column of a text format with these values is a numeric string. */
+export const areNumbers = (name: string, values: readonly string[]): boolean =>
+  values.some((value) => /\d/.test(value)) &&
+  ["i64", "f64", "numbers", "decimals"].includes(typeOfValues(name, values));

@@ -78,7 +78,7 @@ export function csvHead(lines: readonly Uint8Array[], delimiter: string): CsvHea
   const tokens = header === undefined ? undefined : csvTokens(header, delimiter);
   if (header === undefined || tokens === undefined) return undefined;
   const names = tokens.map(nameOf);
-  return { header, above: first.slice(0, at), names: withTrailingColumn(names, first.slice(at + 1), delimiter) };
+  return { header, above: first.slice(0, at), names: withoutTrailingName(names, first.slice(at + 1), delimiter) };
 }
 
 const nameOf = ({ kind, text }: RecordToken): string =>
@@ -127,11 +127,10 @@ function isTitle(line: string, delimiter: string, width: number): boolean {
   return width > 2 && filledCells(line, delimiter) * 2 <= width;
 }
 
-/** Adjusts the names if only the header, or only the records, end with a delimiter. */
-function withTrailingColumn(names: readonly string[], rows: readonly string[], delimiter: string): readonly string[] {
-  const width = typicalWidth(rows, delimiter);
-  if (width === names.length - 1 && names.at(-1) === "") return names.slice(0, -1);
-  if (width !== names.length + 1) return names;
-  const records = rows.map((row) => csvTokens(row, delimiter) ?? []).filter(({ length }) => length === width);
-  return records.every((tokens) => tokens.at(-1)?.kind === "nothing") ? [...names, ""] : names;
-}
+/** Removes the empty last name if only the header ends with a delimiter. */
+const withoutTrailingName = (
+  names: readonly string[],
+  rows: readonly string[],
+  delimiter: string,
+): readonly string[] =>
+  names.at(-1) === "" && typicalWidth(rows, delimiter) === names.length - 1 ? names.slice(0, -1) : names;

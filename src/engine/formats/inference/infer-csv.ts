@@ -10,6 +10,7 @@ import { joinLines, splitRecords } from "../parsing/split-records.js";
 import { ColumnTypes } from "./column-types.js";
 import { judgeFirstLine } from "./csv-first-line.js";
 import { type CsvHead, csvHead, singleColumnHead, tableDelimiters } from "./csv-head.js";
+import { type Widths, widthsOf } from "./csv-widths.js";
 import { inferRoles } from "./infer-roles.js";
 
 /** Makes names unique by appending a number to duplicates. */
@@ -35,12 +36,15 @@ const SINGLE_VALUE = /^\S+$/;
 /** A line that is clearly a header, even with no records to confirm it. */
 const PLAIN_NAMES = /^(?:"[^"]+"|[\p{L}_][\w.-]*)(?:[,;\t|](?:"[^"]+"|[\p{L}_][\w.-]*))+$/u;
 
+const MAX_UNNAMED_CELLS = 32;
+
 type Rows = readonly (readonly RecordToken[])[];
 
 /** The lines of a sample, divided by one delimiter. */
 interface Table extends CsvHead {
   readonly delimiter: string;
   readonly rows: Rows;
+  readonly fewest: number;
   /** The number of nonempty records below the header that are not rows. */
   readonly misfits: number;
 }
@@ -48,14 +52,17 @@ interface Table extends CsvHead {
 function tableOf(lines: readonly Uint8Array[], delimiter: string, head: CsvHead): Table {
   const { header, above, names } = head;
   const skipsBlanks = hasBlanks({ header, delimiter });
-  const records = recordTexts(lines.slice(above.length + 1), delimiter, names.length).filter(
-    (row) => row !== header && row !== "",
+  const anyWidth = { fewest: Math.min(2, names.length), most: names.length + MAX_UNNAMED_CELLS };
+  const records = recordTexts(lines.slice(above.length + 1), delimiter, anyWidth)
+    .filter((row) => row !== header && row !== "")
+    .map((row) => csvTokens(row, delimiter, skipsBlanks) ?? []);
+  const { fewest, most } = widthsOf(
+    names.length,
+    records.filter(({ length }) => length <= anyWidth.most),
   );
-  // A line is a row only if it has exactly as many values as the header.
-  const rows = records
-    .map((row) => csvTokens(row, delimiter, skipsBlanks) ?? [])
-    .filter(({ length }) => length === names.length);
-  return { ...head, delimiter, rows, misfits: records.length - rows.length };
+  const rows = records.filter(({ length }) => length >= fewest && length <= most);
+  const padded = Array.from({ length: most }, (_, index) => names[index] ?? "");
+  return { ...head, names: padded, delimiter, rows, fewest, misfits: records.length - rows.length };
 }
 
 const firstLineOf = ({ header, delimiter, rows }: Table): ReturnType<typeof judgeFirstLine> =>
@@ -143,7 +150,7 @@ function singleColumn(lines: readonly Uint8Array[]): RecordSpec | undefined {
 }
 
 /** Unnamed columns become `column0`, `column1` and so on, by position. Duplicate names get a numeric suffix. */
-function specOf({ header, above, names: written, delimiter, rows }: Table): RecordSpec {
+function specOf({ header, above, names: written, delimiter, rows, fewest }: Table): RecordSpec {
   const names = distinctNames(written.map((name, index) => (name === "" ? `column${index}` : name)));
   const keys = names.map((name) => JSON.stringify([Buffer.from(name).toString("latin1")]));
   const types = new ColumnTypes(names.length);
@@ -170,6 +177,7 @@ function specOf({ header, above, names: written, delimiter, rows }: Table): Reco
     delimiter,
     header: unicodeOf(header),
     columns,
+    ...(fewest < names.length && { fewest }),
     ...(roles && { roles }),
     ...(others.length === 0 ? {} : { above: others }),
   };
@@ -187,7 +195,7 @@ function rolesOfUnnamed(columns: readonly RecordColumn[], rows: Rows): Roles | u
 }
 
 /** Returns the records as Latin-1. A sample can have ten thousand short lines, so those without quotes are decoded at once. */
-function recordTexts(lines: readonly Uint8Array[], delimiter: string, columns: number): readonly string[] {
+function recordTexts(lines: readonly Uint8Array[], delimiter: string, { fewest, most }: Widths): readonly string[] {
   const [first, last] = [lines[0], lines.at(-1)];
   if (first === undefined || last === undefined) return [];
   const { buffer, byteOffset: start } = first;
@@ -199,9 +207,8 @@ function recordTexts(lines: readonly Uint8Array[], delimiter: string, columns: n
     if (!text.includes('"'))
       return lines.map(({ byteOffset, length }) => text.slice(byteOffset - start, byteOffset - start + length));
   }
-  return splitRecords({ csv: { delimiter: delimiter.charCodeAt(0), columns } }, joinLines(lines)).map(({ text }) =>
-    latin1Of(text),
-  );
+  const csv = { delimiter: delimiter.charCodeAt(0), fewest, columns: most };
+  return splitRecords({ csv }, joinLines(lines)).map(({ text }) => latin1Of(text));
 }
 
 const UPPERCASE_LEVEL = levelPattern("trace", "fatal", "notice", "warning");

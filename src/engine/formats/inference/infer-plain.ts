@@ -10,13 +10,14 @@ import { hasProse, isDeath, kindOf, startsRecord } from "../lines/line-kinds.js"
 import { ANY_LINE, RULES } from "../lines/record-shapes.js";
 import { isIndented, spread } from "../lines/sample-lines.js";
 import type { PlainSpec } from "../model/format-spec.js";
-import { levelPattern } from "../model/levels.js";
+import { levelOfText, levelPattern } from "../model/levels.js";
 import type { SampleLines } from "../model/traits.js";
 import { hasLevel, levelIn } from "../parsing/find-level.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
-import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
+import { clockShapes, shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 import { datedBlocks, labeledBlocks } from "./dated-blocks.js";
 import { epochColumnOf, epochOfYearless } from "./epoch-column.js";
+import { levelPlaceOf, textAt } from "./level-place.js";
 import { markedRecords } from "./marked-records.js";
 
 /** A time must start within this many bytes. */
@@ -77,6 +78,16 @@ function inferBlocks({ head, referenceMs }: SampleLines, areMostTimed: boolean):
 
 export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
 
+/** Matches only lines that start a record by `RULES.clock`. */
+const HEADER_CLOCK = /^(?!\s)[^']{0,100}\d:\d\d:\d\d/;
+const QUOTED_CLOCK = /^(?!\s).*'[^']*\d:\d\d/;
+
+/** Whether all headers have a time of day, apart from a few lines that only quote one. */
+function haveClocks(headers: readonly string[]): boolean {
+  const others = headers.filter((text) => !HEADER_CLOCK.test(text));
+  return others.length * 2 < headers.length && others.every((text) => QUOTED_CLOCK.test(text));
+}
+
 const RAILS_EXCEPTION = /^[A-Z]\w+::[\w:]+ \(\S/;
 
 function inferStartShapes({ head, sampled }: SampleLines, { time, level }: PlainSpec): readonly string[] | undefined {
@@ -92,6 +103,8 @@ function inferStartShapes({ head, sampled }: SampleLines, { time, level }: Plain
   // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
   const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
   const headers = hasRecords ? starts.filter(isRecord) : [];
+  const ofClocks = time !== undefined && haveClocks(headers) ? clockShapes(sampled) : undefined;
+  if (ofClocks !== undefined) return ofClocks;
   const startShapes = [
     ...(headerShapes(headers, sampled) ?? (isAfterHeader ? textShapes(sampled) : tracesAsRecords(sampled))),
     ...new Set(headers.flatMap((text) => INDENTED_YEAR.exec(text)?.[0].replace(/\d/g, "d") ?? [])),
@@ -149,10 +162,17 @@ export const requestsOf = (lines: readonly string[]): Pick<PlainSpec, "hasReques
   ...(lines.some((line) => HAS_RAILS_STATUS.test(line)) && { hasRequests: "rails" }),
 });
 
-const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
-  ...levelNameOf(lines, hasTime),
-  ...requestsOf(lines),
-});
+/** A place is slower than the search, so the format has one only if the search gives a line another level. */
+function levelOf(lines: readonly string[], hasTime: boolean): PlainSpec {
+  const { level } = levelNameOf(lines, hasTime);
+  const levelPlace = levelPlaceOf(lines);
+  const isMisread = (line: string): boolean => {
+    const placed = levelPlace && levelOfText(textAt(line, levelPlace), "names");
+    return Boolean(placed) && placed !== levelOfText(levelIn(line, level === "bare") ?? "", "names");
+  };
+  const spec = levelPlace && lines.some(isMisread) ? { level: "marked" as const, levelPlace } : level && { level };
+  return { ...spec, ...requestsOf(lines) };
+}
 
 const LEADING_LEVEL = new RegExp(String.raw`^\[${levelPattern("warn", "fatal", "warning")}\] `, "i");
 

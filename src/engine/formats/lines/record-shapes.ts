@@ -45,6 +45,7 @@ export const COMMON_SHAPES: readonly string[] = [
  * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
  * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
  * - `only`: the starts of records in other formats do not count, because records have such lines after their marker.
+ * - `clock`: an unindented line starts a record if its header has a time of day.
  *
  * Only a scan adds the others; see definitions/adaptive-formats.ts.
  * - `crashes`: the lines of a crash are never divided. See assembly/crashes/find-crashes.ts.
@@ -62,6 +63,7 @@ export const RULES = {
   lines: "<lines>",
   messages: "<messages>",
   padded: "<padded>",
+  clock: "<clock>",
 } as const;
 
 const RULE_NAMES: ReadonlySet<string> = new Set(Object.values(RULES));

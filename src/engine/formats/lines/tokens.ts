@@ -9,6 +9,8 @@ const TOKEN_KINDS = [undefined, "text", "escaped", "bare", "truth", "nothing", "
 /** `bare` is a number, or a value in a syntax that does not distinguish numbers from strings. */
 export type TokenKind = NonNullable<(typeof TOKEN_KINDS)[number]>;
 
+export const codeOfKind = (kind: TokenKind): number => TOKEN_KINDS.indexOf(kind);
+
 export interface RecordToken {
   readonly kind: TokenKind;
   /** The raw text as Latin-1, without quotes. */
@@ -114,8 +116,16 @@ export const MAX_CSV_RECORD_BYTES = 64 * 1024;
  * Returns the length of the first CSV record of a text without its newline, or 0 if it has the wrong number of columns. With
  * `isWhole`, the end of the text also ends the record.
  */
-export const csvRecordLength = (text: Uint8Array, delimiter: number, columns: number, isWhole: boolean): number =>
-  withText(text, 0, ({ call }, start, end) => call.csvRecordLength(start, end, delimiter, columns, Number(isWhole)));
+export const csvRecordLength = (
+  text: Uint8Array,
+  delimiter: number,
+  fewest: number,
+  columns: number,
+  isWhole: boolean,
+): number =>
+  withText(text, 0, ({ call }, start, end) =>
+    call.csvRecordLength(start, end, delimiter, fewest, columns, Number(isWhole)),
+  );
 
 /** Returns the text of a token without its escapes, which follow the rules of JSON unless `isCsv` is set. */
 export function textOfToken({ kind, text }: RecordToken, isCsv: boolean): string {

@@ -104,6 +104,8 @@ export interface PlainSpec {
   readonly month?: string;
   /** See `LevelSearch` in message-derivations.ts. */
   readonly level?: "marked" | "bare";
+  /** A level name there takes precedence over one that the search finds. */
+  readonly levelPlace?: LevelPlace;
   /** The lines have a time of day that cannot be `_time`, so their header stays in `_message`. */
   readonly keepsHeader?: boolean;
   /** Some lines have a request line and a status, which then determines `_level`. */
@@ -113,6 +115,10 @@ export interface PlainSpec {
   /** The `startShapes` of the format. */
   readonly begins?: readonly string[];
 }
+
+/** The indexes of a word in a line, and of a run of letters, digits and `_` in that word. */
+export type LevelPlace = readonly [word: number, part: number];
+export const WORD_SEPARATORS = " \t|;,";
 
 /** Units per second. */
 export const TIME_UNITS = { s: 1, ms: 1000, us: 1_000_000 } as const;

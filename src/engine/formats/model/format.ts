@@ -90,6 +90,8 @@ export type RecordOperation =
       readonly delimiter: string;
       readonly header: string;
       readonly others?: readonly string[];
+      /** Set if a row may lack its last values. */
+      readonly fewest?: number | undefined;
       readonly roles?: Roles;
       readonly columns: readonly (RecordField | null)[];
     };

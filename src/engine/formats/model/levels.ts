@@ -42,7 +42,7 @@ const NAMES: Readonly<Record<Level, string>> = {
   debug: "debug | dbg dbug debu debg | fine | timing d",
   trace: "trace | trc trce trac finest finer verbose vrb | verb | silly t v",
   fatal:
-    "fatal critical | ftl fata fatl crit criti crt alrt emer emerg emergency emgc panic pani pnc dpanic | alert | f c",
+    "fatal critical | ftl fata fatl crit criti crt alrt emer emerg emergency emgc panic pani pnc dpanic | alert | fault f c",
 };
 
 const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];

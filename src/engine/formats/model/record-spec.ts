@@ -26,28 +26,40 @@ export interface RecordSpec {
   readonly header?: string;
   /** The CSV lines before the header. */
   readonly above?: readonly string[];
+  /** The fewest cells of a CSV row, if it may lack the last columns. */
+  readonly fewest?: number;
 }
 
 /** Returns the canonical format string. */
-export function recordFormatString({ kind, columns, roles = {}, delimiter, header, above }: RecordSpec): string {
+export function recordFormatString({
+  kind,
+  columns,
+  roles = {},
+  delimiter,
+  header,
+  above,
+  fewest,
+}: RecordSpec): string {
   const listed = [
     ...columns.map(({ path, type, sampled }) => [...path, sampled === undefined ? type : `${type}<${sampled}`]),
     ...Object.entries(roles).map(([role, key]) => [key, `_${role}`]),
   ];
-  return `${kind}:${canonicalJson(kind === "csv" ? { above, columns: listed, delimiter, header } : listed)}`;
+  return `${kind}:${canonicalJson(kind === "csv" ? { above, columns: listed, delimiter, fewest, header } : listed)}`;
 }
 
 /** Parses the JSON after the colon of such a format string. Throws a SyntaxError that names the invalid part. */
 export function parseRecordSpec(kind: RecordKind, json: string): RecordSpec {
   const parsed: unknown = JSON.parse(json);
   if (kind !== "csv") return { kind, ...keyedColumnsOf(parsed) };
-  const { columns, delimiter, header, above } = parsed as Readonly<Record<string, unknown>>;
+  const { columns, delimiter, header, above, fewest } = parsed as Readonly<Record<string, unknown>>;
   if (typeof delimiter !== "string" || !/^[^"A-Za-z0-9\u0080-\uffff]$/.test(delimiter))
     throw new SyntaxError("its delimiter");
   if (typeof header !== "string") throw new SyntaxError("its header");
-  if (above === undefined) return { kind, ...keyedColumnsOf(columns), delimiter, header };
+  if (fewest !== undefined && !Number.isInteger(fewest)) throw new SyntaxError("its number of cells");
+  const table = { kind, ...keyedColumnsOf(columns), delimiter, header, ...(typeof fewest === "number" && { fewest }) };
+  if (above === undefined) return table;
   if (!Array.isArray(above) || !above.every(isText)) throw new SyntaxError("the lines above its header");
-  return { kind, ...keyedColumnsOf(columns), delimiter, header, above };
+  return { ...table, above };
 }
 
 const isText = (value: unknown): value is string => typeof value === "string";

@@ -152,11 +152,12 @@ function parsePlain(json: string): PlainSpec {
   const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
   try {
     const options = JSON.parse(json);
-    const { time = "iso", reach = 0, month = "", begins = [], epochColumn = "|" } = options;
+    const { time = "iso", reach = 0, month = "", begins = [], epochColumn = "|", levelPlace = [0, 0] } = options;
     const isValid =
       /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
     const isColumn = typeof epochColumn === "string" && /^[|,;\t ]{1,16}$/.test(epochColumn);
-    if (isValid && isColumn && begins.every(isShape)) return options;
+    const isPlace = /^\[\d\d?,\d\d?\]$/.test(JSON.stringify(levelPlace));
+    if (isValid && isColumn && isPlace && begins.every(isShape)) return options;
   } catch {
     // Reported below.
   }

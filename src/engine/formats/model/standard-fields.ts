@@ -39,3 +39,7 @@ export const STANDARD_FIELDS: Readonly<Record<string, readonly [ValueType, strin
   pod: ["string", "the Kubernetes pod"],
   container: ["string", "the container within its pod"],
 };
+
+/** Whether only the values show if a column of a text format has numbers. The other standard fields have known types. */
+export const mayBeNumeric = (name: string): boolean =>
+  name === "pid" || name === "thread" || !(name.startsWith("_") || Object.hasOwn(STANDARD_FIELDS, name));

@@ -30,6 +30,23 @@ export function fieldExamples(format: Format, lines: readonly Uint8Array[]): rea
   return fields.map((field) => ({ ...field, type: columnType(field), example: examples.get(field.name) ?? null }));
 }
 
+/** Returns the values of some string fields in the records of a sample, without NULLs. */
+export function textsOfFields(
+  format: Format,
+  lines: readonly Uint8Array[],
+  names: readonly string[],
+): ReadonlyMap<string, readonly string[]> {
+  const texts = new Map(names.map((name): [string, string[]] => [name, []]));
+  const wanted = new Set(names);
+  for (const record of names.length === 0 ? [] : recordsOfLines(format, lines)) {
+    const row = readRecord(format, record, wanted);
+    for (const [name, value] of typeof row === "string" ? [] : row.values) {
+      if (value !== null) texts.get(name)?.push(String(shownValue(value)));
+    }
+  }
+  return texts;
+}
+
 function columnType({ name, type }: FieldSpec): ResultColumn["type"] {
   assert(type !== "interval", `the field ${name} is not an interval`);
   return type;

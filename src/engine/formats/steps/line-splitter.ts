@@ -33,11 +33,17 @@ export interface RowKind {
   /** Set for XML. It overrides the other rules. */
   readonly elements?: ElementRule | undefined;
   /** Set for CSV, whose values may contain line breaks. */
-  readonly csv?: { readonly delimiter: number; readonly columns: number } | undefined;
+  readonly csv?: { readonly delimiter: number; readonly fewest: number; readonly columns: number } | undefined;
 }
 
 export const csvRuleOf = ({ required: [start] }: Format): RowKind["csv"] =>
-  start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
+  start?.kind === "csv"
+    ? {
+        delimiter: start.delimiter.charCodeAt(0),
+        fewest: start.fewest ?? start.columns.length,
+        columns: start.columns.length,
+      }
+    : undefined;
 
 /** The position of a batch's lines within the range, as addresses. */
 export interface SplitLines {
@@ -353,7 +359,8 @@ export class LineSplitter {
     const { call } = this.#kernels;
     const buffers = [this.#split, this.#lines, this.#records] as const;
     let rows: number;
-    if (csv !== undefined) rows = call.splitCsv(...buffers, batchRows, BATCH_TEXT_BYTES, csv.delimiter, csv.columns);
+    if (csv !== undefined)
+      rows = call.splitCsv(...buffers, batchRows, BATCH_TEXT_BYTES, csv.delimiter, csv.fewest, csv.columns);
     else if (records !== undefined) rows = call.splitRecords(...buffers, batchRows, BATCH_TEXT_BYTES, records.shapes);
     else if (needle === undefined) return call.splitLines(this.#split, this.#lines, batchRows, BATCH_TEXT_BYTES);
     else return call.prefilterLines(this.#split, this.#lines, batchRows, BATCH_TEXT_BYTES, needle);

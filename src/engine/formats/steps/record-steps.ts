@@ -100,7 +100,7 @@ function recordKernel(
     const { length } = operation.columns;
     return (rows) => {
       for (const text of others) call.ignoreMatchingLines(batch.lines, rows, text, context.ignored);
-      return call.takeCsv(batch.lines, rows, delimiter, length, slotOfColumn, program);
+      return call.takeCsv(batch.lines, rows, delimiter, operation.fewest ?? length, length, slotOfColumn, program);
     };
   }
   const take = operation.kind === "json" ? call.takeJson : call.takeLogfmt;

@@ -11,6 +11,11 @@ const COMPOUND = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h|d))+$/;
 const PART = /(\d+(?:\.\d+)?)([a-z\u00b5\u03bc]+)/g;
 const WITH_UNIT = /^(-?\d+(?:\.\d+)?) ?([A-Za-z]+)$/;
 
+/** A number whose commas can only separate thousands: `1,200.75` and `1,200,098`, but not `1,200`. */
+const GROUPED = /^-?[1-9]\d{0,2}(?:,\d{3})+(?:,\d{3}(?![\d,])|\.\d)/;
+
+const withoutSeparators = (text: string): string => text.replace(GROUPED, (number) => number.replaceAll(",", ""));
+
 /** A unit is a fraction, so that a number is rounded only once. */
 type Unit = readonly [multiplier: number, divisor: number];
 
@@ -59,7 +64,7 @@ function secondsOf(text: string): number | null {
 }
 
 /** Whether a text is a duration or a size. */
-export const hasUnit = (text: string): boolean => (secondsOf(text) ?? bytesOf(text)) !== null;
+const hasUnit = (text: string): boolean => (secondsOf(text) ?? bytesOf(text)) !== null;
 
 /** Like {@link hasUnit}, except for texts that are as likely to be labels, such as the seat `12B`, `5G` and `3d`. */
 export const hasClearUnit = (text: string): boolean => hasUnit(text) && !/^\d+[bBKMGTd]$/.test(text);
@@ -75,7 +80,7 @@ export function scaledMeasureOf(text: string): Measure | undefined {
 
 /** Parses a number, duration or size, ignoring surrounding whitespace. Returns null for anything else. */
 export function quantityOf(input: string): number | null {
-  const text = input.trim();
+  const text = withoutSeparators(input.trim());
   const number = NUMBER.test(text) ? Number(text) : (secondsOf(text) ?? bytesOf(text));
   return number !== null && Number.isFinite(number) ? number : null;
 }

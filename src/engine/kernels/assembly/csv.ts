@@ -12,13 +12,14 @@ const FAILED: u32 = 0xffffffff;
 const SKIP_SPACES: u32 = 0x100;
 
 /**
- * Parses each line into exactly `columns` values. `slots` holds each column's slot, or NONE. A line fails if a quote is
+ * Parses each line into `fewest` to `columns` values. `slots` holds each column's slot, or NONE. A line fails if a quote is
  * unclosed or a closing quote is followed by text.
  */
 export function takeCsv(
   lines: usize,
   rows: u32,
   delimiter: u32,
+  fewest: u32,
   columns: u32,
   slots: usize,
   program: RecordProgram,
@@ -30,7 +31,7 @@ export function takeCsv(
     clearRow(program, row);
     if (start == FAILED) continue;
     const end = load<u32>(line, 4);
-    if (parseValues(start, end, delimiter, columns, slots, program, row, false)) {
+    if (parseValues(start, end, delimiter, fewest, columns, slots, program, row, false)) {
       store<u32>(line, end);
     } else {
       store<u32>(line, FAILED);
@@ -42,7 +43,7 @@ export function takeCsv(
 
 /** Lists the values of one line, whatever their number. See token-list.ts. */
 export function listCsvTokens(start: usize, end: usize, delimiter: u32, out: usize, capacity: u32): i32 {
-  return endList(parseValues(start, end, delimiter, u32.MAX_VALUE, 0, beginList(out, capacity), 0, true));
+  return endList(parseValues(start, end, delimiter, 1, u32.MAX_VALUE, 0, beginList(out, capacity), 0, true));
 }
 
 /** It is inlined, so that a scan does not test `isListing`. */
@@ -51,6 +52,7 @@ function parseValues(
   start: usize,
   end: usize,
   delimiter: u32,
+  fewest: u32,
   columns: u32,
   slots: usize,
   program: RecordProgram,
@@ -81,9 +83,8 @@ function parseValues(
       setSlot(program, slot, row, at == value ? NULL_VALUE : BARE, value, at);
     }
     if (isListing) listValue(at, at);
-    if (isListing && at == end) return true;
-    if (column + 1 == columns) return at == end;
-    if (at >= end || load<u8>(at) != u8(delimiter)) return false;
+    if (at == end) return column + 1 >= fewest;
+    if (load<u8>(at) != u8(delimiter)) return false;
     at++;
     if ((delimiter & SKIP_SPACES) != 0) while (at < end && load<u8>(at) == 0x20) at++;
   }

@@ -239,8 +239,8 @@ function scanLabel(key: usize, keyEnd: usize): void {
   if (!isName(nameStart, key, keyEnd)) return;
   let value = keyEnd + 2;
   while (readsClauses && byteAt(value) == SPACE) value++;
-  if (byteAt(value) == QUOTE) {
-    keep(ESCAPED, value + 1, closingQuote(value));
+  if (byteAt(value) == QUOTE || byteAt(value) == APOSTROPHE) {
+    scanQuoted(value, true);
   } else if (readsClauses) {
     keepLabeledValue(key, keyEnd, value);
     isFirm = precedesStatement(value);
@@ -252,21 +252,25 @@ function scanLabel(key: usize, keyEnd: usize): void {
   isLabel = !followsComma && foundKind != ABSENT;
 }
 
+/** Returns the address after a value in quotes or apostrophes. An apostrophe inside a word, as in `'can't'`, closes nothing. */
+function scanQuoted(open: usize, isWanted: bool): usize {
+  if (byteAt(open) == QUOTE) {
+    const close = closingQuote(open);
+    if (isWanted) keep(ESCAPED, open + 1, close);
+    return close + 1;
+  }
+  let end = open + 1;
+  while (end < textEnd && byteAt(end) != NEWLINE && !(byteAt(end) == APOSTROPHE && !isWordByte(byteAt(end + 1)))) end++;
+  if (isWanted) keep(TEXT, open + 1, end);
+  return byteAt(end) == APOSTROPHE ? end + 1 : end;
+}
+
 function scanPair(key: usize, keyEnd: usize, value: usize): usize {
   const isWanted = isName(nameStart, key, keyEnd);
   const first = byteAt(value);
   let end = value + 1;
   pairs++;
-  if (first == QUOTE) {
-    end = closingQuote(value);
-    if (isWanted) keep(ESCAPED, value + 1, end);
-    return end + 1;
-  }
-  if (first == APOSTROPHE) {
-    while (end < textEnd && byteAt(end) != NEWLINE && !(byteAt(end) == APOSTROPHE && !isWordByte(byteAt(end + 1)))) end++;
-    if (isWanted) keep(TEXT, value + 1, end);
-    return byteAt(end) == APOSTROPHE ? end + 1 : end;
-  }
+  if (first == QUOTE || first == APOSTROPHE) return scanQuoted(value, isWanted);
   if (first == 0x3c && byteAt(value + 1) == NEWLINE) {
     while (end < textEnd && !(byteAt(end) == NEWLINE && byteAt(end + 1) == SPACE && byteAt(end + 2) == 0x3e)) end++;
     if (isWanted) keep(TEXT, skipWhitespace(value + 1), end);

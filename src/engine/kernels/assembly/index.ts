@@ -119,7 +119,7 @@ export * from "./strings";
 export * from "./substrings";
 export { findTimes, takeHasRepeatedTime, useLogZone } from "./time-layouts";
 export * from "./timestamps";
-export { firstRowOf, recordClasses, drainClasses } from "./token-classes";
+export { classOf, firstRowOf, recordClasses, drainClasses } from "./token-classes";
 export * from "./tokenizer";
 export { uncolorRecords, uncolorWrappedRecords } from "./uncolor-records";
 export { findExceptions, listPossibleTraces } from "./traces/root-cause";

@@ -138,7 +138,7 @@ function endOfClause(start: usize, isSql: bool): usize {
   for (; isInLine(at) && (fallback == 0 || at - fallback <= MAX_LOOKAHEAD); at++) {
     const byte = byteAt(at);
     if (isWordByte(byte)) continue;
-    if (byte == APOSTROPHE && (isSql || at == start || (isQuoted && !isWordByte(byteAt(at + 1))))) isQuoted = !isQuoted;
+    if (byte == APOSTROPHE && isSql) isQuoted = !isQuoted;
     if (!isQuoted) depth += depthChange(at);
     if (depth < 0) break;
     const isOutside = depth == 0 && !isQuoted;
@@ -188,11 +188,7 @@ function endOfValue(key: usize, keyEnd: usize, value: usize): usize {
   return endOfClause(value, isLetterAt(value) && isWord(key, keyEnd, "statement stmt query sql ") && startsWithVerb(value, SQL_VERBS));
 }
 
-/** Keeps the value at `start` of the label from `key` to `keyEnd`, without enclosing apostrophes. */
+/** Keeps the unquoted value at `start` of the label from `key` to `keyEnd`. */
 export function keepLabeledValue(key: usize, keyEnd: usize, start: usize): void {
-  const end = trimEnd(start, endOfValue(key, keyEnd, start));
-  let close = start + 1;
-  if (byteAt(start) == APOSTROPHE) while (close < end && byteAt(close) != APOSTROPHE) close++;
-  const quote = usize(byteAt(start) == APOSTROPHE && close == end - 1);
-  keep(TEXT, start + quote, end - quote);
+  keep(TEXT, start, trimEnd(start, endOfValue(key, keyEnd, start)));
 }

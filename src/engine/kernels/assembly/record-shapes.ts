@@ -29,6 +29,7 @@ export const CRASH_STARTS: u32 = 16;
 export const LINES_BEGIN: u32 = 32;
 export const MESSAGES: u32 = 64;
 export const PADDED: u32 = 128;
+const CLOCKS_BEGIN: u32 = 256;
 
 /** The lists of shapes. Keep in sync with formats/lines/record-rule.ts. */
 export const OPENERS: u32 = 1;
@@ -41,6 +42,8 @@ const SHAPES_AT: usize = TRACE_RANGES_AT + 256 * 4;
 const SHAPE_BYTES: usize = 48;
 /** Only this many bytes of a line determine whether it starts a record. Keep in sync with formats/lines/record-shapes.ts. */
 export const START_BYTES: usize = 256;
+/** The first colon of a time of day must be within this many bytes. */
+const CLOCK_REACH: usize = 128;
 const UNCOLORED = memory.data(256 + 16);
 /** `Tracebac` as a little-endian word. */
 const TRACEBACK: u64 = 0x6361626563617254;
@@ -158,7 +161,18 @@ function startsTimestamp(start: usize, end: usize): bool {
   return isDigitAt(at + 1) && isDigitAt(at + 2) && load<u8>(at + 3) == 0x3a && isDigitAt(at + 4) && isDigitAt(at + 5);
 }
 
+/** Whether a time of day such as `9:15:30` precedes any apostrophe. After one, it is a value in a statement. */
+function hasClock(start: usize, end: usize): bool {
+  const limit = findByte(start, min(end, start + CLOCK_REACH), 0x27);
+  for (let at = findByte(start + 1, limit, 0x3a); at < limit && at + 6 <= end; at = findByte(at + 1, limit, 0x3a)) {
+    const hasMinutes = isDigitAt(at - 1) && isDigitAt(at + 1) && isDigitAt(at + 2);
+    if (hasMinutes && load<u8>(at, 3) == 0x3a && isDigitAt(at + 4) && isDigitAt(at + 5)) return true;
+  }
+  return false;
+}
+
 function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
+  if ((shapes.rules & CLOCKS_BEGIN) != 0 && hasClock(start, end) && !isException(start, end)) return true;
   if ((shapes.rules & TEXT_BEGINS) == 0 || start >= end || load<u8>(start) <= 0x20) return false;
   if (isException(start, end)) return (shapes.rules & EXCEPTIONS_BEGIN) != 0;
   return !isTraceLine(start, end, shapes);

@@ -1,6 +1,6 @@
 /**
  * Splits CSV text into records whose quoted values may contain line breaks. A line with an odd number of quotes is
- * tried as the start of a multiline record with exactly the expected number of columns. If that fails, the line stands
+ * tried as the start of a multiline record with an expected number of columns. If that fails, the line stands
  * alone.
  */
 
@@ -26,6 +26,7 @@ export function splitCsv(
   maxLines: u32,
   batchBytes: u32,
   delimiter: u32,
+  fewest: u32,
   columns: u32,
 ): u32 {
   const found = splitLines(split, lines, maxLines, batchBytes);
@@ -49,7 +50,7 @@ export function splitCsv(
     const budget = min(split.lookaheadBudget + (u32(end - start) << 2), MAX_LOOKAHEAD_BYTES);
     if (budget >= u32(MAX_RECORD_BYTES) && hasOddQuotes(start, end)) {
       const limit = min(start + MAX_RECORD_BYTES, textEnd);
-      const recordEnd = endOfRecord(start, limit, delimiter, columns, limit == textEnd, split.isLastText != 0);
+      const recordEnd = endOfRecord(start, limit, delimiter, fewest, columns, limit == textEnd, split.isLastText != 0);
       if (recordEnd == MORE_TEXT) {
         split.lineStart = start;
         split.searchFrom = start;
@@ -95,20 +96,21 @@ function hasOddQuotes(start: usize, end: usize): bool {
   return ((count + popcnt(i8x16.bitmask(i8x16.eq(v128.load(at), quote)) & within)) & 1) != 0;
 }
 
-/** Returns the length of the record at `start` without its newline, or 0 if no record of `columns` values starts there. */
-export function csvRecordLength(start: usize, end: usize, delimiter: u32, columns: u32, isLastText: bool): u32 {
-  const recordEnd = endOfRecord(start, end, delimiter, columns, isLastText, isLastText);
+/** Returns the length of the record at `start` without its newline, or 0 if no such record starts there. */
+export function csvRecordLength(start: usize, end: usize, delimiter: u32, fewest: u32, columns: u32, isLastText: bool): u32 {
+  const recordEnd = endOfRecord(start, end, delimiter, fewest, columns, isLastText, isLastText);
   return recordEnd == NONE ? 0 : u32(recordEnd - start);
 }
 
 /**
- * Returns the address of the newline or end of input that terminates a record of `columns` values. Returns NONE if
- * there is no such record, or MORE_TEXT if more input is needed to decide.
+ * Returns the address of the newline or end of input that terminates a record of `fewest` to `columns` values. Returns NONE
+ * if there is no such record, or MORE_TEXT if more input is needed to decide.
  */
 function endOfRecord(
   start: usize,
   limit: usize,
   delimiter: u32,
+  fewest: u32,
   columns: u32,
   isTextEnd: bool,
   isLastText: bool,
@@ -117,8 +119,9 @@ function endOfRecord(
   let at = start;
   for (let column: u32 = 0; column < columns; column++) {
     if (column > 0) {
-      if (at >= limit) return unknown;
-      if (load<u8>(at) != u8(delimiter)) return NONE;
+      const hasDelimiter = at < limit && load<u8>(at) == u8(delimiter);
+      if (!hasDelimiter && column >= fewest) break;
+      if (!hasDelimiter) return at >= limit ? unknown : NONE;
       at++;
     }
     if (at < limit && load<u8>(at) == 0x22) {

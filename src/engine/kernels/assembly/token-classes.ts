@@ -1,6 +1,6 @@
 /**
  * Classifies tokens that do not fit their column's inferred type. Each class is a bit, and the host uses the bits to
- * widen the type. `classOfToken` in formats/inference/token-classes.ts is the reference implementation.
+ * widen the type.
  */
 
 import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";
@@ -78,14 +78,14 @@ function mayBeCode(start: usize, length: usize): bool {
   return (u32(i8x16.bitmask(i8x16.eq(v128.load(start), v128.load(COMMAS)))) & ((1 << u32(length)) - 1)) != 0;
 }
 
-function classOf(kind: u32, start: usize, end: usize): u32 {
+export function classOf(kind: u32, start: usize, end: usize): u32 {
   if (kind == ABSENT || kind == NULL_VALUE) return 0;
   if (kind == BOOLEAN) return TRUE_OR_FALSE;
   if (kind == ESCAPED || kind == NESTED) return WORDS;
   if (parseDouble(start, end)) return classOfNumber(kind, start, end);
   if (isPlaceholder(start, end)) return PLACEHOLDER;
   if (kind == BARE && isBoolean(start, end)) return TRUE_OR_FALSE;
-  if (isDuration(start, end) || hasNamedUnit(start, end)) return QUANTITY;
+  if (isDuration(start, end) || hasNamedUnit(start, end) || isGrouped(start, end)) return QUANTITY;
   if (hasComma(start, end)) return COMMA;
   return parseTime(ISO, start, end, 0) != i64.MIN_VALUE && timeEnd == end ? TIME : WORDS;
 }
@@ -196,6 +196,19 @@ export function isListed(start: usize, end: usize, words: string, caseBit: i32):
     isEqual = true;
   }
   return false;
+}
+
+/** Whether commas can only separate the thousands of a number, as in `1,200,098` and `1,200.75ms`, but not in `1,200`. */
+function isGrouped(start: usize, end: usize): bool {
+  const digits = start + usize(load<u8>(start) == 0x2d);
+  let at = digits;
+  while (at < end && isDigit(at)) at++;
+  if (at == digits || at - digits > 3 || load<u8>(digits) == 0x30) return false;
+  let groups = 0;
+  for (; at + 4 <= end && load<u8>(at) == 0x2c && isDigit(at + 1) && isDigit(at + 2) && isDigit(at + 3); at += 4) groups++;
+  const hasPoint = at < end && load<u8>(at) == 0x2e;
+  if (groups + i32(hasPoint) < 2 || (at < end && isDigit(at))) return false;
+  return parseDouble(at - 3, end) || isDuration(at - 3, end) || hasNamedUnit(at - 3, end);
 }
 
 /** Whether a token is a number with a decimal comma, such as `1,5` or `1.234,50`. */

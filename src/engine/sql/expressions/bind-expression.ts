@@ -330,8 +330,12 @@ export class ExpressionBinder implements Binder {
       /\b(?:min|max|sum|avg|p\d+)\(\s*$/i.test(sql.slice(0, node.start));
     if (isQuoted && !isColumnPlace) return { hint: `; strings go in single quotes: '${node.name}'` };
     const isPlain = shown.length === COMMON_FIELDS.length && !qualifiers.has("unparsed");
-    const why = isPlain ? ": the lines have no known format; specify one with --format" : "";
-    return { hint: `; the columns are ${known.join(", ")}${why}` };
+    const remedy = isPlain
+      ? ": the lines have no known format; specify one with --format"
+      : shown.includes("message")
+        ? "; logmr detect also lists the fields inside the message, and regexp_extract(message, …) takes any part of it"
+        : "";
+    return { hint: `; the columns are ${known.join(", ")}${remedy}` };
   }
 
   #case(node: SyntaxNode<"case">, scope: Scope): Expression {

@@ -10,6 +10,10 @@ import { partsOf, type SyntaxPart } from "./walk.js";
 export interface QueryFacts {
   /** The column names that expressions refer to, in lowercase. */
   readonly columns: ReadonlySet<string>;
+  /** The same names as they are first written. */
+  readonly columnNames: readonly string[];
+  /** Those that it compares with a value, in lowercase. */
+  readonly comparedColumns: readonly string[];
   /** Whether any FROM clause is `records()`. */
   readonly readsRecords: boolean;
   /** Whether it has `AT TIME ZONE 'UTC' AT TIME ZONE …`, the idiom for a timestamp without a zone. */
@@ -37,15 +41,18 @@ const INEQUALITIES: ReadonlySet<string> = new Set(["<", "<=", ">", ">="]);
 export function queryFactsOf(sql: string): QueryFacts {
   const { query, logs, columnNames } = parseStatement(sql);
   const parts = partsOf([query]);
+  const comparedColumns = [...new Set(parts.flatMap(operandsOf).map(nameOf))].filter((name) => name !== "");
   return {
     columns: new Set(columnNames.map((name) => name.toLowerCase())),
+    columnNames: [...new Map(columnNames.toReversed().map((name) => [name.toLowerCase(), name])).values()],
+    comparedColumns,
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
     convertsFromUtc: parts.some(isConversionFromUtc),
     classDivisor: classDivisorsIn(parts)[0],
     bareUses: bareUsesIn(parts),
     subscripted: namesPassedTo(sql, ["list_extract"]).filter((name) => !parts.some((part) => hasAlias(part, name))),
     filtersByTime: parts.some(isTimeFilter),
-    filtersByLevel: parts.some(isLevelFilter),
+    filtersByLevel: comparedColumns.includes("_level"),
     ordersByTime: parts.some(isTimeOrder),
     takesExtremeOfTime: parts.some((part) => isExtremeOf(part, "time")),
   };
@@ -74,9 +81,8 @@ function isTimeFilter(part: SyntaxPart): boolean {
   return [part.left, part.right].some((side) => TIME_COLUMN.test(nameOf(side)));
 }
 
-const isLevelFilter = (part: SyntaxPart): boolean =>
-  (part.kind === "in" && nameOf(part.operand) === "_level") ||
-  (part.kind === "binary" && [part.left, part.right].some((side) => nameOf(side) === "_level"));
+const operandsOf = (part: SyntaxPart): readonly SyntaxExpression[] =>
+  part.kind === "in" ? [part.operand] : part.kind === "binary" ? [part.left, part.right] : [];
 
 function isTimeOrder(part: SyntaxPart): boolean {
   if (sortKeysOf(part).some(({ expression }) => nameOf(expression) === "_time")) return true;

@@ -252,6 +252,7 @@ export const ANY_TIMED: Format = messageLog({
   rejections: { message: new RegExp(String.raw`${MERIDIEM.source}|^:\d{3}`, "i") },
   isGeneral: true,
   priority: "fallback",
+  loose: ["_level"],
   matchesProse: true,
   refine: (lines) => {
     if (isSyslogWithoutColons(lines)) return SYSLOG_ISO.name;

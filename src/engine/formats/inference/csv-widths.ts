@@ -1,0 +1,50 @@
+/**
+ * Decides how many cells a row of CSV may have. A header names the leading cells: Event Viewer names five and writes six, and some
+ * programs omit the empty cells at the end of a row.
+ */
+
+import { groupsOf } from "../../../base/group-by.js";
+import type { RecordToken } from "../lines/tokens.js";
+
+type Row = readonly RecordToken[];
+
+export interface Widths {
+  readonly fewest: number;
+  readonly most: number;
+}
+
+/** A single row of another width is more likely damaged. */
+const MIN_ROWS = 2;
+const EXAMINED_ROWS = 200;
+
+const cellsAt = (rows: readonly Row[], column: number): readonly string[] =>
+  rows.slice(0, EXAMINED_ROWS).flatMap((row) => row[column]?.text || []);
+
+const areNumeric = (cells: readonly string[]): boolean => cells.every((text) => /^ *-?\d/.test(text));
+
+const hasSpacedCell = (row: Row): boolean => row.some(({ text }) => text.startsWith(" "));
+
+/**
+ * Whether rows have their numbers and dates in the columns in which the usual rows have them. An unquoted delimiter inside a value
+ * shifts the later cells, and in a sentence a space follows it. A delimiter at the end of every row needs no such evidence.
+ */
+function areAligned(rows: readonly Row[], usual: readonly Row[], names: number): boolean {
+  if (rows.some(hasSpacedCell) && !usual.some(hasSpacedCell)) return false;
+  if (rows === usual && rows.every((row) => row.length === names + 1 && row.at(-1)?.kind === "nothing")) return true;
+  const named = Array.from({ length: Math.min(names, rows[0]?.length ?? 0) }, (_, column) => column);
+  const numeric = named.filter((column) => cellsAt(usual, column).length > 0 && areNumeric(cellsAt(usual, column)));
+  return numeric.length > 0 && numeric.every((column) => areNumeric(cellsAt(rows, column)));
+}
+
+/** `names` is the number of cells in the header, and `records` are the cells of the records below it. */
+export function widthsOf(names: number, records: readonly Row[]): Widths {
+  const groups = groupsOf(
+    records.filter(({ length }) => length > 1),
+    ({ length }) => length,
+  ).sort((left, right) => right.length - left.length);
+  const [usual = []] = groups;
+  const isCommon = (rows: readonly Row[]): boolean => rows.length >= Math.min(MIN_ROWS, records.length);
+  const others = names === 1 ? [] : groups.filter((rows) => isCommon(rows) && areAligned(rows, usual, names));
+  const widths = [names, ...others.map(([row = []]) => row.length)];
+  return { fewest: Math.min(...widths), most: Math.max(...widths) };
+}

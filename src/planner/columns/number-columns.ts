@@ -1,0 +1,76 @@
+/**
+ * Types a column of a text format from its values, as a sample types the keys of JSON. Such a column is a string, unless its name
+ * is a standard one. If a query would treat numbers differently, as `max(field5)` does, a probe reads the first values.
+ */
+
+import { canonicalJson } from "../../base/canonical-json.js";
+import { sqlName } from "../../base/sql-text.js";
+import { areNumbers, COMMON_FIELDS, isInferred, isOptionalColumn, mayBeNumeric } from "../../engine/front/formats.js";
+import { columnNamesOf, compileQuery, type FieldName, QueryError } from "../../engine/front/sql.js";
+import type { QueryPlan } from "../../engine/plan.js";
+import { fieldsOfFormats } from "../../sources/model/format-fields.js";
+import { queriesOf } from "./computed-fields.js";
+import { type Lookup, probeId, probeRows } from "./probe-results.js";
+import { distinctFormats, type QueryState } from "./query-state.js";
+import type { ColumnSearch } from "./unknown-columns.js";
+
+const SAMPLED_VALUES = 200;
+
+const isUntyped = ({ name, type, holds, definition }: FieldName): boolean =>
+  type === "string" && holds === undefined && definition === undefined && mayBeNumeric(name) && !isOptionalColumn(name);
+
+function hasNumbers(lookup: Lookup): boolean {
+  const values = Array.from(probeRows(lookup, "numbers") ?? [], ([value]) => String(value));
+  return areNumbers(lookup.name, values);
+}
+
+/** Marks the columns in which a probe has found numbers. They keep their text. */
+export function withNumberColumns(
+  state: QueryState,
+  from: string | null,
+  fields: readonly FieldName[],
+): readonly FieldName[] {
+  if (state.results.size === 0) return fields;
+  return fields.map((field) =>
+    isUntyped(field) && hasNumbers({ state, from, name: field.name }) ? { ...field, holds: "numbers" } : field,
+  );
+}
+
+/** Returns the untyped columns of text formats that the query names, and that no probe has read. */
+function unreadColumns(state: QueryState): readonly Lookup[] {
+  const names = queriesOf(state.request).flatMap(columnNamesOf);
+  const named = new Set(names.map((name) => name.toLowerCase()).filter(mayBeNumeric));
+  if (named.size === 0) return [];
+  return [...(state.filesByFrom?.keys() ?? [null])].flatMap((from) =>
+    fieldsOfFormats(distinctFormats(state, from).filter((format) => !isInferred(format)))
+      .filter((field) => named.has(field.name.toLowerCase()) && isUntyped(field))
+      .map(({ name }): Lookup => ({ state, from, name }))
+      .filter((lookup) => probeRows(lookup, "numbers") === undefined),
+  );
+}
+
+/** Returns what a query computes, or undefined if it has an error. The marks of its columns are left out. */
+function meaningOf(compile: () => QueryPlan): string | undefined {
+  try {
+    return canonicalJson(compile()).replaceAll('"holds":"numbers",', "");
+  } catch (error) {
+    if (error instanceof QueryError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the probe of a column that would change the query if it had numbers. */
+export function numberSearch(state: QueryState, compile: (state: QueryState) => QueryPlan): ColumnSearch | undefined {
+  const unread = unreadColumns(state);
+  if (unread.length === 0) return undefined;
+  const ofText = meaningOf(() => compile(state));
+  const lookup = unread.find((one) => {
+    const results = new Map(state.results).set(probeId(one, "numbers"), { rows: [["1"]] });
+    return meaningOf(() => compile({ ...state, results })) !== ofText;
+  });
+  if (lookup === undefined) return undefined;
+  const { name, from } = lookup;
+  const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${sqlName(name)} IS NOT NULL LIMIT ${SAMPLED_VALUES}`;
+  const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, { name, type: "string" }] });
+  return { plan: { ...plan, from, part: probeId(lookup, "numbers") }, name, learn: undefined };
+}
