@@ -246,6 +246,7 @@ export interface KernelExports {
   findUnread(column: number, isLevel: number, spans: number, live: number, rows: number): number;
   findUnreadEnd(ends: number, region: number, regionBytes: number, spans: number, live: number, rows: number): number;
   findLocalTime(time: number, kinds: number, spans: number, live: number, from: number, rows: number): number;
+  isHeader(start: number, end: number): number;
   findJoinedHeader(lines: number, records: number, rows: number): number;
   findTimeWithin(time: number, start: bigint, end: bigint, live: number, rows: number): number;
   findYearWrap(time: number, live: number, rows: number): number;

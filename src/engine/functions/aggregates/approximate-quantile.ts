@@ -18,8 +18,8 @@ const MIN_I64 = -(2n ** 63n);
 
 /** Returns the representative of a bin: its midpoint, as an integer for integer arguments. */
 export function middleOfBin(bin: bigint, type: ValueType): Value {
-  const first = doubleOfOrdered(bin << BIN_SHIFT);
-  const last = doubleOfOrdered(((bin + 1n) << BIN_SHIFT) - 1n);
+  const first = doubleOfOrdered(bin << BigInt(BIN_SHIFT));
+  const last = doubleOfOrdered(((bin + 1n) << BigInt(BIN_SHIFT)) - 1n);
   if (type === "i64") {
     if (!Number.isFinite(first) || !Number.isFinite(last)) throw invalidSideRow("bin", bin);
     return middleInteger(first, last);
