@@ -135,8 +135,11 @@ export function resumeAfter(state: QueryState, stage: Stage, result: LazyResultT
     const notes = Array.from(result.rows, search.explain);
     return { result: inMemory({ ...result, rows: notes.map(() => [""]) }), notes };
   }
+  const valuesOf = (): readonly string[] => Array.from(result.rows, ([value]) => String(value));
+  if (search?.summarize !== undefined)
+    return { result: inMemory({ ...result, rows: [[search.summarize(valuesOf())]] }) };
   if (search?.learn === undefined || result.rows.length === 0) return { result: inMemory(result) };
-  const values = Array.from(result.rows, ([value]) => String(value));
+  const values = valuesOf();
   const formats = search.learn(values);
   // The next search only needs to know that there was a match, and the record can be large.
   return formats.every((format, file) => format === state.formats[file])

@@ -46,7 +46,6 @@ export { LEVEL_SCALE, levelScaleDoubts } from "../formats/doubts/level-scale.js"
 export {
   DEFINABLE_COLUMNS,
   type DefinableColumn,
-  MISSED_COLUMN_BYTES,
   type MissedColumn,
   missedColumnDoubts,
   missedColumnsOf,
@@ -117,7 +116,7 @@ export {
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
 export { mayBeNumeric } from "../formats/model/standard-fields.js";
 export { synonymsOf } from "../formats/model/synonyms.js";
-export { type FieldExample, fieldExamples } from "../formats/parsing/field-examples.js";
+export { fieldExamples } from "../formats/parsing/field-examples.js";
 export { startOfOpenCrash } from "../formats/parsing/open-crash.js";
 export type { FieldValue } from "../formats/parsing/parse-line.js";
 export { runFieldProgram } from "../formats/parsing/parse-line.js";

@@ -93,7 +93,7 @@ export class CrashTimes {
 
   /** Call it after the rows are parsed. */
   fill(rows: number): void {
-    const { kernels, lines, records, live } = this.#batch;
+    const { kernels, lines, live } = this.#batch;
     const { call, memory } = kernels;
     const wordAt = (address: Address): number => memory.view.getUint32(address, true);
     const buffers = this.#columns.map(({ vector }) => ({
@@ -108,7 +108,7 @@ export class CrashTimes {
     this.#unparsed.restore(rows);
     const crashes = traces
       .rowsIn(rows)
-      .map((row) => ({ row, start: wordAt(lines + row * LINE_BYTES), end: wordAt(records + row * LINE_BYTES) }));
+      .map((row) => ({ row, start: wordAt(lines + row * LINE_BYTES), end: this.#endOf(row) }));
     parsed.restore(rows);
     const undated = crashes.filter(({ row }) => memory.bytes[live + row] !== 0 && memory.bytes[nulls + row] !== 0);
     this.undatedRows = undated.map(({ row }) => row);
@@ -137,6 +137,15 @@ export class CrashTimes {
     const micros = this.#search(line, known ? offset - known.offset : Number.POSITIVE_INFINITY) ?? known?.micros;
     this.#searched = { source, offset, micros };
     return micros;
+  }
+
+  /** Returns the end of a record in the log's text. That of a wrapped record is too early if other streams interrupt it. */
+  #endOf(row: number): Address {
+    const { kernels, lines, records, joinedRaws } = this.#batch;
+    const wordAt = (list: Address, index: number): number =>
+      kernels.memory.view.getUint32(list + row * LINE_BYTES + index * 4, true);
+    if (this.#format.joins === undefined) return wordAt(records, 0);
+    return wordAt(records, 1) > 1 ? wordAt(lines, 0) + wordAt(joinedRaws, 1) : wordAt(lines, 1);
   }
 
   #timeOf(start: Address, end: Address): bigint | undefined {

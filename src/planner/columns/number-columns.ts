@@ -3,7 +3,6 @@
  * is a standard one. If a query would treat numbers differently, as `max(field5)` does, a probe reads the first values.
  */
 
-import { canonicalJson } from "../../base/canonical-json.js";
 import { sqlName } from "../../base/sql-text.js";
 import { areNumbers, COMMON_FIELDS, isInferred, isOptionalColumn, mayBeNumeric } from "../../engine/front/formats.js";
 import { columnNamesOf, compileQuery, type FieldName, QueryError } from "../../engine/front/sql.js";
@@ -19,10 +18,10 @@ const SAMPLED_VALUES = 200;
 const isUntyped = ({ name, type, holds, definition }: FieldName): boolean =>
   type === "string" && holds === undefined && definition === undefined && mayBeNumeric(name) && !isOptionalColumn(name);
 
-function hasNumbers(lookup: Lookup): boolean {
-  const values = Array.from(probeRows(lookup, "numbers") ?? [], ([value]) => String(value));
-  return areNumbers(lookup.name, values);
-}
+/** The result of a probe that has found numbers. The values themselves must not reach a restricted node in the manifest. */
+const NUMBERS = "numbers";
+
+const hasNumbers = (lookup: Lookup): boolean => [...(probeRows(lookup, "numbers") ?? [])][0]?.[0] === NUMBERS;
 
 /** Marks the columns in which a probe has found numbers. They keep their text. */
 export function withNumberColumns(
@@ -49,10 +48,16 @@ function unreadColumns(state: QueryState): readonly Lookup[] {
   );
 }
 
-/** Returns what a query computes, or undefined if it has an error. The marks of its columns are left out. */
-function meaningOf(compile: () => QueryPlan): string | undefined {
+function conversionsIn(part: unknown): number {
+  if (typeof part !== "object" || part === null) return 0;
+  const own = Number("function" in part && part.function === "quantity");
+  return Object.values(part).reduce<number>((sum, inner) => sum + conversionsIn(inner), own);
+}
+
+/** Returns how often a query converts text to a number, or undefined if it has an error. */
+function conversionsOf(compile: () => QueryPlan): number | undefined {
   try {
-    return canonicalJson(compile()).replaceAll('"holds":"numbers",', "");
+    return conversionsIn(compile());
   } catch (error) {
     if (error instanceof QueryError) return undefined;
     throw error;
@@ -63,14 +68,19 @@ function meaningOf(compile: () => QueryPlan): string | undefined {
 export function numberSearch(state: QueryState, compile: (state: QueryState) => QueryPlan): ColumnSearch | undefined {
   const unread = unreadColumns(state);
   if (unread.length === 0) return undefined;
-  const ofText = meaningOf(() => compile(state));
+  const ofText = conversionsOf(() => compile(state));
   const lookup = unread.find((one) => {
-    const results = new Map(state.results).set(probeId(one, "numbers"), { rows: [["1"]] });
-    return meaningOf(() => compile({ ...state, results })) !== ofText;
+    const results = new Map(state.results).set(probeId(one, "numbers"), { rows: [[NUMBERS]] });
+    return conversionsOf(() => compile({ ...state, results })) !== ofText;
   });
   if (lookup === undefined) return undefined;
   const { name, from } = lookup;
   const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${sqlName(name)} IS NOT NULL LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, { name, type: "string" }] });
-  return { plan: { ...plan, from, part: probeId(lookup, "numbers") }, name, learn: undefined };
+  return {
+    plan: { ...plan, from, part: probeId(lookup, "numbers") },
+    name,
+    learn: undefined,
+    summarize: (values) => (areNumbers(name, values) ? NUMBERS : ""),
+  };
 }

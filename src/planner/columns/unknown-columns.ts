@@ -98,6 +98,8 @@ export interface ColumnSearch {
   /** Takes the first column of the scan's rows. Returns `state.formats` itself if they add no column. */
   readonly learn: ((values: readonly string[]) => readonly string[]) | undefined;
   readonly notesOn?: ((values: readonly string[]) => readonly Note[]) | undefined;
+  /** Reduces the first column of the scan's rows to the one value that is kept. */
+  readonly summarize?: (values: readonly string[]) => string;
   /** Turns a row of the scan into a note. The row itself is then not kept. */
   readonly explain?: (row: readonly Value[]) => Note;
 }

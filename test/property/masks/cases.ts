@@ -1,6 +1,6 @@
 /** What the properties of masks share: their seeded cases, and ways to read a log with a mask. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, vi } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
@@ -84,6 +84,7 @@ export function localQueries() {
     vi.stubEnv("XDG_CONFIG_HOME", directory);
     const path = join(directory, name);
     writeFileSync(path, bytes);
+    utimesSync(path, new Date(REFERENCE_MS), new Date(REFERENCE_MS));
     const { table } = await runLocalQuery({ sql, files: [path], threads: 1, ...(format && { format }) });
     return { rows: table.rows, columns: table.columns.map((column) => column.name), unparsed: table.counters.unparsed };
   };

@@ -72,7 +72,7 @@ test.each([
   ],
   [
     "the rest of a message",
-    ["a 22.03.2026 10:15:30 INFO options:", "fast", "a 22.03.2026 10:15:31 INFO up"],
+    ["a 22.03.2026 10:15 INFO options:", "fast", "a 22.03.2026 10:16 INFO up"],
     /may belong to the previous/,
   ],
   [

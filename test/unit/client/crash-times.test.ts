@@ -57,6 +57,15 @@ test("Each of many small files has its own modification time", async () => {
   ]);
 });
 
+test("Inside a wrapper without a time, too, only the last crash has the modification time", async () => {
+  const text = RECORD.repeat(20) + panic("first") + RECORD.repeat(20) + panic("second");
+  const path = write("compose.log", text.replace(/^(?=.*\n)/gm, "api-1  | "), MODIFIED);
+  expect(await crashesIn([path])).toEqual([
+    [LOGGED, 1],
+    [MODIFIED, 1],
+  ]);
+});
+
 test("The preceding record may be megabytes away, also in a compressed file and for a search of one crash", async () => {
   const loop = panic("again").repeat(20_000);
   const text = RECORD.repeat(3000) + loop + panic("needle") + loop + RECORD.repeat(300);

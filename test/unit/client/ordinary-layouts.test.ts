@@ -133,6 +133,22 @@ describe("a place that keeps holding level names is the level", () => {
     expect((await query(lines, sql)).rows).toEqual(["10|10"]);
   });
 
+  test.each([
+    ["[Sat Mar 14 T 2026] L", ["", "[ERR] "]],
+    ["Mar 14 T c2s55d0a1\tL\t", ["info", "error"]],
+  ])("%j is not taken for a system log without levels", async (header, [usual, error]) => {
+    const lines = linesOf(
+      (clock, index) => `${header.replace("T", clock).replace("L", isError(index) ? error : usual)}Handled a request`,
+    );
+    expect((await query(lines, "SELECT count(_time) WHERE _level = 'error'")).rows).toEqual(["10"]);
+  });
+
+  test("an error after a sample of only Info is found", async () => {
+    const usual = Array(6000).fill("2026-03-14 10:00:00 4100 Info     CartView the step is done");
+    const lines = [...usual, "2026-03-14 10:00:00 4100 Error    CartView failed", ...usual, ...usual];
+    expect((await query(lines, "SELECT count(*) WHERE _level = 'error'")).rows).toEqual(["1"]);
+  });
+
   test("letters that stand for operations are not levels", async () => {
     const lines = linesOf((clock, index) => `2026-03-14 ${clock} carts ${"IDU"[index % 3]} row ${index}`);
     expect((await query(lines, "SELECT count(_level)")).rows).toEqual(["0"]);
@@ -143,6 +159,11 @@ describe("fields inside text", () => {
   test.each(["host: 'db1' (timeout)", "host='db1' (timeout)", 'host: "db1" (timeout)'])("%s", async (text) => {
     const lines = [`2026-03-14 10:00:00 7 [Warning] Aborted connection 7 to db: 'shop' user: 'o'brien' ${text}`];
     expect((await query(lines, 'SELECT "user", host')).rows).toEqual(["o'brien|db1"]);
+  });
+
+  test("a closing angle bracket is not a part of the last value", async () => {
+    const lines = ["998", "1200"].map((took) => `2026-03-14 10:00:00 <Info> <Handled next=<a> took=${took}>`);
+    expect((await query(lines, 'SELECT max(took), max("next")')).rows).toEqual(["1200|a"]);
   });
 
   const SYSLOG = [

@@ -92,7 +92,7 @@ test.each([
   ["an unknown key for its level", JSON_LINE, '{"time":"2026-03-02T11:00:00Z","app_level":"error","msg":"odd"}'],
   ["a key for its zone", LOCAL_JSON, '{"time":"2026-03-02 20:00:00","tz":"Asia/Tokyo","level":"info","msg":"odd"}'],
   ["a zone in logfmt", LOGFMT, "time=2026-03-02T20:00:00 timezone=+09:00 level=info msg=odd"],
-  ["another start", PYTHON, "web-1 | 2026-03-02 11:00:00 | ERROR | odd"],
+  ["another start", PYTHON, "shop | web-1 | 2026-03-02 11:00:00 | ERROR | odd"],
   ["PM", DOTTED, "02.03.2026 11:00:00 PM ERROR odd"],
   ["a zone", DOTTED, "02.03.2026 12:00:00.250 CET ERROR odd"],
   ["another zone", "2026-03-02 10:00:00 Europe/Berlin INFO ready", "2026-03-02 20:00:00 Asia/Tokyo ERROR odd"],
@@ -131,7 +131,7 @@ const SINCE = { sinceMs: Date.parse("2026-03-02T11:30:00Z") };
 
 test.each([
   ["level:error", {}, JSON_LINE, UNREAD_LEVEL, true],
-  ["level:error", {}, PYTHON, "web-1 | 2026-03-02 11:00:00 | ERROR | odd", true],
+  ["level:error", {}, PYTHON, "shop | web-1 | 2026-03-02 11:00:00 | ERROR | odd", true],
   ["odd", SINCE, DOTTED, "02.03.2026 11:00:00 PM ERROR odd", true],
   ["odd", {}, JSON_LINE, UNREAD_LEVEL, false],
   ["odd", SINCE, JSON_LINE, UNREAD_LEVEL, false],

@@ -7,7 +7,7 @@ import { fieldNamesOf, searchPredicate } from "../../../src/engine/search/search
 const sqlOf = (text: string): string =>
   searchPredicate(
     parseSearch(text),
-    (name) => !["db", "node", "container text", "filled message"].includes(name),
+    (name) => !["db", "node", "container text", "filled message", "ignored line"].includes(name),
     { hasNodes: true, hasStructuredLog: false, columns: new Set(fieldNamesOf(parseSearch(text))) },
     false,
   );

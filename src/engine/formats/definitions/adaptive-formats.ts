@@ -25,7 +25,7 @@ import type { Wrapper } from "../model/wrapper.js";
 import { applyPrefix, formatByName, wrapperByName } from "./formats.js";
 import { withHostPair } from "./late-pairs.js";
 import { canMix, isSyslog, supplyOf } from "./mixed-formats.js";
-import { anyLineFormat, messageFormats, strayFormats, undatedRecordFormats } from "./stray-formats.js";
+import { anyLineFormat, messageFormats, STATUS_SHAPES, strayFormats, undatedRecordFormats } from "./stray-formats.js";
 import { messageWrapper } from "./wrappers.js";
 
 const known = new RecoveringCache<string, Format>({
@@ -113,8 +113,9 @@ function crashShapesOf({ startShapes }: Format, main: Format): readonly string[]
   const shapes = areTracesRecords
     ? [...others, ...rules]
     : [...startShapes, RULES.crashes, ...(isTimedText ? [RULES.padded] : [])];
+  const statuses = startShapes.includes(RULES.clock) ? STATUS_SHAPES : [];
   // Wherever an indented line continues a record, a banner does not.
-  return main.startShapes === undefined ? shapes : [...new Set([...shapes, ...STATUS_LINES])];
+  return main.startShapes === undefined ? shapes : [...new Set([...shapes, ...STATUS_LINES, ...statuses])];
 }
 
 function withJournalCrashes({ joins, ...format }: Format): Format | undefined {

@@ -129,6 +129,12 @@ const statusFormat = (pattern: string, starts: readonly string[]): MessageFormat
   onlyFillsLevel: true,
 });
 
+const REQUEST_STARTS = ["GET /", "HEAD /", "POST /", "PUT /", "PATCH /", "DELETE /"];
+const RAILS_STARTS = ["Completed "];
+
+/** The starts of the lines that have a status instead of a time and a level. They do not continue a message. */
+export const STATUS_SHAPES: readonly string[] = [...REQUEST_STARTS, ...RAILS_STARTS].map(literal);
+
 /** The formats whose records do not start with a date. Dozens do, and each of them would parse such a batch again. */
 export const undatedRecordFormats = lazy((): readonly MessageFormat[] => [
   { format: recordFormat({ kind: "json", columns: [] }), shapes: ["{"], evidence: ["_level"] },
@@ -140,7 +146,7 @@ export const undatedRecordFormats = lazy((): readonly MessageFormat[] => [
   ),
   { format: formatByName("gin"), shapes: ["[GIN] "], evidence: HEADER },
   statusFormat(STATUS_OF_REQUEST, REQUEST_STARTS),
-  statusFormat(STATUS_OF_RAILS, ["Completed "]),
+  statusFormat(STATUS_OF_RAILS, RAILS_STARTS),
 ]);
 
 /** The formats of the records that programs write to syslog. The first one that accepts a message applies. */
@@ -155,5 +161,4 @@ export const messageFormats = lazy((): readonly MessageFormat[] => {
 });
 
 const PAIR_STARTS = ["time=", "ts=", "t=", "level=", "lvl=", "msg=", "at=", "logger=", "caller="];
-const REQUEST_STARTS = ["GET /", "HEAD /", "POST /", "PUT /", "PATCH /", "DELETE /"];
 const ADDRESS_STARTS = ["d.d", "dd.d", "ddd.d", "::"];

@@ -10,14 +10,14 @@ import { formatByName, shortName, wrapperByName } from "../definitions/formats.j
 import { withPairs } from "../definitions/pairs.js";
 import { plainFormatString } from "../definitions/plain.js";
 import { unwrapLines, wrapsAtLeast } from "../definitions/wrappers.js";
-import { inferPlain } from "../inference/infer-plain.js";
+import { hasMisreadLevels, inferPlain } from "../inference/infer-plain.js";
 import { classifyLine } from "../lines/classify-line.js";
 import { hasShape } from "../lines/line-kinds.js";
 import { GIVE_UP_LINES, SAMPLED_LINES, spread, withoutComments } from "../lines/sample-lines.js";
 import { type FormatSpec, innerSpec, MAX_WRAPPERS } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { parseSpec, printBase, printPrefix, splitPrefix, withPrefix } from "../model/spec-syntax.js";
-import { type Priority, type SampleLines, SCORED_PRIORITIES } from "../model/traits.js";
+import { type Priority, type SampleLines, SCORED_PRIORITIES, type Traits } from "../model/traits.js";
 import type { Wrapper } from "../model/wrapper.js";
 import { runFieldProgram } from "../parsing/parse-line.js";
 import { withCheckedName } from "./bare-names.js";
@@ -125,23 +125,27 @@ function recordLines({ format, hasRequests }: Fit, lines: readonly Uint8Array[])
     : lines.filter((line, index) => index < first || classifyLine(line).isException || !classifyLine(line).isTrace);
 }
 
+/** Whether a format misses one of these columns in most of the lines in which `plain` finds it. */
+function missesColumns(format: string, columns: NonNullable<Traits["loose"]>, sample: SampleLines): boolean {
+  // Heroku's router writes only pairs, with the level under `at`.
+  const probes = spread(sample.sampled, GIVE_UP_LINES).filter((line) => !latin1Of(line).includes(" at="));
+  const countWith = (text: string, name: string): number =>
+    probes.filter((line) => runFieldProgram(formatByName(text), line, new Set([name]))?.values.get(name)).length;
+  const plain = inferPlain(sample);
+  return columns
+    .map(canonicalValue)
+    .some((name) => (countWith(plain, name) - countWith(format, name)) * 2 > probes.length);
+}
+
 /** Returns the best fit, unless it is a loose format that misses a time or a level that most lines have. */
 function bestCandidate(sample: SampleLines, depth: number): Fit | undefined {
   const best = bestFit(candidates(SCORED_PRIORITIES, sample, depth), sample.sampled);
   if (best !== undefined && dropsEndOfTimestamp(formatByName(best.format), sample.sampled)) return undefined;
   const loose = best && formatByName(best.format).loose;
   if (best === undefined || loose === undefined) return best;
-  // Heroku's router writes only pairs, with the level under `at`.
-  const probes = spread(sample.sampled, GIVE_UP_LINES).filter((line) => !latin1Of(line).includes(" at="));
-  const countWith = (format: string, name: string): number =>
-    probes.filter((line) => runFieldProgram(formatByName(format), line, new Set([name]))?.values.get(name)).length;
-  const plain = inferPlain(sample);
-  const isMissed = (name: string): boolean =>
-    (countWith(plain, name) - countWith(best.format, name)) * 2 > probes.length;
-  const { base } = parseSpec(plain);
+  // `plain` has the same search for a level, so it finds more only in a fixed place.
   const searchesLevel = formatByName(best.format).derivations.some(({ kind }) => kind === "level-within");
-  const isLevelMisread = searchesLevel && base.kind === "plain" && base.options.levelPlace !== undefined;
-  if (!isLevelMisread && !loose.map(canonicalValue).some(isMissed)) return best;
+  if (searchesLevel ? !hasMisreadLevels(sample) : !missesColumns(best.format, loose, sample)) return best;
   const strict = [...candidates(SCORED_PRIORITIES, sample, depth)].filter((format) => !formatByName(format).loose);
   return bestFit(strict, sample.sampled);
 }

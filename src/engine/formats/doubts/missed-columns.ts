@@ -22,7 +22,7 @@ export interface MissedColumn {
   readonly key?: string;
 }
 
-export const MISSED_COLUMN_BYTES = 32 * 1024;
+const MISSED_COLUMN_BYTES = 32 * 1024;
 const MAX_RECORDS = 300;
 /** The values must show in this share of this many records. */
 const EVIDENCE = { records: 40, share: 0.3 };

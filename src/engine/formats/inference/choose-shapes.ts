@@ -92,9 +92,10 @@ export function shapesWith(headers: Shapes, lines: Lines): Shapes | undefined {
 
 /** Returns the shapes with which only a line with a time starts a record, or undefined if another program seems to write the others. */
 export function clockShapes(lines: Lines): Shapes | undefined {
-  const { continuing, stray, isInTrace } = looseLines(lines, [RULES.clock]);
+  const { continuing, stray } = looseLines(lines, [RULES.clock]);
   if (continuing.length >= stray.length) return [RULES.clock, ...literalShapes(stray)];
-  const isShared = isInTrace || stray[0] === lines[0] || stray.some((line) => classifyLine(line).isLabeled);
+  const hasTraces = lines.some((line) => classifyLine(line).isFrame);
+  const isShared = hasTraces || stray[0] === lines[0] || stray.some((line) => classifyLine(line).isLabeled);
   return isShared ? undefined : [RULES.clock];
 }
 

@@ -10,14 +10,14 @@ import { hasProse, isDeath, kindOf, startsRecord } from "../lines/line-kinds.js"
 import { ANY_LINE, RULES } from "../lines/record-shapes.js";
 import { isIndented, spread } from "../lines/sample-lines.js";
 import type { PlainSpec } from "../model/format-spec.js";
-import { levelOfText, levelPattern } from "../model/levels.js";
+import { levelPattern } from "../model/levels.js";
 import type { SampleLines } from "../model/traits.js";
 import { hasLevel, levelIn } from "../parsing/find-level.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { clockShapes, shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 import { datedBlocks, labeledBlocks } from "./dated-blocks.js";
 import { epochColumnOf, epochOfYearless } from "./epoch-column.js";
-import { levelPlaceOf, textAt } from "./level-place.js";
+import { misreadPlaceOf } from "./level-place.js";
 import { markedRecords } from "./marked-records.js";
 
 /** A time must start within this many bytes. */
@@ -142,7 +142,7 @@ export function inferTimed({ sampled, referenceMs }: SampleLines): string | unde
   return time && plainFormatString({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
 }
 
-export const headerOf = (line: Uint8Array): string => classifyLine(line).header.slice(0, 2 * MAX_REACH);
+const headerOf = (line: Uint8Array): string => classifyLine(line).header.slice(0, 2 * MAX_REACH);
 
 /** Returns the headers of the lines that may start a record. If no line does, returns those of all lines. */
 function startsOf(lines: readonly Uint8Array[]): readonly string[] {
@@ -157,22 +157,21 @@ function startsOf(lines: readonly Uint8Array[]): readonly string[] {
 
 const HAS_RAILS_STATUS = new RegExp(STATUS_OF_RAILS);
 
-export const requestsOf = (lines: readonly string[]): Pick<PlainSpec, "hasRequests"> => ({
+const requestsOf = (lines: readonly string[]): Pick<PlainSpec, "hasRequests"> => ({
   ...(lines.some((line) => HAS_STATUS.test(line)) && { hasRequests: true }),
   ...(lines.some((line) => HAS_RAILS_STATUS.test(line)) && { hasRequests: "rails" }),
 });
 
 /** A place is slower than the search, so the format has one only if the search gives a line another level. */
 function levelOf(lines: readonly string[], hasTime: boolean): PlainSpec {
-  const { level } = levelNameOf(lines, hasTime);
-  const levelPlace = levelPlaceOf(lines);
-  const isMisread = (line: string): boolean => {
-    const placed = levelPlace && levelOfText(textAt(line, levelPlace), "names");
-    return Boolean(placed) && placed !== levelOfText(levelIn(line, level === "bare") ?? "", "names");
-  };
-  const spec = levelPlace && lines.some(isMisread) ? { level: "marked" as const, levelPlace } : level && { level };
-  return { ...spec, ...requestsOf(lines) };
+  const named = levelNameOf(lines, hasTime);
+  const levelPlace = misreadPlaceOf(lines, named.level === "bare");
+  return { ...(levelPlace === undefined ? named : { level: "marked", levelPlace }), ...requestsOf(lines) };
 }
+
+/** Whether the levels of a sample have a place in which the usual search does not find them. */
+export const hasMisreadLevels = ({ sampled }: SampleLines): boolean =>
+  misreadPlaceOf(startsOf(sampled), false) !== undefined;
 
 const LEADING_LEVEL = new RegExp(String.raw`^\[${levelPattern("warn", "fatal", "warning")}\] `, "i");
 

@@ -29,7 +29,7 @@ export const SAMPLED_LINES = 100;
 /** A format that parses none of this many lines, from all over the sample, is abandoned. */
 export const GIVE_UP_LINES = 25;
 /** Number of sampled lines from the middle and from the end. The rest come from the start. */
-export const PART_LINES = 33;
+const PART_LINES = 33;
 /** If lines are long, the middle and the end have few. The start then contributes as few, but at least this many. */
 const MIN_START_LINES = 10;
 const NEWLINE = 0x0a;

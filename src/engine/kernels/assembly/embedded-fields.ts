@@ -295,9 +295,16 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
   if (isWanted) {
     const last = end > value && (byteAt(end - 1) == COLON || endsSentence(value, end)) ? end - 1 : end;
     const isAngled = usize(first == 0x3c && last > value + 1 && byteAt(last - 1) == 0x3e);
-    keep(TEXT, value + isAngled, last - isAngled);
+    // As in `<Handled took=12>`.
+    const closesText = usize(last > value + 1 && byteAt(last - 1) == 0x3e && !hasByte(value, last, 0x3c) && isWordByte(byteAt(last - 2)));
+    keep(TEXT, value + isAngled, last - (isAngled | closesText));
   }
   return end;
+}
+
+function hasByte(start: usize, end: usize, byte: u32): bool {
+  for (let at = start; at < end; at++) if (byteAt(at) == byte) return true;
+  return false;
 }
 
 function isLabeledNumber(value: usize, end: usize): bool {

@@ -47,9 +47,9 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
 }
 
 /**
- * What application logs have after a timestamp instead of a host: nothing, a date, a level, brackets, or a name with a colon.
+ * What application logs have after a timestamp instead of a host: nothing, a date, a level, brackets, tabs, or a name with a colon.
  */
-const NO_HOST = new RegExp(String.raw`^$|[[\](){}"=]|:$|^\d{4}-\d\d-\d\d|^(?:${CLEAR_LEVELS.join("|")})$`, "i");
+const NO_HOST = new RegExp(String.raw`^$|[[\](){}"=\t]|:$|^\d{4}-\d\d-\d\d|^(?:${CLEAR_LEVELS.join("|")})$`, "i");
 
 /**
  * A sentence after a timestamp, as from `docker logs --timestamps`: no colon ends a program name among its first words.

@@ -143,6 +143,12 @@ const DATABASES: readonly Format[] = [
   }),
 ];
 
+/** The kernel writes no level in brackets. */
+const LEVEL_AFTER_TIME = new RegExp(
+  String.raw`^\[[^\]]*\] [[<]${levelPattern("trace", "fatal", "err", "warning")}[\]>]`,
+  "i",
+);
+
 const SYSTEMS: readonly Format[] = [
   messageLog({
     name: "glog",
@@ -205,6 +211,7 @@ const SYSTEMS: readonly Format[] = [
     description: "Linux kernel messages, as printed by dmesg -T",
     sample: "[Mon Mar  2 10:15:30 2026] usb 1-1: new high-speed USB device number 2 using xhci_hcd",
     required: [text("["), timeIn("ctime"), text("] ")],
+    isCandidate: ({ sampled }) => !sampled.some((line) => LEVEL_AFTER_TIME.test(latin1Of(line.subarray(0, 64)))),
     matchesProse: true,
   }),
   messageLog({
