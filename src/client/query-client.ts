@@ -149,6 +149,8 @@ export interface TimeRange {
   readonly timeZone?: string;
   /** See `JobRequest.returnsUtc`. */
   readonly returnsUtc?: boolean;
+  /** See `JobRequest.rangeLacksZone`. */
+  readonly rangeLacksZone?: boolean;
   /** Lets the query skip the old parts of the files without counting their lines. */
   readonly seek?: Seek;
 }

@@ -88,6 +88,12 @@ function recentTime(
   return times[(times[latest] ?? 0) > afterMs ? latest : latest + 1];
 }
 
+const ISO_WITHOUT_ZONE = /^\d{4}-\d\d?-\d\d?(?:[ T][\d:.]+)?$/i;
+
+/** Whether the range has a date that is read in the machine's zone, because nothing names another one. */
+export const rangeLacksZone = ({ since, until, tz, logTz }: TimeFlags): boolean =>
+  tz === undefined && logTz === undefined && [since, until].some((text = "") => ISO_WITHOUT_ZONE.test(text));
+
 const HALF_YEAR_MS = 183 * DAY_MS;
 
 /** Returns a warning if `until` has no year and shortly precedes `since`, so that the range ends in the next year. */

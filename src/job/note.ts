@@ -72,6 +72,7 @@ export const NOTE_IMPORTANCE = {
   "empty-range": "warning",
   "no-chart": "warning",
   "several-offsets": "warning",
+  "range-in-utc": "warning",
   "repeated-hour": "warning",
   "several-years": "warning",
   "other-case": "warning",

@@ -46,6 +46,8 @@ export interface JobRequest {
   readonly ignoresIndexes?: true;
   /** `timeZone` applies to calendar functions and literals, but the result has timestamps, and not text with an offset. */
   readonly returnsUtc?: true;
+  /** The user wrote the time range as a date, and named no zone. Only a note depends on this. */
+  readonly rangeLacksZone?: true;
   /** The result has notes on the records that the filter of `sql` almost matches. See near-miss-notes.ts. */
   readonly countsNearMisses?: true;
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */

@@ -22,6 +22,7 @@ import { hasDeclaredColumns } from "./columns/query-state.js";
 import { unitNotes } from "./columns/unit-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { maskNotes } from "./mask-notes.js";
+import { otherOffsetNotes } from "./other-offset-notes.js";
 
 export interface NotedFiles {
   /** Returns the name of a file as the user knows it. */
@@ -62,6 +63,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
   const joined = new Set(tablesOfQuery(request.sql).flatMap((from) => state.filesByFrom?.get(from) ?? []));
   return [
     ...zoneNotes(state, nameOf, (format, file) => needsZone && lacksZone(format, file) && !tables.has(file)),
+    ...otherOffsetNotes(state, (applies) => namesWhere(state, nameOf, applies)),
     ...canonicalNotes(state, facts, (applies) =>
       namesWhere(
         state,

@@ -6,7 +6,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
 import type { ClientOptions, TimeRange } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
-import { reversedRangeWarning, timesOf } from "../../client/time-range.js";
+import { rangeLacksZone, reversedRangeWarning, timesOf } from "../../client/time-range.js";
 import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
 import { machineZone } from "../../runtime/machine-zone.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
@@ -119,6 +119,7 @@ export const addTimeOptions = (command: Command, defaultZone: DefaultZone = "loc
 export const queryTimesOf = (flags: TimeFlags, logZone?: string): TimeRange => ({
   ...timesOf(flags, logZone),
   ...(flags.machineTz !== undefined && { returnsUtc: true }),
+  ...(rangeLacksZone(flags) && { rangeLacksZone: true }),
 });
 
 /** Removes `log` from the help of `--tz`, for a command that does not read the logs itself. */

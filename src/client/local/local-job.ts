@@ -130,6 +130,7 @@ function submitAndWait(driver: NodeDriver, options: LocalQueryOptions): Promise<
     ...limits,
     ...definedOnly({ format, timeZone, seek }),
     ...(options.returnsUtc === true && { returnsUtc: true }),
+    ...(options.rangeLacksZone === true && { rangeLacksZone: true }),
     ...boundsOf(options),
   };
   return new Promise((resolve, reject) => {

@@ -20,6 +20,8 @@ export interface LocalQueryOptions extends QueryRequest {
   readonly accessLogsOnly?: boolean;
   /** See `JobRequest.returnsUtc`. */
   readonly returnsUtc?: boolean;
+  /** See `JobRequest.rangeLacksZone`. */
+  readonly rangeLacksZone?: boolean;
   /** False to read the files that a substring index rules out too. */
   readonly usesIndexes?: boolean;
   /** Skips unreadable files, and ranges that crash their reader. */

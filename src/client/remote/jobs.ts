@@ -73,6 +73,7 @@ export async function jobRequestOf(
     ...(options.dropsHolders === true ? { dropsHolders: true } : {}),
     ...(options.repeats === true ? { repeats: true } : {}),
     ...(query.returnsUtc === true ? { returnsUtc: true } : {}),
+    ...(query.rangeLacksZone === true ? { rangeLacksZone: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
     ...(await lookupsOf(queries, readTable)),
     allowIncomplete: options.allowIncomplete ?? false,

@@ -51,6 +51,7 @@ export {
   missedColumnsOf,
 } from "../formats/doubts/missed-columns.js";
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
+export { offsetDoubts, writtenOffsetIn } from "../formats/doubts/written-offset.js";
 export { unitDoubt, unitDoubts } from "../formats/doubts/written-units.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { type ColumnExample, columnExamples } from "../formats/inference/column-examples.js";

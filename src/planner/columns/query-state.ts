@@ -28,6 +28,7 @@ export type QueryParameters = Pick<
   | "inputs"
   | "accessLogsOnly"
   | "returnsUtc"
+  | "rangeLacksZone"
   | "countsNearMisses"
   | "arrivals"
 >;

@@ -59,6 +59,7 @@ export type LookupTables = ReadonlyMap<string, LazyResultTable>;
 type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
   readonly code?: UserCode | undefined;
   readonly returnsUtc?: boolean | undefined;
+  readonly rangeLacksZone?: boolean | undefined;
   readonly countsNearMisses?: boolean | undefined;
 };
 
@@ -147,7 +148,16 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({ sql, sinceMs, untilMs, timeZone, code, returnsUtc, countsNearMisses }: LocalRequest): Stage {
+  stageOf({
+    sql,
+    sinceMs,
+    untilMs,
+    timeZone,
+    code,
+    returnsUtc,
+    rangeLacksZone,
+    countsNearMisses,
+  }: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
     const request = {
       ...this.#state.request,
@@ -156,6 +166,7 @@ export class LocalPlanner implements Planner {
       ...(untilMs !== undefined && { untilMs }),
       ...(timeZone !== undefined && { timeZone }),
       ...(returnsUtc === true && ({ returnsUtc } as const)),
+      ...(rangeLacksZone === true && ({ rangeLacksZone } as const)),
       ...(countsNearMisses === true && ({ countsNearMisses } as const)),
       ...(code !== undefined && { code: { bundle: code.bundle, showsLog: true } as const }),
     };

@@ -12,6 +12,7 @@ import {
   levelScaleDoubts,
   missedColumnDoubts,
   NO_ZONE,
+  offsetDoubts,
   parseSpec,
   templateDoubts,
   unitDoubts,
@@ -52,7 +53,9 @@ export function formatOf(original: Sample, requested: string | undefined, findsD
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));
   const doubts = [
-    ...(findsDoubts ? [...doubtsOf(format, sample), ...missedColumnDoubts(format, bytes)] : []),
+    ...(findsDoubts
+      ? [...doubtsOf(format, sample), ...offsetDoubts(format, sample), ...missedColumnDoubts(format, bytes)]
+      : []),
     ...ambiguousNameDoubts(format, bytes),
     ...arrayDoubts(format, bytes),
     ...levelScaleDoubts(format, bytes),

@@ -233,6 +233,14 @@ export const REMEDIES: Readonly<
   "empty-range": NO_TEXT,
   "no-chart": NO_TEXT,
   "several-offsets": NO_TEXT,
+  "range-in-utc": [
+    withFlags(
+      "2026-03-02T00:30:00+02:00 INFO paid\n",
+      query("count(*)", "--since", "2026-03-02"),
+      /pass (--tz log)/,
+      value(1),
+    ),
+  ],
   "repeated-hour": NO_TEXT,
   "several-years": NO_TEXT,
   "other-case": [

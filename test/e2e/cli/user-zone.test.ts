@@ -55,3 +55,15 @@ test("An unknown zone in LOGMR_TZ is an error that names the variable", async ()
   const { code, stderr } = await runClient(["query", BY_DAY, log], { LOGMR_TZ: "Mars/Olympus" });
   expect([code, stderr]).toEqual([2, expect.stringContaining('LOGMR_TZ "Mars/Olympus" is not a known time zone')]);
 });
+
+test.each([
+  ["+09:00", ["--since", "2026-03-02 14:00"], true],
+  ["+02:00", ["--since", "2026-03-02 14:00"], false],
+  ["+09:00", ["--since", "2026-03-02T14:00Z"], false],
+  ["+09:00", ["--since", "2026-03-02 14:00", "--tz", "Europe/Berlin"], false],
+])("In Berlin, a log at %s and the range %j get a note on the zone: %s", async (offset, range, hasNote) => {
+  const path = join(directory, "offset.log");
+  writeFileSync(path, `2026-07-02T14:05:00${offset} ERROR no cart\n`);
+  const { stderr } = await runClient(["query", "SELECT count(*)", path, ...range], BERLIN);
+  expect(stderr.includes("is read in Europe/Berlin")).toBe(hasNote);
+});

@@ -28,28 +28,28 @@ async function droppedBy(lines: readonly string[], sql: string, options: object 
 
 const syslog = (...messages: readonly string[]): readonly string[] =>
   messages.map((message) => `Dec  3 02:00:01 db1 backup[811]: ${message}`);
-const SIZES = syslog("done rows=120", "done rows=430", "done rows=1'250'000", "done rows=n/a", "done rows=-", "idle");
+const SIZES = syslog("done rows=120", "done rows=430", "done rows=1,250,000", "done rows=n/a", "done rows=-", "idle");
 const KINDS = syslog("size 12", "name ada", "size many", "size 7");
 const WORD = "split_part(message, ' ', 2)";
 const CUT_AGENT = ACCESS.slice(0, -3);
 
 describe("a dropped value is reported", () => {
   test.each([
-    ["inside text", SIZES, 'SELECT sum("rows")', "rows 1 1'250'000"],
+    ["inside text", SIZES, 'SELECT sum("rows")', "rows 1 1,250,000"],
     [
       "once, however often it is used",
       SIZES,
       'SELECT sum("rows"), max("rows"::int) WHERE "rows" > 0 OR true',
-      "rows 1 1'250'000",
+      "rows 1 1,250,000",
     ],
-    ["in a filter", SIZES, 'SELECT count(*) WHERE "rows" > 100', "rows 1 1'250'000"],
-    ["outside the top N", SIZES, 'SELECT "rows" ORDER BY "rows" + 0 LIMIT 1', "rows 1 1'250'000"],
+    ["in a filter", SIZES, 'SELECT count(*) WHERE "rows" > 100', "rows 1 1,250,000"],
+    ["outside the top N", SIZES, 'SELECT "rows" ORDER BY "rows" + 0 LIMIT 1', "rows 1 1,250,000"],
     ["by a cast", KINDS, `SELECT sum(${WORD}::int)`, "message 2 ada"],
     ["behind a default", KINDS, `SELECT sum(coalesce(${WORD}::int, 0))`, "message 2 ada"],
     ["by strptime", syslog("at 04.03.2024", "at soon"), `SELECT max(strptime(${WORD}, '%d.%m.%Y'))`, "message 1 soon"],
     ["in a later stage", KINDS, `SELECT sum(w::int) FROM (SELECT ${WORD} AS w, count(*) GROUP BY 1)`, "w 2 ada"],
     ["by a cast of a group key", KINDS, `SELECT ${WORD}::int, count(*) GROUP BY ${WORD}`, "message 2 ada"],
-    ["in HAVING", SIZES, 'SELECT count(*) GROUP BY "rows" HAVING "rows" > 100 AND count(*) > 0', "rows 1 1'250'000"],
+    ["in HAVING", SIZES, 'SELECT count(*) GROUP BY "rows" HAVING "rows" > 100 AND count(*) > 0', "rows 1 1,250,000"],
     ["by a cast of an aggregate", KINDS, `SELECT max(${WORD})::int`, "max(message) 1 many"],
     ["once per group", KINDS, `SELECT upper(min(${WORD}))::int GROUP BY message`, "min(message) 2 ADA"],
     ["by an aggregate in HAVING", KINDS, `SELECT count(*) HAVING max(${WORD})::int > 5`, "max(message) 1 many"],
@@ -93,7 +93,7 @@ describe("a dropped value is reported", () => {
 
   test("once for queries that share a scan", async () => {
     const also = ['SELECT max("rows" + 0)', 'SELECT host, avg("rows") GROUP BY 1'];
-    expect(await droppedBy(SIZES, 'SELECT sum("rows")', { also })).toEqual(["rows 1 1'250'000"]);
+    expect(await droppedBy(SIZES, 'SELECT sum("rows")', { also })).toEqual(["rows 1 1,250,000"]);
   });
 
   test("as its mask shows it", async () => {

@@ -44,7 +44,7 @@ describe("a column of a text format with numbers", () => {
 describe("thousands separators", () => {
   test.each([
     [["12.50", "1,200.75", "999.00"], "1200.75"],
-    [["12", "1,200,098"], "1200098"],
+    [["12", "1,200,098.5"], "1200098.5"],
     [["-1,200.5", "-3,000.25"], "-1200.5"],
     [["12ms", "1,203.75ms"], "1.20375"],
   ])("%j has the maximum %s", async (values, max) => {

@@ -11,8 +11,8 @@ const COMPOUND = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h|d))+$/;
 const PART = /(\d+(?:\.\d+)?)([a-z\u00b5\u03bc]+)/g;
 const WITH_UNIT = /^(-?\d+(?:\.\d+)?) ?([A-Za-z]+)$/;
 
-/** A number whose commas can only separate thousands: `1,200.75` and `1,200,098`, but not `1,200`. */
-const GROUPED = /^-?[1-9]\d{0,2}(?:,\d{3})+(?:,\d{3}(?![\d,])|\.\d)/;
+/** A number whose commas can only separate thousands, as in `1,200.75`. `1,200,098` may be a list. */
+const GROUPED = /^-?[1-9]\d{0,2}(?:,\d{3})+\.\d/;
 
 const withoutSeparators = (text: string): string => text.replace(GROUPED, (number) => number.replaceAll(",", ""));
 

@@ -198,7 +198,7 @@ export function isListed(start: usize, end: usize, words: string, caseBit: i32):
   return false;
 }
 
-/** Whether commas can only separate the thousands of a number, as in `1,200,098` and `1,200.75ms`, but not in `1,200`. */
+/** Whether commas can only separate the thousands of a number, as in `1,200.75` and `1,200.75ms`. */
 function isGrouped(start: usize, end: usize): bool {
   const digits = start + usize(load<u8>(start) == 0x2d);
   let at = digits;
@@ -206,8 +206,7 @@ function isGrouped(start: usize, end: usize): bool {
   if (at == digits || at - digits > 3 || load<u8>(digits) == 0x30) return false;
   let groups = 0;
   for (; at + 4 <= end && load<u8>(at) == 0x2c && isDigit(at + 1) && isDigit(at + 2) && isDigit(at + 3); at += 4) groups++;
-  const hasPoint = at < end && load<u8>(at) == 0x2e;
-  if (groups + i32(hasPoint) < 2 || (at < end && isDigit(at))) return false;
+  if (groups == 0 || at == end || load<u8>(at) != 0x2e) return false;
   return parseDouble(at - 3, end) || isDuration(at - 3, end) || hasNamedUnit(at - 3, end);
 }
 

@@ -201,7 +201,7 @@ export interface JobRequest {
   series?:
     | string
     | undefined;
-  /** Has no effect. */
+  /** The user wrote the time range as a date without a zone. The result then has a note if a log has an offset of another zone. */
   rangeLacksZone?:
     | boolean
     | undefined;

@@ -18,6 +18,7 @@ const REQUEST: Disclosure<JobRequest> = {
   ...{ seek: true, extent: true, ignoresIndexes: true, repeats: true, continues: true, priority: true },
   ...{ allowIncomplete: true, deadlineMs: true, maxResultBytes: true },
   returnsUtc: true,
+  rangeLacksZone: false,
   countsNearMisses: true,
   arrivals: true,
   // A title can name a rule or a dashboard.
