@@ -15,6 +15,8 @@ const PLAIN_TITLE = /^[\p{L}_ -]+$/u;
 export class CsvCells {
   readonly #delimiter: number;
   readonly #fewest: number;
+  /** The cells of a record without surplus ones. A column that the header does not name may only hold the rest of another value. */
+  readonly #expected: number;
   readonly #skipsBlanks: boolean;
   /** The cells of the header, which stay as they are. */
   readonly #titles: readonly string[];
@@ -28,6 +30,7 @@ export class CsvCells {
     this.#titles = titles.map(({ text }) => text);
     this.#tests = tests;
     this.#fewest = operation.fewest ?? tests.length;
+    this.#expected = Math.max(this.#fewest, Math.min(titles.length, tests.length));
     this.#hasTests = tests.some((test) => test !== undefined);
   }
 
@@ -80,7 +83,7 @@ export class CsvCells {
 
   /** In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. */
   #nameCells(log: Buffer, bounds: readonly number[], cuts: ColumnCuts): void {
-    const surplus = Math.max(0, bounds.length / 2 - this.#tests.length);
+    const surplus = Math.max(0, bounds.length / 2 - this.#expected);
     for (const [column, test] of this.#tests.entries()) {
       if (test === undefined) continue;
       const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);

@@ -24,13 +24,27 @@ const areNumeric = (cells: readonly string[]): boolean => cells.every((text) => 
 
 const hasSpacedCell = (row: Row): boolean => row.some(({ text }) => text.startsWith(" "));
 
+const endWithDelimiter = (rows: readonly Row[], names: number): boolean =>
+  rows.length > 0 && rows.every((row) => row.length === names + 1 && row.at(-1)?.kind === "nothing");
+
+/** Whether rows of another width end with the words that only the last column of the usual rows has. */
+function endLikeUsual(rows: readonly Row[], usual: readonly Row[]): boolean {
+  const [last, usualLast] = [(rows[0]?.length ?? 0) - 1, (usual[0]?.length ?? 0) - 1];
+  const words = new Set(cellsAt(usual, usualLast).filter((text) => !areNumeric([text])));
+  const isWord = (text: string): boolean => words.has(text);
+  const ends = cellsAt(rows, last);
+  const elsewhere = [...cellsAt(usual, last), ...cellsAt(rows, usualLast)];
+  return ends.filter(isWord).length * 2 > ends.length && !elsewhere.some(isWord);
+}
+
 /**
  * Whether rows have their numbers and dates in the columns in which the usual rows have them. An unquoted delimiter inside a value
  * shifts the later cells, and in a sentence a space follows it. A delimiter at the end of every row needs no such evidence.
  */
 function areAligned(rows: readonly Row[], usual: readonly Row[], names: number): boolean {
   if (rows.some(hasSpacedCell) && !usual.some(hasSpacedCell)) return false;
-  if (rows === usual && rows.every((row) => row.length === names + 1 && row.at(-1)?.kind === "nothing")) return true;
+  if (rows === usual && endWithDelimiter(rows, names)) return true;
+  if (endLikeUsual(rows, usual)) return false;
   const named = Array.from({ length: Math.min(names, rows[0]?.length ?? 0) }, (_, column) => column);
   const numeric = named.filter((column) => cellsAt(usual, column).length > 0 && areNumeric(cellsAt(usual, column)));
   return numeric.length > 0 && numeric.every((column) => areNumeric(cellsAt(rows, column)));
@@ -45,6 +59,7 @@ export function widthsOf(names: number, records: readonly Row[]): Widths {
   const [usual = []] = groups;
   const isCommon = (rows: readonly Row[]): boolean => rows.length >= Math.min(MIN_ROWS, records.length);
   const others = names === 1 ? [] : groups.filter((rows) => isCommon(rows) && areAligned(rows, usual, names));
-  const widths = [names, ...others.map(([row = []]) => row.length)];
+  const isTrailing = others.length === 1 && others[0] === usual && endWithDelimiter(usual, names);
+  const widths = [isTrailing ? names + 1 : names, ...others.map(([row = []]) => row.length)];
   return { fewest: Math.min(...widths), most: Math.max(...widths) };
 }

@@ -145,6 +145,16 @@ test.each([
     'name,value,secret\nDB_PASSWORD,«a»,"«b""c»"\nHOME,/srv,\nHOME,/srv,«a»,«b»\nHOME,/srv,«secret»',
   ],
   [
+    'csv:{"columns":[["id","string"],["secret","string"],["column2","string"]],"delimiter":",","fewest":2,"header":"id,secret"}',
+    "secrets",
+    "id,secret\n1,«a»\n2,«a»,«b»",
+  ],
+  [
+    'csv:{"columns":[["secret","string"],["city","string"],["column2","string"]],"delimiter":",","header":"secret,city"}',
+    "secrets",
+    "secret,city\n«a»,Rome,",
+  ],
+  [
     'csv:{"columns":[["token=****","string"],["secret","string"]],"delimiter":",","header":"token=****,secret"}',
     "secrets",
     "token=«a1b2»,secret\nann,«a»",
