@@ -13,11 +13,13 @@ import {
 } from "../../engine/front/formats.js";
 import { maskSample, sampleMaskOf } from "../../engine/front/masking.js";
 import { withoutMasks } from "../../job/masks.js";
-import type { Note } from "../../job/note.js";
+import { type Note, noteOf } from "../../job/note.js";
 import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import { formatNotes } from "../../planner/format-notes.js";
+import { fileAbove } from "../../sources/archives/member-patterns.js";
 import { readRange } from "../../sources/files/read-at.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
+import { InputError } from "../../sources/model/input-error.js";
 import { withReader } from "../../sources/reading/open-reader.js";
 import { SAMPLE_BYTES, sampleOf } from "../../sources/reading/sample.js";
 import { withComputedExamples } from "../computed-examples.js";
@@ -31,7 +33,8 @@ export async function detectFiles(files: readonly string[], given: string | unde
   const detected: DetectedFile[] = [];
   const mask = sampleMaskOf(given);
   const query = { sql: "SELECT count(*) FROM logs", ...definedOnly({ format: given }) };
-  for (const input of await inspectInputs(files, { format: given, keepsDuplicates: true })) {
+  const { inputs, skipped } = await readableInputs(files, given);
+  for (const input of inputs) {
     const { table, formats, leftOut } = await runLocalQuery({ ...query, files: [input.path], inputs: [input] });
     const { lines, unparsed } = table.counters;
     const [format = input.format] = formats;
@@ -50,11 +53,26 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const isMixed = formatByName(format).others !== undefined;
     const hasOtherSampleCounts = lines > 0 && (isMixed || lines > SAMPLED_LINES);
     const counts = { lines, parsed, leftOut, hasOtherSampleCounts };
-    const notes = notesOf(input, format, given);
+    const notes = [...(input === inputs[0] ? skipped : []), ...notesOf(input, format, given)];
     const zone = detectedZone(format, input.zoneReason ?? "own", withoutMasks(given));
     detected.push({ file: input.path, zone, format: shortName(format), ...counts, reason, columns, canonical, notes });
   }
   return detected;
+}
+
+/** An unsupported member of an archive only gets a note, so that the user can see which other members there are. */
+async function readableInputs(
+  files: readonly string[],
+  format: string | undefined,
+): Promise<{ readonly inputs: readonly InputFile[]; readonly skipped: readonly Note[] }> {
+  const unsupported: InputError[] = [];
+  const onUnreadable = (error: unknown, path: string): void => {
+    if (!(error instanceof InputError && error.code === "unsupported" && fileAbove(path) !== undefined)) throw error;
+    unsupported.push(error);
+  };
+  const inputs = await inspectInputs(files, { format, keepsDuplicates: true, onUnreadable });
+  if (inputs.length === 0 && unsupported.length > 0) throw unsupported[0];
+  return { inputs, skipped: unsupported.map(({ message, path }) => noteOf("file-unreadable", message, [path])) };
 }
 
 function notesOf(input: InputFile, format: string, given: string | undefined): readonly Note[] {

@@ -15,6 +15,7 @@ import { inMemory, type LazyResultTable, type ResultTable } from "../../job/resu
 import { hasSeveralAccessLogs, noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { mayReportDoubts } from "../../planner/canonical-notes.js";
 import { queriesOf } from "../../planner/columns/computed-fields.js";
+import { isProbeId } from "../../planner/columns/probe-results.js";
 import { joinedTables } from "../../planner/joined-tables.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
@@ -196,7 +197,8 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   planner.ruledOut = ruledOut;
   pool.output = directOutput(options, planner);
   const { map, part } = planner.compile(options);
-  for (const error of attempt.unsupported)
+  const isProbe = part !== undefined && isProbeId(part);
+  for (const error of isProbe ? [] : attempt.unsupported)
     if (part !== undefined || mayHaveRows(map, { _file: displayName(error.path) })) missing.add(error, error.path);
   const stdin = inputs.some(({ path, locator }) => path === STDIN && locator.kind === STDIN_LOCATOR.kind)
     ? openStdin(0)

@@ -43,6 +43,9 @@ export function probeId({ state: { filesByFrom }, from, name }: Lookup, probe: P
   }[probe];
 }
 
+/** Whether the `part` of a plan identifies a probe, and not a subquery. */
+export const isProbeId = (part: number): boolean => part < 0;
+
 /** Returns undefined if the probe has not run. */
 export const probeRows = (lookup: Lookup, probe: ProbeName): RowSequence | undefined =>
   lookup.state.results.get(probeId(lookup, probe))?.rows;

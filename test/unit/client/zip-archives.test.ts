@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { detectFiles } from "../../../src/client/local/detect-files.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { fileWriter, rowsOf } from "../../support/query-text.js";
 import { zipOf } from "../../support/zip-file.js";
@@ -91,6 +92,25 @@ test("a member that cannot be read fails a query unless a condition on _file rul
     "SELECT count(*) FROM logs UNION ALL SELECT count(*) FROM logs WHERE _file LIKE '%.log'",
   ])
     await expect(rowsOf(sql, path)).rejects.toThrow("is a Windows event log, which logmr cannot read. Extract");
+});
+
+test("a condition on _file also rules out a member if a probe precedes the query", async () => {
+  const content = [998, 12000].map((pid) => `2026-03-14T10:00:00Z web cron[${pid}]: started rows=7\n`).join("");
+  const members = [
+    { name: "cron.log", content },
+    { name: "System.evtx", content: "ElfFile\0\0\0" },
+  ];
+  const path = write("probed.zip", zipOf(members));
+  expect(await rowsOf("SELECT max(pid), sum(rows) WHERE _file LIKE '%.log'", path)).toEqual(["12000|14"]);
+  await expect(rowsOf("SELECT _file, max(pid) GROUP BY 1", path)).rejects.toThrow("is a Windows event log");
+});
+
+test("detect lists the readable members, with a note on each of the others", async () => {
+  const path = write("support.zip", SUPPORT);
+  const detected = await detectFiles([path], undefined);
+  expect(detected.map(({ file }) => file).sort()).toEqual([`${path}/db/db.log`, `${path}/web/app.log`]);
+  expect(detected.flatMap(({ notes }) => notes).filter(({ code }) => code === "file-unreadable")).toHaveLength(2);
+  await expect(detectFiles([`${path}/System.evtx`], undefined)).rejects.toThrow("is a Windows event log");
 });
 
 test.each([
