@@ -5,7 +5,14 @@
 
 import { sqlName } from "../../base/sql-text.js";
 import { areNumbers, COMMON_FIELDS, isInferred, isOptionalColumn, mayBeNumeric } from "../../engine/front/formats.js";
-import { columnNamesOf, compileQuery, type FieldName, QueryError } from "../../engine/front/sql.js";
+import {
+  columnNamesOf,
+  compileQuery,
+  type FieldName,
+  QueryError,
+  queryFactsOf,
+  showsAllColumns,
+} from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { queriesOf } from "./computed-fields.js";
@@ -35,14 +42,17 @@ export function withNumberColumns(
   );
 }
 
-/** Returns the untyped columns of text formats that the query names, and that no probe has read. */
+const sortsStarByPosition = (sql: string): boolean => showsAllColumns(sql) && queryFactsOf(sql).sortsByPosition;
+
+/** Returns the untyped columns of text formats that the query may use, and that no probe has read. */
 function unreadColumns(state: QueryState): readonly Lookup[] {
   const names = queriesOf(state.request).flatMap(columnNamesOf);
   const named = new Set(names.map((name) => name.toLowerCase()).filter(mayBeNumeric));
-  if (named.size === 0) return [];
+  const maySortByAny = queriesOf(state.request).some(sortsStarByPosition);
+  if (named.size === 0 && !maySortByAny) return [];
   return [...(state.filesByFrom?.keys() ?? [null])].flatMap((from) =>
     fieldsOfFormats(distinctFormats(state, from).filter((format) => !isInferred(format)))
-      .filter((field) => named.has(field.name.toLowerCase()) && isUntyped(field))
+      .filter((field) => (maySortByAny || named.has(field.name.toLowerCase())) && isUntyped(field))
       .map(({ name }): Lookup => ({ state, from, name }))
       .filter((lookup) => probeRows(lookup, "numbers") === undefined),
   );

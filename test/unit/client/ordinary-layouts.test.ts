@@ -18,6 +18,7 @@ describe("a column of a text format with numbers", () => {
   test.each([
     ["SELECT max(field5), min(field5)", "1200098|950"],
     ["SELECT path ORDER BY field5 DESC LIMIT 1", "/p98"],
+    ["SELECT path FROM (SELECT * FROM logs ORDER BY 5 DESC LIMIT 1)", "/p98"],
     ["SELECT count(*) WHERE field5 > 5000", "50"],
     ["SELECT count(*) WHERE field5 > '5000'", "50"],
     ["SELECT sum(field5) WHERE path IN ('/p0', '/p1')", "87951"],
@@ -90,6 +91,7 @@ describe("a CSV header names the leading cells", () => {
   test.each([
     ["a comma in a sentence", "3,200,not found, again"],
     ["a comma that shifts a number", "3,a,b,200"],
+    ["a comma that shifts a word", "3,200,5,fine"],
   ])("rows with %s stay unparsed", async (_, row) => {
     const lines = ["id,status,message", ...linesOf((_clock, index) => (isError(index) ? row : `${index},200,fine`))];
     expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["90"], unparsed: 10 });

@@ -27,6 +27,8 @@ export interface QueryFacts {
   readonly filtersByTime: boolean;
   /** Whether it compares `_level` with a value. */
   readonly filtersByLevel: boolean;
+  /** Whether it sorts by columns that it need not name, as `ORDER BY 5` and `ORDER BY ALL` do. */
+  readonly sortsByPosition: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
   readonly ordersByTime: boolean;
   /** Whether it has `min(time)` or `max(time)`, which may be meant for a duration. */
@@ -53,6 +55,7 @@ export function queryFactsOf(sql: string): QueryFacts {
     subscripted: namesPassedTo(sql, ["list_extract"]).filter((name) => !parts.some((part) => hasAlias(part, name))),
     filtersByTime: parts.some(isTimeFilter),
     filtersByLevel: comparedColumns.includes("_level"),
+    sortsByPosition: parts.flatMap(sortKeysOf).some(({ expression: key }) => key === "all" || key.kind === "number"),
     ordersByTime: parts.some(isTimeOrder),
     takesExtremeOfTime: parts.some((part) => isExtremeOf(part, "time")),
   };
