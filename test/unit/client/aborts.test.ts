@@ -37,6 +37,11 @@ const ABORTS: readonly (readonly [text: string, type: string | undefined])[] = [
   ["malloc(): corrupted top size", "SIGABRT"],
   ["Fatal glibc error: malloc assertion failure in sysmalloc: (old_top == initial_top (av))", "SIGABRT"],
   ["Segmentation fault (core dumped)", "SIGSEGV"],
+  ["entrypoint.sh: line 3:     7 Aborted                 (core dumped) shop", "SIGABRT"],
+  ["sh: line 1:     7 Segmentation fault      (core dumped) shop", "SIGSEGV"],
+  ["/app/start.sh: line 5:    17 Killed                  java -jar shop.jar", "SIGKILL"],
+  ["Segmentation fault: 11", "SIGSEGV"],
+  ["Abort trap: 6", "SIGABRT"],
 ];
 
 const PROSE = [
@@ -44,6 +49,9 @@ const PROSE = [
   "Aborting due to java.version being too old",
   "Aborted",
   "Aborted by the user",
+  "Aborted: 3",
+  "Killed",
+  "start.sh: line 5: 17 files copied",
   "Assertion failed: the cart is empty",
   "Assertion failed: expected 3 items (got: 4)",
   "cart.cc:5:3: note: Assertion `count == 9' failed.",

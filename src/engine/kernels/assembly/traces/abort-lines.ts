@@ -105,9 +105,17 @@ function isTerminateCall(start: usize, end: usize): bool {
   return equals(start, end, "terminate called without an active exception") || equals(start, end, "terminate called recursively");
 }
 
+/** How far into its line the name of a script without a directory ends, in bytes. */
+const SCRIPT_NAME_BYTES: usize = 32;
+
+/** Tests for `start.sh: line `, `bash: line ` and `sh: line `. */
+function startsWithShellName(start: usize, end: usize): bool {
+  return find(start, min(end, start + SCRIPT_NAME_BYTES), "sh: line ") != 0;
+}
+
 /** Returns the address after `/app/start.sh: line 5: 17 `, with which Bash introduces a signal, or 0. */
 function afterScriptPosition(start: usize, end: usize): usize {
-  if (!(startsWith(start, end, "/") || startsWith(start, end, "./") || startsWith(start, end, "bash: "))) return 0;
+  if (!(startsWith(start, end, "/") || startsWith(start, end, "./") || startsWithShellName(start, end))) return 0;
   const space = find(start, end, " ");
   const line: usize = space == 0 ? 0 : after(space - 1, end, ": line ");
   let at: usize = line == 0 ? 0 : after(afterDigits(line, end), end, ": ");
@@ -119,7 +127,11 @@ function afterScriptPosition(start: usize, end: usize): usize {
 /** `hasCommand` is whether the command may follow the description. */
 function signalNamed(name: string, description: string, start: usize, end: usize, hasCommand: bool): bool {
   const rest = after(start, end, description);
-  if (rest == 0 || !(hasCommand || rest == end || equals(rest, end, " (core dumped)"))) return false;
+  if (rest == 0) return false;
+  // macOS adds the number of the signal, as in `Abort trap: 6`.
+  const number = after(rest, end, ": ");
+  const hasNumber = number != 0 && number < end && end <= number + 2 && afterDigits(number, end) == end;
+  if (!(hasCommand || hasNumber || rest == end || equals(rest, end, " (core dumped)"))) return false;
   return setSignal(name, start, rest);
 }
 
@@ -129,8 +141,10 @@ export function shellReportIn(start: usize, end: usize): bool {
   const hasCommand = position != 0;
   const at = max(start, position);
   // Many tools print this word when a user cancels them.
-  if (equals(start, end, "Aborted")) return false;
+  if (equals(start, end, "Aborted") || startsWith(start, end, "Aborted: ")) return false;
   return (
+    (hasCommand && signalNamed("SIGKILL", "Killed", at, end, true)) ||
+    signalNamed("SIGABRT", "Abort trap", at, end, hasCommand) ||
     signalNamed("SIGSEGV", "Segmentation fault", at, end, hasCommand) ||
     signalNamed("SIGABRT", "Aborted", at, end, hasCommand) ||
     signalNamed("SIGBUS", "Bus error", at, end, hasCommand) ||
@@ -139,7 +153,7 @@ export function shellReportIn(start: usize, end: usize): bool {
   );
 }
 
-/** Returns false for nearly all other lines, by their first four bytes and their last four. */
+/** Returns false for nearly all other lines, by their first and last bytes. */
 @inline
 export function mayBeAbort(start: usize, end: usize): bool {
   if (end < start + 5) return false;
@@ -151,10 +165,11 @@ export function mayBeAbort(start: usize, end: usize): bool {
   if (first < 0x41) return first == 0x2f || (word & 0xffff) == 0x2f2e || word == 0x202a2a2a;
   // `Term`, `Abor`, `Asse`, `Fata`, `Segm`, `Bus `, `Ille` and `Floa`
   if (first < 0x61) return word == 0x6d726554 || word == 0x726f6241 || word == 0x65737341 || word == 0x61746146 || word == 0x6d676553 || word == 0x20737542 || word == 0x656c6c49 || word == 0x616f6c46;
+  if (first < 0x7b && startsWithShellName(start, end)) return true;
   // `mall`, `munm`, `mrem` and `memo`
   if (first == 0x6d) return word == 0x6c6c616d || word == 0x6d6e756d || word == 0x6d65726d || word == 0x6f6d656d;
-  // `libc`, `free`, `real`, `tcac`, `doub`, `corr`, `term` and `bash`
-  return word == 0x6362696c || word == 0x65657266 || word == 0x6c616572 || word == 0x63616374 || word == 0x62756f64 || word == 0x72726f63 || word == 0x6d726574 || word == 0x68736162;
+  // `libc`, `free`, `real`, `tcac`, `doub`, `corr` and `term`
+  return word == 0x6362696c || word == 0x65657266 || word == 0x6c616572 || word == 0x63616374 || word == 0x62756f64 || word == 0x72726f63 || word == 0x6d726574;
 }
 
 /** Reads what the process itself prints. */
