@@ -73,7 +73,7 @@ export function searchPredicate(
     if (node.kind === "not") return `(${compile(node.operand)}) IS NOT TRUE`;
     return node.kind === "field" ? compileField(node) : textTest(node);
   };
-  const isEmpty = "operands" in root && root.operands.length === 0;
+  const isEmpty = "operands" in root ? root.operands.length === 0 : isStar(root);
   const skipsIgnored = isField(IGNORED_LINE) && !needsPositiveTerm(root) && (!isEmpty || scope.hasHeaders === true);
   // A header, a comment or an empty line matches only a positive term.
   const isRecord = (): string =>
@@ -87,15 +87,18 @@ export function searchPredicate(
   return searchPredicate(search, isField, { ...scope, hasOneFormat: true }, hasSampledNames);
 }
 
+/** A lone `*` asks for all records, as an empty search does. */
+const isStar = (node: SearchNode): boolean => node.kind === "word" && node.text === "*";
+
 /** Whether every match of a search has the text or the field of a term that is not negated. */
 function needsPositiveTerm(node: SearchNode): boolean {
-  if (!("operands" in node)) return node.kind !== "not";
+  if (!("operands" in node)) return node.kind !== "not" && !isStar(node);
   return node.kind === "or" ? node.operands.every(needsPositiveTerm) : node.operands.some(needsPositiveTerm);
 }
 
 function positiveTextsOf(node: SearchNode): readonly Pattern[] {
   if ("operands" in node) return node.operands.flatMap(positiveTextsOf);
-  return node.kind === "not" || node.kind === "field" ? [] : [node];
+  return node.kind === "not" || node.kind === "field" || isStar(node) ? [] : [node];
 }
 
 /** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */

@@ -9,6 +9,7 @@ const JSON_RECORD = '{"time":"2026-03-02T10:15:30.125Z","level":"info","msg":"or
 describe.each([
   [POSTGRES, "[7] 2026/03/02 10:16:30.123456 [WRN] slow", "2026-03-02 10:16:30.123456|warn"],
   [POSTGRES, "pool 3 2026-03-02 10:16:30 ERROR no connection", "2026-03-02 10:16:30|error"],
+  [POSTGRES, "[mysql] 2026/03/02 10:16:30 packets.go:37: unexpected EOF", "2026-03-02 10:16:30|none"],
   [JSON_RECORD, "[mysql] 2026/03/02 10:16:30 packets.go:37: unexpected EOF", "2026-03-02 10:16:30|none"],
 ])("among %s, the line %s", (usual, line, values) => {
   test.each([1, 6000])("is a row with its own time and level after %d lines", async (before) => {
@@ -42,6 +43,8 @@ describe("headers, comments and empty lines match only a positive term", () => {
     ["iis.log", "Version OR -status:200", 2],
     ["export.csv", "-status:200", 1],
     ["export.csv", "", 2],
+    ["export.csv", "*", 2],
+    ["iis.log", "* -status:200", 1],
     ["app.json", "-status:200", 1],
   ] as const)("in %s, %j has %d matches", async (name, search, count) => {
     expect(await matchCountOf(search, write(name, LOGS[name]))).toBe(count);

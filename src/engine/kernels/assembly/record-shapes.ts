@@ -1,5 +1,6 @@
 /** Tests whether a line starts a record. formats/lines/record-shapes.ts has the shapes and the rules. */
 
+import { isLetter } from "./ascii";
 import { cleanText, COLORS, ESCAPE } from "./clean-text";
 import { monthOf } from "./timestamps";
 import { isHeader } from "./unread-values";
@@ -139,7 +140,7 @@ function hasRubyFrame(start: usize, end: usize): bool {
   return false;
 }
 
-/** See `PADDED_TIME` in record-shapes.ts. */
+/** Whether the first or second word of an indented line starts a timestamp. */
 function isPaddedHeader(start: usize, end: usize): bool {
   let at = start;
   while (at < end && load<u8>(at) == 0x20) at++;
@@ -218,7 +219,7 @@ export function isException(start: usize, end: usize): bool {
   return isNamed && (at == end || next == 0x3a || hasBracket);
 }
 
-/** See `FRAME` in record-shapes.ts. */
+/** Tests for an unindented frame of Ruby or Go, or a lone `{` or `[`. */
 function isFrame(start: usize, end: usize): bool {
   if (hasRubyFrame(start, end)) return true;
   const first = u32(load<u8>(start));
@@ -248,7 +249,16 @@ function isOtherRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   for (let at = findByte(start, end, opener); at < end; at = findByte(at + 1, end, opener)) {
     if (isObject ? isLogKey(at + 1, end) : isAccessTime(at + 1, end)) return true;
   }
-  return !isObject && hasEarlyTimestamp(start, end) && isHeader(start, end) && !isException(start, end) && !isTraceLine(start, end, shapes);
+  if (isObject || !hasEarlyTimestamp(start, end)) return false;
+  return (isHeader(start, end) || isLabeledDate(start, end)) && !isException(start, end) && !isTraceLine(start, end, shapes);
+}
+
+/** Matches `[mysql] 2026/03/02 10:16`, which needs no level to be a record. */
+function isLabeledDate(start: usize, end: usize): bool {
+  if (load<u8>(start) != 0x5b || !isLetter(load<u8>(start, 1))) return false;
+  const date = findByte(start, end, 0x20) + 1;
+  if (date + 10 > end || load<u8>(date - 2) != 0x5d) return false;
+  return isDigitAt(date + 3) && (load<u8>(date, 4) == 0x2d || load<u8>(date, 4) == 0x2f) && startsTimestamp(date, end);
 }
 
 /** Whether at most two words precede a timestamp, as in `[7] 2026/03/02 10:16` and `main Mar 2, 2026 10:16`. */
