@@ -1,4 +1,4 @@
-/** A timestamp layout. See `formats/time/time-layouts.ts`. */
+/** A timestamp layout. See `time-layouts.ts`. */
 export type TimeLayout =
   | "clf"
   | "clf-local"

@@ -147,7 +147,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
   return found;
 }
 
-/** See `FLY_LABEL` in message-derivations.ts. */
+/** Fly.io labels all output of a program like `app[7a] ams [info]`. The program's own level takes precedence. */
 @inline
 function isFlyLabel(start: usize, from: usize, to: usize): bool {
   if (from < start + 11 || load<u32>(start) != FLY_APP || to - from != 4 || load<u32>(from) != INFO) return false;
@@ -156,7 +156,7 @@ function isFlyLabel(start: usize, from: usize, to: usize): bool {
   return close == from - 7 && load<u8>(close, 1) == 0x20 && load<u16>(from - 2) == 0x5b20;
 }
 
-/** See `STREAM_NAME` in message-derivations.ts. */
+/** In Cloud Foundry's `[APP/0] ERR`, the word means standard error. */
 @inline
 function isStreamName(start: usize, from: usize, to: usize): bool {
   if (from < start + 7 || to - from != 3 || (load<u32>(from) & 0xffffff) != ERR || load<u16>(from - 2) != 0x205d) return false;
@@ -172,7 +172,7 @@ function endsTimestamp(start: usize, end: usize): bool {
   return last == 0x5d || (last - 0x30 < 10 && byteAt(end - 2, start, end) - 0x30 < 10 && byteAt(end - 3, start, end) == 0x3a);
 }
 
-/** See `BEFORE_OBJECT` in message-derivations.ts. A space precedes `at`. */
+/** Whether the word at `at` is part of a sentence, as in `Running as SYSTEM` and `Set the level to DEBUG`. A space precedes `at`. */
 function isObject(start: usize, at: usize): bool {
   if (at >= start + 7 && (load<u64>(at - 7) & 0xffffffffffff) == LEVEL_WORD) return true;
   if (at < start + 4 || load<u8>(at - 4) != 0x20) return false;

@@ -1,4 +1,4 @@
-/** The names and prefixes by which secrets are recognized. A change needs a row in `job/features.ts`. */
+/** The names and prefixes by which secrets are recognized. */
 
 /**
  * The ends of credential keys, by their class in `assembly/masking/key-names.ts`, starting at 1. They match in any case, and with

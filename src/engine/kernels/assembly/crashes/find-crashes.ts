@@ -126,7 +126,7 @@ function continuesMessage(frame: usize, line: usize): bool {
   return find(textStart, textEnd, " ") == 0 && kindNear(frame, nextLine(line)) == TRACE && textBody > textStart;
 }
 
-/** See `GAP_START`. */
+/** Tests for what PHP, sanitizers and Go print between two frames: a wrapper, an address, a heading, omitted frames, or a call. */
 function startsGap(line: usize): bool {
   const kind = kindAt(line);
   if (kind == NO_KIND) return false;

@@ -192,7 +192,7 @@ function isPathStart(byte: u32): bool {
   return isLetter(byte) || byte == 0x5f || byte == 0x2e || byte == 0x2f;
 }
 
-/** See `RUBY_POSITION`. */
+/** Tests for a frame of Ruby without a message, as `backtrace.join("\n")` prints it. */
 function endsInRubyPosition(start: usize, end: usize): bool {
   if (byteAt(end - 1) != 0x27) return false;
   for (let at = find(start + 1, end, ":in "); at != 0; at = find(at + 1, end, ":in ")) {
