@@ -26,7 +26,7 @@ export interface OtherFormatReader {
 
 interface Reading {
   readonly format: Format;
-  /** For each of the log's columns, the format's columns that can supply it. The first one that exists does. */
+  /** For each of the log's columns, the format's columns that can supply it. The first one of its type does, or else the first that exists. */
   readonly sources: ReadonlyMap<string, readonly string[]>;
   /** The columns that a record of the format has values for. */
   readonly evidence?: readonly ("_time" | "_level")[];
@@ -46,8 +46,9 @@ export function otherFormatReader(batch: Batch, main: FieldColumns, reading: Rea
   const names = new Set([...[...sources.values()].flat(), ...evidence, ...rejections.map(([name]) => name)]);
   const columns = new FieldColumns(batch, format, names);
   const copies = [...sources].flatMap(([name, candidates]): Copy | [] => {
-    const [from] = candidates.flatMap((candidate) => columns.find(candidate) ?? []);
+    const found = candidates.flatMap((candidate) => columns.find(candidate) ?? []);
     const to = main.find(name);
+    const from = found.find(({ type }) => type === to?.type) ?? found[0];
     if (from === undefined || to === undefined || to.isConstant === true) return [];
     if (from.type === to.type)
       return to.type !== "bool" || mixedInto?.others?.typed?.includes(name) === true ? liveCopy(batch, from, to) : [];

@@ -19,6 +19,12 @@ describe.each([
   });
 });
 
+test.each([1, 6000])("a Unix time of pino fills the column time of a text log, after %i lines", async (count) => {
+  const pino = '{"level":50,"time":1772446590000,"msg":"no cart"}\n';
+  const path = write("pino.log", `${POSTGRES}\n`.repeat(count) + pino + `${POSTGRES}\n`.repeat(3 * count));
+  expect(await rowsOf("SELECT count(*) = count(time)", path)).toEqual(["true"]);
+});
+
 test("a search finds a Serilog template that the sample lacks", async () => {
   const rendered = '{"@t":"2026-03-02T10:00:00Z","@m":"order placed by a customer"}\n';
   const template = '{"@t":"2026-03-02T10:00:00Z","@mt":"User {Name} failed","Name":"ada","@l":"Error"}\n';

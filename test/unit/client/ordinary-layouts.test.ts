@@ -103,7 +103,8 @@ describe("a line starts a record if it has a time", () => {
   const headerOf = (header, clock, level) => header.replace("T", clock).replace("L", level);
 
   test.each(HEADERS)("%s", async (header) => {
-    const statement = "failed:\nSELECT id\nFROM carts\nWHERE added > '2026-03-01 00:00:00'";
+    const statement =
+      "failed:\nSELECT id\nFROM carts\nWHERE added > '2026-03-01 00:00:00'\nAND paid >= 2026-03-01 09:00:00";
     const lines = linesOf((clock, index) =>
       isError(index) ? `${headerOf(header, clock, "ERROR")} ${statement}` : `${headerOf(header, clock, "INFO")} done`,
     );

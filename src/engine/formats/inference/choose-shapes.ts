@@ -94,8 +94,7 @@ export function shapesWith(headers: Shapes, lines: Lines): Shapes | undefined {
 export function clockShapes(lines: Lines): Shapes | undefined {
   const { continuing, stray } = looseLines(lines, [RULES.clock]);
   if (continuing.length >= stray.length) return [RULES.clock, ...literalShapes(stray)];
-  const hasTraces = lines.some((line) => classifyLine(line).isFrame);
-  const isShared = hasTraces || stray[0] === lines[0] || stray.some((line) => classifyLine(line).isLabeled);
+  const isShared = stray[0] === lines[0] || stray.some((line) => classifyLine(line).isLabeled);
   return isShared ? undefined : [RULES.clock];
 }
 

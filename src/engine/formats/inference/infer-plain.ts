@@ -79,8 +79,8 @@ function inferBlocks({ head, referenceMs }: SampleLines, areMostTimed: boolean):
 export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
 
 /** Matches only lines that start a record by `RULES.clock`. */
-const HEADER_CLOCK = /^(?!\s)[^']{0,100}\d:\d\d:\d\d/;
-const QUOTED_CLOCK = /^(?!\s).*'[^']*\d:\d\d/;
+const HEADER_CLOCK = /^(?!\s)(?:(?! [<>] |= )[^']){0,100}\d:\d\d:\d\d/;
+const QUOTED_CLOCK = /^(?!\s).*(?:'| [<>] |= )[^']*\d:\d\d/;
 
 /** Whether all headers have a time of day, apart from a few lines that only quote one. */
 function haveClocks(headers: readonly string[]): boolean {

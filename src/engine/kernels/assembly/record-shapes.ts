@@ -162,12 +162,21 @@ function startsTimestamp(start: usize, end: usize): bool {
   return isDigitAt(at + 1) && isDigitAt(at + 2) && load<u8>(at + 3) == 0x3a && isDigitAt(at + 4) && isDigitAt(at + 5);
 }
 
-/** Whether a time of day such as `9:15:30` precedes any apostrophe. After one, it is a value in a statement. */
+/** Whether a comparison such as ` > ` or ` >= ` is in the text. */
+function hasComparison(start: usize, end: usize): bool {
+  for (let at = start + 1; at + 1 < end; at++) {
+    const isOperator = u32(load<u8>(at)) - 0x3c < 3; // <, = and >
+    if (isOperator && load<u8>(at, 1) == 0x20 && (load<u8>(at - 1) == 0x20 || load<u8>(at) == 0x3d)) return true;
+  }
+  return false;
+}
+
+/** Whether a time of day such as `9:15:30` precedes any apostrophe or comparison. After one, it is a value in a statement. */
 function hasClock(start: usize, end: usize): bool {
   const limit = findByte(start, min(end, start + CLOCK_REACH), 0x27);
   for (let at = findByte(start + 1, limit, 0x3a); at < limit && at + 6 <= end; at = findByte(at + 1, limit, 0x3a)) {
     const hasMinutes = isDigitAt(at - 1) && isDigitAt(at + 1) && isDigitAt(at + 2);
-    if (hasMinutes && load<u8>(at, 3) == 0x3a && isDigitAt(at + 4) && isDigitAt(at + 5)) return true;
+    if (hasMinutes && load<u8>(at, 3) == 0x3a && isDigitAt(at + 4) && isDigitAt(at + 5)) return !hasComparison(start, at);
   }
   return false;
 }
