@@ -22,9 +22,7 @@ export function packKeys(keys: readonly Expression[], isSorted: (index: number) 
   const isWhole = (index: number): boolean => keys.length <= MAX_KEYS || isSorted(index);
   const kept = keys.filter((_, index) => isWhole(index));
   const shown = keys.flatMap((key, index) => (isWhole(index) ? [] : [{ key, index }]));
-  // Packs are packed again until they fit.
-  let packs: readonly Pack[] = shown.map(({ key, index }) => ({ key, leaves: [{ index, read: (text) => text }] }));
-  while (packs.length > 1 && kept.length + packs.length > MAX_KEYS) packs = packed(packs);
+  const packSize = Math.max(MAX_KEYS, Math.ceil(shown.length / Math.max(1, MAX_KEYS - kept.length)));
   const references = new Map<number, Expression>();
   for (const [position, index] of keys
     .map((_, index) => index)
@@ -32,35 +30,18 @@ export function packKeys(keys: readonly Expression[], isSorted: (index: number) 
     .entries()) {
     references.set(index, keyAt(keys[index]?.type ?? "string", position));
   }
-  for (const [number, { key, leaves }] of packs.entries()) {
-    for (const { index, read } of leaves) references.set(index, read(keyAt(key.type, kept.length + number)));
+  const packs: Expression[] = [];
+  for (let first = 0; first < shown.length; first += packSize) {
+    const members = shown.slice(first, first + packSize);
+    const pack = keyAt("string", kept.length + packs.length);
+    for (const [position, { key, index }] of members.entries()) {
+      references.set(index, call("unpack", key.type, pack, literalOf("i64", BigInt(position))));
+    }
+    packs.push(call("pack", "string", ...members.map(({ key }) => key)));
   }
   const rewrite = (expression: Expression): Expression => {
     if (expression.kind === "key") return references.get(expression.index) ?? expression;
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
   };
-  return { keys: [...kept, ...packs.map(({ key }) => key)], isWhole, rewrite };
-}
-
-/** A key, and how to extract the original keys from it. */
-interface Pack {
-  readonly key: Expression;
-  readonly leaves: readonly { readonly index: number; readonly read: (packed: Expression) => Expression }[];
-}
-
-function packed(parts: readonly Pack[]): readonly Pack[] {
-  const packs: Pack[] = [];
-  for (let first = 0; first < parts.length; first += MAX_KEYS) {
-    const members = parts.slice(first, first + MAX_KEYS);
-    packs.push({
-      key: call("pack", "string", ...members.map(({ key }) => key)),
-      leaves: members.flatMap(({ key, leaves }, position) =>
-        leaves.map(({ index, read }) => ({
-          index,
-          read: (text: Expression) => read(call("unpack", key.type, text, literalOf("i64", BigInt(position)))),
-        })),
-      ),
-    });
-  }
-  return packs;
+  return { keys: [...kept, ...packs], isWhole, rewrite };
 }
