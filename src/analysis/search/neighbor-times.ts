@@ -5,16 +5,26 @@ import { fileKeyOf, type LogRecord, POSITION_COLUMNS } from "../../engine/front/
 import type { SearchedLogs } from "./matches.js";
 import { type Match, matchOf } from "./matches.js";
 import { type FileRange, streamRanges } from "./read-ranges.js";
+import { isWorthScanning, nearCondition } from "./scan-near.js";
 
 /** How far to look for a timestamp on each side of a record, at first and at most. */
 const NEAR_BYTES = 2 * 1024;
 const FAR_BYTES = 256 * 1024;
+/** The size of the times and offsets of every other record, relative to the text. */
+const MAX_RESULT_SHARE = 1 / 4;
 
 /** If no timestamp precedes a record, it takes the following one. If there is none nearby, its time stays null. */
 export async function withNeighborTimes(snapshot: SearchedLogs, records: readonly LogRecord[]): Promise<Match[]> {
   const matches = records.filter(({ time }) => time !== null).map((record) => matchOf(record));
-  let pending = records.filter(({ time }) => time === null);
-  for (const bytes of snapshot.fields.has("_time") ? [NEAR_BYTES, FAR_BYTES] : []) {
+  const timeless = records.filter(({ time }) => time === null);
+  if (!snapshot.fields.has("_time")) return [...matches, ...timeless.map((record) => matchOf(record))];
+  let pending: LogRecord[] = [];
+  for (const ofFile of groupBy(timeless, fileKeyOf).values()) {
+    const scanned = await placeByScan(snapshot, ofFile);
+    if (scanned === undefined) for (const record of ofFile) pending.push(record);
+    else for (const match of scanned) matches.push(match);
+  }
+  for (const bytes of [NEAR_BYTES, FAR_BYTES]) {
     const files = new Map(
       [...groupBy(pending, fileKeyOf)].map(([key, ofFile]) => [key, new FileNeighbors(ofFile, bytes)]),
     );
@@ -32,6 +42,23 @@ export async function withNeighborTimes(snapshot: SearchedLogs, records: readonl
     }
   }
   return [...matches, ...pending.map((record) => matchOf(record))];
+}
+
+/** Places the records of one file, or returns undefined if reading around each of them is cheaper. */
+async function placeByScan(snapshot: SearchedLogs, records: LogRecord[]): Promise<readonly Match[] | undefined> {
+  const neighbors = new FileNeighbors(records, FAR_BYTES);
+  const ranges = neighbors.ranges();
+  const [first, last] = [ranges[0], ranges.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  const span = { ...first, end: last.end };
+  if (!isWorthScanning(snapshot, span, records.length, (span.end - span.start) * MAX_RESULT_SHARE)) return undefined;
+  const sql = `SELECT _time, _offset FROM records() WHERE _time IS NOT NULL AND ${nearCondition(span, "_time IS NULL", 1, 1)}`;
+  return await snapshot.stream({ sql, onlyFiles: new Set([span.file]) }, async ({ table }) => {
+    for (const [time, offset] of table.rows) {
+      if (typeof time === "bigint") neighbors.advanceTo({ time, offset: Number(offset) });
+    }
+    return neighbors.finish();
+  });
 }
 
 type Neighbor = Pick<LogRecord, "time" | "offset">;

@@ -16,7 +16,7 @@ export interface FileRange extends Pick<RecordPosition, "node" | "file"> {
 }
 
 /** The limits of one query, which keep its text and its result within what a cluster accepts. */
-const MAX_RANGES = 256;
+export const MAX_RANGES = 256;
 const MAX_SQL_CHARACTERS = 16 * 1024;
 const MAX_QUERY_BYTES = 8 * 1024 * 1024;
 /** Reading a gap of this size is cheaper than another range. */

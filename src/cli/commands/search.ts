@@ -267,26 +267,26 @@ class SearchOutput implements SearchEvents {
     });
   }
 
-  async onRecords(records: readonly LogRecord[]): Promise<void> {
-    if (this.#held === undefined) return await this.#write(records);
-    this.#held.push(records);
+  async onRecords(records: readonly LogRecord[], continues = false): Promise<void> {
+    if (this.#held === undefined) return await this.#write(records, continues);
+    this.#held.push(continues ? [...(this.#held.pop() ?? []), ...records] : records);
   }
 
-  async #write(records: readonly LogRecord[]): Promise<void> {
+  async #write(records: readonly LogRecord[], continues = false): Promise<void> {
     if (records.length === 0) return;
-    const text = this.#table?.format(records) ?? this.#textOf(records, this.#printer);
+    const text = this.#table?.format(records) ?? this.#textOf(records, this.#printer, continues);
     this.#isFirst = false;
     await this.#destination.write(text);
   }
 
-  #textOf(records: readonly LogRecord[], printer: RecordPrinter): string {
+  #textOf(records: readonly LogRecord[], printer: RecordPrinter, continues = false): string {
     const { output } = printer.options;
     const { node = null, file = "", container } = records[0] ?? {};
     let text = "";
     if (output === "text") printer.align(records);
-    if (this.#hasContext && output === "text")
-      text = printer.rule([node ?? [], container?.name ?? file].flat().join(" "));
-    if (this.#hasContext && output === "raw" && !this.#isFirst) text = "--\n";
+    const startsHunk = this.#hasContext && !continues;
+    if (startsHunk && output === "text") text = printer.rule([node ?? [], container?.name ?? file].flat().join(" "));
+    if (startsHunk && output === "raw" && !this.#isFirst) text = "--\n";
     for (const record of records) text += printer.format(record);
     return text;
   }

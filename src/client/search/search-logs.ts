@@ -21,7 +21,7 @@ import { seekNotes } from "../explain-result.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-client.js";
 import { allSelection, streamAllMatches } from "./all-matches.js";
-import { withContext } from "./context.js";
+import { MatchContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
 import { emptyRangeNotes } from "./empty-range.js";
 import { conversionNotes, fieldNotes, shadowedFieldNotes, withoutNeedlessPlain } from "./field-notes.js";
@@ -35,8 +35,11 @@ import type { SearchRequest } from "./search-request.js";
 import { missingUnitNotes } from "./unit-notes.js";
 
 export interface SearchEvents {
-  /** Receives the records in order. With context, each call has one run of consecutive records of one file. */
-  onRecords(records: readonly LogRecord[]): Promise<void> | void;
+  /**
+   * Receives the records in order. With context, each call has consecutive records of one file, and `continues` is true if they
+   * follow those of the previous call.
+   */
+  onRecords(records: readonly LogRecord[], continues?: boolean): Promise<void> | void;
   /** Called before the first record. `paths` are the local files, and empty on a cluster. */
   onStart?(paths: readonly string[]): void;
   /** If given, receives the files with a match in the time range. The request's `limit` must be 0. */
@@ -53,8 +56,6 @@ export interface SearchSummary extends SearchCoverage {
 }
 
 const CHANGED_INPUT_RETRIES = 2;
-/** Context is assembled in memory. */
-const MAX_CONTEXT_MATCHES = 200_000;
 /** How far outside the time range a source that omits records still has context. */
 const CONTEXT_MARGIN_MS = 3_600_000;
 /** Without a start time, larger inputs are not scanned just to count their matches. */
@@ -79,7 +80,7 @@ export async function searchLogs(
   if (recent.sinceMs === request.sinceMs) return await runSearch(options, request, events);
   // Counts would cover only the recent period, although the user gave no start time.
   return await runSearch(options, recent, {
-    onRecords: (records) => events.onRecords(records),
+    onRecords: (records, continues) => events.onRecords(records, continues),
     onStart: (paths) => events.onStart?.(paths),
   });
 }
@@ -94,9 +95,9 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
       if (!hasStarted) events.onStart?.(paths);
       hasStarted = true;
     },
-    onRecords(records) {
+    onRecords(records, continues) {
       hasRecords ||= records.length > 0;
-      return events.onRecords(records);
+      return events.onRecords(records, continues);
     },
   };
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
@@ -213,16 +214,12 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   };
   const query = new MatchQuery(snapshot, request);
   events.onStart?.(snapshot.paths.map(snapshot.nameOfFile));
-  const held: Match[] = [];
+  const context = new MatchContext(query);
   let count = 0;
   const onMatches = async (matches: readonly Match[]): Promise<void> => {
     count += matches.length;
-    if (before + after === 0) return await events.onRecords(matches.map(({ record }) => named(record)));
-    if (count > MAX_CONTEXT_MATCHES) {
-      const problem = `context is limited to ${MAX_CONTEXT_MATCHES} matches`;
-      throw new CommandError(EXIT.usage, `${problem}; narrow the search, or limit the number of matches`);
-    }
-    for (const match of matches) held.push(match);
+    if (before + after > 0) context.add(matches);
+    else await events.onRecords(matches.map(({ record }) => named(record)));
   };
   // One match more than the limit shows whether there are older ones.
   const newest = limit === undefined || limit === 0 ? [] : await newestMatches(query, limit + 1);
@@ -230,7 +227,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const oldest = hasOlder ? newest[1] : undefined;
   if (limit === undefined) await streamAllMatches(query, onMatches);
   else await onMatches(newest.slice(Number(hasOlder)));
-  for (const hunk of await withContext(snapshot, request, held)) await events.onRecords(hunk.map(named));
+  await context.stream((records, continues) => events.onRecords(records.map(named), continues));
   let hasMatches = count > 0;
   if (events.onFiles !== undefined) {
     const files = await matchingFiles(query);

@@ -90,7 +90,7 @@ export const SCALAR_MANUALS: ReadonlyMap<string, readonly FunctionManual[]> = ne
 ]);
 
 /** The names of all scalar functions and operators. */
-export const SCALAR_NAMES: readonly string[] = [...BY_NAME.keys()];
+export const SCALAR_NAMES: readonly string[] = ALL.filter(({ isInternal }) => !isInternal).map(({ name }) => name);
 
 /** The names that a query can call. */
 export const CALLABLE_FUNCTIONS: readonly string[] = ALL.filter(({ manual }) => manual !== undefined).map(

@@ -45,6 +45,8 @@ export interface ScalarFunction {
   evaluate(values: readonly Value[], types: CallTypes): Value;
   /** Present for functions that queries call by name. Operators have none. */
   readonly manual?: FunctionManual;
+  /** Lets the queries that logmr generates call a function that has no manual. */
+  readonly isInternal?: true;
   /** Whether a kernel computes it for every row. Other functions are memoized by their arguments. */
   readonly inKernels: boolean;
 }

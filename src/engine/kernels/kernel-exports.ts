@@ -172,6 +172,7 @@ export interface KernelExports {
   andBools(left: number, right: number, out: number, rows: number): void;
   orBools(left: number, right: number, out: number, rows: number): void;
   notBools(column: number, out: number, rows: number): void;
+  markNearRows(condition: number, before: number, after: number, live: number, out: number, rows: number): void;
   coalesceWide(left: number, right: number, out: number, rows: number): void;
   coalesceBools(left: number, right: number, out: number, rows: number): void;
   copyWide(column: number, out: number, rows: number): void;

@@ -7,7 +7,7 @@ import { fileCondition } from "../../base/sql-text.js";
 import { HOUR_MS, msOf } from "../../base/time-units.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { withContext } from "../../client/search/context.js";
+import { MatchContext } from "../../client/search/context.js";
 import { MatchQuery, type SearchCoverage } from "../../client/search/match-query.js";
 import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
@@ -138,12 +138,18 @@ export const readContext = (
     const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
     const search = parseSearch((within === "node" && position.node && machineOf(files)?.search(position.node)) || "");
     const query = new MatchQuery(snapshot, { search, before: count, after: count });
-    const matches =
-      within === "file" || anchor.time === null
-        ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
-        : await aroundInTime(query, anchor, count);
+    const isInFile = within === "file" || anchor.time === null;
+    const matches = isInFile ? await aroundInFile(query, anchor) : await aroundInTime(query, anchor, count);
     return { matches, coverage: query.coverage };
   });
+
+async function aroundInFile(query: MatchQuery, anchor: Match): Promise<readonly Match[]> {
+  const context = new MatchContext(query);
+  const matches: Match[] = [];
+  context.add([anchor]);
+  await context.stream((records) => void matches.push(...records.map((record) => matchOf(record))));
+  return matches;
+}
 
 /** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */
 async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Promise<readonly Match[]> {

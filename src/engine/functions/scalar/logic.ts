@@ -62,6 +62,16 @@ export const LOGIC: readonly ScalarFunction[] = [
     evaluate: ([operand = null]) => operand === null,
     inKernels: true,
   },
+  {
+    // near_match(condition, _offset, before, after) is true for the records that satisfy the condition, and for their neighbors.
+    // It is also true at the edges of a batch, so a caller must expect further records. `_offset` keeps it from being memoized.
+    name: "near_match",
+    rule: { kind: "exactly", types: ["bool", "i64", "i64", "i64"] },
+    resultType: () => "bool",
+    evaluate: () => true,
+    isInternal: true,
+    inKernels: true,
+  },
   documented(
     ["coalesce(a, b, …)", "The first non-NULL value.", "coalesce(NULL, 'none')", "none"],
     {

@@ -30,6 +30,27 @@ export function notBools(column: Vector, out: Vector, rows: u32): void {
   }
 }
 
+/**
+ * Marks the live rows in which `condition` is true, with `before` and `after` live rows around each. The rows just outside the
+ * batch are unknown, and so count as true.
+ */
+export function markNearRows(condition: Vector, before: Vector, after: Vector, live: usize, out: Vector, rows: u32): void {
+  let remaining = i64At(after, 0);
+  for (let row: u32 = 0; row < rows; row++) {
+    const isLive = load<u8>(live + row) != 0;
+    const isTrue = isLive && isNull(condition, row) == 0 && boolAt(condition, row) != 0;
+    setBool(out, row, u32(isTrue || remaining > 0));
+    setNull(out, row, 0);
+    remaining = isTrue ? i64At(after, 0) : remaining - i64(isLive);
+  }
+  remaining = i64At(before, 0);
+  for (let row = rows; row-- > 0; ) {
+    if (load<u8>(live + row) == 0) continue;
+    if (remaining > 0) setBool(out, row, 1);
+    remaining = isNull(condition, row) == 0 && boolAt(condition, row) != 0 ? i64At(before, 0) : remaining - 1;
+  }
+}
+
 /** Masks for a pair of 8-byte rows, indexed by two bits. */
 const PAIR_MASKS = memory.data<i64>([0, 0, -1, 0, 0, -1, -1, -1], 16);
 

@@ -50,10 +50,20 @@ function compileCase(compiler: Compilation, call: CallExpression): Column {
   return result;
 }
 
+function compileNearMatch(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const [condition, before, after] = [0, 2, 3].map((index) => compiler.compile(argumentOf(call, index)).vector);
+  const out = batch.newColumn("bool");
+  const { markNearRows } = batch.kernels.call;
+  compiler.addStep((rows) => markNearRows(condition ?? 0, before ?? 0, after ?? 0, batch.live, out.vector, rows));
+  return out;
+}
+
 export const LOGIC: Readonly<Record<string, CallCompiler>> = {
   and: folded((call) => call.andBools),
   or: folded((call) => call.orBools),
   not: compileNot,
   case: compileCase,
+  near_match: compileNearMatch,
   coalesce: folded((call, first) => (first.type === "bool" ? call.coalesceBools : call.coalesceWide)),
 };

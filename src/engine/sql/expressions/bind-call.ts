@@ -124,7 +124,7 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   const part = PART_FUNCTIONS.get(name);
   if (part !== undefined) return bindPartFunction(binder, node, part, scope);
   const special = SPECIAL_FORMS.get(name);
-  if (special === undefined && definition?.manual === undefined) {
+  if (special === undefined && definition?.manual === undefined && definition?.isInternal !== true) {
     throw binder.failure("unknown-function", node.start, `unknown function "${name}"${functionHint(name)}`);
   }
   const { star, distinct, filter, over } = node.call;
