@@ -20,7 +20,7 @@ import { shownFields } from "../selects/select-items.js";
 import { hashJoinRelation } from "./hash-join-relation.js";
 import { bindCondition, sideOf } from "./join-condition.js";
 import { Lookup } from "./lookup-join.js";
-import { joinedWithKeys } from "./semi-join.js";
+import { joinedWithKeys, onlyInequality } from "./semi-join.js";
 
 /** The right side of a JOIN. */
 export interface JoinedTable {
@@ -40,7 +40,8 @@ export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Re
   const { relation: right, rows } = table;
   const condition = bindCondition(statement, join, left, right);
   const needsOnlyKeys = join.filter !== undefined && condition.others.every((other) => sideOf(other) !== undefined);
-  if (rows === undefined && needsOnlyKeys && condition.keys.length > 0)
+  const needsOnlyExtremes = join.filter !== undefined && onlyInequality(condition) !== undefined;
+  if (needsOnlyExtremes || (rows === undefined && needsOnlyKeys && condition.keys.length > 0))
     return joinedWithKeys(join, left, right, condition);
   if (rows === undefined) return hashJoinRelation(join, { left, right }, condition);
   const lookup = new Lookup(
