@@ -171,7 +171,7 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
   readonly readFiles?: ReadonlySet<string>;
   /** User code, whose `map` receives the rows of `sql`. See `run/run-job.ts`. */
   readonly code?: JobCode;
-  /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */
+  /** Allows a local scan to write rows, without a footer, to a file descriptor. `isWritten` in the result says whether it did. */
   readonly writing?: { readonly format: RowFormat; readonly descriptor: number };
 }
 

@@ -5,7 +5,8 @@
 
 import type { ScanCounters } from "../job/result.js";
 import type { ByteReader } from "./byte-reader.js";
-import type { RowFormat, RowWriter } from "./finish/row-writer.js";
+import type { RowFormat } from "./finish/row-layout.js";
+import type { StreamedRows } from "./finish/streamed-rows.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import type { GroupBucket } from "./partial/group-bucket.js";
@@ -43,7 +44,7 @@ export interface ScanAccumulator {
    */
   feed(columns: readonly RowColumn[], rows: FedRows): number;
   /** Returns a writer that streams rows out during the scan, for a plan that allows it. */
-  rowWriter(finish: FinishPlan, format: RowFormat): RowWriter;
+  rowWriter(finish: FinishPlan, format: RowFormat): StreamedRows;
   /** Records `line` if it precedes the current `firstUnparsed`. */
   noteUnparsed(line: UnparsedLine | undefined): void;
 }

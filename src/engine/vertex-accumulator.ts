@@ -12,7 +12,8 @@ import { addCounters, NO_COUNTERS, type ScanCounters } from "../job/result.js";
 import type { Accumulator, FoundGroups, PlanFamily } from "./accumulator.js";
 import { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
-import type { RowFormat, RowWriter } from "./finish/row-writer.js";
+import type { RowFormat } from "./finish/row-layout.js";
+import type { StreamedRows } from "./finish/streamed-rows.js";
 import type { Kernels } from "./kernels/kernels.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
@@ -254,7 +255,7 @@ export class VertexAccumulator implements Accumulator {
     return grouping.compact({ table, rows: block.rows }, share);
   }
 
-  rowWriter(finish: FinishPlan, format: RowFormat): RowWriter {
+  rowWriter(finish: FinishPlan, format: RowFormat): StreamedRows {
     return this.#groups.rowWriter(finish, format);
   }
 

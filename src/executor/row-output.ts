@@ -5,7 +5,7 @@
 
 import { writeSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
-import type { RowFormat, RowWriter } from "../engine/front/execution.js";
+import type { RowFormat, StreamedRows } from "../engine/front/execution.js";
 import type { FinishPlan } from "../engine/plan.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 
@@ -61,11 +61,11 @@ const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)
 /** Writes one thread's rows. */
 export class RowOutput {
   readonly #order: RowOutputOrder;
-  readonly #writer: RowWriter;
+  readonly #writer: StreamedRows;
   readonly #ledger: ChunkLedger;
   readonly #thread: number;
 
-  constructor(order: RowOutputOrder, writer: RowWriter, ledger: ChunkLedger, thread: number) {
+  constructor(order: RowOutputOrder, writer: StreamedRows, ledger: ChunkLedger, thread: number) {
     this.#order = order;
     this.#writer = writer;
     this.#ledger = ledger;
@@ -90,8 +90,8 @@ export class RowOutput {
     const rows = this.#writer.heldRows;
     if (rows === 0) return;
     Atomics.store(shared, WRITING, 1n);
-    if (Atomics.add(shared, ROWS, BigInt(rows)) === 0n) this.#put(Buffer.from(this.#writer.header));
-    for (const text of this.#writer.texts()) this.#put(text);
+    const areFirst = Atomics.add(shared, ROWS, BigInt(rows)) === 0n;
+    for (const text of this.#writer.texts(areFirst)) this.#put(text);
     this.#writer.drop();
     Atomics.store(shared, WRITING, 0n);
   }

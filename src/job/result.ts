@@ -47,6 +47,24 @@ export interface RowSequence extends Iterable<readonly Value[]> {
    * take more than `maxBytes`, at 8 bytes per value plus the strings, or if a string is not UTF-8.
    */
   readonly copy?: (maxBytes: number) => RowSequence | undefined;
+  /** If present, yields the rows by column, without converting their values. Each batch is valid until the next. */
+  readonly batches?: () => Iterable<ColumnBatch>;
+}
+
+/** Some rows of a result, in the layout of the kernels. */
+export interface ColumnBatch {
+  readonly length: number;
+  readonly columns: readonly ColumnValues[];
+  /** The bytes of all strings. */
+  readonly texts: Buffer;
+}
+
+export interface ColumnValues {
+  readonly type: ResultColumn["type"];
+  /** One byte for a boolean, and eight for any other value. A string is {u32 offset in `texts`, u32 length}. */
+  readonly values: ArrayBuffer;
+  /** One byte per row, 1 for NULL. */
+  readonly nulls: Uint8Array;
 }
 
 /** A result that is fully materialized in memory. */

@@ -10,6 +10,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { explainedQuery, isPlainFile } from "../../client/explain-result.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
+import { layoutOf } from "../../engine/front/output.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
@@ -144,6 +145,7 @@ export async function runRequest(
       const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
       if (chart && chart.print !== undefined) await chart.print(flags.o);
       else if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
+      else if (formatOf(flags) === "json") standardOutput().write(layoutOf("json", []).footer ?? "");
       return { result, printed: reported ?? report() };
     });
     const later =
@@ -190,11 +192,11 @@ function rejectClusterFlags(flags: Flags): void {
   throw new CommandError(EXIT.usage, `${problem}; omit it, or query a source with --node`);
 }
 
-/** CSV and NDJSON in a pipe can be written during the scan. A terminal needs escaping, and a file is replaced atomically. */
+/** CSV, JSON and NDJSON in a pipe can be written during the scan. A terminal needs escaping, and a file is replaced atomically. */
 function directOutput({ output, o, writesParquet }: Flags): Pick<QueryRequest, "writing"> {
   if (writesParquet) return {};
   const format = output ?? defaultFormat(standardOutput());
-  if (o !== undefined || standardOutput().isTTY || (format !== "csv" && format !== "ndjson")) return {};
+  if (o !== undefined || standardOutput().isTTY || format === "table" || format === "markdown") return {};
   return { writing: { format, descriptor: 1 } };
 }
 

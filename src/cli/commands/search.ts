@@ -8,9 +8,11 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { cursorOf, parseCursor } from "../../client/search/cursor.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import type { MatchingFile } from "../../client/search/matching-files.js";
+import type { RecordColumns } from "../../client/search/record-columns.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
+import { formatRows, type RowFormat } from "../../engine/front/output.js";
 import type { LogRecord, Search } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { nodeOption } from "../options/listing.js";
@@ -70,6 +72,9 @@ const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the date, the summary and the prompt take. */
 const RESERVED_ROWS = 8;
 
+/** Short hunks are written together, in blocks of this size. */
+const BLOCK_CHARACTERS = 64 * 1024;
+
 const PAGING = ["lines", "cursor"];
 const NOT_FOLLOWED = ["count", "cursor", "o", "explain", "stats"];
 const OUTPUT_OF_EXTENSION: Readonly<Record<string, Flags["output"]>> = {
@@ -127,7 +132,8 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   const shown = isPaged ? { ...options, observer: { onCluster: () => options.observer?.onCluster?.() } } : options;
   const searchInto = async (destination: Destination) => {
     const output = new SearchOutput(request, flags, layout, destination);
-    const summary = await searchLogs(shown, request, output).catch((error: unknown) => {
+    const summary = await searchLogs(shown, request, output).catch(async (error: unknown) => {
+      await output.flush();
       throw unknownFieldError(error, request.columns) ?? error;
     });
     await output.end();
@@ -209,11 +215,12 @@ class SearchOutput implements SearchEvents {
   readonly #layout: Layout;
   readonly #destination: Destination;
   /** Replaces the printer for records. */
-  readonly #table: RecordTable | undefined;
+  #table: RecordTable | undefined;
   readonly #newTable: () => RecordTable | undefined;
   readonly #hasContext: boolean;
   #printer: RecordPrinter;
   #isFirst = true;
+  #unwritten = "";
   /** Collects a screenful, which is written once it is known how much of it fits. */
   readonly #held: (readonly LogRecord[])[] | undefined;
   /** Replaces parts of the summary if the oldest matches did not fit on the screen. */
@@ -222,6 +229,7 @@ class SearchOutput implements SearchEvents {
   #files: readonly MatchingFile[] | undefined;
   readonly onCounts: SearchEvents["onCounts"];
   readonly onFiles: SearchEvents["onFiles"];
+  readonly onColumns: SearchEvents["onColumns"];
 
   constructor(request: SearchRequest, flags: Flags, layout: Layout, destination: Destination) {
     this.#request = request;
@@ -242,6 +250,8 @@ class SearchOutput implements SearchEvents {
     const keepFiles = (files: readonly MatchingFile[]): void => {
       this.#files = files;
     };
+    if (!isTTY && output !== "text" && output !== "unwrapped")
+      this.onColumns = (table) => this.#writeColumns(table, output === "raw" ? "text" : output);
     // As in grep, -l overrides -c.
     if (flags.filesWithMatches === true) this.onFiles = keepFiles;
     else if (flags.count === true || (output === "text" && flags.quiet !== true)) this.onCounts = keep;
@@ -274,9 +284,20 @@ class SearchOutput implements SearchEvents {
 
   async #write(records: readonly LogRecord[], continues = false): Promise<void> {
     if (records.length === 0) return;
-    const text = this.#table?.format(records) ?? this.#textOf(records, this.#printer, continues);
+    this.#unwritten += this.#table?.format(records) ?? this.#textOf(records, this.#printer, continues);
     this.#isFirst = false;
-    await this.#destination.write(text);
+    if (this.#unwritten.length >= BLOCK_CHARACTERS || this.#layout.isTTY) await this.flush();
+  }
+
+  async flush(): Promise<void> {
+    const text = this.#unwritten;
+    this.#unwritten = "";
+    if (text !== "") await this.#destination.write(text);
+  }
+
+  async #writeColumns(table: RecordColumns, format: RowFormat): Promise<void> {
+    this.#table = undefined;
+    for (const block of formatRows(table, format)) await this.#destination.write(block);
   }
 
   #textOf(records: readonly LogRecord[], printer: RecordPrinter, continues = false): string {
@@ -315,8 +336,8 @@ class SearchOutput implements SearchEvents {
   async end(): Promise<void> {
     if (this.#held !== undefined) await this.#writeScreenful(this.#held);
     const names = this.#files?.map((file) => fileLine(file, this.#layout.output, this.#layout.isTTY)).join("");
-    const text = names ?? (this.#flags.count === true ? `${this.#total()}\n` : (this.#table?.end() ?? ""));
-    if (text !== "") await this.#destination.write(text);
+    this.#unwritten += names ?? (this.#flags.count === true ? `${this.#total()}\n` : (this.#table?.end() ?? ""));
+    await this.flush();
   }
 
   #total(): number {

@@ -1,7 +1,8 @@
 /** Shows times to people in their own zone. */
 
+import { valuesOfBatch, withStrings } from "../../engine/front/output.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed, zonedText } from "../../engine/front/time.js";
-import type { LazyResultTable, Value } from "../../job/result.js";
+import type { ColumnBatch, LazyResultTable, Value } from "../../job/result.js";
 import type { OutputFormat } from "./print-table.js";
 
 const offsetsIn = (zone: string | undefined) => offsetsOf((zone && timeZoneNamed(zone)?.rules) || "0:0");
@@ -25,6 +26,17 @@ export function withLocalTimes(
   const shown = (value: Value, column: number): Value =>
     isTime[column] && typeof value === "bigint" ? zonedText(offsets, value) : value;
   const { rows } = table;
+  function* shownBatches(): Iterable<ColumnBatch> {
+    for (let batch of rows.batches?.() ?? []) {
+      for (const [index, column] of batch.columns.entries()) {
+        if (!isTime[index]) continue;
+        const [times = []] = valuesOfBatch({ length: batch.length, columns: [column], texts: Buffer.alloc(0) });
+        const texts = times.map((time) => (typeof time === "bigint" ? zonedText(offsets, time) : null));
+        batch = withStrings(batch, index, texts);
+      }
+      yield batch;
+    }
+  }
   return {
     get counters() {
       return table.counters;
@@ -34,6 +46,7 @@ export function withLocalTimes(
       get length() {
         return rows.length;
       },
+      ...(rows.batches && { batches: shownBatches }),
       *[Symbol.iterator]() {
         for (const row of rows) yield row.map(shown);
       },

@@ -55,7 +55,7 @@ export function checkNotRead(path: string, inputs: readonly string[]): void {
  */
 export async function writeOutputFile(
   path: string,
-  render: (isDevice: boolean) => Iterable<string> | AsyncIterable<string | Uint8Array>,
+  render: (isDevice: boolean) => Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>,
 ): Promise<void> {
   const { writeFile } = await import("node:fs/promises");
   try {

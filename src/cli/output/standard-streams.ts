@@ -14,7 +14,7 @@ export interface OutputStream {
   readonly columns?: number;
   readonly rows?: number;
   /** `onWritten` is called when the stream can accept more. */
-  write(text: string, onWritten?: () => void): unknown;
+  write(text: string | Uint8Array, onWritten?: () => void): unknown;
   /** Only for a terminal. */
   hasColors?(): boolean;
 }

@@ -3,6 +3,7 @@
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { wrapWords } from "../../base/wrap-words.js";
 import { isNumeric, plainText } from "../../engine/front/display.js";
+import { delimited, measureRows, type RowLayout, type TextBlock, writeRows } from "../../engine/front/output.js";
 import type { LazyResultTable, ResultColumn, Value } from "../../job/result.js";
 
 export interface TableColumn extends ResultColumn {
@@ -21,7 +22,7 @@ const NULL_TEXT = "NULL";
  * Yields lines at most `columns` wide where possible, truncating the widest string columns first. Strings are escaped,
  * and NULL is spelled out. The rows are iterated twice, so that none has to be buffered.
  */
-export function* tableFormat(table: LazyResultTable, columns: number): Iterable<string> {
+export function* tableFormat(table: LazyResultTable, columns: number): Iterable<TextBlock> {
   const names = namesOf(table);
   const widths = fittedWidths(table, columns);
   if (totalOf(widths) > columns) return yield* listFormat(table, columns);
@@ -34,10 +35,18 @@ export function* tableFormat(table: LazyResultTable, columns: number): Iterable<
     });
     return `${padded.join(GAP).trimEnd()}\n`;
   };
-  yield render(names);
-  yield render(widths.map((width) => "─".repeat(width)));
-  for (const row of table.rows) yield render(cellsOf(table, row));
+  yield* writeRows(table.rows, {
+    ...tableLayout(table, (row) => render(cellsOf(table, row))),
+    widths: table.columns.map(({ type }, index) => (isNumeric(type) ? -1 : 1) * (widths[index] ?? 0)),
+    header: render(names) + render(widths.map((width) => "─".repeat(width))),
+  });
 }
+
+const tableLayout = ({ columns }: LazyResultTable, line: RowLayout["line"]): RowLayout => ({
+  style: "table",
+  labels: delimited(columns, "", GAP, "\n"),
+  line,
+});
 
 /** Prints one line per value, like the expanded display of psql. */
 function* listFormat(table: LazyResultTable, columns: number): Iterable<string> {
@@ -76,12 +85,14 @@ const cellsOf = ({ columns }: LazyResultTable, row: readonly Value[]): readonly 
 
 function fullWidths(table: LazyResultTable): number[] {
   const widths = namesOf(table).map((name) => displayWidth(name));
-  for (const row of table.rows) {
+  const measure = (row: readonly Value[]): string => {
     cellsOf(table, row).forEach((cell, index) => {
       widths[index] = Math.max(widths[index] ?? 0, displayWidth(cell));
     });
-  }
-  return widths;
+    return "";
+  };
+  const others = measureRows(table.rows, tableLayout(table, measure));
+  return widths.map((width, index) => Math.max(width, others[index] ?? 0));
 }
 
 function fittedWidths(

@@ -2,7 +2,7 @@
 
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { csvFormat, markdownFormat, markdownText } from "../../client/text-formats.js";
+import { formatRows, markdownText } from "../../engine/front/output.js";
 import type { Cube } from "../../report/cube/cube.js";
 import { formatCount } from "../../report/figures.js";
 import { renderJson } from "../../report/json-report.js";
@@ -26,7 +26,7 @@ export const REPORT_FORMATS = {
   terminal: (report: Report, { terminal }: RenderContext) => renderTerminal(report, terminal),
   html: (report: Report, context: RenderContext) => renderPage(report, context),
   json: renderJson,
-  csv: (report: Report) => [...csvFormat(tableOfRows(report))].join(""),
+  csv: (report: Report) => [...formatRows(tableOfRows(report), "csv")].join(""),
   md: renderMarkdown,
 } as const satisfies Record<string, (report: Report, surroundings: RenderContext) => string>;
 
@@ -65,9 +65,9 @@ function renderMarkdown(report: Report): string {
   const period = periodText(summary);
   const tables = panels
     .filter(({ rows }) => rows.length > 0)
-    .map((panel) => `## ${panel.title}\n\n${[...markdownFormat(tableOfPanel(panel, report))].join("")}`);
+    .map((panel) => `## ${panel.title}\n\n${[...formatRows(tableOfPanel(panel, report), "markdown")].join("")}`);
   const own = (report.ownPanels ?? []).map(
-    ({ title: name, table }) => `## ${markdownText(name)}\n\n${[...markdownFormat(table)].join("")}`,
+    ({ title: name, table }) => `## ${markdownText(name)}\n\n${[...formatRows(table, "markdown")].join("")}`,
   );
   const title = `# ${titleOf(report)}: \`${safeText(filesText(report)).replaceAll("`", "'")}\``;
   const found = [

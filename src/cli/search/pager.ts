@@ -6,7 +6,7 @@ import { EXIT } from "../../client/exit-codes.js";
 import { platform } from "../../runtime/platform.js";
 
 export interface Pager {
-  write(text: string): Promise<void>;
+  write(text: string | Buffer): Promise<void>;
   /** Resolves when the user has left the pager. */
   close(): Promise<void>;
 }

@@ -5,7 +5,8 @@ import { writeOutputFile } from "../output/output-file.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 export interface Destination {
-  write(text: string): Promise<void>;
+  /** The caller may reuse a Buffer afterward. */
+  write(text: string | Buffer): Promise<void>;
 }
 
 export const STANDARD_OUTPUT: Destination = {
@@ -24,8 +25,8 @@ export async function writingToFile<Output>(
   const failure = new Promise<never>((_, reject) => written.catch(reject));
   failure.catch(() => undefined);
   try {
-    const write = (chunk: string): Promise<void> =>
-      Promise.race([failure, new Promise<void>((resolve) => text.write(chunk, () => resolve()))]);
+    const write = (chunk: string | Buffer): Promise<void> =>
+      Promise.race([failure, new Promise<void>((resolve) => text.write(Buffer.from(chunk), () => resolve()))]);
     const output = await use({ write });
     text.end();
     await written;

@@ -12,6 +12,7 @@ import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { fileKeyOf, type LogRecord, type OrderedFiles } from "../../engine/front/search.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
 import { batchesOf, RecordReader } from "./record-batches.js";
+import { type RecordColumns, recordColumns } from "./record-columns.js";
 import type { SearchRequest } from "./search-request.js";
 import { SortedMatches } from "./sorted-matches.js";
 
@@ -25,8 +26,15 @@ export const allSelection = (request: SearchRequest, files: OrderedFiles): Match
   seek: request.sinceMs === undefined ? {} : { sinceMs: request.sinceMs },
 });
 
-export async function streamAllMatches(query: MatchQuery, onMatches: OnMatches): Promise<void> {
+/** If `onColumns` is given, it may receive all matches instead of `onMatches`. */
+export async function streamAllMatches(
+  query: MatchQuery,
+  onMatches: OnMatches,
+  onColumns?: (table: RecordColumns) => Promise<void>,
+): Promise<void> {
   await query.stream(allSelection(query.request, query.snapshot), async ({ table }) => {
+    const columns = onColumns && recordColumns(query, table);
+    if (columns !== undefined) return await onColumns?.(columns);
     const reader = new RecordReader(table.rows);
     const placed = new SortedMatches();
     try {

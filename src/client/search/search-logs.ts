@@ -30,6 +30,7 @@ import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { type MatchingFile, matchingFiles } from "./matching-files.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
 import { withRecentStart } from "./recent-start.js";
+import type { RecordColumns } from "./record-columns.js";
 import { respellingNotes } from "./respelling-notes.js";
 import type { SearchRequest } from "./search-request.js";
 import { missingUnitNotes } from "./unit-notes.js";
@@ -40,6 +41,8 @@ export interface SearchEvents {
    * follow those of the previous call.
    */
   onRecords(records: readonly LogRecord[], continues?: boolean): Promise<void> | void;
+  /** If given, may receive all matches of a search without a limit or context, instead of `onRecords`. */
+  readonly onColumns?: ((table: RecordColumns) => Promise<void>) | undefined;
   /** Called before the first record. `paths` are the local files, and empty on a cluster. */
   onStart?(paths: readonly string[]): void;
   /** If given, receives the files with a match in the time range. The request's `limit` must be 0. */
@@ -91,6 +94,7 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   const watched: SearchEvents = {
     onCounts: events.onCounts && ((counts) => events.onCounts?.(counts)),
     onFiles: events.onFiles && ((files) => events.onFiles?.(files)),
+    onColumns: events.onColumns && ((table) => events.onColumns?.(table) ?? Promise.resolve()),
     onStart(paths) {
       if (!hasStarted) events.onStart?.(paths);
       hasStarted = true;
@@ -221,11 +225,16 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     if (before + after > 0) context.add(matches);
     else await events.onRecords(matches.map(({ record }) => named(record)));
   };
+  const onColumns = async (table: RecordColumns): Promise<void> => {
+    count = table.rows.length;
+    await events.onColumns?.(table);
+  };
   // One match more than the limit shows whether there are older ones.
   const newest = limit === undefined || limit === 0 ? [] : await newestMatches(query, limit + 1);
   const hasOlder = limit !== undefined && newest.length > limit;
   const oldest = hasOlder ? newest[1] : undefined;
-  if (limit === undefined) await streamAllMatches(query, onMatches);
+  if (limit === undefined)
+    await streamAllMatches(query, onMatches, before + after === 0 ? events.onColumns && onColumns : undefined);
   else await onMatches(newest.slice(Number(hasOlder)));
   await context.stream((records, continues) => events.onRecords(records.map(named), continues));
   let hasMatches = count > 0;

@@ -1,10 +1,11 @@
 import { requireComplete } from "../../client/require-complete.js";
 import { parseCursor } from "../../client/search/cursor.js";
+import { RECORD_KEY_COLUMNS } from "../../client/search/record-columns.js";
 import { searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, MAX_LIMIT } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { type LogRecord, parseSearch } from "../../engine/front/search.js";
-import { NO_COUNTERS, type ResultColumn, type Value } from "../../job/result.js";
+import { NO_COUNTERS, type Value } from "../../job/result.js";
 import { OUTPUT, OUTPUTS, sendTable } from "../../service/operations/tables.js";
 import { flag, integer, required, SELECTION, text } from "../../service/parameters.js";
 import { route } from "../../service/route.js";
@@ -12,14 +13,6 @@ import { optionsOf } from "../../service/scope.js";
 
 const DEFAULT_LIMIT = 1_000;
 const MAX_LIGHT_RECORDS = 10_000;
-
-/** The keys of `logmr search --output ndjson`. */
-const COLUMNS: readonly ResultColumn[] = [
-  { name: "time", type: "timestamp" },
-  ...["level", "message", "raw", "node", "file"].map((name) => ({ name, type: "string" as const })),
-  { name: "offset", type: "i64" },
-  { name: "match", type: "bool" },
-];
 
 export const searchRoute = route({
   name: "search",
@@ -56,7 +49,7 @@ export const searchRoute = route({
     const caller = scope.caller && { ...scope.caller, omitsLateNodes: body.allowIncomplete };
     const summary = await searchLogs(await optionsOf({ ...scope, caller }, body.inputs), request, { onRecords });
     requireComplete(summary, body.allowIncomplete);
-    const table = { columns: COLUMNS, rows, counters: NO_COUNTERS };
+    const table = { columns: RECORD_KEY_COLUMNS, rows, counters: NO_COUNTERS };
     await sendTable(reply, body.output ?? "json", { ...summary, table }, summary.cursor);
   },
 });

@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
 import type { FoundGroups } from "../accumulator.js";
+import { rowsOfBatches } from "../batches/column-batches.js";
 import type { SortedBatches } from "../batches/row-batches.js";
 import {
   firstRows,
@@ -11,12 +12,13 @@ import {
   outputRows,
   resultOfGroups,
   rowsWanted,
+  withBatches,
 } from "../finish/finish-query.js";
 import { mergeSorted } from "../finish/merge-sorted.js";
 import { withinRankLimit } from "../finish/rank-limit.js";
 import { fullSortKeys, rowComparison } from "../finish/row-order.js";
 import { batchColumns, withOnly } from "../finish/stage-input.js";
-import type { GroupReader, GroupRow } from "../partial/group-rows.js";
+import type { GroupReader } from "../partial/group-rows.js";
 import type { SpilledGroups } from "../pipeline/plan-groups.js";
 import type { QueryPlan } from "../plan.js";
 
@@ -79,33 +81,31 @@ function answerSpilled(plan: QueryPlan, { ranges, sorted }: SpilledGroups, { cou
   const reader: GroupReader = sorted.reader();
   const compare = rowComparison(fullSortKeys(plan), reader);
   const length = Math.max(0, Math.min(kept, rowsWanted(plan)) - offset);
-  const rows = outputRows(
-    plan,
-    reader,
-    length,
-    oneAtATime(() => mergeSorted(readers, compare, offset, length)),
-  );
-  return {
-    table: { columns: outputColumns(plan), rows, counters },
-    groups,
-    batches: (columns) =>
-      sorted.batches(readers, fullSortKeys(plan), { offset, length }, batchColumns(plan.finish, reader, columns)),
-  };
+  const inTurn = oneAtATime();
+  const merged = outputRows(plan, reader, length, () => inTurn(mergeSorted(readers, compare, offset, length)));
+  const batches = (columns: readonly number[]) =>
+    sorted.batches(readers, fullSortKeys(plan), { offset, length }, batchColumns(plan.finish, reader, columns));
+  const open = () => batches([...plan.finish.columns.keys()]);
+  const { batches: all } = sorted.hasBatches(fullSortKeys(plan))
+    ? withBatches(plan, merged, open, () => false)
+    : merged;
+  const batched = all && (() => inTurn(all()));
+  const rows = batched ? { length, batches: batched, [Symbol.iterator]: () => rowsOfBatches(batched()) } : merged;
+  return { table: { columns: outputColumns(plan), rows, counters }, groups, batches };
 }
 
 /**
  * Rejects interleaved iteration. The run readers are shared, so an iterator that resumed after another had started
  * would miss rows.
  */
-function oneAtATime(begin: () => Iterable<GroupRow>): () => Iterable<GroupRow> {
+function oneAtATime(): <Item>(items: Iterable<Item>) => Iterable<Item> {
   let turns = 0;
-  return function* () {
+  return function* (items) {
     turns += 1;
     const turn = turns;
-    const check = (): void => assert(turn === turns, "a spilled result has one reader at a time");
-    for (const row of begin()) {
-      yield row;
-      check();
+    for (const item of items) {
+      yield item;
+      assert(turn === turns, "a spilled result has one reader at a time");
     }
   };
 }

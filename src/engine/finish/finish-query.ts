@@ -4,7 +4,9 @@
  * rows.
  */
 
+import { assert } from "../../base/assert.js";
 import {
+  type ColumnBatch,
   inMemory,
   type LazyResultTable,
   type ResultColumn,
@@ -13,6 +15,8 @@ import {
   type ScanCounters,
   type Value,
 } from "../../job/result.js";
+import { columnBatches, rowsOfBatches } from "../batches/column-batches.js";
+import type { RowBatches } from "../batches/row-batches.js";
 import { ConstantTable } from "../constant-table.js";
 import { isCounting } from "../functions/aggregates/aggregates.js";
 import type {
@@ -24,7 +28,7 @@ import type {
   RankedRows,
   RankOrder,
 } from "../partial/group-rows.js";
-import type { Expression, QueryPlan, SortKey } from "../plan.js";
+import type { Expression, OutputColumn, QueryPlan, SortKey, ValueType } from "../plan.js";
 import { exactReader, truthReader } from "./evaluate.js";
 import { maxRankOf, withinRankLimit } from "./rank-limit.js";
 import {
@@ -65,13 +69,45 @@ export function outputGroups(plan: QueryPlan, rows: GroupRows): OutputGroups {
   return { groups, rows: withinRankLimit(plan, groups, offset === 0 ? first : first.slice(offset)) };
 }
 
+/** These are cheap to read twice. */
+const BATCHED_AGGREGATES: ReadonlySet<string> = new Set(["count", "sum", "avg"]);
+
 export function resultOfGroups(
-  plan: Pick<QueryPlan, "finish">,
+  plan: Pick<QueryPlan, "finish"> & Partial<Pick<QueryPlan, "map">>,
   { groups, rows }: OutputGroups,
   counters: ScanCounters,
 ): LazyResultTable {
   const shown = outputRows(plan, groups, rows?.length ?? groups.count, () => rows ?? allRows(groups));
-  return { columns: outputColumns(plan), rows: { ...shown, ...copier(plan, { groups, rows }) }, counters };
+  const open = () => groups.batches(rows, batchColumns(plan.finish, groups, [...plan.finish.columns.keys()]));
+  const fitsBatch = (aggregate: number, type: ValueType): boolean =>
+    BATCHED_AGGREGATES.has(plan.map?.aggregates[aggregate]?.function ?? "") &&
+    (type === "f64" || rows?.some((row) => Math.abs(groups.aggregateNumber(row, aggregate)) >= 2 ** 62) === false);
+  const batched = rows === undefined ? shown : withBatches(plan, shown, open, fitsBatch);
+  return { columns: outputColumns(plan), rows: { ...batched, ...copier(plan, { groups, rows }) }, counters };
+}
+
+/** Fewer rows are not worth the buffers of a batch. */
+const MIN_BATCHED_ROWS = 1024;
+
+/**
+ * Lets a long result be read by column, unless JavaScript computes one of its columns. `fitsBatch` tests whether all values of an
+ * aggregate have 64 bits.
+ */
+export function withBatches(
+  plan: Pick<QueryPlan, "finish">,
+  rows: RowSequence,
+  open: () => RowBatches | undefined,
+  fitsBatch: (aggregate: number, type: ValueType) => boolean,
+): RowSequence {
+  const isStored = ({ expression }: OutputColumn): boolean =>
+    expression.kind === "aggregate" ? fitsBatch(expression.index, expression.type) : expression.kind !== "call";
+  if (rows.length < MIN_BATCHED_ROWS || !plan.finish.columns.every(isStored)) return rows;
+  const batches = (): Iterable<ColumnBatch> => {
+    const cursor = open();
+    assert(cursor !== undefined, "the kernels can read the rows");
+    return columnBatches(cursor, outputColumns(plan));
+  };
+  return { length: rows.length, batches, [Symbol.iterator]: () => rowsOfBatches(batches()) };
 }
 
 /** Returns `RowSequence.copy` if the kernels can read all output columns. */

@@ -1,4 +1,4 @@
-/** Formats rows as CSV and JSON lines. The kernels handle the common cases: see assembly/write-rows.ts. */
+/** Formats single rows as CSV and JSON lines. `row-writer.ts` formats whole results. */
 
 import { csvText } from "../../base/spreadsheet-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";

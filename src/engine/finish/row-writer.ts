@@ -1,137 +1,152 @@
 /**
- * Formats a table's rows as text, in insertion order. The kernels do the formatting. A row with a value that they do
- * not handle, such as invalid UTF-8, falls back to the regular result formatter.
+ * Writes the rows of a result as text. The kernels format whole batches of columns. `RowLayout.line` formats a row with a value
+ * that they do not handle, such as invalid UTF-8, and the rows of a result that has no batches.
  */
 
-import type { ResultColumn } from "../../job/result.js";
-import type { Kernels } from "../kernels/kernels.js";
-import { OUTPUT_TYPE, ROW_ORDER, TEXT_TARGET } from "../kernels/layout.js";
+import type { ColumnBatch, LazyResultTable, RowSequence, Value } from "../../job/result.js";
+import { valuesOfBatch } from "../batches/column-batches.js";
+import { TEXT_COLUMN } from "../kernels/kernel-constants.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { Kernels } from "../kernels/kernels.js";
+import { OUTPUT_TYPE, TEXT_STYLE, TEXT_TARGET } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import { KeyReader } from "../partial/key-reader.js";
-import type { PartialTable } from "../partial/partial-table.js";
-import type { FinishPlan, QueryPlan } from "../plan.js";
-import { outputColumns } from "./finish-query.js";
-import { csvHeader, csvLine, jsonLabels, jsonObject } from "./row-lines.js";
+import { layoutOf, type RowFormat, type RowLayout } from "./row-layout.js";
 
-/** The formats in which rows can be streamed during a scan. */
-export type RowFormat = "csv" | "ndjson";
+/** A block of the output. A Buffer has whole lines of UTF-8, and is valid until the next block. */
+export type TextBlock = string | Buffer;
 
-const TARGET_BYTES = 1024 * 1024;
+/** Approximate size of a block. */
+const BLOCK_BYTES = 64 * 1024;
+const TARGET_BYTES = 4 * 1024 * 1024;
 
-/** Whether the result is all rows in input order, so that they can be streamed. */
-export function areRowsWritable({ map, finish, steps, also, part }: QueryPlan): boolean {
-  const [first] = map.rows?.orderBy ?? [];
-  const isInOrder = first?.expression.kind === "key" && map.keys[first.expression.index]?.kind === "position";
-  const isWhole =
-    finish.having === null && finish.limit === null && finish.offset === 0 && finish.windows === undefined;
-  const areKeys = finish.columns.every(({ expression }) => expression.kind === "key");
-  const isAlone = steps === undefined && also === undefined && part === undefined;
-  // One range of the input can have more elements than fit in memory.
-  return map.unnests === undefined && isAlone && isInOrder && first.descending === false && isWhole && areKeys;
+export const formatRows = (table: Pick<LazyResultTable, "columns" | "rows">, format: RowFormat): Iterable<TextBlock> =>
+  writeRows(table.rows, layoutOf(format, table.columns));
+
+export function* writeRows(rows: RowSequence, layout: RowLayout): Iterable<TextBlock> {
+  const { header = "", separator = "", footer = "", empty = header } = layout;
+  if (rows.length === 0) return yield empty;
+  let block = "";
+  if (rows.batches !== undefined) yield* new RowWriter(Kernels.instantiate(), layout).write(rows.batches(), true);
+  else {
+    let isFirst = true;
+    for (const row of rows) {
+      block += isFirst ? header + layout.line(row).slice(separator.length) : layout.line(row);
+      isFirst = false;
+      if (block.length < BLOCK_BYTES) continue;
+      yield block;
+      block = "";
+    }
+  }
+  yield block + footer;
+}
+
+/** For a table, returns the width of the widest value in each column, among the rows that are not passed to `layout.line`. */
+export function measureRows(rows: RowSequence, layout: RowLayout): readonly number[] {
+  if (rows.batches === undefined) {
+    for (const row of rows) layout.line(row);
+    return [];
+  }
+  const writer = new RowWriter(Kernels.instantiate(), layout);
+  for (const _block of writer.write(rows.batches(), false));
+  return writer.widest;
 }
 
 export class RowWriter {
   readonly #kernels: Kernels;
-  readonly #table: PartialTable;
-  readonly #format: RowFormat;
-  readonly #columns: readonly ResultColumn[];
-  readonly #keys: readonly number[];
-  readonly #order: number;
-  readonly #places: number;
-  readonly #target: number;
-  #text: Region;
+  readonly #layout: RowLayout;
+  /** The `TextTarget` of assembly/write-rows.ts, and its columns. */
+  readonly #target: Address;
+  readonly #columns: readonly Address[];
+  readonly #output: Address;
+  #batch: Region | undefined;
 
-  /** The plan must satisfy {@link areRowsWritable}. */
-  constructor(kernels: Kernels, table: PartialTable, finish: FinishPlan, format: RowFormat) {
-    this.#kernels = kernels;
-    this.#table = table;
-    this.#format = format;
-    this.#columns = outputColumns({ finish });
-    this.#keys = finish.columns.map(({ expression }) => (expression.kind === "key" ? expression.index : 0));
+  constructor(kernels: Kernels, layout: RowLayout) {
     const { memory } = kernels;
-    this.#order = memory.allocate(ROW_ORDER.sizeBytes).address;
+    const { style, labels, widths } = layout;
+    this.#kernels = kernels;
+    this.#layout = layout;
     this.#target = memory.allocate(TEXT_TARGET.sizeBytes).address;
-    this.#text = memory.allocate(TARGET_BYTES);
-    this.#places = this.#describeColumns();
-    memory.view.setUint32(this.#order + ROW_ORDER.fixedKeys, table.schema.fixedKeys, true);
-    memory.view.setUint32(this.#order + ROW_ORDER.stringKeys, table.schema.stringKeys, true);
+    this.#output = memory.allocate(TARGET_BYTES).address;
+    const columns = memory.allocate(labels.length * TEXT_COLUMN.sizeBytes).address;
+    this.#columns = labels.map((text, index) => {
+      const column = columns + index * TEXT_COLUMN.sizeBytes;
+      const label = memory.allocate(Buffer.byteLength(text) + 1).address;
+      this.#set(column + TEXT_COLUMN.label, label);
+      this.#set(column + TEXT_COLUMN.labelLength, memory.texts.write(text, label, Buffer.byteLength(text)));
+      this.#set(column + TEXT_COLUMN.width, widths?.[index] ?? 0);
+      this.#set(column + TEXT_COLUMN.widest, 0);
+      return column;
+    });
+    this.#set(this.#target + TEXT_TARGET.style, TEXT_STYLE[style]);
+    this.#set(this.#target + TEXT_TARGET.columns, columns);
+    this.#set(this.#target + TEXT_TARGET.columnCount, labels.length - 1);
+    this.#set(this.#target + TEXT_TARGET.end, this.#output + TARGET_BYTES);
   }
 
-  /** The header line, if the format has one. */
-  get header(): string {
-    return this.#format === "csv" ? csvHeader(this.#columns) : "";
+  get widest(): readonly number[] {
+    return this.#columns.map((column) => this.#get(column + TEXT_COLUMN.widest));
   }
 
-  get heldRows(): number {
-    return this.#table.groups.rowCount;
-  }
-
-  get heldBytes(): number {
-    return this.#table.groups.rowsBytes;
-  }
-
-  /** Drops the rows after they have been written. */
-  drop(): void {
-    this.#table.groups.reset();
-  }
-
-  /** Yields the text of all rows in blocks. Each block is valid until the next. */
-  *texts(): Iterable<Uint8Array> {
-    const { groups } = this.#table;
-    for (const { start, end } of groups.blocks()) {
-      for (let row = start; row < end; ) {
-        row = this.#write(row, end);
-        yield this.#written();
-        if (row === end) break;
-        const neededBytes = this.#kernels.memory.view.getUint32(this.#target + TEXT_TARGET.neededBytes, true);
-        if (neededBytes > this.#text.sizeBytes) {
-          this.#text = this.#kernels.memory.enlarge(this.#text, neededBytes);
-        } else if (neededBytes === 0) {
-          yield Buffer.from(this.#lineOf(row));
-          row += groups.bytesOfRow(row);
-        }
+  /** Yields the text of the rows, with the header if they are the first. Each block is valid until the next. */
+  *write(batches: Iterable<ColumnBatch>, areFirst: boolean): Iterable<Buffer> {
+    const { header = "", separator = "" } = this.#layout;
+    let omittedBytes = areFirst ? separator.length : 0;
+    if (areFirst) yield Buffer.from(header);
+    for (const batch of batches) {
+      for (const block of this.#blocksOf(batch)) {
+        if (block.length === 0) continue;
+        yield block.subarray(omittedBytes);
+        omittedBytes = 0;
       }
     }
   }
 
-  #write(from: number, end: number): number {
+  *#blocksOf(batch: ColumnBatch): Iterable<Buffer> {
     const { call, memory } = this.#kernels;
-    const { address, sizeBytes } = this.#text;
-    memory.view.setUint32(this.#target + TEXT_TARGET.start, address, true);
-    memory.view.setUint32(this.#target + TEXT_TARGET.top, address, true);
-    memory.view.setUint32(this.#target + TEXT_TARGET.end, address + sizeBytes, true);
-    const isJson = this.#format === "ndjson" ? 1 : 0;
-    const table = this.#table.groups.address;
-    const count = this.#columns.length;
-    return call.writeRows(table, this.#order, this.#places, count, isJson, from, end, this.#target) >>> 0;
+    const top = this.#target + TEXT_TARGET.top;
+    let values: readonly (readonly Value[])[] | undefined;
+    this.#load(batch);
+    this.#set(top, this.#output);
+    for (let row = 0; row < batch.length; row += 1) {
+      row = call.writeRows(this.#target, row, batch.length);
+      if (row === batch.length) break;
+      values ??= valuesOfBatch(batch);
+      const line = this.#layout.line(values.map((column) => column[row] ?? null));
+      const [end, lineBytes] = [this.#get(top), Buffer.byteLength(line)];
+      if (end + lineBytes < this.#output + TARGET_BYTES / 2) {
+        this.#set(top, end + memory.texts.write(line, end, lineBytes));
+      } else {
+        yield memory.texts.subarray(this.#output, end);
+        yield Buffer.from(line);
+        this.#set(top, this.#output);
+      }
+    }
+    yield memory.texts.subarray(this.#output, this.#get(top));
   }
 
-  #written(): Uint8Array {
-    const { bytes, view } = this.#kernels.memory;
-    return bytes.subarray(this.#text.address, view.getUint32(this.#target + TEXT_TARGET.top, true));
-  }
-
-  #lineOf(row: number): string {
-    const reader = new KeyReader(this.#kernels, this.#table.schema);
-    const values = this.#keys.map((key) => reader.value(row, key));
-    if (this.#format === "csv") return csvLine(this.#columns, values);
-    return `${jsonObject(this.#columns, jsonLabels(this.#columns), values)}\n`;
-  }
-
-  /** Stores {kind, place, key, type, label, label length} for each column, and returns the address. */
-  #describeColumns(): number {
+  #load({ columns, texts, length }: ColumnBatch): void {
     const { memory } = this.#kernels;
-    const labels =
-      this.#format === "csv" ? this.#columns.map((_, index) => (index === 0 ? "" : ",")) : jsonLabels(this.#columns);
-    const words = this.#columns.flatMap(({ type }, index) => {
-      const key = this.#keys[index] ?? 0;
-      const label = Buffer.from(labels[index] ?? "");
-      const { address } = memory.allocate(label.length + 1);
-      memory.bytes.set(label, address);
-      return [0, this.#table.schema.keys[key]?.index ?? 0, key, OUTPUT_TYPE[type], address, label.length];
-    });
-    const { address } = memory.allocate(words.length * 4);
-    for (const [index, word] of words.entries()) memory.view.setUint32(address + index * 4, word, true);
-    return address;
+    this.#batch = memory.enlarge(this.#batch, texts.length + columns.length * length * (8 + 1));
+    let end = this.#batch.address;
+    const store = (field: Address, bytes: Uint8Array): void => {
+      memory.write(bytes, end);
+      this.#set(field, end);
+      end += bytes.length;
+    };
+    store(this.#target + TEXT_TARGET.texts, texts);
+    for (const [index, { type, values, nulls }] of columns.entries()) {
+      const column = this.#columns[index] ?? 0;
+      this.#set(column + TEXT_COLUMN.type, OUTPUT_TYPE[type]);
+      store(column + TEXT_COLUMN.values, new Uint8Array(values));
+      store(column + TEXT_COLUMN.nulls, nulls);
+    }
+  }
+
+  #get(field: Address): number {
+    return this.#kernels.memory.view.getUint32(field, true);
+  }
+
+  #set(field: Address, value: number): void {
+    this.#kernels.memory.view.setUint32(field, value, true);
   }
 }

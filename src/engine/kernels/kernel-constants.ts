@@ -40,4 +40,5 @@ export const VECTOR = { values: 0, stride: 4, nulls: 8, nullStride: 12, sizeByte
 export const FRAME_UNITS = { rows: 0, range: 1, groups: 2 } as const; // windows/frames.ts
 export const PAGE_ROWS = 1024; // windows/pages.ts
 export const PAGE_FLAGS_AT = 64; // windows/pages.ts
-export const TEXT_TARGET = { start: 0, end: 4, top: 8, neededBytes: 12, sizeBytes: 16 } as const; // write-rows.ts
+export const TEXT_COLUMN = { values: 0, nulls: 4, type: 8, label: 12, labelLength: 16, width: 20, widest: 24, sizeBytes: 28 } as const; // write-rows.ts
+export const TEXT_TARGET = { style: 0, columns: 4, columnCount: 8, texts: 12, top: 16, end: 20, sizeBytes: 24 } as const; // write-rows.ts

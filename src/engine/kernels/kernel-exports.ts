@@ -407,7 +407,7 @@ export interface KernelExports {
   convertStrings(tokens: number, kinds: number, isCsv: number, target: number, out: number, rows: number): void;
   unescapeCsv(start: number, end: number, target: number): number;
   unescapeJson(start: number, end: number, target: number): number;
-  writeRows(table: number, keys: number, columns: number, columnCount: number, isJson: number, from: number, end: number, target: number): number;
+  writeRows(target: number, from: number, end: number): number;
   takeValue(lines: number, rows: number, delimiter: number, mayEnd: number, isOptional: number, out: number): number;
   takeBareRequest(lines: number, rows: number, delimiter: bigint, length: number, mayEnd: number, isOptional: number, out: number): number;
   takeLevel(lines: number, rows: number, names: number, count: number, isOptional: number, out: number): number;

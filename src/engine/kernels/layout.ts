@@ -67,6 +67,8 @@ export const ORDER_FLAG = { descending: 1, nullsFirst: 2 } as const;
 
 /** The type codes of the values that assembly/write-rows.ts writes. */
 export const OUTPUT_TYPE = { string: 0, i64: 1, interval: 1, timestamp: 2, bool: 3, f64: 4 } as const;
+/** How it escapes strings and spells NULL. */
+export const TEXT_STYLE = { json: 0, csv: 1, markdown: 2, table: 3, verbatim: 4 } as const;
 
 /** Rules by which `updateBestSideRows` selects a group's best side-table rows. */
 export const BEST_SIDE_ROW = {

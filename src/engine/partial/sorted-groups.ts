@@ -82,6 +82,12 @@ export class SortedGroups {
     return new FinishedReader(this.#kernels, this.#schema);
   }
 
+  /** Whether {@link batches} supports these keys. */
+  hasBatches(sortKeys: readonly SortKey[]): boolean {
+    const { partial, listed } = this.#schema;
+    return listed.length === 0 && storeOrder(this.#kernels, partial, sortKeys) !== undefined;
+  }
+
   /**
    * Merges the runs in the kernels, and returns columns of `length` rows after the first `offset`. Returns undefined if the
    * kernels cannot compare the rows, or if those have listed aggregates.

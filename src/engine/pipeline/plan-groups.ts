@@ -7,7 +7,8 @@ import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
 import type { ScanFailures } from "../batches/step.js";
 import { CodeOperator } from "../code/code-operator.js";
-import { type RowFormat, RowWriter } from "../finish/row-writer.js";
+import type { RowFormat } from "../finish/row-layout.js";
+import { StreamedRows } from "../finish/streamed-rows.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { type FedRows, RowFeeder } from "../operators/row-feeder.js";
 import { RowLimit } from "../operators/row-limit.js";
@@ -182,8 +183,8 @@ export class PlanGroups {
   }
 
   /** See `VertexAccumulator.rowWriter`. */
-  rowWriter(finish: FinishPlan, format: RowFormat): RowWriter {
-    return new RowWriter(this.#kernels, this.#groups, finish, format);
+  rowWriter(finish: FinishPlan, format: RowFormat): StreamedRows {
+    return new StreamedRows(this.#kernels, this.#groups, () => this.rows(), finish, format);
   }
 
   /** Copies the chosen groups, given their handles from the latest call to {@link rows}. Returns a block for each table. */

@@ -109,19 +109,28 @@ function zoneMicros(zone: string): bigint {
 
 const pad = (value: number | bigint, width: number): string => value.toString().padStart(width, "0");
 
+/** The most recently formatted second, which consecutive records usually share. */
+let lastSecond = { start: 0n, end: 0n, date: "", time: "" };
+
 /** Formats the date, the time of day, and the fraction without trailing zeros, which may be empty. */
 export function timestampParts(micros: bigint): { date: string; time: string; fraction: string } {
+  if (micros < lastSecond.start || micros >= lastSecond.end) lastSecond = secondOf(micros);
+  const { start, date, time } = lastSecond;
+  let [digits, places] = [Number(micros - start), 6];
+  for (; places > 0 && digits % 10 === 0; places -= 1) digits /= 10;
+  return { date, time, fraction: places === 0 ? "" : pad(digits, places) };
+}
+
+function secondOf(micros: bigint): typeof lastSecond {
   const { year, month, day } = dateOfDays(dayOfMicros(micros));
-  const ofDay = micros - floorTo(micros, MICROS_PER_DAY);
-  const hours = ofDay / MICROS_PER_HOUR;
-  const minutes = (ofDay / MICROS_PER_MINUTE) % 60n;
-  const seconds = (ofDay / MICROS_PER_SECOND) % 60n;
-  const fraction = pad(ofDay % MICROS_PER_SECOND, 6).replace(/0+$/, "");
+  const start = floorTo(micros, MICROS_PER_SECOND);
+  const seconds = Number((start - floorTo(micros, MICROS_PER_DAY)) / MICROS_PER_SECOND);
   const yearText = year < 0 ? `-${pad(-year, 6)}` : year > 9999 ? `+${pad(year, 6)}` : pad(year, 4);
   return {
+    start,
+    end: start + MICROS_PER_SECOND,
     date: `${yearText}-${pad(month, 2)}-${pad(day, 2)}`,
-    time: `${pad(hours, 2)}:${pad(minutes, 2)}:${pad(seconds, 2)}`,
-    fraction,
+    time: `${pad(Math.floor(seconds / 3600), 2)}:${pad(Math.floor(seconds / 60) % 60, 2)}:${pad(seconds % 60, 2)}`,
   };
 }
 

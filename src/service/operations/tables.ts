@@ -2,8 +2,8 @@
 
 import { missingText } from "../../client/missing-text.js";
 import type { QueryResult } from "../../client/query-client.js";
-import { csvFormat, jsonFormat, ndjsonFormat } from "../../client/text-formats.js";
 import { plainText } from "../../engine/front/display.js";
+import { formatRows, type RowFormat } from "../../engine/front/output.js";
 import { noteTexts } from "../../job/note.js";
 import type { LazyResultTable, ResultColumn } from "../../job/result.js";
 import { choice } from "../parameters.js";
@@ -12,13 +12,6 @@ import type { Reply } from "../route.js";
 export const OUTPUTS = ["json", "ndjson", "csv"] as const;
 export const OUTPUT = choice("The format of the rows. The default follows the Accept header, or is json.", OUTPUTS);
 
-/** Writes the first column of each row as a line. */
-function* textFormat({ rows }: LazyResultTable): Iterable<string> {
-  for (const [text] of rows) yield `${text}\n`;
-}
-
-const FORMATS = { json: jsonFormat, ndjson: ndjsonFormat, csv: csvFormat, text: textFormat };
-const BLOCK_CHARACTERS = 64 * 1024;
 /** Proxies limit the size of headers. */
 const MAX_HEADER_CHARACTERS = 1_000;
 /** A page gets the first rows, up to either limit. */
@@ -34,7 +27,7 @@ const headerValue = (text: string): string =>
 /** Streams the rows as `logmr query` prints them. What it prints on stderr goes in the headers. */
 export async function sendTable(
   reply: Reply,
-  output: keyof typeof FORMATS,
+  output: Exclude<RowFormat, "markdown">,
   { table, status, notes }: Pick<QueryResult, "table" | "status" | "notes">,
   cursor?: string | null,
 ): Promise<void> {
@@ -44,14 +37,7 @@ export async function sendTable(
     "Logmr-Notes": noteTexts(notes).join(" "),
   }).flatMap(([name, value]) => (value ? [[name, headerValue(value)]] : []));
   reply.start(output, { ...Object.fromEntries(headers), ...(cursor && { "Logmr-Cursor": cursor }) });
-  let block = "";
-  for (const chunk of FORMATS[output](table)) {
-    block += chunk;
-    if (block.length < BLOCK_CHARACTERS) continue;
-    await reply.write(block);
-    block = "";
-  }
-  await reply.write(block);
+  for (const block of formatRows(table, output)) await reply.write(block.toString());
 }
 
 export interface ShownTable {

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { csvFormat, ndjsonFormat } from "../../../src/client/text-formats.js";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
-import { areRowsWritable } from "../../../src/engine/finish/row-writer.js";
+import { formatRows } from "../../../src/engine/finish/row-writer.js";
+import { areRowsWritable } from "../../../src/engine/finish/streamed-rows.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
@@ -24,10 +24,7 @@ describe.each([
   const plan = planOf(sql);
   const accumulator = new VertexAccumulator(Kernels.instantiate(), plan.map);
 
-  test.each([
-    ["csv", csvFormat],
-    ["ndjson", ndjsonFormat],
-  ] as const)("is written as %s", (format, expected) => {
+  test.each(["csv", "ndjson", "json", "markdown"] as const)("is written as %s", (format) => {
     const writer = accumulator.rowWriter(plan.finish, format);
     expect(areRowsWritable(plan)).toBe(true);
     fc.assert(
@@ -35,9 +32,10 @@ describe.each([
         accumulator.reset();
         accumulator.scan(memoryReader(text), wholeRange(text));
         let rows = "";
-        for (const part of writer.texts()) rows += Buffer.from(part).toString();
+        for (const part of writer.texts(true)) rows += Buffer.from(part).toString();
         const table = finishQuery(plan, accumulator.rows(), accumulator.counters);
-        expect(writer.header + rows).toBe([...expected(table)].join(""));
+        const { footer = "", empty = rows } = writer.layout;
+        expect(table.rows.length === 0 ? empty : rows + footer).toBe([...formatRows(table, format)].join(""));
       }),
       { numRuns: 200 },
     );

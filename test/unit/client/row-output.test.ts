@@ -2,7 +2,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
-import { csvFormat } from "../../../src/client/text-formats.js";
+import { formatRows } from "../../../src/engine/front/output.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const line = (row: number): string =>
@@ -26,7 +26,7 @@ test("Rows of several files and chunks are written in order, and none remains in
     closeSync(descriptor);
     expect([groups, rows]).toEqual([140_000, 0]);
     const { table } = await runLocalQuery(question);
-    expect(readFileSync(written, "utf8")).toBe([...csvFormat(table)].join(""));
+    expect(readFileSync(written, "utf8")).toBe([...formatRows(table, "csv")].join(""));
   } finally {
     removeDirectory(directory);
   }

@@ -3,7 +3,7 @@
 import { copyBytes } from "./bytes";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
-import { writeInteger } from "./write-rows";
+import { writeInteger } from "./write-values";
 
 /** Messages differ near their start, so a longer pattern is cut. @shared */
 const MAX_PATTERN_BYTES: usize = 400;

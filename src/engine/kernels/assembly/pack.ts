@@ -1,7 +1,8 @@
 /** Encodes several columns as one string per row. See functions/scalar/packing.ts for the encoding. */
 
 import { boolAt, f64At, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
-import { BOOL, DOUBLE, TEXT, writeFixed, writeInteger, writeJson, writeWord } from "./write-rows";
+import { writeJson } from "./write-strings";
+import { BOOL, DOUBLE, TEXT, writeFixed, writeInteger, writeWord } from "./write-values";
 
 /**
  * `columns` holds {u32 vector, u32 type} for each column. Strings must be valid UTF-8. `target` must hold 23 bytes per

@@ -3,7 +3,7 @@
 import { copyBytes } from "./bytes";
 import { findBytes } from "./strings";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
-import { writeInteger } from "./write-rows";
+import { writeInteger } from "./write-values";
 
 /** Formats integers in decimal. `target` must hold 20 bytes per row. */
 export function writeIntegers(integers: Vector, target: usize, out: Vector, rows: u32): void {
