@@ -5,6 +5,8 @@ import { lazy } from "./lazy.js";
 /** Control characters (including ESC), invisible format characters and bidirectional marks. */
 const unsafe = lazy(() => /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu);
 
+const PRINTABLE_ASCII = /^[ -~]*$/;
+
 const SHORT: ReadonlyMap<string, string> = new Map([
   ["\n", "\\n"],
   ["\r", "\\r"],
@@ -13,7 +15,9 @@ const SHORT: ReadonlyMap<string, string> = new Map([
 
 /** Replaces each nonprinting character with an escape such as `\n` or `\u{1b}`. */
 export const safeText = (text: string): string =>
-  text.replace(unsafe(), (found) => SHORT.get(found) ?? `\\u{${(found.codePointAt(0) ?? 0).toString(16)}}`);
+  PRINTABLE_ASCII.test(text)
+    ? text
+    : text.replace(unsafe(), (found) => SHORT.get(found) ?? `\\u{${(found.codePointAt(0) ?? 0).toString(16)}}`);
 
 /** Like {@link safeText}, but keeps line breaks. */
 export const safeLines = (text: string): string => text.split("\n").map(safeText).join("\n");
@@ -41,8 +45,6 @@ const emoji = lazy(() => /(?!\p{Regional_Indicator})\p{Emoji_Presentation}/u);
 /** Returns the number of terminal columns that a character occupies. */
 const characterWidth = (character: string): number =>
   combining().test(character) ? 0 : WIDE.test(character) || emoji().test(character) ? 2 : 1;
-
-const PRINTABLE_ASCII = /^[ -~]*$/;
 
 /** Returns the number of terminal columns that printable text occupies. */
 export function displayWidth(text: string): number {

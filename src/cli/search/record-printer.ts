@@ -1,6 +1,7 @@
 /** Formats the records of `search` and `tail`: as readable text, as the original lines, or as NDJSON. */
 
 import { basename, sep } from "node:path";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { displayWidth, safeJson, safeText } from "../../base/safe-text.js";
 import { wrapWords } from "../../base/wrap-words.js";
 import { unwrapped, unwrappedRecord } from "../../client/search/container-line.js";
@@ -71,6 +72,7 @@ export class RecordPrinter {
   #findMatches: ((text: string) => readonly MatchRange[]) | undefined;
   /** The rules of the time zone, or undefined for UTC. */
   readonly #zone: string | undefined;
+  readonly #levels = new Map<string | null, string>();
   #date = "";
   /** The widest origin so far, so that messages stay aligned. */
   #originWidth = 0;
@@ -109,8 +111,10 @@ export class RecordPrinter {
 
   /** Returns a level with its mark, in a column of fixed width. */
   level(level: string | null): string {
-    const { mark = " ", style = "dim" } = LEVEL_STYLES.get(level) ?? {};
-    return this.paint(style, `${this.drawn(mark)} ${safeText(level ?? "")}`.padEnd(LEVEL_WIDTH));
+    return getOrCreate(this.#levels, level, () => {
+      const { mark = " ", style = "dim" } = LEVEL_STYLES.get(level) ?? {};
+      return this.paint(style, `${this.drawn(mark)} ${safeText(level ?? "")}`.padEnd(LEVEL_WIDTH));
+    });
   }
 
   /** Returns one bar for each count, scaled to the highest. */
@@ -130,7 +134,8 @@ export class RecordPrinter {
   /** Aligns the origins of these records from the first line on. */
   align(records: readonly LogRecord[]): void {
     for (const record of records) {
-      this.#originWidth = Math.max(this.#originWidth, displayWidth(this.#origin(record)));
+      if (this.options.showsOrigin === true)
+        this.#originWidth = Math.max(this.#originWidth, displayWidth(this.#origin(record)));
       const host = this.#hosts.size < 2 ? syslogOriginOf(record)?.host : undefined;
       if (host !== undefined) this.#hosts.add(host);
     }
@@ -213,7 +218,8 @@ export class RecordPrinter {
   }
 }
 
-const linesOf = (text: string): readonly string[] => text.replace(/\r?\n$/, "").split(/\r?\n/);
+const linesOf = (text: string): readonly string[] =>
+  text.includes("\n") ? text.replace(/\r?\n$/, "").split(/\r?\n/) : [text];
 
 /** Stack traces are indented with tabs. */
 const printable = (text: string): string => safeText(text.replaceAll("\t", "    "));

@@ -18,6 +18,7 @@ const JOURNAL_METADATA =
 /** Deeper values are shown as JSON. */
 const MAX_DEPTH = 4;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
+const LOGFMT_START = /^[^\s="]+=/;
 const LOGFMT_PAIR = /([^\s="]+)=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)/gy;
 
 /** Returns undefined if the record is neither a JSON object nor logfmt. */
@@ -60,6 +61,7 @@ function flatten(value: unknown, path: readonly string[]): readonly RecordField[
 }
 
 function logfmtFields(raw: string): readonly RecordField[] | undefined {
+  if (!LOGFMT_START.test(raw)) return undefined;
   const pairs = [...raw.matchAll(LOGFMT_PAIR)];
   if (pairs.length === 0 || pairs.reduce((length, [pair]) => length + pair.length, 0) < raw.length) return undefined;
   return pairs.map(([, name = "", value = ""]) => ({ name, value: unquote(value) }));

@@ -3,3 +3,4 @@
 export { rowsOfBatches, valuesOfBatch, withStrings } from "../batches/column-batches.js";
 export { delimited, layoutOf, markdownText, type RowFormat, type RowLayout } from "../finish/row-layout.js";
 export { formatRows, measureRows, type TextBlock, writeRows } from "../finish/row-writer.js";
+export { snappyCompressor } from "../kernels/snappy-compressor.js";

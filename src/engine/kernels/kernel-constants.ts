@@ -32,6 +32,7 @@ export const KEY_NAN = 210n; // side-keys.ts
 export const KEY_INFINITY = 211n; // side-keys.ts
 export const KEY_MINUS_INFINITY = 212n; // side-keys.ts
 export const SIDE_VALUE = { rowCount: 0, quantile: 1, median: 2 } as const; // side-values.ts
+export const SNAPPY_TABLE_BYTES = 65536; // snappy.ts
 export const BATCH_ROWS = 8192; // text-join.ts
 export const TEXT_JOIN = { raw: 0, inner: 4, key0: 8, key1: 12, key2: 16, key3: 20, part: 24, partKind: 28, shapes: 32, reach: 36, buffer: 40, rangeStart: 44, rangeEnd: 48, next: 52, isLastText: 56, isFull: 60, lines: 64, texts: 68, raws: 72, records: 76, cut: 80, lineCount: 84, byteCount: 88, time: 92, priority: 96, gap: 100, needles: 104, takesBareLines: 108, keepsRows: 112, rowShapes: 116, areObjects: 120, sizeBytes: 124 } as const; // text-join.ts
 export const MAX_EXCEPTION_BYTES = 400; // traces/root-cause.ts

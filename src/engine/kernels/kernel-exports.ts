@@ -448,4 +448,5 @@ export interface KernelExports {
   prependPrefixes(prefixes: number, cells: number, count: number, target: number): void;
   spreadCells(cells: number, count: number, nulls: number, rows: number): void;
   unsnappy(start: number, end: number, target: number, bytes: number): number;
+  snappy(text: number, length: number, table: number, target: number): number;
 }

@@ -59,7 +59,8 @@ test.each(["SELECT *, 7 AS seven", "SELECT msg ORDER BY row DESC", "SELECT row, 
 );
 
 test("A long result keeps sums beyond 64 bits", async () => {
-  const sql = "SELECT row // 2, sum(CASE WHEN row IN (0, 1) THEN 9223372036854775807 ELSE 1 END) GROUP BY 1 ORDER BY 2 DESC";
+  const sql =
+    "SELECT row // 2, sum(CASE WHEN row IN (0, 1) THEN 9223372036854775807 ELSE 1 END) GROUP BY 1 ORDER BY 2 DESC";
   const [first] = await streamLocalQuery({ sql, files: [path], threads: 1 }, async ({ table }) => [...table.rows]);
   expect(first).toEqual([0n, 2n ** 64n - 1n]);
 });
