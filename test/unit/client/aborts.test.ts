@@ -27,6 +27,7 @@ const RECORDED_TYPES: Readonly<Record<string, string>> = {
 const ABORTS: readonly (readonly [text: string, type: string | undefined])[] = [
   ...[...RECORDED_ABORTS].map(([name, text]) => [text, RECORDED_TYPES[name]] as const),
   [recordedTrace("java-segv"), "SIGSEGV"],
+  [recordedTrace("cpp-sanitizer"), "AddressSanitizer"],
   [`${recordedTrace("cpp-terminate")}\nAborted (core dumped)`, "std::out_of_range"],
   [`${recordedTrace("node-memory")}\nAborted (core dumped)`, "FATAL ERROR"],
   ["libc++abi: terminating due to uncaught exception of type std::runtime_error: no stock", "std::runtime_error"],

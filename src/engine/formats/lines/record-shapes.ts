@@ -103,6 +103,8 @@ export const OPENER_SHAPES: readonly string[] = [
     ...["Fatal error: ", "Fatal error. ", "Stack overflow.", "Process terminated"],
   ].map(literal),
   ...["SIG^^^: ", "SIG^^^^: "],
+  // A sanitizer, with the process ID.
+  ...Array.from({ length: 7 }, (_, more) => `==d${"d".repeat(more)}==ERROR`),
 ];
 
 /** These announce a cause or a wrapper. They may be indented. */
