@@ -92,7 +92,10 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     areExamplesBare: isCostly,
     runAllTime: runnerOf(query, {}),
     // A cause may be a personal name or an address.
-    analysis: isAnonymous || isCostly ? undefined : reportAnalysis(snapshot, range, allLogs, coverage.add),
+    analysis:
+      isAnonymous || isCostly
+        ? undefined
+        : reportAnalysis(snapshot, range, { isAccess, where: request.where, allLogs }, coverage.add),
     duration: isAccess ? undefined : await durationOf(request.isLive ? snapshot.peek : snapshot.query),
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
     missingInput: () => coverage.missing,

@@ -16,10 +16,11 @@ import {
   CHANGING,
   type Change,
   changesOf,
-  errorSlots,
   type FailingRoute,
   type Finding,
   findingsOf,
+  MAX_SERVER_ERROR_SHARE,
+  MIN_SERVER_ERRORS,
   type Totals,
   type Traffic,
 } from "./verdict/findings.js";
@@ -27,7 +28,6 @@ import {
   type IncidentQueries,
   type IncidentScope,
   incidentQueries,
-  shortSpanOf,
   spanOf,
   withIncidents,
 } from "./verdict/incident.js";
@@ -114,7 +114,7 @@ async function judgeTotals(run: RunQuery, parameters: ReportOptions, summary: Re
 }
 
 /** Returns the queries that {@link collectVerdict} runs. */
-export function verdictQueries(parameters: QueryParameters, summary: ReportSummary): Queries {
+export function verdictQueries(parameters: VerdictParameters, summary: ReportSummary): Queries {
   const source = sourceOf(parameters, summary);
   return source && queriesOf(source);
 }
@@ -128,6 +128,7 @@ const NO_TOTALS: Totals = { hits: 0, clientErrors: 0, serverErrors: 0 };
 const NOTHING: Collected = {
   traffic: {
     grid: { start: 0, slotSeconds: 1, slotCount: 0, lastTime: 0 },
+    period: undefined,
     now: NO_TOTALS,
     before: undefined,
     routes: [],
@@ -156,16 +157,15 @@ export function isWithin(parameters: Pick<QueryParameters, "timeZone">, grid: Sl
   return `${clock(parameters)} >= '${first}' AND ${clock(parameters)} < '${last}'`;
 }
 
+type VerdictParameters = QueryParameters & Pick<ReportOptions, "analysis">;
+
 interface Source {
-  readonly parameters: QueryParameters;
+  readonly parameters: VerdictParameters;
   readonly summary: ReportSummary;
   readonly grid: SlotGrid;
   readonly periods: Periods | undefined;
   readonly incidents: IncidentScope | undefined;
 }
-
-/** With this share of server errors, incidents are sought even in a log that is too short to compare. */
-const MIN_FAILING_SHARE = 0.01;
 
 const LABELS = {
   records: { subject: "Traffic", panel: "requests" },
@@ -174,22 +174,25 @@ const LABELS = {
 } as const;
 
 /** Returns undefined for a log without timestamps. */
-function sourceOf(parameters: QueryParameters, summary: ReportSummary): Source | undefined {
+function sourceOf(parameters: VerdictParameters, summary: ReportSummary): Source | undefined {
   const grid = gridOf(summary, parameters);
   if (grid === undefined) return undefined;
   const periods = summary.requests < MIN_COMPARED_RECORDS ? undefined : periodsOf(grid);
   const { where, fields } = parameters;
-  const isFailing =
-    summary.requests >= MIN_COMPARED_RECORDS &&
-    (summary.statusClasses["5xx"] ?? 0) >= MIN_FAILING_SHARE * summary.requests;
-  const span = spanOf(summary, grid, periods) ?? (isFailing ? shortSpanOf(summary) : undefined);
+  const span = summary.requests < MIN_COMPARED_RECORDS ? undefined : spanOf(summary, grid, periods);
   const incidents = span && {
     ...span,
     where,
     hasNodes: fields.has("_node"),
-    isError: "_level = 'error'",
+    isError: "status >= 500",
     duration: fields.has("request_time") ? "request_time * 1000" : undefined,
     labels: LABELS,
+    minBadExcess: Math.max(
+      MIN_SERVER_ERRORS,
+      MAX_SERVER_ERROR_SHARE *
+        summary.requests *
+        Math.min(1, (span.periodMs ?? Number.POSITIVE_INFINITY) / (span.lastMs - span.firstMs)),
+    ),
   };
   return { parameters, summary, grid, periods, incidents };
 }
@@ -217,7 +220,7 @@ function queriesOf(source: Source): VerdictQueries {
     failing: failingQuery(parameters, now),
     moves: new Map(compared.map((changing) => [changing, movesQueries(source, changing.table, now, before)])),
     files: mayHaveSeveralFiles(source) ? filesQuery(source) : undefined,
-    incidents: source.incidents && incidentQueries(source.incidents),
+    incidents: source.incidents && incidentQueries(source.incidents, parameters),
   };
 }
 
@@ -237,7 +240,10 @@ function collect(answers: Answers<VerdictQueries>, { grid, periods }: Source): C
   });
   const routes = failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid);
   const compared = periods === undefined ? undefined : (totalsOf(false) ?? NO_TOTALS);
-  return { traffic: { grid, now: totalsOf(true) ?? NO_TOTALS, before: compared, routes }, moves };
+  return {
+    traffic: { grid, period: periods?.subject, now: totalsOf(true) ?? NO_TOTALS, before: compared, routes },
+    moves,
+  };
 }
 
 function totalsQuery(parameters: QueryParameters, now: string, before: string): string {
@@ -354,6 +360,6 @@ function failingRoutes(
     name,
     hits: rows[index]?.number("hits") ?? 0,
     serverErrors: rows[index]?.number("errors") ?? 0,
-    ...errorSlots(slots),
+    errors: slots,
   }));
 }

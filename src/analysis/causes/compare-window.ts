@@ -22,9 +22,9 @@ import { withoutBystanders } from "./bystanders.js";
 import { withoutCoincidence } from "./coincident-flood.js";
 import { type Counting, crossTables, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
 import { firstRecordsOf, firstRecordsSql, type JustBefore, type Onset } from "./just-before.js";
-import { countOf, storyOf, writerCountsOf, writersSql } from "./origin.js";
+import { countOf, distinctShare, storyOf, writerCountsOf, writersSql } from "./origin.js";
 import { matchPatternsSql, risenPatterns } from "./patterns.js";
-import { type RankedValue, rankValues } from "./rank-values.js";
+import { isOfWriter, type RankedValue, rankValues } from "./rank-values.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
 /** The values that at least this share of the matches have are leading. */
@@ -56,7 +56,7 @@ export interface Target extends Selection {
 }
 
 /** The moment at which a machine fell silent. */
-export type Moment = Pick<Onset, "timeMs" | "baselineMs" | "node">;
+type Moment = Pick<Onset, "timeMs" | "baselineMs" | "node">;
 
 export interface WindowComparison extends Story {
   readonly onsetMs: number;
@@ -70,9 +70,12 @@ export interface WindowComparison extends Story {
   /** As in {@link Chain}. */
   readonly restarted: string | undefined;
   readonly isTraced: boolean;
+  readonly unrelated: Chain["unrelated"];
+  /** The fraction of the matches that remains if each request counts once, in the baseline period and in the window. */
+  readonly distinct: readonly [before: number, now: number];
 }
 
-export interface Comparisons {
+interface Comparisons {
   /** One for each target. */
   readonly windows: readonly WindowComparison[];
   /** What was first logged just before each moment. */
@@ -149,7 +152,7 @@ async function countValues(
   const firstMatchMs = earliest(writers.filter((one) => one.isMatch && one.isInWindow));
   const counts = sample.flatMap((candidates) => valueCountsOf(candidates, tables));
   const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
-  const ranked = await withoutBystanders(reader.ask, target, enriched, tables);
+  const ranked = (await withoutBystanders(reader.ask, target, enriched, tables)).filter((one) => !isOfWriter(one));
   return {
     answers,
     writers,
@@ -189,7 +192,7 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, fo
   });
   const story = storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services);
   const notDifferent = counted.notDifferent.filter((field) => field !== story.findings[0]?.field);
-  const { restarted, isTraced = false } = chain;
+  const { restarted, unrelated, isTraced = false } = chain;
   return {
     onsetMs,
     matches,
@@ -200,6 +203,8 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, fo
     justBefore,
     restarted,
     isTraced,
+    unrelated,
+    distinct: [distinctShare(writers, false), distinctShare(writers, true)],
   };
 }
 

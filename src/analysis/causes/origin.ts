@@ -1,11 +1,12 @@
 /** Joins the chain of an incident with the change before it, and makes its origin the first finding. */
 
+import { groupsOf } from "../../base/group-by.js";
 import { sqlTime } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { Chain, Step } from "../chain/chain-model.js";
 import type { Services } from "../failures/services.js";
-import { OF_WRITER } from "../series/dimensions.js";
+import { LOG_KIND, OF_WRITER, stemOf } from "../series/dimensions.js";
 import { fraction, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
@@ -13,10 +14,10 @@ import type { Finding, FirstRecord, Story } from "../series/why-model.js";
 import type { Selection } from "./count-values.js";
 import { isDominantClient, MIN_OTHERS, SATURATED } from "./rank-values.js";
 
-/** Counts the records of each writer: before the window and in it, and by whether they match. */
+/** Counts the records of each writer: before the window and in it, by whether they match, and by whether they only record a request. */
 export const writersSql = ({ condition, window, baselineMs }: Selection, services: Services): string =>
-  `SELECT ${services.sql}, _time >= ${sqlTime(window.fromMs)}, (${condition}) IS TRUE, count(*), min(_time)
-    FROM records() WHERE ${windowSql({ ...window, fromMs: baselineMs })} GROUP BY 1, 2, 3, 4, 5`;
+  `SELECT ${services.sql}, _time >= ${sqlTime(window.fromMs)}, (${condition}) IS TRUE, count(*), min(_time),
+    contains(_pattern, '<path>'), _level = 'info' FROM records() WHERE ${windowSql({ ...window, fromMs: baselineMs })} GROUP BY 1, 2, 3, 4, 5, 8, 9`;
 
 type WriterCount = ReturnType<typeof writerCountsOf>[number];
 
@@ -28,10 +29,26 @@ export const writerCountsOf = (rows: ResultTable["rows"], services: Services) =>
     isMatch: row[4] === true,
     count: Number(row[5]),
     firstMs: msOf(row[6]),
+    isRequest: row[7] === true || row[8] === true,
+    isInfo: row[8] === true,
+    isOfServer: LOG_KIND.test(stemOf(String(row[0]))),
   }));
 
 export const countOf = (writers: readonly WriterCount[], test: (writer: WriterCount) => boolean): number =>
   sum(writers.filter(test).map(({ count }) => count));
+
+/** A failed request also has an error in the server's error log or, if it is logged as `info`, in the same service. */
+export function distinctShare(writers: readonly WriterCount[], isInWindow: boolean): number {
+  const matches = writers.filter((one) => one.isMatch && one.isInWindow === isInWindow);
+  const repeats = groupsOf(matches, ({ service }) => service.replace(LOG_KIND, "")).map((own) => {
+    const errors = countOf(own, (one) => !one.isRequest && (one.isOfServer || own.some(({ isInfo }) => isInfo)));
+    return Math.min(
+      errors,
+      countOf(own, (one) => one.isRequest),
+    );
+  });
+  return 1 - fraction(sum(repeats), sum(matches.map(({ count }) => count)));
+}
 
 /** A proxy or a regular caller has most of the baseline too. */
 const isUnusualClient = ({ field, share, baselineShare }: Finding): boolean =>
@@ -58,9 +75,12 @@ export function storyOf(
   // If one client causes the matches, the service that logs them is only its target.
   const isFromClient = hasMany && findings.slice(0, 1).some(isUnusualClient);
   const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => isFromClient || isOfAll(service));
-  const hasSeveral = !isVague && writers.some(({ service }) => service !== writers[0]?.service);
-  const { steps, callee, topError, start } = chain;
-  const evidence = hasSeveral || steps.length > 1 ? chain.evidence : null;
+  const { callee, topError, start } = chain;
+  // The access log and the error log of a web server are one service.
+  const hasSeveral = new Set([...writers, ...chain.steps].map(({ service }) => service.replace(LOG_KIND, ""))).size > 1;
+  const steps = hasSeveral ? chain.steps : chain.steps.slice(0, 1);
+  const hasOthers = writers.some(({ service }) => service !== writers[0]?.service);
+  const evidence = hasSeveral && (steps.length > 1 || (hasOthers && !isVague)) ? chain.evidence : null;
   const origins = steps.slice(0, evidence === null ? 0 : 1).map((origin): Finding => {
     const count = (isMatch: boolean, service?: string): number =>
       countOf(writers, (one) => one.isInWindow && one.isMatch === isMatch && one.service === (service ?? one.service));

@@ -1,7 +1,7 @@
 /** Decides which values set the matches in a window apart, and orders them. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { ADDRESS_FIELD, CLIENT } from "../series/dimensions.js";
+import { ADDRESS_FIELD, CLIENT, LOG_KIND } from "../series/dimensions.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
 import type { Baseline, Finding } from "../series/why-model.js";
 import type { Counts, ValueCounts } from "./count-values.js";
@@ -29,6 +29,8 @@ const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
 const OF_ERROR = /err|code|reason|cause/i;
 /** The number of a process or a connection explains little. */
 const PROCESS = /(?:^|[._])(?:pid|tid|thread(?:[._]?id)?|connection|session)$/i;
+const CODE_LOCATION = /(?:^|[._])(?:module|line(?:no)?)$/i;
+const SOURCE_FILE = /\.(?:php|py|rb|[cm]?js|ts|go|java|rs|cs|c|cc|cpp)(?::\d+)?$/;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
@@ -69,6 +71,12 @@ export function rankValues(all: readonly ValueCounts[], comparison: Comparison):
   }
   return ranked.slice(0, MAX_FINDINGS);
 }
+
+/** Whether a value only says which process, which part of the code or which kind of log wrote a record. */
+export const isOfWriter = ({ counts: { dimension, value } }: RankedValue): boolean =>
+  PROCESS.test(dimension.field) ||
+  CODE_LOCATION.test(dimension.field) ||
+  (/(?:^|[._])file(?:name)?$/i.test(dimension.field) && (SOURCE_FILE.test(value) || LOG_KIND.test(value)));
 
 /**
  * Whether a value is in every record of one log and nowhere else, like the application's address in the slow log of a database. Its
@@ -144,7 +152,7 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   // Such a word is a part of the usual message.
   if (isHabitual && field === "text") return undefined;
   const isMajor =
-    !isSymptom && !isHabitual && !PROCESS.test(field) && !(field === "file" && /err(?:ors?)?$/.test(counts.value));
+    !isSymptom && !isHabitual && !PROCESS.test(field) && !(field === "file" && LOG_KIND.test(counts.value));
   const usualWeight = (isNew && field !== "file") || field === "node" ? PREFERRED_WEIGHT : 1;
   const weight = !isMajor ? MINOR_WEIGHT : isDominantClient(field, share) ? CLIENT_WEIGHT : usualWeight;
   // Of a method and a path that select the same records, the path says more.

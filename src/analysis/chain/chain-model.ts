@@ -42,6 +42,8 @@ export interface Chain {
   readonly start?: Step | undefined;
   /** The service that restarted, if the errors are only the calls that failed meanwhile. */
   readonly restarted?: string | undefined;
+  /** The machines and the first error of a later failure that is an incident of its own. */
+  readonly unrelated?: { readonly machines: readonly string[]; readonly timeMs: number } | undefined;
 }
 
 export const NO_CHAIN: Chain = { steps: [], evidence: null };

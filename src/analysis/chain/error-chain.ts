@@ -41,6 +41,7 @@ import { isHiddenFailure, remarksOf } from "./remarks.js";
 import { restartedService } from "./restarts.js";
 import { type Kind, kindsOf, LEAD_MS, type Tally, talliedWindow, talliesOf, talliesSql } from "./risen-kinds.js";
 import { hasSpans, type Reader, readSpans, type Span } from "./spans.js";
+import { unrelatedFault } from "./unrelated-faults.js";
 
 const MAX_LINES = 2000;
 const MAX_TRACES = 20;
@@ -64,7 +65,7 @@ export async function errorChain(reader: Reader, outbreak: Outbreak, scope: stri
     outbreak.undatedLines(),
   ]);
   const answers = { ...recent, life: lifeAnswer };
-  const { scene, events } = sceneOf(answers, outbreak, services, undated);
+  const { scene, events, unrelated } = sceneOf(answers, outbreak, services, undated);
   // These queries share the scan for bystanders.
   const [spans, activity] = await Promise.all([
     sharedSpans(reader, events, sampled),
@@ -91,6 +92,7 @@ export async function errorChain(reader: Reader, outbreak: Outbreak, scope: stri
     callee: calleeFinding(origin, scene.failures),
     topError: top && { service: top.service, message: top.message, count: top.count },
     start: origin.start,
+    unrelated,
     restarted: outbreak.listsKinds && !outbreak.lost ? restartedService(scene, outbreak.observedUntilMs) : undefined,
   };
   const quiet = activity && quietOrigin(origin, scene, activity);
@@ -151,7 +153,7 @@ function sceneOf(
   outbreak: Outbreak,
   services: Services,
   undated: readonly UndatedLine[],
-): { readonly scene: Scene; readonly events: readonly FailureEvent[] } {
+): Pick<Chain, "unrelated"> & { readonly scene: Scene; readonly events: readonly FailureEvent[] } {
   const { fromMs, startMs, lost } = outbreak;
   const [errors, others] = [talliesOf(answers.errors.table, services), talliesOf(answers.others.table, services)];
   const life = lifeEventsOf(answers.life.table, services);
@@ -179,7 +181,8 @@ function sceneOf(
     activity: [...errors, ...others],
     settledMs: Math.min(startMs + LEAD_MS, (startMs + fromMs) / 2),
   };
-  return { scene, events };
+  const tallies = risen.flatMap((kind) => kind.tallies);
+  return { scene, events, unrelated: unrelatedFault(scene, tallies, events) };
 }
 
 /** Errors outside the scope can lead to another service. Within one service, they are only concurrent. */

@@ -17,7 +17,8 @@ const MAX_HEADED_LENGTH = 140;
 const HEADING =
   /^(?:Exception on |Internal Server Error|Servlet\.service\(\)|Error handling request|Unhandled (?:error|exception))/;
 /** The messages of structured access logs. */
-const REQUEST = /^(?:handled request|request (?:completed|errored|finished)|completed 5\d\d)/i;
+const REQUEST =
+  /^(?:handled request|request (?:completed|errored|finished)|completed 5\d\d|method=|HTTP \S+ \S+ responded )/i;
 const REQUEST_LINE = /\b[A-Z]{3,7} (?:\/|https?:)|\bHTTP\/\d/;
 /** The error of a structured record, in JSON or logfmt. */
 const ERROR_KEY =
@@ -59,7 +60,7 @@ export function eventOf(rows: readonly [Row, ...Row[]], counted: Row = rows[0]):
   const isReplaced = cause !== undefined && (isLong || isRepeated || TITLE.test(headline) || HEADING.test(headline));
   const parts = isReplaced
     ? [cause]
-    : [headline, ...(cause === undefined || hasWordsOf(headline, cause) ? [] : [cause])];
+    : [headline, ...(cause === undefined || hasWordsOf(headline, cause.replace(/^SIG\w+: /, "")) ? [] : [cause])];
   const isRequest = isRequestPattern(counted.pattern)
     ? !isProxyError(headline, text)
     : cause === undefined && REQUEST.test(headline);

@@ -176,7 +176,9 @@ function witnessOf(caller: Caller, isCallee: (writer: Writer) => boolean, scene:
     );
   const stops = isUnanswered(caller.call) ? life.filter(isDown) : [];
   const remarks = scene.remarks.filter(isCallee);
-  const timely = remarks.filter((one) => one.isTrouble && isJustBefore(one, caller, CRASH_LEAD_MS));
+  // A call to a blocked server fails only when its timeout has passed.
+  const leadMs = caller.call.outcome === "timeout" && caller.call.server ? STOP_LEAD_MS : CRASH_LEAD_MS;
+  const timely = remarks.filter((one) => one.isTrouble && isJustBefore(one, caller, leadMs));
   const witness =
     stops[0] ??
     remarks.find((one) => (one.isTrouble || one.hasRisen) && !caller.isRequest && sharesPhrase(one, caller)) ??

@@ -30,9 +30,9 @@ const MIN_WAIT_MS = 400;
 /** A service explains slow requests only if it accounts for this share of their threshold. */
 const MIN_DELAY_SHARE = 0.3;
 
-const hasWaited = ({ call, message, isRequest }: Failure): boolean =>
+export const hasWaited = ({ call, message, isRequest }: Failure): boolean =>
   call?.outcome === "timeout" || call?.outcome === "exhausted" || (!isRequest && WAITED.test(message));
-const hasHitLimit = ({ call, message, isRequest }: Failure): boolean =>
+export const hasHitLimit = ({ call, message, isRequest }: Failure): boolean =>
   call?.outcome === "overloaded" || (!isRequest && LIMITED.test(message));
 const gotNoAnswer = ({ call }: Failure): boolean =>
   call !== undefined && call.server === undefined && isUnanswered(call);

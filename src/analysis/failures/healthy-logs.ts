@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../base/group-by.js";
 import { withoutColors } from "../../engine/front/formats.js";
-import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { IS_FAILURE_BY_WORDS } from "../error-conditions.js";
 import { partsOfKey, thrownErrorsOf } from "../patterns/thrown-messages.js";
 import type { RunQuery } from "../run-query.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
@@ -30,7 +30,10 @@ export interface HealthyLogs {
 }
 
 /** `condition` selects the matches. Scans twice, and returns undefined if there are too many patterns. */
-export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WORDS): Promise<HealthyLogs | undefined> {
+export async function readHealthyLogs(
+  run: RunQuery,
+  condition = IS_FAILURE_BY_WORDS,
+): Promise<HealthyLogs | undefined> {
   const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*), ${THROWN_KEY_SQL}
     FROM logs GROUP BY 1, 4 LIMIT ${MAX_RUN_PATTERNS + 1}`;
   const { rows } = (await run({ sql })).table;
@@ -43,7 +46,7 @@ export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WOR
   }
   return {
     records: sum(rows.map(([, , count]) => Number(count))),
-    countsErrors: condition === IS_ERROR_BY_WORDS,
+    countsErrors: condition === IS_FAILURE_BY_WORDS,
     lines: new Set((await readRunLines(run)).map(({ key }) => key)),
     patterns,
     thrownKeys: new Set(rows.flatMap((row) => textOf(row[3]) ?? [])),

@@ -88,6 +88,12 @@ export class Services {
     return one.path !== other.path && (this.#isOneMachine || (one.machine !== null && one.machine === other.machine));
   }
 
+  /** Whether two records are from different machines. Unnumbered files and directories may be those of programs instead. */
+  areApart(one: Writer, other: Writer): boolean {
+    const areMachines = [one, other].every(({ node, machine }) => node !== null || REPLICA.test(machine ?? ""));
+    return one.machine !== other.machine && (areMachines || (!this.#isOneMachine && this.#machine?.isFile === false));
+  }
+
   /** Takes a row that starts with the columns of {@link sql}. */
   writerOf([path, node, declared]: readonly Value[]): Writer {
     const file = { path: String(path), node: textOf(node) || null };

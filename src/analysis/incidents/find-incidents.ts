@@ -5,14 +5,7 @@
 
 import { MINUTE_MS } from "../../base/time-units.js";
 import { alikeDimensions } from "../causes/alike-values.js";
-import {
-  type Comparisons,
-  compareWindows,
-  LOOK_BACK_MS,
-  type Moment,
-  type Target,
-  type WindowComparison,
-} from "../causes/compare-window.js";
+import { compareWindows, LOOK_BACK_MS, type Target, type WindowComparison } from "../causes/compare-window.js";
 import { clockOf, withDates } from "../causes/summary.js";
 import { DOMINANT, excessMatches, mostRelevant } from "../series/find-onset.js";
 import type { Logs } from "../series/sample-values.js";
@@ -28,6 +21,7 @@ import { instancesOf, silentInstance } from "./instances.js";
 import { type Explained, isSameIncident, withoutMinorRises } from "./one-headline.js";
 import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
+import { splitSurge } from "./split-surge.js";
 import { comparedWindow, conditionOf, type Surge, surgesOf } from "./surges.js";
 
 /** Faster requests are slow only if a user asks about slowness. Logs round such durations too coarsely. */
@@ -48,8 +42,8 @@ export interface IncidentOptions extends DetectOptions, MatchWords {
   readonly showsDates?: boolean;
   /** The zone of the times in sentences. The default is UTC. */
   readonly timeZone?: string | undefined;
-  /** Replaces {@link compareWindows} over the same logs. If it returns no comparisons, incidents have no cause. */
-  readonly compare?: ((targets: readonly Target[], moments: readonly Moment[]) => Promise<Comparisons>) | undefined;
+  /** Set to give the incidents no cause, which saves scans and quotes nothing from the logs. */
+  readonly omitsCauses?: boolean;
 }
 
 /** An incident, with what it was derived from. */
@@ -73,13 +67,16 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
   const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {
     const surges = (await Promise.all(kinds.map((groups) => lastingSurges(groups, survey, blips)))).flat();
     const targets = surges.map((surge) => targetOf(surge, surges, { survey, samples, baseline: options.baseline }));
-    const compared = await (options.compare?.(targets, moments) ?? compareWindows(logs, targets, moments));
+    const compared = await (options.omitsCauses ? compareWindows(logs, []) : compareWindows(logs, targets, moments));
     const explained = surges.map((surge, index) => ({ surge, comparison: compared.windows[index] }));
     return { explained, justBefore: compared.moments };
   };
   const first = await explain([withoutMinorRises(detection.errors, timeline), detection.slow]);
   const merged = withoutRepeats(first.explained);
-  const { explained, justBefore } = merged.flat().length < first.explained.length ? await explain(merged) : first;
+  const joined = merged.flat().length < first.explained.length ? await explain(merged) : first;
+  const split = (await Promise.all(joined.explained.map((one) => splitSurge(one, survey)))).flat();
+  const byKind = [false, true].map((isSlow) => split.filter(([one]) => (one.thresholdMs !== undefined) === isSlow));
+  const { explained, justBefore } = split.length > joined.explained.length ? await explain(byKind) : joined;
   const clock = clockOf(timeline.lastMs, options.timeZone);
   const context = { ...options, timeline, clock, headlineClock: options.showsDates ? withDates(clock) : clock };
   const silences = outages.map((outage, index) => ({
@@ -99,7 +96,8 @@ export async function findIncidents(logs: Logs, measures: Measures, timeline: Ti
     (one) => !restarts.includes(one) && !explained.some((other) => isSlowedBy(one, other)),
   );
   const surges = listed.map((own) => {
-    const { surge, comparison } = own;
+    const { comparison } = own;
+    const surge = measures.matchesErrors && comparison ? countedOnce(own.surge, comparison) : own.surge;
     const related = silences.filter(
       ({ outage }) => outage.isMachine && Math.abs(outage.fromMs - surge.onsetMs) <= RELATED_MS,
     );
@@ -155,6 +153,16 @@ async function lastingSurges(groups: readonly SignalGroup[], survey: Survey, bli
   return rest.length === groups.length ? surges : await lastingSurges(rest, survey, blips);
 }
 
+function countedOnce(surge: Surge, { distinct: [before, now] }: WindowComparison): Surge {
+  const { matches, perMinute, usualPerMinute } = surge.rise;
+  const figures = {
+    matches: Math.round(matches * now),
+    perMinute: perMinute * now,
+    usualPerMinute: usualPerMinute * before,
+  };
+  return surge.thresholdMs === undefined ? { ...surge, rise: { ...surge.rise, ...figures } } : surge;
+}
+
 function withSilentInstance(surge: Surge, survey: Survey): Surge {
   const { fromMs, untilMs, isOngoing } = surge.rise;
   const instances = isOngoing ? [] : instancesOf(survey);
@@ -181,7 +189,10 @@ function byUrgency(surges: readonly Surge[]): readonly Surge[] {
       ({ rise }) =>
         rise.isOngoing && rise.perMinute > own.perMinute && excessMatches(rise) >= DOMINANT * excessMatches(own),
     );
-  const rank = (surge: Surge): number => (surge.rise.isOngoing ? Number(isMinor(surge)) : surge === leading ? 2 : 3);
+  // A later fault that was split off may still be an effect of the earlier one.
+  const isSplitOff = ({ group: [{ where, value }] }: Surge): boolean => where !== undefined && value !== undefined;
+  const rank = (surge: Surge): number =>
+    surge.rise.isOngoing ? Number(isMinor(surge) || isSplitOff(surge)) : surge === leading ? 2 : 3;
   return surges.toReversed().sort((left, right) => rank(left) - rank(right));
 }
 

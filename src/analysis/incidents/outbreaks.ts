@@ -39,6 +39,7 @@ export function outbreakOf(
   const sampledUntilMs = Math.min(untilMs, timeOf(SAMPLED_ERRORS));
   return {
     ...measures,
+    where: group[0].where ? `(\n${measures.where ?? "true"}\n) AND ${group[0].where}` : measures.where,
     fromMs,
     untilMs,
     startMs,

@@ -25,6 +25,8 @@ export interface Signal {
   readonly isStrong: boolean;
   /** Whether `value` selects its records, which need not be errors. */
   readonly hasAnyLevel?: boolean;
+  /** SQL for the machines of an incident that was split from another. */
+  readonly where?: string | undefined;
   /** The calls to a callee that went down. */
   readonly lost?: Failure | undefined;
 }

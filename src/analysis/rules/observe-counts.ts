@@ -17,6 +17,7 @@ import {
   bucketSql,
   type Caveats,
   caveatsOf,
+  countedSearch,
   exceeds,
   floorTo,
   gcd,
@@ -73,7 +74,7 @@ export async function observeCounts(
     ...(await observeCounts(rules.slice(0, rules.length >> 1), span, run)),
     ...(await observeCounts(rules.slice(rules.length >> 1), span, run)),
   ];
-  const searches = rules.map(({ condition }) => parseSearch(condition.search));
+  const searches = rules.map(({ condition }) => parseSearch(countedSearch(condition)));
   const compiler = new SearchCompiler(searches, scopeOf(run));
   const predicates = searches.map((search) => compiler.predicate(search));
   if (rules.length > 1 && Buffer.byteLength(predicates.join(FILTER)) > MAX_PREDICATE_BYTES) return await inHalves();
@@ -101,7 +102,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     ),
     stepMs,
   );
-  const searches = [...new Set(rules.map(({ condition }) => condition.search))].sort();
+  const searches = [...new Set(rules.map(({ condition }) => countedSearch(condition)))].sort();
   const levels = searches.some(testsLevel) ? `, ${UNLEVELED}, count(*)` : "";
   const isBounded = span.lastMs > span.firstMs && span.isRecent !== true;
   const result = await runSearches(run, searches, (predicates) => {
@@ -114,7 +115,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
   const [unleveled, total] = [counterOf(searches.length), counterOf(searches.length + 1)];
   const gaps = gapsOfNotes(result.status.typedNotes);
   return rules.map((rule) => {
-    const index = searches.indexOf(rule.condition.search);
+    const index = searches.indexOf(countedSearch(rule.condition));
     const count = counterOf(index);
     const caveats = caveatsOf(result, rule.condition.search);
     const known = { ...caveats, ...result.warnings[index] };

@@ -13,6 +13,7 @@ import { type Note, type NoteCode, noteFileList, noteTexts } from "../../job/not
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { Seek } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
+import { FAILURE_SEARCH } from "../error-conditions.js";
 import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
 import { absenceReason, shortfallOf } from "../shortfall.js";
 
@@ -139,6 +140,13 @@ export function caveatsOf({ status, isLate, hasArrivals }: RuleResult, text: str
     ...(isLate && { isLate }),
     ...(note.length > 0 && { note: note.join("; ") }),
   };
+}
+
+/** Returns the search that a rule counts. For an anomaly rule, the errors include the failed requests of any level. */
+export function countedSearch({ kind, search }: Exclude<AlertRule["condition"], { kind: "sql" }>): string {
+  const terms = kind === "anomaly" ? parseSearch(search).terms.map(({ text }) => text) : [];
+  const at = terms.findIndex((term) => /^_?level:?(?:>=)?error$/i.test(term));
+  return at < 0 ? search : terms.with(at, FAILURE_SEARCH.replace("level:>=error", terms[at] ?? "")).join(" ");
 }
 
 export const testsLevel = (search: string): boolean =>

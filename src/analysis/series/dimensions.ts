@@ -60,6 +60,9 @@ export const KINDS_OF_LOG = [
   "syslog",
 ];
 
+/** The part of a name that distinguishes the two logs of a web server, as in `shop-error` or `ssl_access_log`. */
+export const LOG_KIND = /(?:^|[-_.])(?:access|err(?:ors?)?)(?:[-_.]log)?$/;
+
 export const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
 
 function fileDimension(files: readonly LogFile[]): Dimension {

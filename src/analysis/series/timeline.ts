@@ -4,7 +4,7 @@ import { sqlBucket, sqlName, sqlString } from "../../base/sql-text.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
 import type { ResultTable, Value } from "../../job/result.js";
-import { FRAME_MESSAGE, IS_ERROR_BY_WORDS, THROWN_MESSAGE } from "../error-conditions.js";
+import { FRAME_MESSAGE, IS_ERROR, IS_ERROR_BY_WORDS, THROWN_MESSAGE } from "../error-conditions.js";
 import { type Answers, runNamed } from "../run-named.js";
 import type { QueryAnswer, RecordTable, RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
@@ -87,6 +87,7 @@ export interface Timeline extends Grid, MatchSeries {
   /** The number of matches that have no timestamp, including those by {@link Measures.countsWords}. */
   readonly undated: number;
   readonly recordsWithLevel: number;
+  readonly recordsWithErrorLevel: number;
   /** The result of `originsQuery`. */
   readonly origins: ResultTable;
   /**
@@ -116,7 +117,7 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
   const { where, condition, countsWords, durationSql, table = "logs", detailedMs } = measures;
   const aggregates = [
     ...["count(*)", "max(_time)", ...matchAggregates(condition)],
-    ...[`count(*) FILTER (WHERE (${condition} OR ${TROUBLE}) IS NOT TRUE)`, "count(_level)"],
+    ...[`count(*) FILTER (WHERE (${condition} OR ${TROUBLE}) IS NOT TRUE)`, "count(_level)", `count_if(${IS_ERROR})`],
     ...(durationSql === undefined ? [] : [sizeClassesSql(durationSql)]),
   ];
   const isDetailed = stepMs === MINUTE_MS && detailedMs !== undefined;
@@ -129,7 +130,9 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
   const isTraced = `(${SIGNATURE.sql} IS NOT NULL OR ${isThrown}) AND _level IN ('info', 'warn')`;
   return {
     buckets: query(aggregates),
-    words: countsWords ? query(matchAggregates(IS_ERROR_BY_WORDS), "_level IS NULL") : undefined,
+    words: countsWords
+      ? query(matchAggregates(IS_ERROR_BY_WORDS), `_level IS NULL AND ${condition} IS NOT TRUE`)
+      : undefined,
     tracedKinds: countsWords ? kindsQuery({ ...measures, condition: isTraced }) : undefined,
     undatedLines: table === "logs" ? undefined : undatedLinesSql(where),
     origins: originsQuery(measures),
@@ -174,7 +177,8 @@ export async function readTimeline(
     lastMs: msOf(kept[0]?.[2]),
     isTruncated,
     recordsWithLevel: sum(countsOf(rows, 6)),
-    durations: sizeClassesOf(rows, 7),
+    recordsWithErrorLevel: sum(countsOf(rows, 7)),
+    durations: sizeClassesOf(rows, 8),
     byWords: matchSeriesOf(rowsByBucket(coarsened(words?.table.rows ?? [], stepMs, MATCH_MERGES), grid), 1),
     undated: undatedIn(buckets, 3) + undatedIn(words, 1),
     origins: origins.table,
@@ -190,7 +194,7 @@ type Row = readonly Value[];
 
 /** How the aggregates of {@link timelineQueries} combine. */
 const MATCH_MERGES: readonly Merge[] = [MERGES.sum, MERGES.min];
-const BUCKET_MERGES = [MERGES.sum, MERGES.max, ...MATCH_MERGES, MERGES.sum, MERGES.sum, MERGES.histogram];
+const BUCKET_MERGES = [MERGES.sum, MERGES.max, ...MATCH_MERGES, MERGES.sum, MERGES.sum, MERGES.sum, MERGES.histogram];
 
 const undatedIn = (answer: QueryAnswer | undefined, column: number): number =>
   Number(answer?.table.rows.find(([time]) => time === null)?.[column] ?? 0);

@@ -1,9 +1,11 @@
 /** Chooses the field that holds how long a request took, and its unit, for each log. */
 
-import { groupsOf } from "../../base/group-by.js";
+import { groupBy, groupsOf } from "../../base/group-by.js";
 import { fileCondition, sqlName, sqlString } from "../../base/sql-text.js";
-import { fieldTerm } from "../../engine/front/search.js";
+import { embeddedValuesOf } from "../../engine/front/formats.js";
+import { EMBEDDED_PREFIX, fieldTerm } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
 import { type Duration, durationOf, durationsOf, type Field } from "./fields.js";
 import { sum } from "./statistics.js";
 import { textOf } from "./timeline.js";
@@ -12,6 +14,10 @@ import { textOf } from "./timeline.js";
 const MAX_FIELDS = 12;
 const MAX_LISTED_FILES = 50;
 const MAX_FILES = 50_000;
+const MIN_SAMPLED = 10;
+/** Up to 401 records. That is a prime, so that lines of equal length fall into different groups. */
+export const TEXT_SAMPLE_SQL = `SELECT min_by(left(_raw, 2000), _offset % 997), min_by(left(coalesce(_message, _raw), 2000), _offset % 997)
+  FROM records() GROUP BY _offset % 401`;
 const MILLISECONDS = String.raw`\b(\d+(?:\.\d+)?) ?ms\b`;
 
 /** SQL for the first number of milliseconds in a record's message. */
@@ -51,10 +57,27 @@ interface FileMagnitude {
   readonly typical: number;
 }
 
-/** Returns the fields that may hold a duration, the most likely first. `named` overrides them. */
-export function durationFieldsOf(columns: readonly Field[], named?: string): readonly Field[] {
-  const names = named === undefined ? durationsOf(columns).map(({ name }) => name) : [named];
-  return names.slice(0, MAX_FIELDS).map((name) => columns.find((one) => one.name === name) ?? { name, type: "f64" });
+/** Returns the fields that may hold a duration, the most likely first. `named` overrides them. `run` reads a part of the logs. */
+export async function durationFieldsOf(run: RunQuery, columns: readonly Field[], named?: string): Promise<Field[]> {
+  if (named !== undefined) return [columns.find(({ name }) => name === named) ?? { name: named, type: "f64" }];
+  const among = (fields: readonly Field[]): Field[] =>
+    durationsOf(fields).flatMap(({ name }) => fields.find((field) => field.name === name) ?? []);
+  return [...among(columns), ...among(await numbersInText(run, columns))].slice(0, MAX_FIELDS);
+}
+
+/** Returns the frequent fields inside the text that have numbers, as in `{"duration_ms":12}` or `took=1.2s`. */
+async function numbersInText(run: RunQuery, columns: readonly Field[]): Promise<readonly Field[]> {
+  const { rows } = (await run({ sql: TEXT_SAMPLE_SQL })).table;
+  const pairs = rows.flatMap(([raw, message]) => [...embeddedValuesOf({ raw: String(raw), message: String(message) })]);
+  return [...groupBy(pairs, ([name]) => name)].flatMap(([name, own]): Field | [] => {
+    const values = own.map(([, value]) => value);
+    const isColumn = columns.some((column) => column.name.toLowerCase() === name.toLowerCase());
+    if (isColumn || values.length < MIN_SAMPLED || !values.every((value) => /^[\d.]+ ?(?:[nu\u00b5m]?s)?$/.test(value)))
+      return [];
+    return values.some((value) => value.endsWith("s"))
+      ? { name: EMBEDDED_PREFIX + name, type: "string", values }
+      : { name, type: "f64" };
+  });
 }
 
 /** Returns a query for {@link timedFieldsOf}. */
@@ -124,7 +147,9 @@ export function timingOf(fields: readonly TimedField[], condition?: string, inTe
     sql: condition === undefined ? `(${duration})` : `CASE WHEN ${condition} THEN ${duration} END`,
     describe: (ms) =>
       [
-        ...shown.map((one) => `${one.name} ≥ ${one.isText ? `${ms} ms` : inUnit(ms, one)}`),
+        ...shown.map(
+          (one) => `${one.name.replace(EMBEDDED_PREFIX, "")} ≥ ${one.isText ? `${ms} ms` : inUnit(ms, one)}`,
+        ),
         ...(afterBytes ? [`seconds ≥ ${Number((ms / 1000).toPrecision(3))}`] : []),
         ...(inMessages ? [`milliseconds ≥ ${ms}`] : []),
       ].join(" or "),

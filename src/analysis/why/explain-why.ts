@@ -18,11 +18,11 @@ import {
   truncationSentence,
   withDates,
 } from "../causes/summary.js";
-import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { FAILURE_SEARCH, IS_ERROR, IS_ERROR_BY_WORDS, IS_FAILURE, IS_FAILURE_BY_WORDS } from "../error-conditions.js";
 import { countFailures } from "../failures/count-failures.js";
 import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
 import type { DetectOptions } from "../incidents/detector.js";
-import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
+import { type FoundIncident, findIncidents, type IncidentOptions, MIN_SLOW_MS } from "../incidents/find-incidents.js";
 import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
 import { slowCondition } from "../incidents/surges.js";
 import type { RunQuery } from "../run-query.js";
@@ -35,7 +35,6 @@ import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
 import { kindsQuery, type Measures, type Timeline, textOf } from "../series/timeline.js";
-import { durationFieldsOf } from "../series/timing.js";
 import type { Incident, TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
 import { blipSentences, kindLimitSentences, lowerLevelSentences, undecidedSentences } from "./caveats.js";
 import { type Glimpse, glimpseOf, readOverview } from "./overview.js";
@@ -52,7 +51,7 @@ export class WhyError extends Error {}
 
 const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [], unchecked: [] };
 
-type Request = WhyRequest & Pick<DetectOptions, "healthy">;
+type Request = WhyRequest & Pick<DetectOptions, "healthy"> & Pick<Measures, "where">;
 
 /** What is counted, and how it developed. */
 interface Question extends MatchWords {
@@ -66,27 +65,47 @@ interface Question extends MatchWords {
 export const explainWhy = (unbounded: RunQuery, request: Request): Promise<WhyResult> =>
   explainPeriod(unbounded, request, false);
 
-/** `isEarlier` is true if a later period has already been analyzed. */
-async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: boolean): Promise<WhyResult> {
+/** Runs the first scan. Returns undefined if no record has a timestamp. */
+async function countLogs(unbounded: RunQuery, request: Request): Promise<(Question & { logs: Logs }) | undefined> {
   const run = within(unbounded, request);
   const columns = await columnsOf(unbounded, "logs", request.slow);
   // Queries of `records()` have no notes on how these columns were guessed.
   await run({ sql: "SELECT _time, _level, _message FROM logs LIMIT 0", needsNoRows: true });
   const isTimed = request.slow || (request.condition === undefined && request.window === undefined);
   const field = typeof request.slow === "string" ? request.slow : undefined;
-  const glimpse = await glimpseOf(
-    unbounded,
-    isTimed ? durationFieldsOf(columns, field) : undefined,
-    field === undefined,
-  );
-  const start = { ...glimpse, timeMs: request.sinceMs ?? glimpse.timeMs };
+  const glimpse = await glimpseOf(unbounded, isTimed ? columns : undefined, field);
+  const { skipFields, sinceMs = 0, untilMs = Number.POSITIVE_INFINITY } = request;
+  const start = { ...glimpse, timeMs: Math.min(untilMs, Math.max(sinceMs, glimpse.timeMs ?? 0)) };
   const question = await (request.slow ? askAboutSlowness : askAboutMatches)(run, columns, start, request);
+  return (
+    question && {
+      ...question,
+      logs: { run, columns, skipFields, files: await filesOf(question.timeline.origins, run) },
+    }
+  );
+}
+
+/** Returns the incidents that {@link explainWhy} lists, for a report. `optionsOf` may limit the effort. */
+export async function listIncidents(
+  run: RunQuery,
+  request: Request,
+  optionsOf: (timeline: Timeline) => IncidentOptions,
+) {
+  const { logs, measures, timeline } = (await countLogs(run, request)) ?? {};
+  return (
+    logs &&
+    measures &&
+    timeline && { timeline, ...(await findIncidents(logs, measures, timeline, optionsOf(timeline))) }
+  );
+}
+
+/** `isEarlier` is true if a later period has already been analyzed. */
+async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: boolean): Promise<WhyResult> {
+  const question = await countLogs(unbounded, request);
   if (question === undefined || question.timeline.lastMs < (request.window?.fromMs ?? Number.NEGATIVE_INFINITY)) {
     return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
   }
-  const { measures, timeline } = question;
-  const { skipFields } = request;
-  const logs = { run, columns, skipFields, files: await filesOf(timeline.origins, run) };
+  const { logs, measures, timeline } = question;
   if (request.window !== undefined) return await explainWindow(logs, question, request, request.window);
   const showsDates = isEarlier || timeline.isTruncated === true || timeline.lastMs - timeline.startMs > DAY_MS;
   const options = { ...request, ...question, showsDates, minSlowMs: request.slow ? 0 : MIN_SLOW_MS };
@@ -95,7 +114,10 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
   const hasNoErrors = measures.condition === IS_ERROR && sum(timeline.matches) === 0 && !request.healthy;
   // An incident of warnings is already described, and the first of all warnings may be unrelated to it.
   const listsWarnings = hasNoErrors && !found.some(({ incident }) => incident.kind === "errors");
-  const remarks = [...(listsWarnings ? await lowerLevelSentences(run) : []), ...blipSentences(blips, question, clock)];
+  const remarks = [
+    ...(listsWarnings ? await lowerLevelSentences(logs.run) : []),
+    ...blipSentences(blips, question, clock),
+  ];
   const result = resultOf(
     found,
     { ...question, files: logs.files },
@@ -156,10 +178,11 @@ async function askAboutMatches(
   request: Request,
 ): Promise<Question | undefined> {
   const isDefault = request.condition === undefined;
-  const condition = isDefault ? IS_ERROR : `(${request.condition})`;
+  const condition = isDefault ? IS_FAILURE : `(${request.condition})`;
   const { healthy } = request;
   const wanted = {
     ...machinesOf(columns),
+    where: request.where,
     condition,
     countsWords: isDefault,
     matchesErrors: isDefault || healthy !== undefined,
@@ -172,7 +195,7 @@ async function askAboutMatches(
   const questionOf = async (rows: Timeline, own: string, name: string, search: string | null): Promise<Question> => {
     const chosen = { ...measures, condition: own, countsWords: false };
     const kinds =
-      own === condition || sum(counted.byWords.matches) === 0
+      rows === counted || sum(counted.byWords.matches) === 0
         ? rows.kinds
         : (await run({ sql: kindsQuery(chosen) })).table.rows;
     const failures = await countFailures(run, { measures: chosen, timeline: { ...rows, kinds } }, healthy);
@@ -194,9 +217,14 @@ async function askAboutMatches(
     sum(matches) > 0 &&
     findOnset(counted) === undefined &&
     findOnset(withWords) !== undefined;
+  // Unless a request has failed at a lower level, the later scans need not search the text for a status.
+  const [byLevel, byWords, search] =
+    sum(counted.matches) > counted.recordsWithErrorLevel
+      ? [IS_FAILURE, IS_FAILURE_BY_WORDS, FAILURE_SEARCH]
+      : [IS_ERROR, IS_ERROR_BY_WORDS, "level:>=error"];
   return counted.recordsWithLevel < MIN_LEVEL_SHARE * sum(counted.records) || hasOnlyRise()
-    ? questionOf(withWords, IS_ERROR_BY_WORDS, 'messages with a word like "error" or "failed"', null)
-    : questionOf(counted, condition, "errors", "level:>=error");
+    ? questionOf(withWords, byWords, 'messages with a word like "error" or "failed"', null)
+    : questionOf(counted, byLevel, "errors", search);
 }
 
 /** Failed requests count only if the others did not slow down, or if a window is given. */

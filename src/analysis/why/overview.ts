@@ -7,6 +7,7 @@ import type { Field } from "../series/fields.js";
 import { type Measures, readTimeline, type Timeline, timelineQueries } from "../series/timeline.js";
 import {
   AFTER_BYTES,
+  durationFieldsOf,
   IN_MESSAGE,
   magnitudesSql,
   type TextDurations,
@@ -36,20 +37,22 @@ export interface Overview {
   readonly timing: Timing | undefined;
 }
 
-/** `fields` may hold durations. `isDetected` is false if the user has named them. */
+/** Without `columns`, durations are not examined. `named` is the duration field, if the user has named it. */
 export async function glimpseOf(
-  run: RunQuery,
-  fields: readonly Field[] | undefined,
-  isDetected: boolean,
+  all: RunQuery,
+  columns: readonly Field[] | undefined,
+  named?: string,
 ): Promise<Glimpse> {
+  const run: RunQuery = (request) => all({ ...request, newestBytes: END_BYTES });
+  const fields = columns && (await durationFieldsOf(run, columns, named));
   const isUntimed = [...(fields ?? []).map(({ name }) => `${sqlName(name)} IS NULL`), "true"].join(" AND ");
   const counts = [IN_MESSAGE, AFTER_BYTES].map((sql) => `count(${sql}) FILTER (WHERE ${isUntimed})`);
-  const readsText = isDetected && fields !== undefined && !fields.some(({ name }) => name === "request_time");
+  const readsText = named === undefined && fields !== undefined && !fields.some(({ name }) => name === "request_time");
   const queries = {
     time: `SELECT ${["median(epoch_ms(_time))", ...(readsText ? counts : [])].join(", ")} FROM records()`,
     magnitudes: magnitudesSql(fields ?? []),
   };
-  const { time, magnitudes } = await runNamed((request) => run({ ...request, newestBytes: END_BYTES }), queries);
+  const { time, magnitudes } = await runNamed(run, queries);
   const [[middle = null, ...timed] = []] = time.table.rows;
   const [inMessage = false, afterBytes = false] = timed.map((count) => Number(count) >= MIN_TIMED_MESSAGES);
   return {

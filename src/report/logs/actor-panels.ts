@@ -1,6 +1,6 @@
 /** The panels of the most frequent clients and users. Unlike hosts, they can have millions of values. */
 
-import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
+import { IS_FAILURE_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import type { ReportOptions } from "../access-report.js";
 import type { AnswerRow } from "../answer-rows.js";
 import type { Panel } from "../report-model.js";
@@ -22,7 +22,7 @@ export const actorPanelsOf = ({ fields, isAnonymous }: ReportOptions): readonly 
 export function actorsQuery(options: ReportOptions, { column }: ActorPanel): string {
   const counts = [
     "count(*) AS hits",
-    `count_if(${IS_ERROR_BY_WORDS}) AS errors`,
+    `count_if(${IS_FAILURE_BY_WORDS}) AS errors`,
     `count_if(${LEVEL_OR_WORDS} = 'warn') AS warnings`,
   ];
   return select(options, [`CAST(${column} AS text) AS label`, ...counts, "count(*) OVER () AS labels"], {

@@ -67,16 +67,17 @@ export async function collectLogWith<Name>(
   const { timeZone } = options;
   const [row] = rowsOf((await run({ sql: rangeQuery(options) })).table);
   const times = { firstTime: row?.integer("first_time") ?? null, lastTime: row?.integer("last_time") ?? null };
+  const present = { time: row?.number("with_time") ?? 0, level: row?.number("with_level") ?? 0 };
   const grid = gridOf({ ...times, firstTime: await startOf(run, options, times) }, options);
-  const periods = (row?.number("with_time") ?? 0) < MIN_COMPARED_RECORDS ? undefined : grid && periodsOf(grid);
+  const periods = present.time < MIN_COMPARED_RECORDS ? undefined : grid && periodsOf(grid);
   const [now, before] = [periods?.now, periods?.before].map((slots) =>
     grid === undefined || slots === undefined ? "false" : isWithin(options, grid, slots),
   ) as [string, string];
-  const span = spanOf(times, grid, periods);
+  const span = present.time < MIN_COMPARED_RECORDS ? undefined : spanOf(times, grid, periods);
   const scope = span && incidentScope(span, options);
   const scan = (pattern: string, thrownKey: string) =>
     runNamed(run, {
-      incidents: scope && incidentQueries(scope),
+      incidents: scope && incidentQueries(scope, options),
       levels: levelsQuery(options, grid),
       templates: templatesQuery(options, { pattern, thrownKey }, now, before),
       workloads: options.hasPods ? filesQuery(options, now, WORKLOAD) : undefined,
@@ -105,9 +106,8 @@ export async function collectLogWith<Name>(
     ...times,
     ...(timeZone === undefined ? {} : { timeZone }),
   };
-  const present = { time: row?.number("with_time") ?? 0, level: row?.number("with_level") ?? 0 };
   const hasLevels = present.level >= summary.records * MIN_SHARE;
-  const compared = logFindings({ messages, periods, hasLevels, lines: summary.lines, unparsed: summary.unparsed });
+  const compared = logFindings({ ...summary, messages, periods, hasLevels, isAnalyzed: Boolean(options.analysis) });
   const ofTotals = scope && incidents ? await withIncidents(compared, run, options, scope, incidents) : compared;
   const files = logFilesOf(rowsOf((answers.workloads ?? answers.files).table), options.nameOfFile);
   const evidence = { ...summary, present, byFile: files, areLevelsOptional: options.areLevelsOptional?.() === true };

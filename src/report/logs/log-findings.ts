@@ -1,7 +1,7 @@
 /** Finds what needs attention in a message log. */
 
 import { formatCount, formatShare } from "../figures.js";
-import { type Finding, MAX_USUAL_ERROR_SHARE, sparseEnd, unparsedLines } from "../verdict/findings.js";
+import { during, type Finding, MAX_USUAL_ERROR_SHARE, sparseEnd, unparsedLines } from "../verdict/findings.js";
 import type { Periods } from "../verdict/periods.js";
 import type { LevelClass } from "./level-classes.js";
 
@@ -22,6 +22,8 @@ export interface LogState {
   readonly unparsed: number;
   /** False if most levels were inferred from keywords. */
   readonly hasLevels: boolean;
+  /** Whether the incidents include new errors. Only they are then `bad`. */
+  readonly isAnalyzed: boolean;
 }
 
 const MIN_ERRORS = 10;
@@ -31,9 +33,6 @@ const MUCH_WARNING_SHARE = 0.1;
  * Above this fraction, the log is assumed to contain only errors (or only warnings), so the fraction is not a finding.
  */
 const ONE_LEVEL_SHARE = 0.9;
-const MUCH_MORE = 1.5;
-/** In standard deviations. */
-const MIN_DISTANCE = 2.6;
 const MAX_LISTED = 3;
 /** A new error with fewer occurrences is only a warning. */
 const SEVERAL = 3;
@@ -43,14 +42,20 @@ const MAX_CHANCE = 0.01;
 export function logFindings(state: LogState): readonly Finding[] {
   const { messages, periods } = state;
   const sparse = periods === undefined ? [] : sparseEnd(count(messages, "now"), count(messages, "hits"), "levels");
-  return [...sparse, ...errorsOf(state), ...newErrors(state), ...warningsOf(state), ...unparsedLines(state)];
+  return [
+    ...sparse,
+    ...shareOf("error", "Errors", state),
+    ...newErrors(state),
+    ...shareOf("warning", "Warnings", state),
+    ...unparsedLines(state),
+  ];
 }
 
 /** Tests whether a template first appears in the comparison period. */
 export const isNew = ({ now, hits }: LogMessage, periods: Periods | undefined): boolean =>
   periods !== undefined && now > 0 && now === hits;
 
-const count = (messages: readonly LogMessage[], figure: "hits" | "now" | "before"): number =>
+const count = (messages: readonly LogMessage[], figure: "hits" | "now"): number =>
   messages.reduce((sum, message) => sum + message[figure], 0);
 
 /** Whether `count` errors or warnings among `all` messages are a finding, even if they have not risen. */
@@ -66,41 +71,17 @@ export function isFrequent(
   return count >= MIN_ERRORS && share >= minShare && share <= ONE_LEVEL_SHARE;
 }
 
-function shareFinding(subject: string, share: number, suffix = ""): Finding {
-  return { tone: "warn", subject, text: `are ${formatShare(share)} of messages${suffix}`, panel: "levels" };
-}
-
-function errorsOf({ messages, periods, hasLevels }: LogState): readonly Finding[] {
-  const errors = messages.filter(({ level }) => level === "error");
+/** Most logs have a few errors and warnings. Whether they rose is decided by the incidents. */
+function shareOf(level: LevelClass, subject: string, { messages, periods, hasLevels }: LogState): readonly Finding[] {
   const time = periods === undefined ? "hits" : "now";
-  const [now, all, before] = [count(errors, time), count(messages, time), count(errors, "before")];
-  const isMuch = isFrequent("error", { count: now, all }, { isCompared: periods !== undefined, hasLevels });
-  if (periods === undefined) return isMuch ? [shareFinding("Errors", now / all)] : [];
-  if (now < MIN_ERRORS) return [];
-  // Errors that only follow the traffic have not risen. In a log with little else, that cannot be known.
-  const [others, othersBefore] = [all - now, count(messages, "before") - before];
-  const expected = before * (othersBefore > before ? Math.max(1, others / othersBefore) : 1);
-  const hasRisen = now > expected * MUCH_MORE && now - expected > MIN_DISTANCE * Math.sqrt(now + expected + 1);
-  if (hasRisen) {
-    const text = `rose from ${formatCount(before)} to ${formatCount(now)}`;
-    return [{ tone: "bad", subject: "Errors", text, panel: "levels" }];
-  }
-  return isMuch ? [shareFinding("Errors", now / all, ` in ${periods.subject}, about the same as before`)] : [];
+  const own = messages.filter((message) => message.level === level);
+  const share = { count: count(own, time), all: count(messages, time) };
+  if (!isFrequent(level, share, { isCompared: periods !== undefined, hasLevels })) return [];
+  const text = `are ${formatShare(share.count / share.all)} of messages${during(periods?.subject)}`;
+  return [{ tone: "warn", subject, text, panel: "levels" }];
 }
 
-/** Reports warnings only if they are frequent, since most logs have a few. */
-function warningsOf({ messages, periods, hasLevels }: LogState): readonly Finding[] {
-  const time = periods === undefined ? "hits" : "now";
-  const warnings = count(
-    messages.filter(({ level }) => level === "warning"),
-    time,
-  );
-  const all = count(messages, time);
-  if (!isFrequent("warning", { count: warnings, all }, { isCompared: periods !== undefined, hasLevels })) return [];
-  return [shareFinding("Warnings", warnings / all, periods === undefined ? "" : ` in ${periods.subject}`)];
-}
-
-function newErrors({ messages, periods }: LogState): readonly Finding[] {
+function newErrors({ messages, periods, isAnalyzed }: LogState): readonly Finding[] {
   const errors = messages.filter(({ level }) => level === "error");
   const fresh = errors.filter((message) => isNew(message, periods));
   // Where rare errors keep turning up, a first occurrence is no news (Good, 1953).
@@ -109,12 +90,12 @@ function newErrors({ messages, periods }: LogState): readonly Finding[] {
   const found = fresh.filter(({ now }) => !areRareUsual || recent ** now * errors.length < MAX_CHANCE);
   if (found.length > MAX_LISTED) {
     const text = "appeared for the first time";
-    const tone = found.some(({ now }) => now >= SEVERAL) ? "bad" : "warn";
+    const tone = !isAnalyzed && found.some(({ now }) => now >= SEVERAL) ? "bad" : "warn";
     return [{ tone, subject: `${found.length} distinct errors`, text, panel: "new-messages" }];
   }
   return found.map(({ template, now }) => {
     const times = now === 1 ? "once" : `${formatCount(now)} times`;
-    const tone = now < SEVERAL ? "warn" : "bad";
+    const tone = isAnalyzed || now < SEVERAL ? "warn" : "bad";
     return { tone, subject: template, text: `is a new error, seen ${times}`, panel: "new-messages" };
   });
 }

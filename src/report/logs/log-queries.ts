@@ -1,8 +1,7 @@
 /** The queries for logs other than access logs: levels, messages and their origins. */
 
-import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
+import { IS_FAILURE_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
-import { serviceFieldOf } from "../../analysis/series/fields.js";
 import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
@@ -46,11 +45,10 @@ export function incidentScope(span: VerdictSpan, { where, fields, duration }: Re
   return {
     ...span,
     ...machines,
-    listsKinds: true,
-    serviceField: serviceFieldOf(fields.keys()),
+    minBadExcess: 10,
     where,
     duration,
-    isError: IS_ERROR_BY_WORDS,
+    isError: IS_FAILURE_BY_WORDS,
     labels: LABELS,
   };
 }

@@ -1,13 +1,6 @@
 /** Derives the input of findings and changes from the cube. */
 
-import {
-  CHANGING,
-  type Change,
-  errorSlots,
-  type FailingRoute,
-  type Totals,
-  type Traffic,
-} from "../verdict/findings.js";
+import { CHANGING, type Change, type FailingRoute, type Totals, type Traffic } from "../verdict/findings.js";
 import type { Periods, SlotRange } from "../verdict/periods.js";
 import { addSums, type CubeSums, quantile } from "./sums.js";
 
@@ -23,6 +16,7 @@ export function trafficOf(sums: CubeSums, periods: Periods | undefined): Traffic
   };
   return {
     grid: cube,
+    period: periods?.subject,
     now: totalsOf(range),
     before: periods === undefined ? undefined : totalsOf(periods.before),
     routes: failingRoutes(sums, range),
@@ -44,7 +38,7 @@ function failingRoutes(sums: CubeSums, range: SlotRange): readonly FailingRoute[
   const found = errors.size === 0 ? [] : sums.byMember("route", range);
   return names.flatMap((name, index) => {
     const [route, slots] = [found[index], errors.get(index)];
-    return route === undefined || slots === undefined ? [] : [{ ...route, name, ...errorSlots(slots) }];
+    return route === undefined || slots === undefined ? [] : [{ ...route, name, errors: slots }];
   });
 }
 

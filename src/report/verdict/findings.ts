@@ -1,5 +1,6 @@
 /** Finds what needs attention in the comparison period, and what changed. */
 
+import { sum } from "../../analysis/series/statistics.js";
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
 import type { SlotGrid } from "../time-slots.js";
 import type { SlotRange } from "./periods.js";
@@ -34,13 +35,15 @@ export interface FailingRoute {
   readonly name: string;
   readonly hits: number;
   readonly serverErrors: number;
-  /** The range of slots with several errors, if there are any. */
-  readonly slots?: SlotRange;
+  /** The server errors by slot. */
+  readonly errors: ReadonlyMap<number, number>;
 }
 
 /** The input for findings. */
 export interface Traffic {
   readonly grid: SlotGrid;
+  /** Names the current period, as in `the last hour`. Undefined if that is the whole log or the selection. */
+  readonly period: string | undefined;
   readonly now: Totals;
   /** Undefined if the log is too short to compare. */
   readonly before: Totals | undefined;
@@ -53,9 +56,9 @@ export interface Traffic {
 }
 
 /** Below these counts, an error rate is not meaningful. */
-const MIN_SERVER_ERRORS = 10;
+export const MIN_SERVER_ERRORS = 10;
 const MIN_OTHER_ERRORS = 20;
-const MAX_SERVER_ERROR_SHARE = 0.01;
+export const MAX_SERVER_ERROR_SHARE = 0.01;
 /** A steady share of errors below this is background, not an incident. */
 export const MAX_USUAL_ERROR_SHARE = 0.05;
 const MAX_CLIENT_ERROR_SHARE = 0.05;
@@ -86,20 +89,16 @@ const share = (part: number, { hits }: Pick<Totals, "hits">): number => (hits ==
 export const areServerErrorsFrequent = (errors: number, hits: number): boolean =>
   share(errors, { hits }) >= (errors < MIN_SERVER_ERRORS ? MAX_ROUTE_ERROR_SHARE : MAX_SERVER_ERROR_SHARE);
 
-function serverErrors({ now, before }: Traffic): readonly Finding[] {
+/** Whether they rose is decided by the incidents. */
+function serverErrors({ now, before, period }: Traffic): readonly Finding[] {
   if (!areServerErrorsFrequent(now.serverErrors, now.hits)) return [];
   const rate = share(now.serverErrors, now);
-  const areFew = now.serverErrors < MIN_SERVER_ERRORS;
-  const past = before === undefined ? undefined : share(before.serverErrors, before);
-  const hasRisen = past !== undefined && rate > past * MUCH_MORE;
-  const text = hasRisen
-    ? `rose from ${formatShare(past)} to ${formatShare(rate)} of requests`
-    : `are ${formatShare(rate)} of requests`;
-  const isUsual = past !== undefined && !hasRisen && rate < MAX_USUAL_ERROR_SHARE;
-  return [{ tone: areFew || isUsual ? "warn" : "bad", subject: "Server errors", text, panel: "errors" }];
+  const isMinor = now.serverErrors < MIN_SERVER_ERRORS || (before !== undefined && rate < MAX_USUAL_ERROR_SHARE);
+  const text = `are ${formatShare(rate)} of requests${during(period)}`;
+  return [{ tone: isMinor ? "warn" : "bad", subject: "Server errors", text, panel: "errors" }];
 }
 
-function clientErrors({ now, before }: Traffic): readonly Finding[] {
+function clientErrors({ now, before, period }: Traffic): readonly Finding[] {
   const rate = share(now.clientErrors, now);
   const past = before === undefined ? 0 : share(before.clientErrors, before);
   const isMuch = rate >= MAX_CLIENT_ERROR_SHARE && now.clientErrors >= MIN_OTHER_ERRORS && rate > past * MUCH_MORE;
@@ -107,15 +106,15 @@ function clientErrors({ now, before }: Traffic): readonly Finding[] {
   const text =
     before === undefined
       ? `are ${formatShare(rate)} of requests`
-      : `rose from ${formatShare(past)} to ${formatShare(rate)}`;
+      : `rose from ${formatShare(past)} to ${formatShare(rate)}${during(period)}`;
   return [{ tone: "warn", subject: "Client errors (4xx)", text, panel: "errors" }];
 }
 
-function slowness({ now, before }: Traffic): readonly Finding[] {
+function slowness({ now, before, period }: Traffic): readonly Finding[] {
   const [time, past] = [now.p95Seconds, before?.p95Seconds];
   if (time === undefined || past === undefined) return [];
   if (time <= past * MUCH_SLOWER || time <= NEVER_SLOW_SECONDS) return [];
-  const text = `rose from ${formatSeconds(past)} to ${formatSeconds(time)}`;
+  const text = `rose from ${formatSeconds(past)} to ${formatSeconds(time)}${during(period)}`;
   return [{ tone: "warn", subject: "The p95 response time", text, panel: "slowest" }];
 }
 
@@ -135,23 +134,28 @@ export function unparsedLines({ lines, unparsed }: Pick<Traffic, "lines" | "unpa
   return [{ tone: "warn", subject: `${formatShare(part)} of lines`, text: "could not be parsed", panel: "unparsed" }];
 }
 
-function failingRoutes({ routes, grid }: Traffic): readonly Finding[] {
+function failingRoutes({ routes, grid, period }: Traffic): readonly Finding[] {
   const failing = routes
     .filter((route) => {
       return route.serverErrors >= MIN_OTHER_ERRORS && share(route.serverErrors, route) >= MAX_ROUTE_ERROR_SHARE;
     })
     .sort((one, other) => other.serverErrors - one.serverErrors || (one.name < other.name ? -1 : 1));
-  if (failing.length > MAX_LISTED_ROUTES) {
-    const slots = around(failing.flatMap((route) => route.slots ?? []));
-    const text = `failed on at least 10% of their requests${whenText(grid, slots)}`;
-    return [{ tone: "bad", subject: `${failing.length} endpoints`, text, panel: "errors", ...timeOf(grid, slots) }];
-  }
-  return failing.map((route) => {
-    const rate = formatShare(share(route.serverErrors, route));
-    const text = `failed on ${rate} of ${formatCount(route.hits)} requests${whenText(grid, route.slots)}`;
-    return { tone: "bad", subject: route.name, text, panel: "errors", ...timeOf(grid, route.slots) };
-  });
+  const finding = (subject: string, extent: string, some: readonly FailingRoute[]): Finding => {
+    const errors = some.flatMap((route) => [...route.errors]);
+    const slots = around(errors.flatMap(([slot, count]) => (count >= SEVERAL ? [slot, slot + 1] : [])));
+    const count = sum(errors.map(([slot, own]) => (slots && slot >= slots[0] && slot < slots[1] ? own : 0)));
+    const peak = slots === undefined ? "" : `, with ${formatCount(count)} failures${whenText(grid, slots)}`;
+    const text = `failed on ${extent} requests${during(period)}${peak}`;
+    return { tone: "bad", subject, text, panel: "errors", ...timeOf(grid, slots) };
+  };
+  return failing.length > MAX_LISTED_ROUTES
+    ? [finding(`${failing.length} endpoints`, "at least 10% of their", failing)]
+    : failing.map((one) =>
+        finding(one.name, `${formatShare(share(one.serverErrors, one))} of ${formatCount(one.hits)}`, [one]),
+      );
 }
+
+export const during = (period: string | undefined): string => (period === undefined ? "" : ` in ${period}`);
 
 const timeOf = ({ start, slotSeconds }: SlotGrid, slots: SlotRange | undefined): Pick<Finding, "time"> =>
   slots === undefined ? {} : { time: [start + slots[0] * slotSeconds, start + slots[1] * slotSeconds] };
@@ -161,12 +165,6 @@ const around = (numbers: readonly number[]): SlotRange | undefined =>
   numbers.length === 0
     ? undefined
     : [numbers.reduce((a, b) => Math.min(a, b)), numbers.reduce((a, b) => Math.max(a, b))];
-
-/** `errors` maps each slot to its error count. */
-export function errorSlots(errors: ReadonlyMap<number, number>): { readonly slots?: SlotRange } {
-  const slots = around([...errors].flatMap(([slot, count]) => (count >= SEVERAL ? [slot, slot + 1] : [])));
-  return slots === undefined ? {} : { slots };
-}
 
 /** For example, ` since 10:05` or ` between 10:05 and 10:20`. Empty without slots. */
 function whenText(grid: SlotGrid, slots: SlotRange | undefined): string {

@@ -13,16 +13,21 @@ import {
 } from "../../analysis/anomaly/log-anomalies.js";
 import { LOOK_BACK_MS } from "../../analysis/causes/compare-window.js";
 import { originSentence, storySentences } from "../../analysis/causes/story-text.js";
-import { countFailures } from "../../analysis/failures/count-failures.js";
 import { withScope } from "../../analysis/incidents/describe-incident.js";
 import type { Outage } from "../../analysis/incidents/detector.js";
-import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../../analysis/incidents/find-incidents.js";
+import {
+  type FoundIncident,
+  findIncidents,
+  type IncidentOptions,
+  MIN_SLOW_MS,
+} from "../../analysis/incidents/find-incidents.js";
 import type { Surge } from "../../analysis/incidents/surges.js";
 import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
 import type { Spread } from "../../analysis/series/baseline.js";
 import type { LogSpan } from "../../analysis/series/buckets.js";
 import { columnsOf } from "../../analysis/series/fields.js";
+import { excessMatches } from "../../analysis/series/find-onset.js";
 import { silenceLimitSentences } from "../../analysis/series/origins-query.js";
 import { countIn } from "../../analysis/series/time-windows.js";
 import {
@@ -34,6 +39,7 @@ import {
 } from "../../analysis/series/timeline.js";
 import type { Explanation, Incident, TimeWindow, WhyRequest } from "../../analysis/series/why-model.js";
 import { filesOf } from "../../analysis/why/explain-why.js";
+import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
 import { mayFeignDeviation } from "../../job/gaps.js";
 import type { ReportOptions } from "../access-report.js";
 import { formatCount, formatSeconds } from "../figures.js";
@@ -45,16 +51,15 @@ import type { Periods } from "./periods.js";
 import { clockText, dayText } from "./times.js";
 
 export interface VerdictSpan extends LogSpan {
-  /** Anomalies that ended before the last `periodMs` of the log are not findings. */
-  readonly periodMs: number;
+  /** The length of the period at the end of the log that the verdict compares, if there is one. */
+  readonly periodMs: number | undefined;
 }
 
-export interface IncidentScope
-  extends VerdictSpan,
-    SeriesScope,
-    Pick<Measures, "hasNodes" | "host" | "listsKinds" | "serviceField"> {
+export interface IncidentScope extends VerdictSpan, SeriesScope, Pick<Measures, "hasNodes" | "host"> {
   /** The SQL condition for an error. */
   readonly isError: string;
+  /** An incident that is over is `bad` only if it added this many errors, and half as many as the period usually has. */
+  readonly minBadExcess: number;
   /** How findings name each measure. They extend an existing finding with the same subject. */
   readonly labels: Readonly<Record<"records" | "errors" | "latency", Label>>;
 }
@@ -73,55 +78,40 @@ const SAME_VALUES = 3;
 /** With more records in the last hours, single values are examined only if a total rose, because that takes two scans. */
 const MAX_EXAMINED_RECORDS = 500_000;
 
-/** Returns the span of a log and the period of its verdict, or undefined if it is too short to have a past. */
+/** Returns the span of a log and the period of its verdict. A log that is too short to compare two periods may still have an incident. */
 export function spanOf(
   { firstTime, lastTime }: Pick<ReportSummary, "firstTime" | "lastTime">,
   grid: SlotGrid | undefined,
   periods: Periods | undefined,
 ): VerdictSpan | undefined {
-  if (firstTime === null || lastTime === null || grid === undefined || periods === undefined) return undefined;
-  const periodMs = (periods.now[1] - periods.now[0]) * grid.slotSeconds * 1000;
+  if (firstTime === null || lastTime === null || grid === undefined || lastTime - firstTime < MIN_SPAN_MICROS)
+    return undefined;
+  const periodMs = periods && (periods.now[1] - periods.now[0]) * grid.slotSeconds * 1000;
   return { firstMs: Number(firstTime / 1000n), lastMs: Number(lastTime / 1000n), periodMs };
 }
 
-export type IncidentQueries = Readonly<{ series: string; timeline: TimelineQueries }>;
-
-/** The span of a log that is too short to compare two periods, but whose errors need an explanation. */
-export const shortSpanOf = ({
-  firstTime,
-  lastTime,
-}: Pick<ReportSummary, "firstTime" | "lastTime">): VerdictSpan | undefined =>
-  firstTime === null || lastTime === null || lastTime - firstTime < MIN_SPAN_MICROS
-    ? undefined
-    : { firstMs: Number(firstTime / 1000n), lastMs: Number(lastTime / 1000n), periodMs: Number.POSITIVE_INFINITY };
+export type IncidentQueries = Readonly<{ series: string; timeline: TimelineQueries | undefined }>;
 
 /** Returns the queries whose results {@link withIncidents} needs. */
-export const incidentQueries = (scope: IncidentScope): IncidentQueries => ({
+export const incidentQueries = (
+  scope: IncidentScope,
+  { analysis }: Pick<ReportOptions, "analysis">,
+): IncidentQueries => ({
   series: seriesSql(scope),
-  timeline: timelineQueries(measuresOf(scope)),
+  timeline: analysis?.incidents ? undefined : timelineQueries(measuresOf(scope)),
 });
 
-function measuresOf(scope: IncidentScope): Measures {
-  const { where, isError, duration, hasNodes, host, listsKinds, serviceField } = scope;
+function measuresOf({ where, isError, duration, hasNodes, host }: IncidentScope): Measures {
   // A request that failed after a timeout belongs to the errors, not to the slow requests.
   const durationSql = duration && `CASE WHEN (${isError}) IS NOT TRUE THEN ${duration} END`;
-  return {
-    where,
-    condition: `(${isError})`,
-    durationSql,
-    hasNodes,
-    host,
-    listsKinds,
-    serviceField,
-    matchesErrors: true,
-  };
+  return { where, condition: `(${isError})`, durationSql, hasNodes, host, matchesErrors: true };
 }
 
 const seriesSql = (scope: IncidentScope): string => seriesQuery({ ...scope, duration: measuresOf(scope).durationSql });
 
 /** What findings are worded with. */
-interface Context {
-  readonly labels: IncidentScope["labels"];
+interface Context extends Pick<IncidentScope, "labels" | "minBadExcess"> {
+  readonly period: TimeWindow;
   readonly series: LogSeries;
   readonly timeline: Timeline;
   readonly clock: ReportClock;
@@ -139,19 +129,18 @@ export async function withIncidents(
 ): Promise<readonly Finding[]> {
   const scope = { ...whole, ...trustedSpan(answers.series.table) };
   const { table } = seriesSql(scope) === seriesSql(whole) ? answers.series : await run({ sql: seriesSql(scope) });
-  const rows = await readTimeline(run, measuresOf(scope), answers.timeline);
-  if (rows === undefined) return findings;
-  const unfolded = { measures: measuresOf(scope), timeline: rows };
-  // A report without an analysis may be anonymized, so it must not quote new messages.
-  const { measures, timeline } = options.analysis
-    ? await countFailures(options.analysis.run, unfolded)
-    : { ...unfolded, timeline: { ...rows, kinds: undefined } };
+  const listed = await incidentsOf(run, options, scope, answers.timeline);
+  if (listed === undefined) return findings;
+  const { timeline, found: incidents } = listed;
   // The verdict's period was chosen for the whole time range.
-  const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
+  const periodMs = Math.min(
+    whole.periodMs ?? DAY_MS,
+    (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4),
+  );
   const sinceMs = scope.lastMs - periodMs;
-  const incidents = await incidentsOf(run, options, measures, timeline, sinceMs);
   const context = {
-    labels: scope.labels,
+    ...scope,
+    period: { fromMs: sinceMs, untilMs: scope.lastMs },
     series: seriesOf(table, scope),
     timeline,
     clock: new ReportClock(options.timeZone, scope.lastMs),
@@ -172,7 +161,7 @@ export async function withIncidents(
     const anomaly = surge && surgeAnomaly(surge, Date.parse(incident.onset), context);
     if (anomaly !== undefined) add(anomaly, withStory(incident));
   }
-  for (const traffic of findTrafficAnomalies(context.series, sinceMs).filter(isNotable)) {
+  for (const traffic of whole.periodMs ? findTrafficAnomalies(context.series, sinceMs).filter(isNotable) : []) {
     const isUp = traffic.direction === "up";
     if ((!isUp && outages.length > 0) || mayFeignDeviation(timeline.gaps ?? [], traffic, context.series.stepMs))
       continue;
@@ -188,32 +177,33 @@ export async function withIncidents(
   return [...found, ...others].toSorted((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
 }
 
+/** `counts` has the results of the timeline's queries, if the report's own scan has run them. */
 async function incidentsOf(
-  run: RunQuery,
+  own: RunQuery,
   { analysis, timeZone }: ReportOptions,
-  measures: Measures,
-  timeline: Timeline,
-  endsAfterMs: number,
-): Promise<readonly FoundIncident[]> {
-  const recent = countIn(timeline.records, timeline, {
-    fromMs: timeline.lastMs - LOOK_BACK_MS,
-    untilMs: timeline.lastMs,
-  });
-  const logs = {
-    run: analysis?.run ?? run,
-    columns: analysis ? await columnsOf(analysis.run) : [],
-    files: await filesOf(timeline.origins, run),
+  scope: IncidentScope,
+  counts: Answers<TimelineQueries> | undefined,
+): Promise<{ readonly timeline: Timeline; readonly found: readonly FoundIncident[] } | undefined> {
+  const optionsOf = (timeline: Timeline): IncidentOptions => {
+    const recent = countIn(timeline.records, timeline, {
+      fromMs: timeline.lastMs - LOOK_BACK_MS,
+      untilMs: timeline.lastMs,
+    });
+    return {
+      noun: "errors",
+      search: null,
+      timeZone,
+      endsAfterMs: scope.lastMs - Math.max(DAY_MS, scope.periodMs ?? 0),
+      minSlowMs: MIN_SLOW_MS,
+      examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
+      omitsCauses: analysis === undefined,
+    };
   };
-  const { found } = await findIncidents(logs, measures, timeline, {
-    noun: "errors",
-    search: null,
-    timeZone,
-    endsAfterMs,
-    minSlowMs: MIN_SLOW_MS,
-    examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
-    compare: analysis === undefined ? async () => ({ windows: [], moments: [] }) : analysis.compare,
-  });
-  return found;
+  if (analysis?.incidents) return await analysis.incidents(optionsOf);
+  const [run, timeline] = [analysis?.run ?? own, await readTimeline(own, measuresOf(scope), counts)];
+  if (timeline === undefined) return undefined;
+  const logs = { run, columns: analysis ? await columnsOf(run) : [], files: await filesOf(timeline.origins, own) };
+  return { timeline, ...(await findIncidents(logs, measuresOf(scope), timeline, optionsOf(timeline))) };
 }
 
 /** A measure that left its normal range. */
@@ -228,7 +218,7 @@ interface Anomaly extends TrafficAnomaly {
 function surgeAnomaly(
   surge: Surge,
   onsetMs: number,
-  { labels, series, timeline, isFailing }: Context,
+  { labels, minBadExcess, period, series, timeline, isFailing }: Context,
 ): Anomaly | undefined {
   const { rise, matches, thresholdMs } = surge;
   const { untilMs, isOngoing: ongoing, perMinute: observed, usualPerMinute: typical } = rise;
@@ -238,7 +228,10 @@ function surgeAnomaly(
   const counted = { direction: "up", fromMs: onsetMs, untilMs, ongoing, observed, expected, isLatency: false } as const;
   const limited = (label: Label): Label => ({ ...label, subject: withScope(label.subject, surge.values) });
   if (thresholdMs === undefined) {
-    return { ...counted, label: limited(labels.errors), tone: ongoing && isFailing ? "bad" : "warn" };
+    const usual = (typical * (period.untilMs - period.fromMs)) / MINUTE_MS;
+    const isLarge = untilMs > period.fromMs && excessMatches(rise) >= Math.max(minBadExcess, usual / 2);
+    const isBad = ongoing ? isFailing || typical === 0 : isLarge;
+    return { ...counted, label: limited(labels.errors), tone: isBad ? "bad" : "warn" };
   }
   const latency = surge.values.length === 0 ? latencyIn(series, rise) : undefined;
   if (latency !== undefined && latency.observed > Math.max(MIN_NOTABLE_MS, latency.expected.high)) {
@@ -288,7 +281,7 @@ function withCause(finding: Finding, { cause, findings }: Explanation, earlier: 
 const isNotable = ({ observed, expected: { typical } }: TrafficAnomaly): boolean =>
   observed >= typical * MIN_TRAFFIC_RATIO || observed <= typical / MIN_TRAFFIC_RATIO;
 
-/** `known` is the finding that compares the same measure with the previous period. */
+/** `known` is the finding about the same measure in the whole period. */
 function anomalyFinding(anomaly: Anomaly, known: Finding | undefined, clock: ReportClock): Finding {
   const { label, direction, fromMs, untilMs, observed, expected, ongoing, isLatency } = anomaly;
   const format = isLatency ? (ms: number): string => formatSeconds(ms / 1000) : formatRate;
@@ -298,7 +291,7 @@ function anomalyFinding(anomaly: Anomaly, known: Finding | undefined, clock: Rep
   return {
     tone: known?.tone === "bad" ? "bad" : anomaly.tone,
     ...label,
-    text: known === undefined ? `${verb} ${figures}` : `${known.text}, at ${figures}`,
+    text: `${verb} ${figures}${known === undefined ? "" : `, and ${known.text}`}`,
     time: [clock.seconds(fromMs), clock.seconds(untilMs)],
     observed,
     expected,

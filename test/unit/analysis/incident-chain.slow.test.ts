@@ -241,7 +241,7 @@ test("An incident of some errors starts with one of those", async () => {
   expect(incidents).toMatchObject([{ scope: [{ value: "disk is full" }], chain: [{ message: "disk is full" }] }]);
 });
 
-test("Long tracebacks cause no notes, wherever the sample of their file is cut", async () => {
+test("Long tracebacks cause no note on their format, wherever the sample of their file is cut", async () => {
   const frames = Array.from({ length: 9 }, () => TRACES.KeyError.slice(1, 3)).flat();
   const trace = [TRACES.KeyError[0], ...frames, "db.errors.UniqueError: duplicate key", "DETAIL:  Key exists."];
   const lines = [...trace, "", "During handling of the above exception, another exception occurred:", "", ...trace];
@@ -252,7 +252,7 @@ test("Long tracebacks cause no notes, wherever the sample of their file is cut",
         [`[2026-03-02 ${timeOf(at).slice(11, 19)},000] ERROR in app: Exception on /a [GET]`, ...lines].join("\n"),
       ],
     ]);
-    expect((await whyLogs(logs, {})).notes).toEqual([]);
+    expect((await whyLogs(logs, {})).notes.map(({ code }) => code)).toEqual(["zone-unknown"]);
   }
 });
 

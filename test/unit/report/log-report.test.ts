@@ -49,7 +49,7 @@ describe("the report of a message log", () => {
     const { verdict, ...report } = await logReportOf(LOG, "logback");
     expect(verdict).toMatchObject({ tone: "bad", compared: "the last hour vs. the previous hour" });
     expect(verdict.findings.map(({ subject, text }) => `${subject} ${text}`)).toEqual([
-      "Errors rose from 0 to 20, at 1 per minute since 11:40 (expected 0 to 0.4)",
+      "Errors rose to 1 per minute since 11:40 (expected 0 to 0.4), and are 33.3% of messages in the last hour",
       "payment <*> <b>refused</b> is a new error, seen 20 times",
     ]);
     expect(rowsOf({ verdict, ...report }, "new-messages").map(({ label }) => label)).toEqual([

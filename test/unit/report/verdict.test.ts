@@ -58,8 +58,8 @@ describe("the verdict on an access log", () => {
     const { headline, findings, changes } = await verdictOn(BROKEN_CART);
     expect(headline).toBe("Two things need attention.");
     expect(findings.map(({ subject, text }) => `${subject} ${text}`)).toEqual([
-      "Server errors rose from 0.0% to 4.2% of requests, at 0.3 per minute since 21:00 (expected 0 to 0.1)",
-      "/cart/:id failed on 12.5% of 480 requests since 21:00",
+      "Server errors rose to 0.3 per minute since 21:00 (expected 0 to 0.1), and are 4.2% of requests in the last 24 hours",
+      "/cart/:id failed on 12.5% of 480 requests in the last 24 hours, with 60 failures since 21:00",
     ]);
     expect(changes.slice(0, 2)).toMatchObject([
       { what: "page", name: "/new", before: 0, now: 120 },
@@ -95,9 +95,9 @@ describe("the verdict on an access log", () => {
     const periods = periodsOf(cube);
     if (periods === undefined) throw new Error("expected periods to compare");
     const traffic = trafficOf(sums, periods);
-    // The page has no series to find anomalies in, so its first finding lacks their figures.
-    const [{ tone, subject, text, panel }, ...others] = report.verdict.findings;
-    expect(findingsOf(traffic)).toEqual([{ tone, subject, text: text.split(", at ")[0], panel }, ...others]);
+    // The page has no series to find anomalies in, so its first finding has only the share.
+    const [{ subject, text, panel }, ...others] = report.verdict.findings;
+    expect(findingsOf(traffic)).toEqual([{ tone: "warn", subject, text: text.split(", and ")[1], panel }, ...others]);
     const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
     expect(changesOf(memberChanges(sums, periods), hits)).toEqual(report.verdict.changes);
   });
