@@ -18,21 +18,10 @@ export interface SilenceScope extends LogSpan {
 export const MAX_PARTS = 50_000;
 
 /** Returns the query whose result {@link silenceCheck} starts from, for callers that add it to a scan of their own. */
-export function originsQuery(scope: Omit<SilenceScope, keyof LogSpan>): string {
-  const { columns, clauses } = originsSelection(scope);
-  return `SELECT ${columns} FROM ${scope.table ?? "logs"} ${whereClause(scope.where)} ${clauses}`;
-}
-
-/** The parts of {@link originsQuery} before FROM and after WHERE. */
-export function originsSelection({
-  hasNodes,
-  host,
-}: Pick<SilenceScope, "hasNodes" | "host">): Readonly<Record<"columns" | "clauses", string>> {
+export function originsQuery({ hasNodes, host, table = "logs", where }: Omit<SilenceScope, keyof LogSpan>): string {
   const keys = ["_file", hasNodes ? "_node" : "''", host === undefined ? "''" : `CAST(${host} AS text)`];
-  return {
-    columns: `${keys.join(", ")}, count(_time), min(_time), max(_time)`,
-    clauses: `GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`,
-  };
+  return `SELECT ${keys.join(", ")}, count(_time), min(_time), max(_time) FROM ${table} ${whereClause(where)}
+    GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
 }
 
 /** Takes the result of {@link originsQuery}. Returns a sentence if it has too many rows for the check. */

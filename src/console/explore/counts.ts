@@ -2,7 +2,6 @@
 
 import { IS_ERROR, isErrorLevel } from "../../analysis/error-conditions.js";
 import { allOf, hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
-import { originsSelection } from "../../analysis/series/origins-query.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
@@ -32,19 +31,13 @@ function withoutFilters({ terms }: Search, column: string): Search {
   return parseSearch(others.map(({ text }) => text).join(" "));
 }
 
-export interface CountedLines {
-  readonly counts: Counts;
-  /** The result of `originsQuery`, if the search is empty and the lines have times. */
-  readonly origins: ResultTable | undefined;
-}
-
 /** `span` is the time that the histogram shows. It includes the time range of the query. */
 export async function countLines(
   query: MatchQuery,
   span: Interval | null,
   columns: readonly FacetColumn[],
   onArrived?: (counts: Counts) => void,
-): Promise<CountedLines> {
+): Promise<Counts> {
   const { request } = query;
   const grid = span === null ? undefined : gridOf(span);
   const range = rangeCondition(request);
@@ -72,22 +65,14 @@ export async function countLines(
       clauses: `GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${MAX_VALUES}`,
     })),
   };
-  if (request.search.terms.length === 0 && span !== null)
-    selection.also.push({ ...originsSelection(query.snapshot.traits), search: request.search, condition: range });
   const { rows, also } = await query.stream(selection, async ({ table, also }) => ({ rows: [...table.rows], also }));
   const isPlaced = ([time]: (typeof rows)[number]): boolean => time !== null || !hasRange(request);
   const timeless = rows.reduce((sum, row) => sum + (isPlaced(row) ? 0 : Number(row[2])), 0);
   const placed = await placeTimeless(query, timeless, ["_level", ...columns.map(({ name }) => asText(name))]);
   const cells = [...rows.filter(isPlaced), ...placed.map(({ time, values: [level = null] }) => [time, level, 1n])];
   const totals = totalsOf(cells, grid);
-  const facets = also
-    .slice(0, columns.length)
-    .map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
-
-  return {
-    counts: { ...totals, facets: orderedFacets(facets, totals.lines), ...(timeless > 0 && { hasUndated: true }) },
-    origins: also[columns.length]?.table,
-  };
+  const facets = also.map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
+  return { ...totals, facets: orderedFacets(facets, totals.lines), ...(timeless > 0 && { hasUndated: true }) };
 }
 
 /** Each cell has the start of a bucket, a level and a count. */

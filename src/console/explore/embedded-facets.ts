@@ -1,14 +1,12 @@
 /** Chooses the fields inside text whose values are worth counting, from the newest records. */
 
 import { isDimension } from "../../analysis/series/fields.js";
+import { TEXT_SAMPLE_SQL } from "../../analysis/series/timing.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { EMBEDDED_PREFIX, embeddedValuesOf } from "../../engine/front/formats.js";
 import { embeddedSearchName, fieldNamesOf, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 
-/** A prime, so that lines of equal length fall into different groups. */
-const SAMPLED_RECORDS = 401;
-const MAX_CHARACTERS = 2000;
 const MAX_FIELDS = 6;
 /** A field with more values in the sample is an ID or a measurement. */
 const MAX_DISTINCT = 50;
@@ -18,13 +16,8 @@ export const facetName = (column: string): string =>
   column.startsWith(EMBEDDED_PREFIX) ? embeddedSearchName(column.slice(EMBEDDED_PREFIX.length)) : column;
 
 /** Returns the query for a sample, or undefined if the logs have no such fields. It is an aggregate, so that it can share a scan. */
-export function embeddedSampleSql({ fields, traits }: Snapshot): string | undefined {
-  if (traits.hasAccessLog && !fields.has("_message")) return undefined;
-  const texts = ["_raw", "coalesce(_message, _raw)"].map(
-    (text) => `min_by(left(${text}, ${MAX_CHARACTERS}), _offset % 997)`,
-  );
-  return `SELECT ${texts.join(", ")} FROM records() GROUP BY _offset % ${SAMPLED_RECORDS}`;
-}
+export const embeddedSampleSql = ({ fields, traits }: Snapshot): string | undefined =>
+  traits.hasAccessLog && !fields.has("_message") ? undefined : TEXT_SAMPLE_SQL;
 
 /** Returns columns with {@link EMBEDDED_PREFIX}: the fields that the search tests, and then the most frequent ones with few values. */
 export function embeddedFacets({ fields }: Snapshot, search: Search, sample: ResultTable): readonly string[] {

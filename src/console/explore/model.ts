@@ -138,14 +138,6 @@ export interface CountsEvent {
   readonly identity: string;
 }
 
-/** A node, directory or file that stopped logging. */
-interface SilentOrigin {
-  readonly name: string;
-  readonly lastMs: number;
-  /** Its usual number of lines. */
-  readonly perMinute: number;
-}
-
 /** A mistake at an offset in the search text. */
 export interface MistakeEvent {
   readonly type: "mistake";
@@ -175,7 +167,6 @@ export type SearchEvent =
   | { readonly type: "progress"; readonly doneBytes: number; readonly totalBytes: number }
   | ColumnsEvent
   | CountsEvent
-  | { readonly type: "silence"; readonly origins: readonly SilentOrigin[] }
   | { readonly type: "relaxations"; readonly relaxations: readonly Relaxation[] };
 
 export interface RecordEvent {

@@ -5,7 +5,6 @@
  * round is exact, and no top values have to be merged.
  */
 
-import { silenceCheck } from "../../analysis/anomaly/silence.js";
 import { rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/series/fields.js";
 import { IDENTITY_SQL } from "../../analysis/series/identity.js";
@@ -20,10 +19,10 @@ import type { ResultTable } from "../../job/result.js";
 import { progressObserver } from "../../service/operations/query.js";
 import { flag, integer, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute, LIGHT_PAGE } from "../../service/route.js";
-import { type CountedLines, countLines } from "./counts.js";
+import { countLines } from "./counts.js";
 import { type FacetColumn, facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, previewOfLines, tableFields } from "./lines.js";
-import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
+import type { Counts, Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
 import { gridOf } from "./time-grid.js";
 
@@ -74,10 +73,9 @@ export const searchRoute = eventRoute({
           await emit({ type: "columns", names: columns.map(({ name }) => name), durations, numbers });
           const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
           const facets = await facetColumns(snapshot, columns, search);
-          const { counts, origins } = await emitCounts(query, { span, bytes }, facets, emit);
+          const counts = await emitCounts(query, { span, bytes }, facets, emit);
           if (counts.lines === 0)
             await emit({ type: "relaxations", relaxations: await relax(options, snapshot, search, start) });
-          else if (origins !== undefined && span !== null) await emit(await silenceIn(snapshot, origins, span));
         },
       );
     } catch (error) {
@@ -124,7 +122,7 @@ async function emitCounts(
   { span, bytes }: { readonly span: Interval | null; readonly bytes: number },
   columns: readonly FacetColumn[],
   emit: Emit<SearchEvent>,
-): Promise<CountedLines> {
+): Promise<Counts> {
   const { snapshot, request } = query;
   const identity = IDENTITY_SQL;
   if (span !== null && bytes > LARGE_BYTES) {
@@ -134,11 +132,11 @@ async function emitCounts(
     for (let count = first; count * 2 < buckets; count *= GROWTH) {
       const partialSinceMs = startMs + (buckets - count) * stepMs;
       const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
-      const counts = { ...(await countLines(part, span, columns)).counts, partialSinceMs };
+      const counts = { ...(await countLines(part, span, columns)), partialSinceMs };
       await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate, identity });
     }
   }
-  const { counts, origins } = await countLines(query, span, columns, (arrived) => {
+  const counts = await countLines(query, span, columns, (arrived) => {
     void emit({
       type: "preview",
       of: {
@@ -154,7 +152,7 @@ async function emitCounts(
   const notes = [...query.coverage.notes, ...advice];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate, identity });
-  return { counts, origins };
+  return counts;
 }
 
 async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
@@ -163,15 +161,6 @@ async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
   return typeof first === "bigint" && typeof last === "bigint"
     ? { sinceMs: msOf(first), untilMs: msOf(last) + 1 }
     : null;
-}
-
-/** Finds the nodes and files that stopped logging, since their silence lowers the count of errors. */
-async function silenceIn(snapshot: Snapshot, files: ResultTable, { sinceMs, untilMs }: Interval): Promise<SearchEvent> {
-  const check = silenceCheck(files, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.traits.hasNodes });
-  const silent =
-    check?.silentIn((await snapshot.query({ sql: check.sql, sinceMs, untilMs, seek: { sinceMs } })).table) ?? [];
-  const origins = silent.map(({ value, lastMs, expected }) => ({ name: value, lastMs, perMinute: expected.typical }));
-  return { type: "silence", origins };
 }
 
 /** Counts the matches without each term, and in a longer range. Omits the changes that find nothing. */

@@ -157,11 +157,11 @@ export function ExplorePage(): JSX.Element {
     return () => removeEventListener("keydown", onShortcut);
   }, []);
   const rises = useMemo(() => spikesOf(result), [result.counts, result.isCounted]);
-  const incidents = useIncidents(result);
+  const incidents = useIncidents(result, rises.at(-1)?.focus === "warn");
   // The histogram counts lines in a part of the logs, so the analysis overrules it.
   const isOverruled = incidents.check === "done" && !incidents.list.some(({ kind }) => kind === "errors");
   const spikes = rises.filter(({ focus }) => focus !== "error" || !isOverruled);
-  const { tone, title, detail, invitesWhy } = verdictOf(result, spikes, incidents);
+  const { tone, title, detail, invitesWhy } = verdictOf(result, incidents);
   const { search, isCounted, counts } = result;
   const range = counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined;
   const incident = incidentToExplain(incidents.list);

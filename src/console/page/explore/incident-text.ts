@@ -41,7 +41,7 @@ function nodeState({ scope: [origin] }: Incident): string {
   return members.some(({ state }) => state === "alive") ? "Its node is up." : "Its node is down.";
 }
 
-export function incidentText(incident: Incident, range: Interval): IncidentText {
+export function incidentText(incident: Incident, range: Interval, noun = "Errors"): IncidentText {
   const { kind, onset, end, scope, findings, perMinute, usualPerMinute } = incident;
   const whole = { ...range, sinceMs: Math.min(range.sinceMs, Date.parse(onset)) };
   const clock = (time: string): string => timeIn(whole, Date.parse(time) - (Date.parse(time) % MINUTE_MS));
@@ -67,7 +67,7 @@ export function incidentText(incident: Incident, range: Interval): IncidentText 
     const title = `${route?.value ?? "Requests"} slowed at ${clock(onset)}`;
     return { tone: "warn", title, figures: `${numberOf(perMinute)} slow ${rates}`, cause: origin ?? cause, origin };
   }
-  const title = `Errors ${end === null || usualPerMinute === 0 ? "began" : "rose"} at ${clock(onset)}`;
+  const title = `${noun} ${end === null || usualPerMinute === 0 ? "began" : "rose"} at ${clock(onset)}`;
   return {
     tone: end === null ? "error" : "warn",
     title,

@@ -1,6 +1,7 @@
-/** The incidents of `logmr why` in the view's time range. They are sought only if the search is empty. */
+/** The incidents of `logmr why` in the view's time range. A search has only the rise that its headline states. */
 
 import { useRef } from "preact/hooks";
+import { MIN_MATCHES } from "../../../analysis/series/episodes.js";
 import type { Incident } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
@@ -16,6 +17,8 @@ const LOOK_BACK_MS = 30 * HOUR_MS;
 export interface Incidents {
   /** The most urgent first. */
   readonly list: readonly Incident[];
+  /** The most urgent rise of the errors among the matches of a search, or else of the warnings. */
+  readonly rise: (Incident & { readonly focus: "error" | "warn" }) | undefined;
   readonly check: "running" | "done" | "failed";
   /** Sentences on the checks that were skipped. */
   readonly unchecked: readonly string[];
@@ -33,7 +36,11 @@ export const intervalIn = (range: Interval, incident: Incident): Interval => ({
   untilMs: Math.min(range.untilMs, incident.end === null ? range.untilMs : Date.parse(incident.end)),
 });
 
-export function useIncidents({ search, start, isCurrent, isCounted }: SearchResult): Incidents {
+/** `haveWarningsRisen` is what the histogram suggests. Its bars are too wide to give the time and the rate of a rise. */
+export function useIncidents(
+  { search, start, counts, isCurrent, isCounted }: SearchResult,
+  haveWarningsRisen: boolean,
+): Incidents {
   const { isLive } = view.value;
   const isWanted = isCurrent && search?.text === "" && start?.hasTimes === true;
   const range = start?.range ?? undefined;
@@ -46,9 +53,16 @@ export function useIncidents({ search, start, isCurrent, isCounted }: SearchResu
   // The list stays while a live view is examined again.
   const shown = useRef<readonly Incident[]>([]);
   if (answer !== undefined || !isLive || !isWanted) shown.current = answer?.value.incidents ?? [];
-  const list = shown.current.filter(({ end }) => end === null || Date.parse(end) > (range?.sinceMs ?? 0));
+  const isInRange = ({ end }: Incident): boolean => end === null || Date.parse(end) > (range?.sinceMs ?? 0);
+  const { error = 0, fatal = 0 } = counts?.counts.levels ?? {};
+  const focus = search?.text && error + fatal >= MIN_MATCHES ? "error" : haveWarningsRisen ? "warn" : undefined;
+  const text = `${search?.text ? `(${search.text}) ` : ""}${focus === "error" ? "level:>=error" : "level:warn"}`;
+  const needsRise = isCurrent && isCounted && start?.hasTimes === true && focus !== undefined;
+  const searched = useAnswer<WhyEvent>("explore/why", needsRise ? { ...body, text } : undefined).answer;
+  const rise = searched?.value.incidents.find((one) => one.kind === "errors" && isInRange(one));
   return {
-    list,
+    list: shown.current.filter(isInRange),
+    rise: rise && focus && { ...rise, focus },
     unchecked: answer?.value.unchecked ?? [],
     check: phase === "failed" ? "failed" : answer === undefined ? "running" : "done",
   };

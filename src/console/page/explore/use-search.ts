@@ -27,7 +27,6 @@ interface Received {
   readonly columns?: EventOf<"columns"> | undefined;
   readonly progress?: EventOf<"progress"> | undefined;
   readonly relaxations?: EventOf<"relaxations"> | undefined;
-  readonly silence?: EventOf<"silence"> | undefined;
   readonly mistake?: (MistakeEvent & { readonly text: string }) | undefined;
 }
 

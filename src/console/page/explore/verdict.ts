@@ -20,7 +20,7 @@ export interface Verdict {
   readonly invitesWhy?: boolean;
 }
 
-/** A rise of the errors or the warnings. */
+/** A rise of the errors or the warnings in the histogram, which What's different selects by default. */
 export interface Spike extends Rise {
   readonly focus: "error" | "warn";
   readonly interval: Interval;
@@ -82,7 +82,7 @@ export function gapOf(shortfall: Shortfall): string {
     .join(" ");
 }
 
-export function verdictOf(result: SearchResult, spikes: readonly Spike[], incidents: Incidents): Verdict {
+export function verdictOf(result: SearchResult, incidents: Incidents): Verdict {
   const { counts, phase, mistake, isCounted } = result;
   if (phase === "failed") return { tone: "error", title: "The search failed.", detail: result.error ?? "" };
   if (mistake !== undefined && !result.isCurrent)
@@ -94,43 +94,27 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[], incide
       ? { tone: "warn", title: "Search stopped.", detail }
       : { tone: "busy", title: "Searching.", detail };
   }
-  const verdict = judge(result, counts.counts, spikes, incidents);
+  const verdict = judge(result, counts.counts, incidents);
   const gap = [gapOf(counts.coverage), ...incidents.unchecked].join(" ").trim();
   if (gap === "") return verdict;
   const calm = { tone: "warn", title: `${counted(counts.counts.lines, "line")}.` } as const;
   return { ...verdict, ...(verdict.tone === "good" && calm), detail: `${gap} ${verdict.detail}` };
 }
 
-function judge(
-  { search, silence, start, columns }: SearchResult,
-  counts: Counts,
-  [spike]: readonly Spike[],
-  { list, check }: Incidents,
-): Verdict {
+function judge({ search, start, columns }: SearchResult, counts: Counts, { list, rise, check }: Incidents): Verdict {
   const [lines, errors] = [counts.lines, errorsOf(counts)];
   if (lines === 0) return { tone: "none", title: "No lines match.", detail: "" };
   const total = { tone: "none", title: `${counted(lines, "line")}.` } as const;
   if (counts.histogram === null) return { ...total, detail: "They have no timestamps." };
   const range = extentOf(counts.histogram);
-  const [silent] = silence?.origins ?? [];
   const active = extentOf({ ...counts.histogram, buckets: activeBuckets(counts.histogram) });
   const hasEnded = search?.text === "" && active.untilMs < range.untilMs;
   const ended = hasEnded ? `No lines since ${timeIn(range, active.untilMs)}.` : "";
   if (list.length > 0 && (!hasEnded || list[0]?.kind !== "silent")) return incidentVerdict(list, range, ended);
-  // The histogram gives a first answer, and the only one for a search.
-  if (spike?.focus === "error") return spikeVerdict(spike, range, ended);
+  if (rise?.focus === "error") return riseVerdict(rise, range, ended);
   if (hasEnded) {
     const detail = `${counted(lines, "line")} before, with ${counted(errors, "error")}.`;
     return { tone: "warn", title: ended, detail, invitesWhy: true };
-  }
-  if (silent !== undefined) {
-    const title = `${silent.name} stopped logging at ${timeIn(range, Math.floor(silent.lastMs / 1000) * 1000)}.`;
-    return {
-      tone: "warn",
-      title,
-      detail: `${silent.name} wrote ${numberOf(silent.perMinute)} lines per minute before.`,
-      invitesWhy: true,
-    };
   }
   if (errors >= lines * NOTABLE_ERROR_SHARE) {
     const share = errors === lines ? "" : `${percentText(errors / lines)} of lines, `;
@@ -142,13 +126,13 @@ function judge(
       invitesWhy: true,
     };
   }
-  if (spike !== undefined) return spikeVerdict(spike, range);
+  if (rise !== undefined) return riseVerdict(rise, range);
   if ((counts.levels.none ?? 0) * 2 > lines)
     return { ...total, detail: "Most have no level, so errors are not counted." };
   const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
   // Short logs have no past that would show their errors to be normal.
   const isLongEnough = range.untilMs - range.sinceMs >= HOUR_MS || (start?.isFitted === true && errors === 0);
-  const isWhole = search?.text === "" && isLongEnough && silence !== undefined;
+  const isWhole = search?.text === "" && isLongEnough;
   if (!isWhole || start?.logsEndMs !== null) return { ...total, detail };
   const unchecked = columns?.durations.length === 0 ? " No field has a response time to check." : "";
   if (check === "done") return { tone: "good", title: "Nothing looks wrong.", detail: detail + unchecked };
@@ -172,16 +156,7 @@ function incidentVerdict(incidents: Incidents["list"], range: Interval, remark: 
   return { tone, title: `${title}.`, detail: [figures, origin, remark].filter(Boolean).join(" "), invitesWhy: true };
 }
 
-function spikeVerdict(
-  { focus, fromMs, untilMs, isOngoing, perMinute, usualPerMinute }: Spike,
-  range: Interval,
-  remark = "",
-): Verdict {
-  const end = isOngoing ? "" : ` until ${timeIn(range, untilMs)}`;
-  return {
-    tone: focus,
-    title: `${FOCUSES[focus]} ${isOngoing ? "began" : "rose"} at ${timeIn(range, fromMs)}.`,
-    detail: `${numberOf(perMinute)} per minute${end}, up from ${numberOf(usualPerMinute)}. ${remark}`,
-    invitesWhy: true,
-  };
+function riseVerdict(rise: NonNullable<Incidents["rise"]>, range: Interval, remark = ""): Verdict {
+  const { title, figures } = incidentText(rise, range, FOCUSES[rise.focus]);
+  return { tone: rise.focus, title: `${title}.`, detail: `${figures} ${remark}`, invitesWhy: true };
 }
