@@ -106,19 +106,23 @@ async function replayRules(
       ),
     );
   }
-  const queryOf =
-    (inputs: readonly string[]): BufferedQuery =>
-    async (request) => {
-      const client = await openClient({ ...tolerant, inputs }, request.sql);
-      try {
-        return await client.query(request, async (result) => ({ ...result, table: inMemory(result.table) }));
-      } catch (error) {
-        // A rule recovers from some mistakes in its query, such as an unknown column, so it needs the details of the node's error.
-        if (!(error instanceof CommandError)) throw error;
-        throw Object.assign(error, { queryError: queryErrorOf(error.cause) });
-      }
-    };
-  return await replay({ hasNodes: true }, queryOf, (inputs, replayed) =>
-    rangeNotesOf({ ...tolerant, inputs }, replayed),
+  return await replay(
+    { hasNodes: true },
+    (inputs) => clusterQuery(tolerant, inputs),
+    (inputs, replayed) => rangeNotesOf({ ...tolerant, inputs }, replayed),
   );
 }
+
+/** Returns a function that runs the queries of a rule over its sources. */
+export const clusterQuery =
+  (options: ClientOptions, inputs: readonly string[]): BufferedQuery =>
+  async (request) => {
+    const client = await openClient({ ...options, inputs }, request.sql);
+    try {
+      return await client.query(request, async (result) => ({ ...result, table: inMemory(result.table) }));
+    } catch (error) {
+      // A rule recovers from some mistakes in its query, such as an unknown column, so it needs the details of the node's error.
+      if (!(error instanceof CommandError)) throw error;
+      throw Object.assign(error, { queryError: queryErrorOf(error.cause) });
+    }
+  };

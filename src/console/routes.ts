@@ -8,7 +8,7 @@ import { DASHBOARD_ROUTES } from "./dashboards/routes.js";
 import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
 import { ALERT_CHANGE_ROUTES } from "./routes/alert-changes.js";
-import { alertBacktestRoute, alertsRoute } from "./routes/alerts.js";
+import { alertBacktestRoute, alertOriginRoute, alertsRoute } from "./routes/alerts.js";
 import { doctorRoute } from "./routes/doctor.js";
 import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
 import { searchRoute } from "./routes/search.js";
@@ -32,6 +32,7 @@ export const ROUTES: readonly Route[] = [
   ...DASHBOARD_ROUTES,
   alertsRoute,
   alertBacktestRoute,
+  alertOriginRoute,
   ...ALERT_CHANGE_ROUTES,
   jsonRoute({
     name: "openapi.json",

@@ -1,18 +1,20 @@
 /** Collects what a notification shows about the records that caused an alert. */
 
-import { sqlString } from "../../base/sql-text.js";
-import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
+import { definedOnly } from "../../base/defined-only.js";
+import { sqlString, sqlTime } from "../../base/sql-text.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import { fieldNamesOf, parseSearch } from "../../engine/front/search.js";
 import { recordsOfRow, withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
-import type { AlertEvent } from "../../job/alert-status.js";
+import type { AlertEvent, Breach } from "../../job/alert-status.js";
+import { seekTo } from "../../job/request.js";
 import { MIN_MATCHES } from "../causes/rank-values.js";
-import type { RunQuery } from "../run-query.js";
+import type { AnalysisRequest, RunQuery } from "../run-query.js";
 import { SIGNATURE } from "../series/identity.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
-import type { Explanation, Finding } from "../series/why-model.js";
+import type { ChainStep, Explanation, Finding, Incident } from "../series/why-model.js";
 import { explainWhy } from "../why/explain-why.js";
-import { floorTo, type RunRuleQuery, runSearches, zoneOf } from "./rule-query.js";
+import { countedSearch, floorTo, type RuleResult, type RunRuleQuery, runSearches, zoneOf } from "./rule-query.js";
 import { withoutSource } from "./rule-sql.js";
 
 export interface Evidence {
@@ -24,6 +26,8 @@ export interface Evidence {
   readonly nodes?: readonly string[];
   /** The first finding of `logmr why`. */
   readonly finding?: Pick<Finding, "field" | "value" | "share" | "baselineShare">;
+  /** The chain of the incident that made the rule fire, from its likely origin. */
+  readonly origin?: readonly ChainStep[];
 }
 
 const MAX_SAMPLES = 5;
@@ -31,6 +35,8 @@ const MAX_SAMPLE_CHARACTERS = 1000;
 const MAX_NODES = 20;
 /** The baseline for `why` is this many windows. */
 const BASELINE_WINDOWS = 6;
+/** An incident is sought from this long before the window, and in what has been logged this long after the tick. */
+const [BASELINE_MS, LATER_MS] = [30 * MINUTE_MS, 5000];
 
 /** Returns the period that a tick judged. */
 export function windowOf({ condition, windowMs }: AlertRule, tickMs: number): { sinceMs: number; untilMs: number } {
@@ -41,73 +47,133 @@ export function windowOf({ condition, windowMs }: AlertRule, tickMs: number): { 
 /** The labels of a `new-pattern` alert, each with its SQL. */
 const LABEL_SQL = { pattern: "_pattern", exception: SIGNATURE.sql, exception_message: THROWN_TEMPLATE_SQL };
 
-const conditionOfLabels = (labels: AlertEvent["alert"]["labels"]): string =>
+const conditionOfLabels = (labels: Breach["labels"]): string =>
   labels.pattern === undefined
     ? "true"
     : Object.entries(LABEL_SQL)
         .flatMap(([name, sql]) => (labels[name] === undefined ? [] : `${sql} = ${sqlString(labels[name])}`))
         .join(" AND ");
 
-/** Yields more of the evidence after each query, so that a caller can stop at a deadline. Throws what a query throws. */
-export async function* collectEvidence(
+type Firing = Pick<AlertEvent, "tickMs"> & { readonly alert: Breach };
+
+/** Returns the search of an alert's records, and further SQL for them. That is undefined if a rule's SQL does not show them. */
+const recordsOf = ({ condition }: AlertRule, { alert, tickMs }: Firing): readonly [string, string | undefined] =>
+  condition.kind === "sql"
+    ? ["", recordsOfRow(withClockAt(withoutSource(condition.sql), tickMs), alert.labels)]
+    : [countedSearch(condition), conditionOfLabels(alert.labels)];
+
+export const isAbsence = ({ condition }: AlertRule, { value }: Breach): boolean =>
+  condition.kind === "threshold" && (value ?? 0) < (condition.below ?? 0);
+
+/** These queries read other fields than the rule, so they can skip old blocks only if they need no counters of them. */
+const analysisRunner =
+  (rule: AlertRule, run: RunRuleQuery) =>
+  ({ newestBytes, selectedFiles: _, needsNoRows: __, ...request }: AnalysisRequest): Promise<RuleResult> =>
+    run({
+      ...request,
+      ...zoneOf(rule),
+      inputs: rule.sources,
+      ...definedOnly({ seek: newestBytes === undefined ? seekTo(request.sinceMs, undefined) : { newestBytes } }),
+    });
+
+/** Calls `onFound` after each step, so that a caller can stop at a deadline. Throws what a query throws. */
+export async function collectEvidence(
   rule: AlertRule,
-  { alert, tickMs }: AlertEvent,
+  event: Firing,
   runRule: RunRuleQuery,
-): AsyncGenerator<Evidence> {
-  const { condition: test, sources: inputs } = rule;
-  // These queries read other fields than the rule, so they can skip old blocks only if they need no counters of them.
-  const run: RunQuery = ({ sinceMs, ...request }) =>
-    runRule({ ...request, ...zoneOf(rule), inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
-  const window = windowOf(rule, tickMs);
-  const own =
-    test.kind === "sql"
-      ? recordsOfRow(withClockAt(withoutSource(test.sql), tickMs), alert.labels)
-      : conditionOfLabels(alert.labels);
+  onFound: (evidence: Evidence) => void,
+): Promise<void> {
+  const [run, window, [search, own]] = [
+    analysisRunner(rule, runRule),
+    windowOf(rule, event.tickMs),
+    recordsOf(rule, event),
+  ];
   if (own === undefined) return;
-  const search = test.kind === "sql" ? "" : test.search;
   let condition = "";
   const newest = await runSearches(runRule, [search], ([predicate]) => {
     condition = `${predicate} AND ${own}`;
     const sql = `SELECT left(_raw, ${MAX_SAMPLE_CHARACTERS}) FROM records() WHERE ${condition} ORDER BY _time DESC, _offset DESC LIMIT ${MAX_SAMPLES}`;
-    return { sql, inputs, ...zoneOf(rule), ...window, seek: { sinceMs: window.sinceMs } };
+    return { sql, inputs: rule.sources, ...zoneOf(rule), ...window, seek: { sinceMs: window.sinceMs } };
   });
   if (newest.table.rows.length === 0) return;
-  yield { samples: newest.table.rows.map(([raw]) => `${raw}`).reverse() };
-  const { rows } = (
-    await run({
-      sql: `SELECT _node, count(*) FROM records() WHERE ${condition} GROUP BY 1 ORDER BY 2 DESC, 1`,
-      ...window,
-    })
-  ).table;
+  onFound({ samples: newest.table.rows.map(([raw]) => `${raw}`).reverse() });
+  const sql = `SELECT _node, count(*) FROM records() WHERE ${condition} GROUP BY 1 ORDER BY 2 DESC, 1`;
+  const { rows } = (await run({ sql, ...window })).table;
   const lines = rows.reduce((sum, [, count]) => sum + Number(count), 0);
-  yield {
-    lines,
-    nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES),
-  };
-  if (test.kind === "threshold" && (alert.value ?? 0) < (test.below ?? 0)) return;
+  onFound({ lines, nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES) });
   // Fewer records cannot have a finding, so `why` would scan an hour of logs in vain.
-  if (lines < MIN_MATCHES) return;
-  const request = {
+  if (lines < MIN_MATCHES || isAbsence(rule, event.alert)) return;
+  const compared = explainWhy(run, {
     condition,
     sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
     untilMs: window.untilMs,
-    skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(alert.labels)],
-  };
-  yield* firstFinding(
-    await explainWhy(run, { ...request, window: { fromMs: window.sinceMs, untilMs: window.untilMs } }),
-  );
-  // The window also has the matches of older incidents. The one that just began made the rule fire.
-  const { incidents } = await explainWhy(run, {
-    ...request,
-    sinceMs: Math.min(request.sinceMs, window.sinceMs - HOUR_MS),
+    skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(event.alert.labels)],
+    window: { fromMs: window.sinceMs, untilMs: window.untilMs },
+  }).then((result) => onFound(firstFinding(result)));
+  const caused = incidentOfAlert(rule, event, runRule).then(async (incident) => {
+    onFound(definedOnly({ origin: originOf(incident) }));
+    await compared;
+    // The window also has the matches of older incidents. The one that just began made the rule fire.
+    if (incident !== undefined && incident.scope.length > 0) onFound(firstFinding(incident));
   });
-  const latest = incidents.find(
-    ({ kind, onset }) => kind === "errors" && Date.parse(onset) >= window.sinceMs - rule.forMs - MINUTE_MS,
-  );
-  if (latest !== undefined && latest.scope.length > 0) yield* firstFinding(latest);
+  await Promise.allSettled([compared, caused]).then(() => Promise.all([compared, caused]));
 }
 
-const firstFinding = ({ findings }: Explanation): readonly Evidence[] =>
-  findings
-    .slice(0, 1)
-    .map(({ field, value, share, baselineShare }) => ({ finding: { field, value, share, baselineShare } }));
+function firstFinding({ findings: [first] }: Explanation): Evidence {
+  if (first === undefined) return {};
+  const { field, value, share, baselineShare } = first;
+  return { finding: { field, value, share, baselineShare } };
+}
+
+/** A person who is paged acts on the origin, so weak evidence does not suffice. */
+export const originOf = (incident: Incident | undefined): Evidence["origin"] =>
+  incident?.evidence && incident.evidence !== "weak" ? incident.chain : undefined;
+
+/** Returns the incident in a rule's sources with which the records of an alert rose. Unavailable logs could have its origin. */
+export async function incidentOfAlert(
+  rule: AlertRule,
+  event: Firing,
+  runRule: RunRuleQuery,
+): Promise<Incident | undefined> {
+  const [search, own] = recordsOf(rule, event);
+  if (own === undefined || isAbsence(rule, event.alert)) return undefined;
+  const [fromMs, untilMs] = [windowOf(rule, event.tickMs).sinceMs, event.tickMs + LATER_MS];
+  const range = { sinceMs: fromMs - rule.forMs - BASELINE_MS, untilMs };
+  let isComplete = true;
+  const run: RunQuery = async (request) => {
+    const result = await analysisRunner(rule, runRule)(request);
+    isComplete &&= result.status.state === "COMPLETED";
+    return result;
+  };
+  const { incidents } = await explainWhy(run, range);
+  const current = incidents.filter(({ kind, end }) => kind !== "silent" && (end === null || Date.parse(end) > fromMs));
+  if (current.length === 0 || !isComplete) return undefined;
+  const { table } = await runSearches(runRule, [search], ([predicate]) => {
+    const counts = current.flatMap(({ condition, onset }) => {
+      const [onsetMs, ofAlert] = [Date.parse(onset), `${predicate} AND ${own}`];
+      const [after, before] = [
+        `_time >= ${sqlTime(onsetMs)}`,
+        `_time < ${sqlTime(onsetMs)} AND _time >= ${sqlTime(2 * onsetMs - untilMs)}`,
+      ];
+      const tests = [
+        [ofAlert, condition, after],
+        [ofAlert, condition, before],
+        [ofAlert, after],
+        [condition, after],
+      ];
+      return tests.map((parts) => `count_if((${parts.join(") AND (")}))`);
+    });
+    return {
+      sql: `SELECT ${counts.join(", ")} FROM records()`,
+      inputs: rule.sources,
+      ...zoneOf(rule),
+      ...range,
+      seek: { sinceMs: range.sinceMs },
+    };
+  });
+  const related = current.flatMap((incident, index) => {
+    const [shared = 0, earlier = 0, ...totals] = (table.rows[0] ?? []).slice(4 * index, 4 * index + 4).map(Number);
+    return shared > 2 * earlier && 2 * shared >= Math.min(...totals) ? { incident, shared } : [];
+  });
+  return related.sort((left, right) => right.shared - left.shared)[0]?.incident;
+}

@@ -8,7 +8,9 @@ import { withClockAt } from "../../engine/front/sql.js";
 import { notifiedLabels } from "../../job/alert-labels.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
-import { type Evidence, windowOf } from "./alert-evidence.js";
+import { stepName } from "../causes/story-text.js";
+import type { ChainStep } from "../series/why-model.js";
+import { type Evidence, isAbsence, windowOf } from "./alert-evidence.js";
 import { consoleLink } from "./console-link.js";
 import { describeRule, ruleDuration } from "./describe-rule.js";
 import { zoneOf } from "./rule-query.js";
@@ -29,6 +31,7 @@ export interface Notification {
   readonly samples: readonly string[];
   readonly nodes: readonly string[];
   readonly finding: NonNullable<Evidence["finding"]> | null;
+  readonly origin: NonNullable<Evidence["origin"]> | null;
   /** The labels of the alert and of its rule. */
   readonly labels: Labels;
   /** Why the logs are incomplete. */
@@ -51,7 +54,7 @@ export function notificationOf(
   consoleUrl = rule.consoleUrl,
 ): Notification {
   const { state, alert, tickMs, unknown, omitted } = event;
-  const { samples = [], nodes = [], finding = null, lines = null } = evidence;
+  const { samples = [], nodes = [], finding = null, origin = null, lines = null } = evidence;
   const value = rule.condition.kind === "new-pattern" ? lines : alert.value;
   const command = commandOf(rule, event);
   const sample = samples.at(-1);
@@ -61,6 +64,7 @@ export function notificationOf(
     state === "firing" &&
       tickMs < (event.backfill?.tickMs ?? tickMs) &&
       `This happened at ${isoTime(tickMs)}, and was found late.`,
+    origin?.[0] !== undefined && originText(origin[0]),
     description,
     state === "firing" && `Rule: ${quoted(describeRule(rule))}.`,
     state === "firing" && unknown !== undefined && `The logs are incomplete: ${quoted(unknown)}.`,
@@ -80,16 +84,24 @@ export function notificationOf(
     since: isoTime(alert.startMs),
     time: isoTime(tickMs),
     text: (event.isTest === true ? [description] : sentences).filter((sentence) => sentence !== false).join(" "),
-    ...{
-      samples,
-      nodes,
-      finding,
-      labels: notifiedLabels(rule, alert.labels),
-      reason: unknown ?? omitted ?? null,
-      command,
-    },
+    samples,
+    nodes,
+    finding,
+    origin,
+    labels: notifiedLabels(rule, alert.labels),
+    reason: unknown ?? omitted ?? null,
+    command,
     ...(consoleUrl !== undefined && { link: consoleLink(consoleUrl, rule, event) }),
   };
+}
+
+function originText(step: ChainStep): string {
+  const machine = step.node === null || step.node === stepName(step) ? "" : ` on ${quoted(step.node)}`;
+  return `The origin is likely ${quoted(stepName(step))}${
+    step.call
+      ? `, for which ${quoted(step.call.from)}${machine} logged ${quoted(step.message)}`
+      : `${machine}, ${step.observation === undefined ? "which logged" : "where"} ${quoted(step.observation ?? step.message)}`
+  }.`;
 }
 
 const percent = (share: number): string => `${Number((share * 100).toFixed(share < 0.01 ? 1 : 0))}%`;
@@ -135,8 +147,7 @@ function commandOf(rule: AlertRule, { state, tickMs, alert, isTest }: AlertEvent
     }
     if (condition.kind === "new-pattern") return ["patterns", ...sources, ...window];
     // When lines are absent, the last ones before the window are of interest.
-    const isAbsence = condition.kind === "threshold" && (alert.value ?? 0) < (condition.below ?? 0);
-    return ["search", condition.search, ...sources, ...(isAbsence ? ["-n", "20"] : window)];
+    return ["search", condition.search, ...sources, ...(isAbsence(rule, alert) ? ["-n", "20"] : window)];
   })();
   const { timeZone } = zoneOf(rule);
   return ["logmr", ...words, ...(timeZone === undefined ? [] : ["--tz", timeZone])].map(shellWord).join(" ");

@@ -235,7 +235,9 @@ class SqlRule {
       const value = valueIn(row);
       if (isBounded && (value === null || !exceeds(value, this.#condition))) return [];
       const labels = this.#labelsOf(labeled, row);
-      const detail = labelValue(measured.map((column) => `${column.name}=${this.#textOf(column, row)}`).join(", "));
+      const detail = labelValue(
+        measured.map((column) => `${column.name}=${rounded(this.#textOf(column, row))}`).join(", "),
+      );
       return [{ labels, value, ...(detail !== "" && { detail }) }];
     });
     return {
@@ -246,3 +248,9 @@ class SqlRule {
     };
   }
 }
+
+/** Keeps two decimals, or four significant digits of a number below 10. */
+const rounded = (text: string): string =>
+  /^-?\d+\.\d+(?:e-\d+)?$/.test(text)
+    ? `${Number(Math.abs(+text) < 10 ? (+text).toPrecision(4) : (+text).toFixed(2))}`
+    : text;

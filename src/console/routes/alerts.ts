@@ -1,6 +1,7 @@
 /** The routes for a cluster's alert rules. A console sees only the rules that read nothing but its own inputs. */
 
 import type { Backtest } from "../../analysis/rules/backtest.js";
+import type { ChainStep } from "../../analysis/series/why-model.js";
 import { listAlerts } from "../../client/remote/alerts.js";
 import { timesOf } from "../../client/time-range.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
@@ -56,5 +57,28 @@ export const alertBacktestRoute = eventRoute({
       timesOf(times, undefined, ""),
     );
     for (const backtest of backtests) await emit({ type: "backtest", ...backtest });
+  },
+});
+
+export interface OriginEvent {
+  readonly type: "origin";
+  /** As in a notification. */
+  readonly origin: readonly ChainStep[] | null;
+}
+
+export const alertOriginRoute = eventRoute({
+  name: "alerts/origin",
+  summary: "Return one event with the likely origin of a rule's latest firing alert, or null.",
+  body: { name: required(text("The name of the rule.")) },
+  async run({ name }, { options, scope }, emit: Emit<OriginEvent>) {
+    const { alertOrigin } = await import("../../client/alert-origin.js");
+    const { rule, alerts } = findRule(await visibleRules(scope), name);
+    const firing = alerts.filter(({ state }) => state === "firing");
+    const [alert] = firing.sort((left, right) => right.since.localeCompare(left.since));
+    const own = { ...options, format: onlyMasks(options.format) };
+    await emit({
+      type: "origin",
+      origin: (alert && (await alertOrigin(own, rule, alert, Date.parse(alert.since)))) ?? null,
+    });
   },
 });

@@ -180,6 +180,7 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
     [{ name: "ledger" }, NO_RULE],
     [{ name: "own", since: "2m" }, /backtest/],
   ],
+  "alerts/origin": [[{ name: "ledger" }, NO_RULE]],
   "alerts/save": [[{ rules: ruleOf("ledger", "pods") }, NAME_TAKEN]],
   "alerts/silence": [[{ name: "ledger", minutes: 1 }, NO_RULE]],
   "alerts/delete": [[{ name: "ledger" }, NO_RULE]],

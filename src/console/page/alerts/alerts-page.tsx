@@ -11,6 +11,7 @@ import { Button, Grid, Head, Problem, Verdict } from "../parts.js";
 import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
 import { AlertDialogs } from "./alert-dialogs.js";
+import { AlertOrigin } from "./alert-origin.js";
 import { exploreLink, REPLAYED, RuleDetails, State, thresholdOf } from "./rule-details.js";
 import { valueText } from "./rule-value.js";
 import { endSilence, isSilenced, rules, STATES } from "./rules.js";
@@ -102,6 +103,7 @@ function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): J
         {reason !== null && ` (${reason})`}.{" "}
         {link !== undefined && state !== "unknown" && <a href={link}>See what’s different</a>}
       </p>
+      <AlertOrigin key={worst.name} listed={worst} />
       <p class="muted">
         {count(okCount)} of {counted(all.length, "rule")} OK. {silenced}
       </p>

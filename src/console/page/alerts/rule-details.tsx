@@ -12,6 +12,7 @@ import { Button, Dot } from "../parts.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
 import { useEvents } from "../use-stream.js";
+import { AlertOrigin } from "./alert-origin.js";
 import { BacktestBars } from "./backtest-bars.js";
 import { STATES } from "./rules.js";
 
@@ -64,6 +65,7 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
               </p>
             ),
         )}
+        <AlertOrigin listed={listed} />
         <Replay listed={listed} />
         {labeled.length > 0 && <h2>{counted(labeled.length, "current alert")}</h2>}
         {labeled.map(({ id, since, state, labels, value, silencedUntil }) => (

@@ -16,7 +16,7 @@ const DEADLINE_MS = 5_000;
 /** When many alerts fire at once, their queries must leave room for searches. */
 const MAX_QUERIES = 4;
 /** An estimate, because the size is not known until the query has ended. */
-const EVIDENCE_BYTES = 4_000;
+const EVIDENCE_BYTES = 6_000;
 
 export class EvidenceCache {
   readonly #clock: Clock;
@@ -47,19 +47,15 @@ export class EvidenceCache {
     const { signal } = ended;
     // Alerts take turns with each query, so all get their samples before any gets its finding.
     const runInTime: RunRuleQuery = (request) => this.#slots.run(() => run(request, signal), signal);
-    const collect = async (): Promise<void> => {
-      for await (const more of collectEvidence(
-        rule,
-        event,
-        inFormat(Object.assign(runInTime, { scope: run.scope }), evidenceFormatOf(rule)),
-      ))
-        evidence = { ...evidence, ...more };
-    };
+    const masked = inFormat(Object.assign(runInTime, { scope: run.scope }), evidenceFormatOf(rule));
+    const collected = collectEvidence(rule, event, masked, (more) => {
+      evidence = { ...evidence, ...more };
+    });
     let cancel = (): void => undefined;
     const deadline = new Promise<void>((_, reject) => {
       cancel = this.#clock.setTimer(DEADLINE_MS, () => reject(new Error(`timed out after ${DEADLINE_MS / 1000} s`)));
     });
-    await Promise.race([collect(), deadline]).catch((error: unknown) => {
+    await Promise.race([collected, deadline]).catch((error: unknown) => {
       this.#log.warn({ rule: rule.name, reason: messageOf(error) }, "A notification lacks some details");
     });
     ended.abort();
