@@ -274,6 +274,7 @@ describeInChromium("Explore", ({ visit }) => {
     test("three clicks lead from the first screen to the node, the version and the lines of the deployment", async () => {
       const { page } = tab;
       const { onset, values } = cluster.truth;
+      await page.getByRole("heading", { name: /^Errors began at/ }).waitFor();
       const [, shownOnset] = /^Errors began at ([\d:]+)\.$/.exec(await textOf(page, "h1")) ?? [];
       const apartMs = Math.abs(Date.parse(`${onset?.slice(0, 11)}${shownOnset}Z`) - Date.parse(onset ?? ""));
       expect(Math.min(apartMs, 86_400_000 - apartMs)).toBeLessThan(120_000);
