@@ -22,6 +22,14 @@ const cellsAt = (rows: readonly Row[], column: number): readonly string[] =>
 
 const areNumeric = (cells: readonly string[]): boolean => cells.every((text) => /^ *-?\d/.test(text));
 
+const isNumber = (text: string): boolean => /^ *-?[\d.,]+$/.test(text);
+
+/** Whether cells are numbers or dates like the usual ones. */
+function areAlike(cells: readonly string[], usual: readonly string[]): boolean {
+  const kinds = new Set(usual.map(isNumber));
+  return areNumeric(cells) && cells.every((text) => kinds.has(isNumber(text)));
+}
+
 const hasSpacedCell = (row: Row): boolean => row.some(({ text }) => text.startsWith(" "));
 
 const endWithDelimiter = (rows: readonly Row[], names: number): boolean =>
@@ -47,7 +55,7 @@ function areAligned(rows: readonly Row[], usual: readonly Row[], names: number):
   if (endLikeUsual(rows, usual)) return false;
   const named = Array.from({ length: Math.min(names, rows[0]?.length ?? 0) }, (_, column) => column);
   const numeric = named.filter((column) => cellsAt(usual, column).length > 0 && areNumeric(cellsAt(usual, column)));
-  return numeric.length > 0 && numeric.every((column) => areNumeric(cellsAt(rows, column)));
+  return numeric.length > 0 && numeric.every((column) => areAlike(cellsAt(rows, column), cellsAt(usual, column)));
 }
 
 /** `names` is the number of cells in the header, and `records` are the cells of the records below it. */
@@ -57,7 +65,9 @@ export function widthsOf(names: number, records: readonly Row[]): Widths {
     ({ length }) => length,
   ).sort((left, right) => right.length - left.length);
   const [usual = []] = groups;
-  const isCommon = (rows: readonly Row[]): boolean => rows.length >= Math.min(MIN_ROWS, records.length);
+  // A few lines with less than half of the cells are notes or totals.
+  const isCommon = (rows: readonly Row[]): boolean =>
+    rows.length >= Math.min(MIN_ROWS, records.length) && (rows === usual || (rows[0]?.length ?? 0) * 2 >= names);
   const others = names === 1 ? [] : groups.filter((rows) => isCommon(rows) && areAligned(rows, usual, names));
   const isTrailing = others.length === 1 && others[0] === usual && endWithDelimiter(usual, names);
   const widths = [isTrailing ? names + 1 : names, ...others.map(([row = []]) => row.length)];
