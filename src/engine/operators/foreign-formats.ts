@@ -110,12 +110,17 @@ function sampledFormat({ batch, format, fields, names }: MainParser, other: Form
   };
 }
 
+/** Returns the latest month of a wrapper without a year, such as syslog. */
+const monthOfWrapper = ({ name }: Format): string | undefined =>
+  parseSpec(name).prefixes.flatMap((prefix) => (prefix.kind === "wrapper" ? (prefix.month ?? []) : []))[0];
+
 function strayFormat(main: MainParser, stray: StrayFormat, crashTimes: CrashTimes | undefined): ForeignFormat {
   const { shapes, evidence, upTo } = stray;
   const { kernels, lines, live } = main.batch;
   const byMonth = new Map<string | undefined, OtherFormatReader>();
   const monthAt = (row: number): string | undefined =>
-    crashTimes?.monthAfter(kernels.memory.view.getUint32(lines + row * LINE_BYTES, true));
+    crashTimes?.monthAfter(kernels.memory.view.getUint32(lines + row * LINE_BYTES, true)) ??
+    monthOfWrapper(main.format);
   const readerIn = (month: string | undefined): OtherFormatReader => {
     const reader = strayReader(main, upTo && month ? { ...stray, format: upTo(month) } : stray);
     if (upTo === undefined || crashTimes === undefined || month !== undefined) return reader;

@@ -195,7 +195,7 @@ export const NESTED_VALUES: readonly Scenario[] = [
   },
   {
     name: "a value that does not convert in a select list has a note",
-    files: { "a.csv": 'k,price\na,"1,250.5"\nb,2.5\nc,3.5\n' },
+    files: { "a.csv": "k,price\na,1'250.5\nb,2.5\nc,3.5\n" },
     sql: "SELECT price * 2 AS n FROM '@/*'",
     rows: [{ n: null }, { n: 5 }, { n: 7 }],
     stderr: /1 value.* does not fit/,

@@ -25,6 +25,16 @@ test.each([1, 6000])("a Unix time of pino fills the column time of a text log, a
   expect(await rowsOf("SELECT count(*) = count(time)", path)).toEqual(["true"]);
 });
 
+test.each([1, 6000])("klog keeps its own time in syslog inside a container, after %i lines", async (count) => {
+  const wrap = (message) => `2026-03-02T10:17:31Z stdout F Mar  2 10:17:30 box k3s[7]: ${message}\n`;
+  const usual = wrap('time="2026-03-02T10:16:30Z" level=info msg="ready"');
+  const klog = wrap("W0302 10:17:30.123456       7 main.go:17] no config");
+  const path = write("klog.log", usual.repeat(count) + klog + usual.repeat(16_000 - count));
+  expect(await rowsOf("SELECT CAST(_time AS VARCHAR) LIKE '%10:17:30.123456' WHERE _level = 'warn'", path)).toEqual([
+    "true",
+  ]);
+});
+
 test("a search finds a Serilog template that the sample lacks", async () => {
   const rendered = '{"@t":"2026-03-02T10:00:00Z","@m":"order placed by a customer"}\n';
   const template = '{"@t":"2026-03-02T10:00:00Z","@mt":"User {Name} failed","Name":"ada","@l":"Error"}\n';

@@ -83,6 +83,14 @@ describe("a CSV header names the leading cells", () => {
     expect(await query(lines, COUNTS)).toMatchObject({ rows: ["100|100|10"], unparsed: 0 });
   });
 
+  test("short lines with a number in place of the time stay unparsed", async () => {
+    const rows = linesOf((clock, index) => (isError(index) ? "1,2" : `2026-03-14T${clock}Z,${index},fine`));
+    expect(await query(["time,id,message", ...rows], "SELECT count(time)")).toMatchObject({
+      rows: ["90"],
+      unparsed: 10,
+    });
+  });
+
   test("missing cells are NULL", async () => {
     const lines = [HEADER, ...linesOf((clock, index) => eventOf(clock, index, index % 4 === 0 ? "" : ",None"))];
     expect(await query(lines, COUNTS)).toMatchObject({ rows: ["100|75|10"], unparsed: 0 });
@@ -118,6 +126,11 @@ describe("a line starts a record if it has a time", () => {
     const sql = "SELECT count(*), count(*) FILTER (_level = 'fatal' AND _raw LIKE '%carts%')";
     expect((await query([...usual, ...late, ...usual, ...usual], sql)).rows).toEqual(["18001|1"]);
   });
+});
+
+test("a time inside a sentence does not make the next lines continue it", async () => {
+  const started = Array(3).fill('Started GET "/cart" for ::1 at 2026-03-02 11:15:30 +0100');
+  expect((await query([...started, "Processing by Carts#show as HTML"], "SELECT count(*)")).rows).toEqual(["4"]);
 });
 
 describe("a place that keeps holding level names is the level", () => {
