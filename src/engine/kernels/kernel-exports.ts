@@ -180,7 +180,7 @@ export interface KernelExports {
   keepTrue(condition: number, live: number, rows: number): void;
   invertLive(live: number, ignored: number, rows: number): void;
   selectLive(live: number, rows: number, selection: number): number;
-  widenBounds(column: number, live: number, bounds: number, rows: number): void;
+  widenBounds(column: number, live: number, bounds: number, rows: number): number;
   chooseWide(condition: number, value: number, otherwise: number, out: number, rows: number): void;
   chooseBools(condition: number, value: number, otherwise: number, out: number, rows: number): void;
   hashStrings(text: number, out: number, rows: number): void;

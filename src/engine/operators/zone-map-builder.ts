@@ -7,7 +7,6 @@
 import { type DroppedValues, mergeDropped } from "../../job/dropped-values.js";
 import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { VECTOR } from "../kernels/layout.js";
 import type { TimeSpan } from "../plan-time.js";
 
 const INITIAL_MIN = 2n ** 63n - 1n;
@@ -53,9 +52,8 @@ export class ZoneMapBuilder {
   add(rows: number): void {
     if (!this.#isEnabled) return;
     const { kernels, live } = this.#batch;
-    kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
-    const nulls = kernels.memory.view.getUint32(this.#time.vector + VECTOR.nulls, true);
-    this.hasUndated ||= this.#time.isConstant === true || kernels.call.countNulls(nulls, rows) > 0;
+    const undated = kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
+    this.hasUndated ||= this.#time.isConstant === true || undated > 0;
   }
 
   /** Adds rows that were not read. `boundsOf` returns limits on their values in a column, which need not be tight. */

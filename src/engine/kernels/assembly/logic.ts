@@ -149,22 +149,28 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
   return u32(out - selection) >> 2;
 }
 
-/** Extends {i64 min, i64 max} at `bounds` to cover the non-NULL values of the live rows. */
-export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): void {
+/** Extends {i64 min, i64 max} at `bounds` to cover the non-NULL values of the live rows. Returns the number of their NULLs. */
+export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): u32 {
   let lowest = load<i64>(bounds);
   let highest = load<i64>(bounds, 8);
   const values = column.values;
   const stride = column.stride;
   const nulls = column.nulls;
   const nullStride = column.nullStride;
+  let liveNulls: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
-    if (load<u8>(live + row) <= load<u8>(nulls + row * nullStride)) continue;
+    const isLive = load<u8>(live + row);
+    if (isLive <= load<u8>(nulls + row * nullStride)) {
+      liveNulls += isLive;
+      continue;
+    }
     const value = load<i64>(values + row * stride);
     lowest = min(lowest, value);
     highest = max(highest, value);
   }
   store<i64>(bounds, lowest);
   store<i64>(bounds, highest, 8);
+  return liveNulls;
 }
 
 /** One CASE branch over 8-byte columns: `value` where the condition is true, and `otherwise` elsewhere. */
