@@ -74,13 +74,29 @@ function conversionsOf(compile: () => QueryPlan): number | undefined {
   }
 }
 
+/** Returns the last of the fewest leading columns that change the query. Bisects, because each test compiles the query. */
+function firstThatMatters(
+  columns: readonly Lookup[],
+  changesQuery: (assumed: readonly Lookup[]) => boolean,
+): Lookup | undefined {
+  if (!changesQuery(columns)) return undefined;
+  let [tooFew, enough] = [0, columns.length];
+  while (enough - tooFew > 1) {
+    const middle = (tooFew + enough) >> 1;
+    if (changesQuery(columns.slice(0, middle))) enough = middle;
+    else tooFew = middle;
+  }
+  return columns[enough - 1];
+}
+
 /** Returns the probe of a column that would change the query if it had numbers. */
 export function numberSearch(state: QueryState, compile: (state: QueryState) => QueryPlan): ColumnSearch | undefined {
   const unread = unreadColumns(state);
   if (unread.length === 0) return undefined;
   const ofText = conversionsOf(() => compile(state));
-  const lookup = unread.find((one) => {
-    const results = new Map(state.results).set(probeId(one, "numbers"), { rows: [[NUMBERS]] });
+  const lookup = firstThatMatters(unread, (assumed) => {
+    const results = new Map(state.results);
+    for (const one of assumed) results.set(probeId(one, "numbers"), { rows: [[NUMBERS]] });
     return conversionsOf(() => compile({ ...state, results })) !== ofText;
   });
   if (lookup === undefined) return undefined;
