@@ -57,9 +57,11 @@ export function permitsFile({ sources }: Confinement, input: string): boolean {
 export function permitsSource(limits: Confinement, input: string): boolean {
   const [{ sources }, path] = [limits, pathOf(input)];
   if (sources === "all" || namedLogsOf(path).length === 0) return permitsFile(limits, input);
+  // Rotation can put a number or a date before the extension.
+  const stem = path.replace(/(?<=[^/])[.][^./]*$/, "");
   const hasRotations = (glob: string): boolean =>
-    /(?:^|\/)[*]{1,2}$/.test(glob)
-      ? compileGlob(glob).matches(path)
+    glob.endsWith("*")
+      ? compileGlob(glob).matches(stem)
       : namedLogsOf(glob).some((log) => compileGlob(log).matches(path));
   const isCovered = globsFor(sources, input).some((glob) => ["", "**", path].includes(glob) || hasRotations(glob));
   return isCovered && permitsFile(limits, input);

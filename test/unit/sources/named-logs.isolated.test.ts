@@ -35,6 +35,8 @@ test.each([
   ["web:access.log", "web:access.log", "web:access.log"],
   ["web:access.log", "web:access.log.1", "web:access.log.[1]"],
   ["web:shop/**", "web:shop/app.log", "web:shop/app.log"],
+  ["web:access*", "web:access.log", "web:access.log"],
+  ["web:access.log*", "web:access.log", "web:access.lo[g]"],
   ["web:*.log", "web:access.log", "web:access.lo[g]"],
   ["web:*.log", "web:access.log.1", undefined],
   ["web:access.log", "web:error.log", undefined],
