@@ -186,7 +186,8 @@ function sourceOf(parameters: VerdictParameters, summary: ReportSummary): Source
     hasNodes: fields.has("_node"),
     isError: "status >= 500",
     duration: fields.has("request_time") ? "request_time * 1000" : undefined,
-    labels: LABELS,
+    // The analysis counts the errors of all logs, and not only the failed requests.
+    labels: parameters.analysis?.incidents ? { ...LABELS, errors: { ...LABELS.errors, subject: "Errors" } } : LABELS,
     minBadExcess: Math.max(
       MIN_SERVER_ERRORS,
       MAX_SERVER_ERROR_SHARE *
