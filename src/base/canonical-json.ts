@@ -12,20 +12,23 @@ export const CONTENT_DIGEST = "\0digest";
  * Serializes a value, omitting undefined properties. Throws a TypeError for a bigint, a function or a non-finite
  * number. An object with a {@link CONTENT_DIGEST} is represented by that alone, so that it is cheap to compare.
  */
-export function canonicalJson(value: unknown): string {
+export const canonicalJson = (value: unknown): string => canonicalJsonWith(value, canonicalJson);
+
+/** Like {@link canonicalJson}, with `textOf` for the elements and properties of the value, so that a caller can cache them. */
+export function canonicalJsonWith(value: unknown, textOf: (part: unknown) => string): string {
   if (value === null || typeof value === "boolean" || typeof value === "string") return JSON.stringify(value);
   if (typeof value === "number") {
     if (!Number.isFinite(value)) throw new TypeError(`canonical JSON cannot represent the number ${value}`);
     return JSON.stringify(value);
   }
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map(textOf).join(",")}]`;
   if (typeof value !== "object") throw new TypeError(`canonical JSON cannot represent a ${typeof value}`);
   const fields = value as { readonly [key: string]: unknown };
   if (CONTENT_DIGEST in value) return JSON.stringify({ [CONTENT_DIGEST]: value[CONTENT_DIGEST] });
   let text = "";
   for (const key of Object.keys(fields).sort()) {
     if (fields[key] === undefined) continue;
-    text += `${text === "" ? "" : ","}${JSON.stringify(key)}:${canonicalJson(fields[key])}`;
+    text += `${text === "" ? "" : ","}${JSON.stringify(key)}:${textOf(fields[key])}`;
   }
   return `{${text}}`;
 }

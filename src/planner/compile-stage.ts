@@ -46,12 +46,23 @@ export interface Stage {
 }
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
-export function compileStage(state: QueryState, variants = new QueryVariants(state)): Stage {
-  const numbers = numberSearch(state, (assumed) => compileQueries(assumed, new QueryVariants(assumed)));
+export function compileStage(state: QueryState): Stage {
+  const variants = new QueryVariants(state);
+  let compiled: QueryPlan | undefined;
+  const numbers = numberSearch(state, (assumed) => {
+    if (assumed !== state) return compileQueries(assumed, new QueryVariants(assumed));
+    compiled = compileQueries(state, variants);
+    return compiled;
+  });
   if (numbers !== undefined) return { plan: withInputs(state, variants, numbers.plan), search: numbers };
+  return stageFor(state, compiled === undefined ? new QueryVariants(state) : variants, compiled);
+}
+
+/** `compiled` is the plan of the queries with these variants, if it is known. */
+function stageFor(state: QueryState, variants: QueryVariants, compiled?: QueryPlan): Stage {
   try {
     const { sql, code } = state.request;
-    const rows = compileQueries(state, variants);
+    const rows = compiled ?? compileQueries(state, variants);
     const { misfits } = variants;
     const probe = rows.part === undefined ? nextMisfitProbe(state, rows, misfits) : undefined;
     if (probe !== undefined) return { plan: withInputs(state, variants, probe.plan), search: probe };
@@ -68,7 +79,7 @@ export function compileStage(state: QueryState, variants = new QueryVariants(sta
     const values = emptyColumnSearch(state, error, (from) => fieldsOf(state, variants, from).fields);
     if (values) return { plan: withInputs(state, variants, values.plan), search: values };
     const lenient = variants.without(error);
-    if (lenient !== undefined) return compileStage(state, lenient);
+    if (lenient !== undefined) return stageFor(state, lenient);
     const search = searchFor(state, error);
     if (search === undefined) throw error;
     return { plan: search.plan, search };

@@ -7,10 +7,10 @@
  * Every rewrite preserves SQL's three-valued logic.
  */
 
-import { canonicalJson } from "../../base/canonical-json.js";
 import { compareText } from "../functions/scalar/compare-values.js";
 import type { CallExpression, Expression } from "../plan.js";
 import { isLiteral, isNull, literalOf } from "./literals.js";
+import { nodeText } from "./node-text.js";
 
 export const call = (
   name: string,
@@ -51,7 +51,7 @@ const COMMUTATIVE: ReadonlySet<string> = new Set(["add", "mul"]);
 
 /** Orders constants last, and other operands by their canonical JSON. */
 function compareOperands(left: Expression, right: Expression): number {
-  return Number(isLiteral(left)) - Number(isLiteral(right)) || compareText(canonicalJson(left), canonicalJson(right));
+  return Number(isLiteral(left)) - Number(isLiteral(right)) || compareText(nodeText(left), nodeText(right));
 }
 
 /** Swaps the operands of a comparison, sum or product if they are out of order. */
@@ -86,7 +86,7 @@ export function connected(name: "and" | "or", operands: readonly Expression[]): 
   const distinct = new Map<string, Expression>();
   for (const operand of operands.flatMap((entry) => flattened(name, entry))) {
     if (isBool(operand, !neutral)) return operand;
-    if (!isBool(operand, neutral)) distinct.set(canonicalJson(operand), operand);
+    if (!isBool(operand, neutral)) distinct.set(nodeText(operand), operand);
   }
   const sorted = [...distinct].sort(([left], [right]) => compareText(left, right)).map(([, operand]) => operand);
   return sorted.length === 0 ? literalOf("bool", neutral) : balanced(name, sorted);

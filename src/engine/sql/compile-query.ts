@@ -12,6 +12,7 @@ import type { QueryPlan } from "../plan.js";
 import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";
+import { forgetNodeTexts } from "./node-text.js";
 import { parseStatement } from "./parsing/parse-query.js";
 import type { SyntaxQuery } from "./parsing/syntax.js";
 import { checksAssumptions, MISFIT_PART, NeedsScan } from "./selects/element-types.js";
@@ -37,6 +38,8 @@ function nextPlan(binder: QueryBinder, query: SyntaxQuery, returnsUtc = false): 
   } catch (error) {
     if (error instanceof NeedsScan) return error.plan;
     throw error;
+  } finally {
+    forgetNodeTexts();
   }
 }
 

@@ -1,8 +1,8 @@
 /** Registers an aggregate and returns a reference to it. Equal aggregates are computed once. */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression, TextContent } from "../../plan.js";
+import { nodeText } from "../node-text.js";
 import { holdsList, holdsOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
 
@@ -39,7 +39,7 @@ export function aggregateReference(
     ...(parameters.length === 0 ? {} : { parameters }),
     ...(order === undefined ? {} : { order }),
   };
-  const text = canonicalJson(aggregate);
+  const text = nodeText(aggregate);
   const { aggregates } = binder.context;
   const known = aggregates.findIndex((entry) => canonicalTexts.get(entry) === text);
   if (known < 0) {

@@ -2,13 +2,13 @@
  * Binds the aggregates that depend on row order, such as `max_by(url, took)` and `string_agg(url, ' ' ORDER BY time)`.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { PackedSortKey } from "../../functions/scalar/typed-lists.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
+import { nodeText } from "../node-text.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { holding, holdsOf, orderedValuesOf, sortedBy } from "../text-values.js";
@@ -96,14 +96,14 @@ function listOf(
     distinct &&
     key !== undefined &&
     value !== undefined &&
-    canonicalJson(binder.bind(value, scope)) !== canonicalJson(operandOf(binder, key, scope).expression)
+    nodeText(binder.bind(value, scope)) !== nodeText(operandOf(binder, key, scope).expression)
   ) {
     throw distinctOrderError(binder, node);
   }
   if (distinct)
     return aggregateReference(binder, { definition: definitionOf("list_distinct"), argument, parameters }, filter);
   const sorted = key === undefined ? undefined : operandOf(binder, key, scope);
-  if (sorted?.expression.type === "string" && canonicalJson(sorted.expression) === canonicalJson(argument)) {
+  if (sorted?.expression.type === "string" && nodeText(sorted.expression) === nodeText(argument)) {
     const byValue = [key?.descending === true ? 1 : 0, 1];
     return aggregateReference(binder, { definition: definitionOf("list"), argument, parameters: byValue }, filter);
   }

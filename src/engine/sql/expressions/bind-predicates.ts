@@ -1,6 +1,5 @@
 /** Binds comparisons, IN, LIKE and IS TRUE. */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { columnOfValues } from "../../constant-table.js";
 import { TextComparisonError } from "../../errors/text-comparison-error.js";
 import { literalValue } from "../../functions/literal-value.js";
@@ -14,6 +13,7 @@ import { call, connected, negated } from "../canonical.js";
 import { converted, type Operand, operandFacts, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
+import { nodeText } from "../node-text.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { likeAlternative, rangeOfClass, textAlternative } from "../pattern-hints.js";
 import type { Scope } from "../scope.js";
@@ -286,7 +286,7 @@ function bindList(binder: Binder, node: TextRange, wanted: Operand, all: readonl
   if (subject === undefined) throw binder.failure("syntax", node.start, "IN needs a left operand");
   const values = new Map<string, Expression>();
   for (const candidate of candidates.filter((entry) => isLiteral(entry) && !isNull(entry))) {
-    values.set(canonicalJson(candidate), candidate);
+    values.set(nodeText(candidate), candidate);
   }
   const constants = [...values.values()].sort(compareLiterals);
   const tests = candidates

@@ -3,7 +3,6 @@
  * column.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { NAMED_QUANTILES } from "../../functions/aggregate-catalog.js";
 import { DISPERSIONS } from "../../functions/aggregates/double-sums.js";
 import {
@@ -24,6 +23,7 @@ import {
 import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
+import { nodeText } from "../node-text.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
 import { holdsOf, orderedValuesOf, sortedBy, valuesOf } from "../text-values.js";
@@ -172,8 +172,8 @@ function reference(binder: Binder, node: CallNode, { name, operands }: Target, s
   const takesRuns = definition.takesRuns && isWithinRuns(definition, typed, spec);
   const bound = { type, function: called, operands: typed, takesRuns, ...spec };
   const { windows } = binder.context;
-  const text = canonicalJson(bound);
-  const known = windows.find(({ name: _, ...window }) => canonicalJson(window) === text);
+  const text = nodeText(bound);
+  const known = windows.find(({ name: _, ...window }) => nodeText(window) === text);
   const window = known ?? { name: `${WINDOW_PREFIX}${windows.length}`, ...bound };
   if (known === undefined) windows.push(window);
   return { kind: "field", type, name: window.name };

@@ -3,7 +3,6 @@
  * would be for those logs alone, and a CASE on the log's own type selects the result. A scan keeps only its own branch.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { QueryError } from "../../errors/query-error.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import { countsMalformed } from "../../operators/conditions.js";
@@ -11,6 +10,7 @@ import { convertedValue } from "../../operators/plan-for-format.js";
 import type { Expression, TextContent, ValueType } from "../../plan.js";
 import { call, connected } from "../canonical.js";
 import { isNull, literalOf } from "../literals.js";
+import { nodeText } from "../node-text.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import { partsOf, type SyntaxPart } from "../parsing/syntax-parts.js";
 import type { ColumnVariant, FieldName, Scope } from "../scope.js";
@@ -244,8 +244,7 @@ function withWidenedValues(
   return call("case", "bool", call("is_null", "bool", valuesOf(variant.value)), other, result);
 }
 
-const withoutContents = (expression: Expression): string =>
-  canonicalJson(expression).replace(/"holds":"[a-z-]+",/g, "");
+const withoutContents = (expression: Expression): string => nodeText(expression).replace(/"holds":"[a-z-]+",/g, "");
 
 /**
  * Combines the result of each branch. The `own` results, which needed no conversion, determine the type. Returns undefined if they

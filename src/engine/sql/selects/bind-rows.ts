@@ -3,7 +3,6 @@
  * whatever the kernels can compute of its output. The rest is computed in the finish phase.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { isComputedInKernels } from "../../functions/catalog.js";
 import {
   ascending,
@@ -15,6 +14,7 @@ import {
   type PositionExpression,
   type SortKey,
 } from "../../plan.js";
+import { nodeText } from "../node-text.js";
 import { packKeys } from "./pack-keys.js";
 
 export const POSITION: PositionExpression = { kind: "position", type: "i64" };
@@ -22,7 +22,7 @@ export const POSITION: PositionExpression = { kind: "position", type: "i64" };
 /** Collects the keys of a row query. The first is the position. */
 export class RowKeys {
   readonly keys: Expression[] = [POSITION];
-  readonly #indexes = new Map([[canonicalJson(POSITION), 0]]);
+  readonly #indexes = new Map([[nodeText(POSITION), 0]]);
 
   readonly #convertsInScan: boolean;
 
@@ -50,7 +50,7 @@ export class RowKeys {
   }
 
   #reference(expression: Expression): Expression {
-    const text = canonicalJson(expression);
+    const text = nodeText(expression);
     const index = this.#indexes.get(text) ?? this.keys.push(expression) - 1;
     this.#indexes.set(text, index);
     return { kind: "key", type: expression.type, index };
@@ -96,7 +96,7 @@ const indexOfKey = (expression: Expression): number => (expression.kind === "key
 function withoutRedundantKeys(sortKeys: readonly SortKey[], writtenCount: number): readonly SortKey[] {
   const distinct = new Map<string, SortKey>();
   for (const [index, key] of sortKeys.entries()) {
-    const text = canonicalJson(key.expression);
+    const text = nodeText(key.expression);
     if (key.expression.kind === "literal" || distinct.has(text)) continue;
     distinct.set(text, key);
     if (key.expression.kind === "key" && key.expression.index === 0 && index >= writtenCount - 1) break;

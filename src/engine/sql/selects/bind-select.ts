@@ -1,6 +1,5 @@
 /** Binds a SELECT: finds its keys, aggregates and output, and splits it into the map phase and the finish phase. */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { suggestion } from "../../errors/nearest-name.js";
 import { QueryError } from "../../errors/query-error.js";
 import { compareText } from "../../functions/scalar/compare-values.js";
@@ -18,6 +17,7 @@ import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull } from "../literals.js";
+import { nodeText } from "../node-text.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
 import { passedContentOf, sortedBy } from "../text-values.js";
@@ -103,7 +103,7 @@ function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: R
     const definition = clauses.items[index]?.expression;
     return definition === undefined ? column : { ...column, definition };
   });
-  if (canonicalJson(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
+  if (nodeText(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
   const { plan: planOf, time } = relation;
   const { fields } = binder.context;
   const passed = named.map((column, index): FieldName => {
@@ -335,7 +335,7 @@ function bindKeys(binder: ExpressionBinder, select: SyntaxSelect, items: readonl
       ? plain.map(({ expression }) => expression)
       : select.groupBy.map((node) => bindKey(binder, items, node));
   const implied = (binder.context.impliedKeys ?? []).map((node) => binder.bind(node, GROUP_BY));
-  const keys = new Map([...bound, ...implied].filter((key) => !isLiteral(key)).map((key) => [canonicalJson(key), key]));
+  const keys = new Map([...bound, ...implied].filter((key) => !isLiteral(key)).map((key) => [nodeText(key), key]));
   return keys.size === 0 && bound.length > 0 ? [SAME_FOR_ALL] : [...keys.values()];
 }
 
@@ -407,5 +407,5 @@ function hasAggregate(expression: Expression): boolean {
 }
 
 function compareCanonical(left: Expression | AggregateCall, right: Expression | AggregateCall): number {
-  return compareText(canonicalJson(left), canonicalJson(right));
+  return compareText(nodeText(left), nodeText(right));
 }

@@ -1,10 +1,10 @@
 /** Rewrites bound expressions for the finish phase, which has keys and aggregates but no fields. */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { isPodField, POD_FIELD_PREFIX } from "../../../job/pods.js";
 import { type AggregateCall, type CallExpression, type Expression, isInnerName, withFields } from "../../plan.js";
 import { call, connected, flattened, negated } from "../canonical.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
+import { nodeText } from "../node-text.js";
 import { computedFieldOf } from "../scope.js";
 
 /**
@@ -19,18 +19,18 @@ interface BooleanKey {
 /** Returns whether this is the placeholder for a window function or a subquery. */
 const isPlaceholder = (expression: Expression): boolean => expression.kind === "field" && isInnerName(expression.name);
 
-const FILE_KEY = canonicalJson({ kind: "field", type: "string", name: "_file" });
+const FILE_KEY = nodeText({ kind: "field", type: "string", name: "_file" });
 
 /** Returns a reference to the aggregate that carries a pod field to the finish phase. */
 function valuePerFile({ context: { aggregates } }: ExpressionBinder, argument: Expression): Expression {
   const aggregate: AggregateCall = { function: "max", argument, filter: null };
-  const known = aggregates.findIndex((other) => canonicalJson(other) === canonicalJson(aggregate));
+  const known = aggregates.findIndex((other) => nodeText(other) === nodeText(aggregate));
   return { kind: "aggregate", type: "string", index: known < 0 ? aggregates.push(aggregate) - 1 : known };
 }
 
 /** A file has one pod, so a query that groups by `_file` can use the pod fields. Call this before its aggregates are ordered. */
 export function collectPodFields(binder: ExpressionBinder, keys: readonly Expression[]): void {
-  if (!keys.some((key) => canonicalJson(key) === FILE_KEY)) return;
+  if (!keys.some((key) => nodeText(key) === FILE_KEY)) return;
   for (const { definition } of binder.context.fields.all())
     if (definition) withFields(definition, (field) => (isPodField(field.name) ? valuePerFile(binder, field) : field));
 }
@@ -45,7 +45,7 @@ export class FinishRewriter {
   /** `aggregateIndex` maps each collected aggregate to its index in the map plan. */
   constructor(binder: ExpressionBinder, keys: readonly Expression[], aggregateIndex: readonly number[]) {
     this.#binder = binder;
-    this.#keys = new Map(keys.map((key, index) => [canonicalJson(key), index]));
+    this.#keys = new Map(keys.map((key, index) => [nodeText(key), index]));
     this.#keyFields = new Set(keys.flatMap((key) => (key.kind === "field" ? key.name : [])));
     this.#aggregateIndex = aggregateIndex;
     this.#booleanKeys = keys.flatMap(booleanKeys);
@@ -57,10 +57,10 @@ export class FinishRewriter {
     if (expression.kind === "aggregate") {
       return { ...expression, index: this.#aggregateIndex[expression.index] ?? expression.index };
     }
-    const key = this.#keys.get(canonicalJson(expression));
+    const key = this.#keys.get(nodeText(expression));
     if (key !== undefined) return { kind: "key", type: expression.type, index: key };
     if (expression.kind === "call") {
-      const opposite = this.#keys.get(canonicalJson(negated(expression)));
+      const opposite = this.#keys.get(nodeText(negated(expression)));
       if (opposite !== undefined && expression.type === "bool") {
         return call("not", "bool", { kind: "key", type: "bool", index: opposite });
       }
@@ -107,7 +107,7 @@ export class FinishRewriter {
    */
   #connective(name: "and" | "or", expression: CallExpression, clause: string): Expression | undefined {
     if (!this.#booleanKeys.some((key) => key.function === name)) return undefined;
-    const operands = new Map(flattened(name, expression).map((operand) => [canonicalJson(operand), operand]));
+    const operands = new Map(flattened(name, expression).map((operand) => [nodeText(operand), operand]));
     const parts = this.#booleanKeys.filter(
       (key) => key.function === name && key.operands.every((text) => operands.has(text)),
     );
@@ -124,7 +124,7 @@ function booleanKeys(key: Expression, index: number): readonly BooleanKey[] {
   return [[key, keyReference] as const, [negated(key), call("not", "bool", keyReference)] as const].flatMap(
     ([form, reference]) => {
       if (form.kind !== "call") return [];
-      return [{ function: form.function, operands: flattened(form.function, form).map(canonicalJson), reference }];
+      return [{ function: form.function, operands: flattened(form.function, form).map(nodeText), reference }];
     },
   );
 }

@@ -3,11 +3,11 @@
  * evaluates those operations that depend on the log's own type, or that can drop a value.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { conversionsIn } from "../../operators/dropped-conversions.js";
 import { type AggregateCall, type Expression, isInnerName } from "../../plan.js";
 import { asFilter, connected, flattened, TRUE } from "../canonical.js";
 import { spansRows } from "../expressions/per-log.js";
+import { nodeText } from "../node-text.js";
 import type { SyntaxExpression, SyntaxSelect } from "../parsing/syntax.js";
 import { partsOf, type SyntaxPart } from "../parsing/syntax-parts.js";
 import type { BindingContext, FieldName } from "../scope.js";
@@ -83,7 +83,7 @@ export function conversionChecks(
 ): readonly AggregateCall[] {
   if (keys.length === 0) return [];
   const textsOf = (expression: Expression): readonly string[] =>
-    conversionsIn(expression).map(({ call }) => canonicalJson(call));
+    conversionsIn(expression).map(({ call }) => nodeText(call));
   const inKeys = new Set(keys.flatMap(textsOf));
   const converts = (expression: Expression): boolean => textsOf(expression).some((text) => !inKeys.has(text));
   const conditions = having === null ? [] : flattened("and", having).filter(readsOnlyRow);
@@ -91,8 +91,8 @@ export function conversionChecks(
   if (parts.length === 0) return [];
   const filter = asFilter(connected("and", [TRUE, ...conditions.filter((condition) => !converts(condition))]));
   const checks = parts.map((argument): AggregateCall => ({ function: "count", argument, filter }));
-  const known = new Set(context.aggregates.map((aggregate) => canonicalJson(aggregate)));
-  return [...new Map(checks.map((check) => [canonicalJson(check), check]))].flatMap(([text, check]) =>
+  const known = new Set(context.aggregates.map((aggregate) => nodeText(aggregate)));
+  return [...new Map(checks.map((check) => [nodeText(check), check]))].flatMap(([text, check]) =>
     known.has(text) ? [] : check,
   );
 }

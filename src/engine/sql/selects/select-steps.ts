@@ -3,7 +3,6 @@
  * aggregate. The first stage produces the rows or groups, one stage follows for each distinct window order, and the last produces the output.
  */
 
-import { canonicalJson } from "../../../base/canonical-json.js";
 import { groupsOf } from "../../../base/group-by.js";
 import {
   ascending,
@@ -16,6 +15,7 @@ import {
   type SortKey,
   type WindowCall,
 } from "../../plan.js";
+import { nodeText } from "../node-text.js";
 import type { BoundWindow } from "../scope.js";
 import type { AggregateConversions } from "./aggregate-conversions.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
@@ -94,7 +94,7 @@ const fieldOf = ({ name, type }: RowColumn): OutputColumn => ({ name, expression
 
 /** Groups the windows that have the same partition and order, which are computed together. */
 function sameOrder(windows: readonly BoundWindow[]): readonly (readonly BoundWindow[])[] {
-  return groupsOf(windows, ({ partition, order }) => canonicalJson([partition, order]));
+  return groupsOf(windows, ({ partition, order }) => nodeText([partition, order]));
 }
 
 /** Collects what later stages need from the first: fields, or keys and aggregates. */
@@ -118,7 +118,7 @@ class RequiredColumns {
     if (expression.kind === "call" && (this.#conversions?.areIn(expression) ?? true))
       return { ...expression, arguments: expression.arguments.map(this.take) };
     if (expression.kind === "field" && this.#windows.has(expression.name)) return expression;
-    const text = canonicalJson(expression);
+    const text = nodeText(expression);
     const known = this.#names.get(text) ?? { name: this.#newName(expression), expression };
     this.#names.set(text, known);
     const holds = expression.kind === "field" && expression.holds !== undefined ? { holds: expression.holds } : {};
@@ -146,7 +146,7 @@ function windowHalves(
   if (!hasPosition) columns.push({ name: POSITION.name, expression: position });
   const columnIndex = (expression: Expression): number => {
     const taken = rowKeys.take(rename(expression));
-    const known = columns.findIndex((column) => canonicalJson(column.expression) === canonicalJson(taken));
+    const known = columns.findIndex((column) => nodeText(column.expression) === nodeText(taken));
     if (known >= 0) return known;
     columns.push({ name: `${POSITION.name} ${columns.length}`, expression: taken });
     return columns.length - 1;
@@ -208,13 +208,13 @@ function distinctHalves(
   const keys: Expression[] = [];
   const references = new Map<string, Expression>();
   for (const { expression } of items) {
-    const text = canonicalJson(expression);
+    const text = nodeText(expression);
     if (expression.kind === "literal" || references.has(text)) continue;
     references.set(text, { kind: "key", type: expression.type, index: keys.length });
     keys.push(expression);
   }
   const rewrite = (expression: Expression): Expression => {
-    const reference = references.get(canonicalJson(expression));
+    const reference = references.get(nodeText(expression));
     if (reference !== undefined) return reference;
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
   };

@@ -1,0 +1,19 @@
+/** The canonical JSON of bound nodes. The binder compares each call at every level above it, so their texts are cached. */
+
+import { canonicalJsonWith } from "../../base/canonical-json.js";
+import { getOrCreate } from "../../base/get-or-create.js";
+
+let texts = new WeakMap<object, string>();
+
+const isCall = (node: unknown): node is object =>
+  typeof node === "object" && node !== null && "kind" in node && node.kind === "call";
+
+export function nodeText(node: unknown): string {
+  const serialize = (): string => canonicalJsonWith(node, nodeText);
+  return isCall(node) ? getOrCreate(texts, node, serialize) : serialize();
+}
+
+/** Call it after compiling, so that a cached plan does not retain the texts of its calls. */
+export function forgetNodeTexts(): void {
+  texts = new WeakMap();
+}
