@@ -2,6 +2,7 @@
 
 import { isLetter } from "./ascii";
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
+import { addCandidates, nextCandidate } from "./level-candidates";
 import { isLevelName } from "./message-prefix";
 import { findTime, timeEnd, timeStart } from "./time-layouts";
 
@@ -74,6 +75,7 @@ function byteAt(at: usize, start: usize, end: usize): u32 {
 
 /** Finds the level of each string. `search` is a `LevelSearch`. */
 export function findLevels(text: Vector, search: usize, out: Vector, rows: u32): void {
+  addCandidates(changetype<LevelSearch>(search).names, changetype<LevelSearch>(search).count);
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
     const from = findLevel(spanAddress(span), spanAddress(span) + spanLength(span), changetype<LevelSearch>(search));
@@ -85,9 +87,9 @@ export function findLevels(text: Vector, search: usize, out: Vector, rows: u32):
 /** Returns the start of the level, or 0. */
 function findLevel(start: usize, end: usize, search: LevelSearch): usize {
   let found: usize = 0;
-  let at = start;
   let reach = MAX_SEARCH_BYTES;
-  while (at < end && at - start < 2 * MAX_SEARCH_BYTES) {
+  const limit = min(end, start + (search.mode == MARKED ? 2 * MAX_SEARCH_BYTES : MAX_SEARCH_BYTES));
+  for (let at = nextCandidate(start, start, limit); at < limit; at = nextCandidate(start, at, limit)) {
     const from = at;
     let isUpper = true;
     while (at < end && isWordByte(load<u8>(at))) {
@@ -95,7 +97,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       at++;
     }
     if (at == from) {
-      if (load<u8>(at) == 0x0a && !isLetter(byteAt(at + 1, start, end))) break;
+      if (!isLetter(byteAt(at + 1, start, end))) break;
       at++;
       continue;
     }
@@ -103,7 +105,6 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       if (at - start > 2 * MAX_SEARCH_BYTES || search.mode != MARKED || hasProse(start, start + MAX_SEARCH_BYTES)) break;
       reach = 2 * MAX_SEARCH_BYTES;
     }
-    if (!isLetter(load<u8>(from))) continue;
     // The marks are tested first, because that is faster than comparing names.
     const before = byteAt(from - 1, start, end);
     if (before == 0x5f || byteAt(at, start, end) == 0x5f) continue;
@@ -233,6 +234,7 @@ export function skipHeaders(
   out: Vector,
   rows: u32,
 ): void {
+  addCandidates(changetype<LevelSearch>(search).names, changetype<LevelSearch>(search).count);
   for (let row: u32 = 0; row < rows; row++) {
     // At the address 0, "no level" would look like a level at the start, and the search for a bracket would cross all of memory.
     if (isNull(text, row) != 0) {
