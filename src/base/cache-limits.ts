@@ -99,7 +99,7 @@ export const CACHES = {
   queryPlans: row("query-plans", 512 * KIB, "node", "compiled queries"),
   cacheHints: row("cache-hints", 50_000 * 128, "node", "where the last 50,000 partials are cached"),
   vettedFormats: row("vetted-formats", 1 * MIB, "node", "the formats of restricted nodes that have been checked"),
-  alertEvidence: row("alert-evidence", 16 * MIB, "node", "the sample lines of notifications"),
+  alertEvidence: row("alert-evidence", 8 * MIB, "node", "the sample lines of notifications"),
 
   formatSpecs: row("format-specs", 2 * MIB, "thread", "parsed format strings"),
   formats: row("formats", 4 * MIB, "thread", "formats by their string"),

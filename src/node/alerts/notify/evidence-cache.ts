@@ -16,7 +16,7 @@ const DEADLINE_MS = 5_000;
 /** When many alerts fire at once, their queries must leave room for searches. */
 const MAX_QUERIES = 4;
 /** An estimate, because the size is not known until the query has ended. */
-const EVIDENCE_BYTES = 6_000;
+const EVIDENCE_BYTES = 4_000;
 
 export class EvidenceCache {
   readonly #clock: Clock;
