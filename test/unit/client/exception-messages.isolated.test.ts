@@ -125,8 +125,9 @@ describe("a new-pattern rule", () => {
   test("quotes only the records of the new message", async () => {
     const labels = { pattern, exception: SIGNATURE, exception_message: "order <*> is unknown" };
     const event = { alert: { labels }, tickMs: Date.parse(timeOf(2460)) } as unknown as AlertEvent;
-    const { value } = await collectEvidence(rule, event, run).next();
-    expect(value).toEqual({ samples: Array(5).fill(expect.stringContaining("is unknown")) });
+    const steps: unknown[] = [];
+    await collectEvidence(rule, event, run, (evidence) => steps.push(evidence));
+    expect(steps[0]).toEqual({ samples: Array(5).fill(expect.stringContaining("is unknown")) });
   });
 });
 
