@@ -110,7 +110,7 @@ function sampledFormat({ batch, format, fields, names }: MainParser, other: Form
   };
 }
 
-/** Returns the latest month of a wrapper without a year, such as syslog. */
+/** Returns the reference month that gives the timestamps of a wrapper, such as syslog, their year. */
 const monthOfWrapper = ({ name }: Format): string | undefined =>
   parseSpec(name).prefixes.flatMap((prefix) => (prefix.kind === "wrapper" ? (prefix.month ?? []) : []))[0];
 

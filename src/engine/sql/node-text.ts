@@ -1,4 +1,4 @@
-/** The canonical JSON of bound nodes. The binder compares each call at every level above it, so their texts are cached. */
+/** The canonical JSON of bound nodes. The binder serializes a call again for each enclosing expression, so the text is cached. */
 
 import { canonicalJsonWith } from "../../base/canonical-json.js";
 import { getOrCreate } from "../../base/get-or-create.js";

@@ -64,17 +64,17 @@ function conversionsIn(part: unknown): number {
   return Object.values(part).reduce<number>((sum, inner) => sum + conversionsIn(inner), own);
 }
 
-/** Returns how often a query converts text to a number, or undefined if it has an error. */
-function conversionsOf(compile: () => QueryPlan): number | undefined {
+/** Returns how often a query converts text to a number, or the message of its error. */
+function outcomeOf(compile: () => QueryPlan): number | string {
   try {
     return conversionsIn(compile());
   } catch (error) {
-    if (error instanceof QueryError) return undefined;
+    if (error instanceof QueryError) return error.message;
     throw error;
   }
 }
 
-/** Returns the last of the fewest leading columns that change the query. Bisects, because each test compiles the query. */
+/** Returns the last column of the shortest prefix that changes the query. Bisects, because each test compiles the query. */
 function firstThatMatters(
   columns: readonly Lookup[],
   changesQuery: (assumed: readonly Lookup[]) => boolean,
@@ -93,11 +93,11 @@ function firstThatMatters(
 export function numberSearch(state: QueryState, compile: (state: QueryState) => QueryPlan): ColumnSearch | undefined {
   const unread = unreadColumns(state);
   if (unread.length === 0) return undefined;
-  const ofText = conversionsOf(() => compile(state));
+  const ofText = outcomeOf(() => compile(state));
   const lookup = firstThatMatters(unread, (assumed) => {
     const results = new Map(state.results);
     for (const one of assumed) results.set(probeId(one, "numbers"), { rows: [[NUMBERS]] });
-    return conversionsOf(() => compile({ ...state, results })) !== ofText;
+    return outcomeOf(() => compile({ ...state, results })) !== ofText;
   });
   if (lookup === undefined) return undefined;
   const { name, from } = lookup;

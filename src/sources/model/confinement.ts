@@ -57,11 +57,11 @@ export function permitsFile({ sources }: Confinement, input: string): boolean {
 export function permitsSource(limits: Confinement, input: string): boolean {
   const [{ sources }, path] = [limits, pathOf(input)];
   if (sources === "all" || namedLogsOf(path).length === 0) return permitsFile(limits, input);
-  // Rotation can put a number or a date before the extension.
-  const stem = path.replace(/(?<=[^/])[.][^./]*$/, "");
+  // Rotation can put a number or a date before the extension. Only a wildcard matches the NUL that represents that ending.
+  const anyRotation = `${path.replace(/(?<=[^/])[.][^./]*$/, "")}\0`;
   const hasRotations = (glob: string): boolean =>
     glob.endsWith("*")
-      ? compileGlob(glob).matches(stem)
+      ? compileGlob(glob).matches(anyRotation)
       : namedLogsOf(glob).some((log) => compileGlob(log).matches(path));
   const isCovered = globsFor(sources, input).some((glob) => ["", "**", path].includes(glob) || hasRotations(glob));
   return isCovered && permitsFile(limits, input);

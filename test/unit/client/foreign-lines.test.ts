@@ -26,13 +26,13 @@ test.each([1, 6000])("a Unix time of pino fills the column time of a text log, a
 });
 
 test.each([1, 6000])("klog keeps its own time in syslog inside a container, after %i lines", async (count) => {
-  const wrap = (message) => `2026-03-02T10:17:31Z stdout F Mar  2 10:17:30 box k3s[7]: ${message}\n`;
-  const usual = wrap('time="2026-03-02T10:16:30Z" level=info msg="ready"');
+  const wrap = (message) => `2023-03-02T10:17:31Z stdout F Mar  2 10:17:30 box k3s[7]: ${message}\n`;
+  const usual = wrap('time="2023-03-02T10:16:30Z" level=info msg="ready"');
   const klog = wrap("W0302 10:17:30.123456       7 main.go:17] no config");
   const path = write("klog.log", usual.repeat(count) + klog + usual.repeat(16_000 - count));
-  expect(await rowsOf("SELECT CAST(_time AS VARCHAR) LIKE '%10:17:30.123456' WHERE _level = 'warn'", path)).toEqual([
-    "true",
-  ]);
+  expect(
+    await rowsOf("SELECT CAST(_time AS VARCHAR) LIKE '2023-03-02%10:17:30.123456' WHERE _level = 'warn'", path),
+  ).toEqual(["true"]);
 });
 
 test("a search finds a Serilog template that the sample lacks", async () => {

@@ -91,6 +91,17 @@ describe("a CSV header names the leading cells", () => {
     });
   });
 
+  test.each([
+    ["time,took,message,user,ip,code,detail", "0.5", ",a,b,c,d"],
+    ["time,took,message,detail", "1e-05", ",a"],
+    ["time,took,message,detail", "5ms", ",a"],
+  ])("short rows below %s parse with the value %s", async (header, took, rest) => {
+    const rows = linesOf(
+      (clock, index) => `2026-03-14T${clock}Z,${index % 4 === 0 ? `${took},tick` : `1,done${rest}`}`,
+    );
+    expect(await query([header, ...rows], "SELECT count(time)", "csv")).toMatchObject({ rows: ["100"], unparsed: 0 });
+  });
+
   test("missing cells are NULL", async () => {
     const lines = [HEADER, ...linesOf((clock, index) => eventOf(clock, index, index % 4 === 0 ? "" : ",None"))];
     expect(await query(lines, COUNTS)).toMatchObject({ rows: ["100|75|10"], unparsed: 0 });
@@ -131,6 +142,21 @@ describe("a line starts a record if it has a time", () => {
 test("a time inside a sentence does not make the next lines continue it", async () => {
   const started = Array(3).fill('Started GET "/cart" for ::1 at 2026-03-02 11:15:30 +0100');
   expect((await query([...started, "Processing by Carts#show as HTML"], "SELECT count(*)")).rows).toEqual(["4"]);
+});
+
+test("a time after a level and a preposition starts a record", async () => {
+  const lines = linesOf(
+    (clock, index) => `ERROR at 2026-03-14 ${clock} job ran${isError(index) ? "\nSELECT a\nFROM b" : ""}`,
+  );
+  expect((await query(lines, "SELECT count(*)")).rows).toEqual(["100"]);
+});
+
+test("a query can use one unnamed column as a number and another as text", async () => {
+  const lines = linesOf(
+    (clock, index) =>
+      `[02/Mar/2026:${clock} +0000] | a${index % 10}.example | 192.0.2.7 | "GET /a HTTP/2.0" | 502 | 80 | "curl/8.5.0" | 7`,
+  );
+  expect((await query(lines, "SELECT sum(field8) = 700, upper(max(field2))")).rows).toEqual(["true|A9.EXAMPLE"]);
 });
 
 describe("a place that keeps holding level names is the level", () => {

@@ -47,6 +47,11 @@ test.each([
   expect(permitsSource(limits, confined) ? confined : undefined).toBe(read);
 });
 
+test("A permitted directory does not cover the rotated files of a log with its name", () => {
+  confine({ command: "mcp", files: [], sources: ["web:shop/**", "web:*.log"] });
+  expect(confinedInput("web:shop.log")).toBe("web:shop.lo[g]");
+});
+
 test("Confinement narrows every source that a query names", async () => {
   confine({ command: "mcp", files: [], sources: ["web:*.log"] });
   expect(await confinedQueries(["SELECT 'web:a.log' FROM records('web:a.log') JOIN 'web:b.log' USING (id)"])).toEqual([

@@ -15,6 +15,8 @@ export interface Widths {
 
 /** A single row of another width is more likely damaged. */
 const MIN_ROWS = 2;
+/** Below this share, rows with fewer than half as many cells as the header are notes or totals. */
+const MAX_SHARE_OF_NOTES = 0.1;
 const EXAMINED_ROWS = 200;
 
 const cellsAt = (rows: readonly Row[], column: number): readonly string[] =>
@@ -22,12 +24,12 @@ const cellsAt = (rows: readonly Row[], column: number): readonly string[] =>
 
 const areNumeric = (cells: readonly string[]): boolean => cells.every((text) => /^ *-?\d/.test(text));
 
-const isNumber = (text: string): boolean => /^ *-?[\d.,]+$/.test(text);
+const isDateOrTime = (text: string): boolean => /^ *\d+(?:[-/:]|[.]\d+[.])\w/.test(text);
 
-/** Whether cells are numbers or dates like the usual ones. */
+/** Whether the cells have the same kind, number or date, as those of the usual rows. */
 function areAlike(cells: readonly string[], usual: readonly string[]): boolean {
-  const kinds = new Set(usual.map(isNumber));
-  return areNumeric(cells) && cells.every((text) => kinds.has(isNumber(text)));
+  const kinds = new Set(usual.map(isDateOrTime));
+  return areNumeric(cells) && cells.every((text) => kinds.has(isDateOrTime(text)));
 }
 
 const hasSpacedCell = (row: Row): boolean => row.some(({ text }) => text.startsWith(" "));
@@ -65,9 +67,10 @@ export function widthsOf(names: number, records: readonly Row[]): Widths {
     ({ length }) => length,
   ).sort((left, right) => right.length - left.length);
   const [usual = []] = groups;
-  // A few lines with less than half of the cells are notes or totals.
+  const areNotes = (rows: readonly Row[]): boolean =>
+    (rows[0]?.length ?? 0) * 2 < names && rows.length < records.length * MAX_SHARE_OF_NOTES;
   const isCommon = (rows: readonly Row[]): boolean =>
-    rows.length >= Math.min(MIN_ROWS, records.length) && (rows === usual || (rows[0]?.length ?? 0) * 2 >= names);
+    rows.length >= Math.min(MIN_ROWS, records.length) && !areNotes(rows);
   const others = names === 1 ? [] : groups.filter((rows) => isCommon(rows) && areAligned(rows, usual, names));
   const isTrailing = others.length === 1 && others[0] === usual && endWithDelimiter(usual, names);
   const widths = [isTrailing ? names + 1 : names, ...others.map(([row = []]) => row.length)];

@@ -4,6 +4,7 @@ import { DAY_MS } from "../../../base/time-units.js";
 import { parseTime } from "../../time/time-layouts.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
+import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, partsOf, spread } from "../lines/sample-lines.js";
@@ -62,8 +63,14 @@ function latestMonth(format: Format, sample: FormatSample): number | undefined {
   const last = monthsOf(lastMs) - (lastMs > sample.referenceMs + DAY_MS ? 12 : 0);
   const span = (((last - monthsOf(firstMs)) % 12) + 12) % 12;
   const isRecent = monthsOf(sample.referenceMs + DAY_MS) - Math.min(last, monthsOf(firstMs)) < 24;
-  return span < MAX_SPAN_MONTHS && isRecent ? last - span + 11 : undefined;
+  return span < MAX_SPAN_MONTHS && (isRecent || isInContainer(format)) ? last - span + 11 : undefined;
 }
+
+/** A container runtime dates every line, so the year is certain however old the log is. */
+const isInContainer = ({ name }: Format): boolean =>
+  parseSpec(name).prefixes.some(
+    (prefix) => prefix.kind === "wrapper" && CONTAINER_WRAPPERS.some((wrapper) => wrapper.name === prefix.name),
+  );
 
 /** Returns how far the timestamps without a year are ahead of those with one, or undefined if there is no evidence. */
 export const yearLeadMs = (text: string, sample: FormatSample): number | undefined =>

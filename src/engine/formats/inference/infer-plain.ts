@@ -81,7 +81,7 @@ export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(s
 /** Matches only lines that start a record by `RULES.clock`. */
 const HEADER_CLOCK = /^(?!\s)(?:(?! [<>] |= )[^']){0,100}\d:\d\d:\d\d/;
 /** A time in a sentence, as in `Started GET "/" for ::1 at 2026-03-02 10:15:30`, does not mark the start of a record. */
-const AFTER_PREPOSITION = /^(?:(?!\d:\d\d:\d\d).)* (?:at|on) \S+ \d\d?:\d\d:\d\d/;
+const AFTER_PREPOSITION = /^\S*[a-z] (?:(?!\d:\d\d:\d\d).)* (?:at|on) \S+ \d\d?:\d\d:\d\d/;
 const QUOTED_CLOCK = /^(?!\s).*(?:'| [<>] |= )[^']*\d:\d\d/;
 
 /** Whether all headers have a time of day, apart from a few lines that only quote one. */

@@ -1,4 +1,4 @@
-/** Skips the words that cannot be a level, 16 bytes at a time. Most words of a message are not. */
+/** Skips the words that cannot be a level, 16 bytes at a time. Most words in a message are not levels. */
 
 import { isLetter } from "./ascii";
 import { isWordByte, spanAddress } from "./vector";
@@ -28,15 +28,15 @@ function isCandidate(at: usize): bool {
   return ((u32(load<u8>(PREFIXES + (hash >> 3))) >> (hash & 7)) & 1) != 0;
 }
 
-/** Returns a bit for each of the bytes that is among the `count` values from `first`. */
+/** Returns a bitmask of the bytes in the range [first, first + count). */
 @inline
 function maskWithin(bytes: v128, first: i8, count: i8): u32 {
   return u32(i8x16.bitmask(i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count))));
 }
 
 /**
- * Returns the first line break, lone capital letter or word that may start like a name, from `at` on in the text that begins at
- * `start`. The result is at least `limit` if there is none before it.
+ * Returns the first line break, lone capital letter or word that may be a name, at or after `at`. `start` is the start of the
+ * text. The result is at least `limit` if there is none before it.
  */
 export function nextCandidate(start: usize, at: usize, limit: usize): usize {
   for (; at < limit; at += 16) {

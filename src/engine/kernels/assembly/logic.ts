@@ -149,7 +149,7 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
   return u32(out - selection) >> 2;
 }
 
-/** Extends {i64 min, i64 max} at `bounds` to cover the non-NULL values of the live rows. Returns the number of their NULLs. */
+/** Extends {i64 min, i64 max} at `bounds` to cover the non-NULL values of the live rows. Returns the number of live rows that are NULL. */
 export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): u32 {
   let lowest = load<i64>(bounds);
   let highest = load<i64>(bounds, 8);
