@@ -1,8 +1,8 @@
 /**
- * Runs all features on six nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
+ * Runs all features on real nodes, through an upgrade, faults and a rollback. A ledger of the written lines judges every answer.
  * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
  *
- *     npm run tool -- soak --minutes 90 --seed 1
+ *     npm run tool -- soak --minutes 90 --seed 1 --nodes 3 --lines 40
  *     npm run tool -- soak --minutes 20 --overload current
  */
 
@@ -22,7 +22,7 @@ import { lastingRunMs } from "./soak/lasting-overload.js";
 import { lastingReportOf, lastingTargetsOf } from "./soak/lasting-report.js";
 import { openNetwork } from "./soak/network.js";
 import type { Outcome, Totals } from "./soak/outcome.js";
-import { FULL_RUN_MINUTES, type Plan, planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
+import { DEFAULT_SCALE, FULL_RUN_MINUTES, MIN_NODES, type Plan, planOf } from "./soak/plan.js";
 import { Recorder } from "./soak/recorder.js";
 import { reportOf } from "./soak/report.js";
 import { downloadNativeFiles, runOverloadedSoak, runSoak, type Soak } from "./soak/run-soak.js";
@@ -33,13 +33,16 @@ const HELP = `Usage: npm run tool -- soak [options]
 
   --minutes N      how long to run between the upgrade and the rollback, without the overloads (default 90)
   --seed S         seed for the faults, requests and incidents (default 1)
-  --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${SEARCHES_PER_MINUTE})
+  --nodes N        full nodes, from ${MIN_NODES} to ${NODE_NAMES.length}, in addition to a restricted one (default ${DEFAULT_SCALE.nodes})
+  --lines N        application lines per second on each full node (default ${DEFAULT_SCALE.linesPerSecond})
+  --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${DEFAULT_SCALE.searchesPerMinute})
   --released DIR   a built checkout of the previous release (default: $LOGMR_PREVIOUS_RELEASE)
   --overload WHICH instead of an upgrade and faults, give the nodes half of the CPU time that they need for --minutes;
                    they run the current or the previous release
 
 The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
-The report is updated every minute, except with --overload.
+The report is updated every minute, except with --overload. It shows how busy the cores were in the first ten minutes.
+If that exceeds 60%, lower --nodes or --lines.
 `;
 
 /** Runs this program again in namespaces, and exits. If they are unavailable, returns a plan for loopback. */
@@ -83,18 +86,22 @@ await run("soak", async () => {
   const flags = readFlags(HELP, {
     minutes: { type: "string", default: "90" },
     seed: { type: "string", default: "1" },
-    rate: { type: "string", default: `${SEARCHES_PER_MINUTE}` },
+    nodes: { type: "string", default: `${DEFAULT_SCALE.nodes}` },
+    lines: { type: "string", default: `${DEFAULT_SCALE.linesPerSecond}` },
+    rate: { type: "string", default: `${DEFAULT_SCALE.searchesPerMinute}` },
     released: { type: "string", default: process.env.LOGMR_PREVIOUS_RELEASE ?? "" },
     overload: { type: "string" },
   });
   const { overload } = flags;
   if (overload !== undefined && overload !== "current" && overload !== "previous")
     refuse("--overload must be current or previous.");
-  const drawn = planOf(
-    wholeNumber("--minutes", flags.minutes, 1),
-    wholeNumber("--seed", flags.seed, 0),
-    wholeNumber("--rate", flags.rate, 11),
-  );
+  const scale = {
+    nodes: wholeNumber("--nodes", flags.nodes, MIN_NODES),
+    linesPerSecond: wholeNumber("--lines", flags.lines, 10),
+    searchesPerMinute: wholeNumber("--rate", flags.rate, 11),
+  };
+  if (scale.nodes > NODE_NAMES.length) refuse(`--nodes ${scale.nodes}: must be at most ${NODE_NAMES.length}`);
+  const drawn = planOf(wholeNumber("--minutes", flags.minutes, 1), wholeNumber("--seed", flags.seed, 0), scale);
   const wanted =
     overload === undefined ? drawn : { ...drawn, faults: [], durationMs: lastingRunMs(drawn.minutes * MINUTE_MS) };
   const noCgroups = overload === undefined ? undefined : whyNoCgroups();
@@ -109,9 +116,9 @@ await run("soak", async () => {
   const directory = insideDirectory() ?? temporaryDirectory("soak");
   const isInside = insideDirectory() !== undefined;
   const plan = withoutUnavailableStarvation(isInside ? wanted : await enterOrFallBack(wanted, directory));
-  const nodes = NODE_NAMES.length + 1;
+  const nodes = plan.nodes.length + 1;
   const host = await (isInside ? openNetwork(join(directory, "network"), nodes) : openLoopback(nodes));
-  const recorder = new Recorder(directory, plan.retentionMs, console.error);
+  const recorder = new Recorder(directory, plan, console.error);
   recorder.event(`writing the evidence to ${directory}`);
   const controller = new AbortController();
   const interrupt = (): void => controller.abort(new ScriptError("interrupted"));

@@ -128,7 +128,7 @@ test.each<[string, number, Partial<Checkup["problems"][number]>[], string[]]>([
   ["overlooks the noise", 300, [], ["wrong diagnosis"]],
   ["reports that other logs are evicted", 300, [{ text: "pods" }], ["wrong diagnosis"]],
 ])("Doctor is judged correctly if it %s", (_, second, reported, kinds) => {
-  const doctor = new DoctorLedger();
+  const doctor = new DoctorLedger(planOf(3, 1).nodes);
   doctor.faults.push(
     { target: "bert", fromMs: at(0), toMs: at(60) },
     { target: "bucket", fromMs: at(100), toMs: at(160) },
@@ -145,10 +145,20 @@ test.each<[Checkup["problems"][number]["code"], number, string[]]>([
   ["node-down", 10, ["wrong diagnosis"]],
   ["queries-refused", 200, ["overload"]],
 ])("With a surge in the first minute, %s at second %i has the findings %j", (code, second, kinds) => {
-  const doctor = new DoctorLedger();
+  const doctor = new DoctorLedger(planOf(3, 1).nodes);
   const problems = [{ code, node: "bert", source: null, text: "" }];
   doctor.checkups.push({ fromMs: at(second), toMs: at(second + 1), problems });
   expect(kindsOf(doctor.judge([], [{ fromMs: at(0), toMs: at(60) }]))).toEqual(kinds);
+});
+
+test("In a smaller cluster, doctor must report a bucket outage only for the nodes that exist", () => {
+  const doctor = new DoctorLedger(["anna", "bert", "cleo"]);
+  doctor.faults.push({ target: "bucket", fromMs: at(0), toMs: at(60) });
+  const problems = ["anna", "bert"].map((node) => ({ code: "upload-failing" as const, node, source: null, text: "" }));
+  doctor.checkups.push({ fromMs: at(40), toMs: at(41), problems });
+  expect(doctor.judge(doctor.faults).map(({ text }) => text)).toEqual([
+    "doctor does not report that cleo cannot upload",
+  ]);
 });
 
 test("The index of lines finds those that arrive out of order, and drops only the old ones", () => {
@@ -198,7 +208,7 @@ test.each([
     mkdirSync(join(directory, name));
     writeFileSync(join(directory, name, "store"), content);
   }
-  const recorder = new Recorder(directory, 1, () => undefined);
+  const recorder = new Recorder(directory, planOf(3, 1), () => undefined);
   new Canaries({ "a secret": "canary" }).search(join(directory, "restricted"), [join(directory, "full")], recorder);
   removeDirectory(directory);
   expect([kindsOf(recorder.findings), recorder.checks.size]).toEqual([kinds, checks]);

@@ -5,8 +5,9 @@ import { DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { CHECKS, VIOLATION_KINDS } from "../check/soak/model.js";
 import type { Outcome } from "../check/soak/outcome.js";
 import type { Phase } from "../check/soak/overload-phases.js";
-import { planOf, STEADY_NODE } from "../check/soak/plan.js";
+import { DEFAULT_SCALE, MIN_NODES, type Plan, planOf, STEADY_NODE, zoneOf } from "../check/soak/plan.js";
 import type { Attempt } from "../check/soak/recorder.js";
+import { scaleFigures } from "../check/soak/report.js";
 import type { Sample } from "../check/soak/sampler.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
 import { targetsOf } from "../check/soak/targets.js";
@@ -73,7 +74,7 @@ function overloadWith(outcomes: readonly SearchOutcome[], given: Partial<Phase>,
 
 const outcomeOf = (given: Partial<Outcome>): Outcome => ({
   ...{ plan: planOf(90, 1), startMs: 0, lines: 1, rotations: 1, checks, attempts: GOOD, findings: [] },
-  ...{ tail: new TailLedger(), alerts: new AlertLedger(), doctor: new DoctorLedger() },
+  ...{ tail: new TailLedger(), alerts: new AlertLedger(), doctor: new DoctorLedger([]) },
   ...{ samples: [sampleAt(45), sampleAt(75)], overloads: [], overloadPeriods: [] },
   ...given,
 });
@@ -201,3 +202,43 @@ test.each([3, 17, 90])(
     }
   },
 );
+
+const SMALL = { nodes: MIN_NODES, linesPerSecond: 40, searchesPerMinute: 38 };
+
+test.each([3, 20, 90])("A plan of %i minutes for a small cluster keeps every fault, on its own nodes", (minutes) => {
+  for (let seed = 0; seed < 20; seed += 1) {
+    const [small, large] = [planOf(minutes, seed, SMALL), planOf(minutes, seed, DEFAULT_SCALE)];
+    const timesOf = ({ faults }: Plan) => faults.map(({ kind, afterMs, durationMs }) => [kind, afterMs, durationMs]);
+    expect(timesOf(small)).toEqual(timesOf(large));
+    const affected = small.faults.flatMap(({ source, target, starved }) => [source, target, starved]);
+    expect(["bert", "cleo", "bucket", undefined]).toEqual(expect.arrayContaining(affected));
+    for (const block of small.faults.filter(({ kind }) => kind === "block"))
+      expect(block.source).not.toBe(block.target);
+  }
+});
+
+test("The full nodes of the smallest cluster have two offsets from UTC, and neither is zero", () => {
+  const noon = new Date("2026-01-15T12:00:00Z");
+  const clocks = planOf(3, 1, SMALL).nodes.map((_, index) =>
+    noon.toLocaleTimeString("en-GB", { timeZone: zoneOf(index) }),
+  );
+  expect(clocks).toEqual(["17:30:00", "07:00:00", "17:30:00"]);
+});
+
+test("The report states the load, and how busy the cores were in the first ten minutes without the overloads", () => {
+  const busySeconds = { 0: 0, 4: 264, 6: 504, 10: 768, 20: 1_968 };
+  const samples = Object.entries(busySeconds).map(([minute, busy]) => ({
+    ...sampleAt(Number(minute)),
+    machine: { busy, stolen: 0, cores: 2 },
+  }));
+  const overloadPeriods = [{ fromMs: 4.5 * MINUTE_MS, toMs: 5.5 * MINUTE_MS }];
+  const valuesOf = (given: Partial<Outcome>) => scaleFigures(outcomeOf(given)).map(([, value]) => value);
+  expect(valuesOf({ plan: planOf(20, 1, SMALL), samples, overloadPeriods })).toEqual([
+    "3, 1",
+    "Asia/Kolkata, America/New_York",
+    "40",
+    "38",
+    "55.0% of 2 cores",
+  ]);
+  expect(valuesOf({ samples: [] }).at(-1)).toBe("not sampled");
+});

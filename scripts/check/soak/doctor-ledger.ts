@@ -1,7 +1,6 @@
 /** Checks that `logmr doctor` reports each injected fault, and no problem that has no cause. */
 
 import type { Problem, ProblemCode } from "../../../src/client/doctor/diagnosis.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { CHAOS_USER } from "../chaos/credentials.js";
 import type { Outage, Period } from "./ledger.js";
 import { type Finding, isNoise, type Line, NOISE } from "./model.js";
@@ -39,7 +38,13 @@ export class DoctorLedger {
   readonly blocks: (Outage & { readonly source: string })[] = [];
   /** By node: the incompressible bytes of its noise, and when they exceeded the quota. */
   readonly #noise = new Map<string, { bytes: number; exceededMs?: number }>();
+  readonly #nodes: readonly string[];
   #firstNoiseMs = Number.POSITIVE_INFINITY;
+
+  /** `nodes` are the names of the full nodes. */
+  constructor(nodes: readonly string[]) {
+    this.#nodes = nodes;
+  }
 
   written(line: Line): void {
     if (!isNoise(line)) return;
@@ -82,7 +87,7 @@ export class DoctorLedger {
       !problems.some(({ node, code }) => node === name && codes.includes(code));
     const isDown = (name: string, forMs: number): boolean =>
       this.faults.some((fault) => fault.target === name && fault.fromMs + forMs <= fromMs && toMs <= fault.toMs);
-    return NODE_NAMES.flatMap((node) => {
+    return this.#nodes.flatMap((node) => {
       if (isDown(node, 0)) return lacks(node, ...ABSENCE) ? `that ${node} is down` : [];
       // These problems explain why a node has not reported its keepers.
       if (disturbed.has(node) || !lacks(node, ...ABSENCE, "keeper-stalled", "node-busy")) return [];

@@ -1,4 +1,4 @@
-/** Five full nodes and a restricted one, which keep their logs in a bucket. */
+/** The full nodes and a restricted one, which keep their logs in a bucket. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +7,12 @@ import { runClient } from "../../../test/support/node-process.js";
 import { eventually } from "../../../test/support/polling.js";
 import { BUCKET } from "../../../test/support/servers/seaweed.js";
 import { ScriptError } from "../../command-line.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { ChaosNode } from "../chaos/chaos-node.js";
 import type { ArenaCredentials } from "../chaos/credentials.js";
 import type { Host } from "../chaos/host.js";
 import { METRICS_FILE } from "./log-metric.js";
 import { NOISE, RESTRICTED, SOURCES } from "./model.js";
-import { type Plan, STEADY_NODE } from "./plan.js";
+import { type Plan, STEADY_NODE, zoneOf } from "./plan.js";
 import { ThreadProbe } from "./thread-probe.js";
 import { logsOf } from "./traffic.js";
 import { scrape } from "./usage.js";
@@ -43,7 +42,7 @@ export class Fleet {
   readonly #directory: string;
   readonly #credentials: ArenaCredentials;
 
-  constructor(directory: string, host: Host, credentials: ArenaCredentials, { retentionMs, cacheBytes }: Plan) {
+  constructor(directory: string, host: Host, credentials: ArenaCredentials, { nodes, retentionMs, cacheBytes }: Plan) {
     this.#directory = directory;
     this.#credentials = credentials;
     const age = `${retentionMs / 1000}s`;
@@ -52,9 +51,9 @@ export class Fleet {
     this.threadProbe = new ThreadProbe(join(directory, "threads"));
     writeFileSync(join(directory, "metrics.yaml"), METRICS_FILE);
     mkdirSync(join(directory, "nodes"));
-    this.nodes = NODE_NAMES.map((name, index) => {
+    this.nodes = nodes.map((name, index) => {
       const flags = [
-        ...[1, 2].flatMap((step) => ["--join", host.addressesOf((index + step) % NODE_NAMES.length).listen]),
+        ...[1, 2].flatMap((step) => ["--join", host.addressesOf((index + step) % nodes.length).listen]),
         ...SOURCES.flatMap((source) => ["--logs", `${source}=${join(logsOf(directory, name), source)}`]),
         ...SOURCES.flatMap((source) => ["--keep", `${source}=${age}`]),
         ...["--keep", `${NOISE.input}=${age}:${NOISE.quotaBytes}`, "--metrics", join(directory, "metrics.yaml")],
@@ -64,7 +63,7 @@ export class Fleet {
       ];
       return this.#newNode(index, name, flags);
     });
-    this.restricted = this.#newNode(NODE_NAMES.length, RESTRICTED.name, [
+    this.restricted = this.#newNode(nodes.length, RESTRICTED.name, [
       ...RESTRICTED.sources.flatMap((source) => [
         ...["--logs", `${source}=${join(logsOf(directory, RESTRICTED.name), source)}`],
         ...["--keep", `${source}=${age}`],
@@ -77,8 +76,8 @@ export class Fleet {
   #newNode(index: number, name: string, flags: readonly string[]): ChaosNode {
     const dataDir = join(this.#directory, "nodes", name);
     const addresses = this.host.addressesOf(index);
-    const probe = name === STEADY_NODE ? ["env", `NODE_OPTIONS=${this.threadProbe.variables.NODE_OPTIONS}`] : [];
-    const command = [...this.host.commandOf(index), ...probe];
+    const probe = name === STEADY_NODE ? [`NODE_OPTIONS=${this.threadProbe.variables.NODE_OPTIONS}`] : [];
+    const command = [...this.host.commandOf(index), "env", `TZ=${zoneOf(index)}`, ...probe];
     return new ChaosNode({ index, name, dataDir, logPath: `${dataDir}.log`, addresses, command, flags });
   }
 

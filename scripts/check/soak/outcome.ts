@@ -1,5 +1,6 @@
 /** What a soak has recorded, and the parts of it that the report looks at. */
 
+import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { type DiskUsage, totalOf } from "./disk-usage.js";
 import { overlaps } from "./ledger.js";
 import type { Stage } from "./model.js";
@@ -69,6 +70,15 @@ export function rateOf(intervals: readonly Interval[], totalAt: (sample: Sample)
   const growthOf = (valueAt: typeof totalAt): number =>
     intervals.reduce((sum, [before, after]) => sum + valueAt(after) - valueAt(before), 0);
   return growthOf(totalAt) / (growthOf(({ atMs }) => atMs) / 1000);
+}
+
+/** The start of the full load shows whether it fits the machine. */
+export const FIRST_MINUTES = 10;
+
+/** Returns how busy all cores were in the {@link FIRST_MINUTES} outside overloads, from 0 to 1. It is NaN before the second sample. */
+export function firstBusyShareOf(outcome: Outcome): number {
+  const first = calmIntervals(outcome).filter(([, { atMs }]) => atMs - outcome.startMs <= FIRST_MINUTES * MINUTE_MS);
+  return rateOf(first, ({ machine }) => machine.busy / machine.cores);
 }
 
 /** Returns the steady node's data directory without the audit log. */

@@ -3,7 +3,6 @@
 import { join } from "node:path";
 import { Cgroup } from "../../../test/support/cgroups.js";
 import { startConsole } from "../../../test/support/console-process.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { ruleDelayMs, type Search } from "./console-search.js";
 import { traceOf } from "./model.js";
 import { capacityOf, LOAD, openLoop, type Phase, phaseText, type Searcher, STARVED_CORES } from "./overload-phases.js";
@@ -75,9 +74,9 @@ export class Overloads implements Searcher {
 
   /** Searches for the newest line of a node. The consoles and the nodes take turns. */
   async search(): Promise<Search> {
-    const { traffic, client, recorder } = this.#parts;
+    const { plan, traffic, client, recorder } = this.#parts;
     const url = this.#consoles[this.#turn % this.#consoles.length] ?? "";
-    const node = NODE_NAMES[Math.floor(this.#turn / this.#consoles.length) % NODE_NAMES.length] ?? "";
+    const node = plan.nodes[Math.floor(this.#turn / this.#consoles.length) % plan.nodes.length] ?? "";
     this.#turn += 1;
     const [line, atMs] = [traffic.newestLineOf(node), Date.now()];
     const search = await client.call("searchConsole", url, { id: traceOf(line), node, since: "5m" });

@@ -8,8 +8,26 @@ import { SOURCES, type Source } from "./model.js";
 /** After its upgrade, this node has no fault, so that its resource usage can be compared over time. */
 export const STEADY_NODE = NODE_NAMES[0];
 
-/** 90 minutes then have over 3,000 searches outside bucket outages. */
-export const SEARCHES_PER_MINUTE = 41;
+/** The size of the cluster and of its load, which must fit the machine. */
+export interface Scale {
+  /** The number of full nodes. */
+  readonly nodes: number;
+  /** Per full node, without nginx's and the noise. */
+  readonly linesPerSecond: number;
+  readonly searchesPerMinute: number;
+}
+
+/** At this rate, 90 minutes have over 3,000 searches outside bucket outages. */
+export const DEFAULT_SCALE: Scale = { nodes: NODE_NAMES.length, linesPerSecond: 80, searchesPerMinute: 41 };
+
+/** A blocked port is between two nodes, neither of which is {@link STEADY_NODE}. */
+export const MIN_NODES = 3;
+
+/** One zone is ahead of UTC by a fraction of an hour, and the other is behind it and has daylight saving time. */
+export const ZONES = ["Asia/Kolkata", "America/New_York"] as const;
+
+/** Returns the zone of the machine on which the node with this index runs. */
+export const zoneOf = (index: number): string => (index % 2 === 0 ? ZONES[0] : ZONES[1]);
 
 /** A shorter run has too few searches, and its nodes are still warming up. Only its correctness is judged. */
 export const FULL_RUN_MINUTES = 90;
@@ -24,20 +42,19 @@ export interface Load {
   readonly ruleSources: readonly Source[];
 }
 
-export const FULL_LOAD: Load = {
-  linesPerSecond: 80,
+const fullLoadOf = ({ linesPerSecond }: Scale): Load => ({
+  linesPerSecond,
   writeEveryMs: 20,
   thinning: { query: 1, webRequest: 1 },
   ruleSources: SOURCES,
-};
+});
 
-/** Applies while any node runs the previous release. */
-export const LIGHT_LOAD: Load = {
-  linesPerSecond: 40,
+const lightLoadOf = ({ linesPerSecond }: Scale): Load => ({
+  linesPerSecond: linesPerSecond / 2,
   writeEveryMs: 700,
   thinning: { query: 3, webRequest: 3 },
   ruleSources: ["web"],
-};
+});
 
 const FAULT_KINDS = ["kill", "freeze", "bucket"] as const;
 
@@ -71,6 +88,11 @@ export type Disturbance = PlannedFault | PlannedBlock | PlannedOverload;
 
 export interface Plan {
   readonly seed: number;
+  /** The names of the full nodes. */
+  readonly nodes: readonly string[];
+  readonly fullLoad: Load;
+  /** Applies while any node runs the previous release. */
+  readonly lightLoad: Load;
   /** The length of the full load without the overloads. */
   readonly minutes: number;
   /** The length of the full load with the overloads. */
@@ -83,13 +105,13 @@ export interface Plan {
 }
 
 /** Of every six slots, the first ends with a blocked gRPC port, and the second with a blocked peer-to-peer port. */
-function blocksOf(seed: number, slots: number, slotMs: number): readonly PlannedBlock[] {
+function blocksOf(seed: number, targets: readonly string[], slots: number, slotMs: number): readonly PlannedBlock[] {
   const random = new RandomStream(seed, "blocks");
   return Array.from({ length: slots }).flatMap((_, slot): readonly PlannedBlock[] => {
     const port = (["grpc", "listen"] as const)[slot % 6];
     if (port === undefined) return [];
-    const source = random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE));
-    const target = random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE && name !== source));
+    const source = random.pick(targets);
+    const target = random.pick(targets.filter((name) => name !== source));
     return [{ kind: "block", source, target, port, afterMs: (slot + 0.68) * slotMs, durationMs: 0.3 * slotMs }];
   });
 }
@@ -97,11 +119,10 @@ function blocksOf(seed: number, slots: number, slotMs: number): readonly Planned
 /** Puts the overloads between the slots, and postpones the later faults, so that no fault is dropped or shortened. */
 function withOverloads(
   faults: readonly Disturbance[],
-  seed: number,
+  starved: string,
   slots: number,
   slotMs: number,
 ): readonly Disturbance[] {
-  const starved = new RandomStream(seed, "overloads").pick(NODE_NAMES.filter((name) => name !== STEADY_NODE));
   const kinds = slots < 10 ? [{}, { starved }] : [{}, { starved }, {}];
   const durationMs = (2 * slotMs) / 3;
   const startsMs = kinds.map((_, index) => Math.floor(((index + 1) * slots) / (kinds.length + 1)) * slotMs);
@@ -121,7 +142,9 @@ function withOverloads(
 }
 
 /** From three minutes on, a plan has every kind of fault. */
-export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCHES_PER_MINUTE): Plan {
+export function planOf(minutes: number, seed: number, scale = DEFAULT_SCALE): Plan {
+  const nodes = NODE_NAMES.slice(0, scale.nodes);
+  const targets = nodes.filter((name) => name !== STEADY_NODE);
   const durationMs = minutes * MINUTE_MS;
   const random = new RandomStream(seed, "faults");
   const everyMs = Math.min(3 * MINUTE_MS, Math.max(MINUTE_MS, durationMs / 10));
@@ -133,21 +156,26 @@ export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCH
     unused = unused.filter((other) => other !== kind);
     faults.push({
       kind,
-      target: kind === "bucket" ? kind : random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE)),
+      target: kind === "bucket" ? kind : random.pick(targets),
       afterMs: slotMs + random.integer(everyMs / 10, everyMs / 3),
       durationMs: random.integer(5_000, everyMs / 3),
     });
   }
-  const all = withOverloads([...faults, ...blocksOf(seed, faults.length, everyMs)], seed, faults.length, everyMs);
+  const blocks = blocksOf(seed, targets, faults.length, everyMs);
+  const starved = new RandomStream(seed, "overloads").pick(targets);
+  const all = withOverloads([...faults, ...blocks], starved, faults.length, everyMs);
   return {
     seed,
+    nodes,
+    fullLoad: fullLoadOf(scale),
+    lightLoad: lightLoadOf(scale),
     minutes,
     durationMs: all.reduce((sum, one) => sum + (one.kind === "overload" ? one.durationMs : 0), durationMs),
     retentionMs: Math.max(150_000, durationMs / 4),
     // A node accepts no smaller cache.
     cacheBytes: 64 * 2 ** 20,
     rotateEveryMs: 36_000,
-    searchEveryMs: MINUTE_MS / searchesPerMinute,
+    searchEveryMs: MINUTE_MS / scale.searchesPerMinute,
     faults: all,
   };
 }

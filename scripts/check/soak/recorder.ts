@@ -10,7 +10,7 @@ import { DoctorLedger } from "./doctor-ledger.js";
 import { Ledger, MAX_REQUEST_MS, overlaps, type Period } from "./ledger.js";
 import { type Check, clockText, type Finding, RESTRICTED, type Stage } from "./model.js";
 import type { Overload } from "./overloads.js";
-import { STEADY_NODE } from "./plan.js";
+import { type Plan, STEADY_NODE } from "./plan.js";
 import type { Reply, Request } from "./requests.js";
 import type { Sample } from "./sampler.js";
 import { TailLedger } from "./tail-ledger.js";
@@ -45,7 +45,7 @@ export class Recorder {
   readonly ledger: Ledger;
   readonly tail = new TailLedger();
   readonly alerts = new AlertLedger();
-  readonly doctor = new DoctorLedger();
+  readonly doctor: DoctorLedger;
   readonly attempts: Attempt[] = [];
   readonly findings: Finding[] = [];
   readonly samples: Sample[] = [];
@@ -57,10 +57,11 @@ export class Recorder {
   readonly #directory: string;
   readonly #print: (line: string) => void;
 
-  constructor(directory: string, retentionMs: number, print: (line: string) => void) {
+  constructor(directory: string, { nodes, retentionMs }: Plan, print: (line: string) => void) {
     this.#directory = directory;
     this.#print = print;
     this.ledger = new Ledger(retentionMs);
+    this.doctor = new DoctorLedger(nodes);
     mkdirSync(join(directory, "findings"));
   }
 

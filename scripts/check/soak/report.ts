@@ -1,14 +1,25 @@
 /** Formats the figures of a soak, their course over time, and the targets. */
 
+import { MINUTE_MS } from "../../../src/base/time-units.js";
 import type { ProblemCode } from "../../../src/client/doctor/diagnosis.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
 import { textTable } from "../../bench/local/text-table.js";
 import { overlaps } from "./ledger.js";
 import { type Finding, type Stage, VIOLATION_KINDS } from "./model.js";
-import { attemptsOf, inStage, megabytes, type Outcome, shareText, TRANSITIONS, thirdOf } from "./outcome.js";
+import {
+  attemptsOf,
+  FIRST_MINUTES,
+  firstBusyShareOf,
+  inStage,
+  megabytes,
+  type Outcome,
+  shareText,
+  TRANSITIONS,
+  thirdOf,
+} from "./outcome.js";
 import { phaseText } from "./overload-phases.js";
 import { overloadName } from "./overloads.js";
-import { STEADY_NODE } from "./plan.js";
+import { STEADY_NODE, ZONES } from "./plan.js";
 import type { Attempt } from "./recorder.js";
 import type { Sample } from "./sampler.js";
 import { targetsOf } from "./targets.js";
@@ -51,6 +62,23 @@ function overloadFigures({ attempts, doctor, overloadPeriods, samples }: Outcome
   ];
 }
 
+/** Describes the cluster and its load, and how much of the machine they take. */
+export function scaleFigures(outcome: Outcome): Figures {
+  const { nodes, fullLoad, searchEveryMs } = outcome.plan;
+  const busyShare = firstBusyShareOf(outcome);
+  const cores = outcome.samples[0]?.machine.cores;
+  return [
+    ["full nodes, restricted nodes", `${nodes.length}, 1`],
+    ["zones of the nodes", ZONES.join(", ")],
+    ["application lines per second and full node", `${fullLoad.linesPerSecond}`],
+    ["searches per minute", `${Math.round(MINUTE_MS / searchEveryMs)}`],
+    [
+      `machine busy in the first ${FIRST_MINUTES} minutes, outside overloads`,
+      Number.isNaN(busyShare) ? "not sampled" : `${(100 * busyShare).toFixed(1)}% of ${cores} cores`,
+    ],
+  ];
+}
+
 function figuresOf(outcome: Outcome): Figures {
   const { plan, attempts, findings, tail, alerts, samples, lines, rotations } = outcome;
   const inOutages = attemptsOf(outcome, "search", true);
@@ -60,6 +88,7 @@ function figuresOf(outcome: Outcome): Figures {
     Math.max(...thirdOf(outcome, 0).map(({ node }) => node[field]));
   const faults = plan.faults.filter(({ kind }) => kind !== "overload").length;
   return [
+    ...scaleFigures(outcome),
     ["lines written, rotations, faults", `${lines}, ${rotations}, ${faults}`],
     ["rows judged", `${attempts.reduce((sum, { rows }) => sum + rows, 0)}`],
     ["answered searches: p50, p99, max", latencyText(attemptsOf(outcome, "search"))],

@@ -78,7 +78,7 @@ async function setUp(soak: Soak, fleet: Fleet, processes: Processes, firstOf: Fi
   ]);
   const bucket: BucketProxy = await startChild("soak-proxy", processes, onError);
   useEndpoint(await bucket.call("listen", seaweed.port, SERVICE_HOST), SERVICE_HOST);
-  const traffic = await Traffic.open(directory, processes, (line) => {
+  const traffic = await Traffic.open(directory, plan.nodes, processes, (line) => {
     recorder.ledger.add(line);
     recorder.tail.written(line);
     recorder.doctor.written(line);

@@ -1,6 +1,5 @@
 /** Compares the figures of a soak with their targets. */
 
-import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { median } from "../../bench/local/measure.js";
 import { percentilesOf } from "../../bench/local/percentiles.js";
 import type { Search } from "./console-search.js";
@@ -10,6 +9,7 @@ import {
   calmIntervals,
   calmSamples,
   dataOf,
+  firstBusyShareOf,
   inStage,
   megabytes,
   type Outcome,
@@ -35,7 +35,7 @@ const MAX_CORE_SHARE = 0.22;
 const SURGE = { minLateGoodput: 0.8, maxAnswerMs: 12_000, maxRefusalMs: 5_000, maxRuleDelayMs: 15_000 };
 const STARVATION = { minAnswered: 0.8, maxRuleDelayMs: 40_000 };
 /** A machine is too slow for the load if that keeps its cores busier than this at the start. */
-const BUSY_MACHINE = { share: 0.85, withinMs: 10 * MINUTE_MS };
+const MAX_BUSY_SHARE = 0.85;
 
 const isGood = (attempt: Attempt): boolean => attempt.isGood;
 const isAnswered = (attempt: Attempt): boolean => attempt.isAnswered;
@@ -186,18 +186,14 @@ function resourceTargets(outcome: Outcome): readonly Target[] {
   ];
 }
 
-function isMachineTooBusy(outcome: Outcome): boolean {
-  const first = calmIntervals(outcome).filter(([, { atMs }]) => atMs - outcome.startMs <= BUSY_MACHINE.withinMs);
-  return rateOf(first, ({ machine }) => machine.busy / machine.cores) > BUSY_MACHINE.share;
-}
-
 /** On a machine that is too busy, the bars of a lasting overload replace the usual ones, which are only reported. */
 function timeAndResourceTargets(outcome: Outcome): readonly Target[] {
   const { plan, startMs } = outcome;
   const usual = [...searchTargets(outcome), ...resourceTargets(outcome), ...overloadTargets(outcome)];
   const unjudged = (verdict: Target["verdict"]): readonly Target[] => usual.map((one) => ({ ...one, verdict }));
   if (plan.minutes < FULL_RUN_MINUTES) return unjudged("run too short");
-  if (!isMachineTooBusy(outcome)) return usual;
+  const isMachineTooBusy = firstBusyShareOf(outcome) > MAX_BUSY_SHARE;
+  if (!isMachineTooBusy) return usual;
   const searches = outcome.attempts.filter(({ kind }) => kind === "search");
   const peakBytes = Math.max(0, ...outcome.samples.map(({ largestNodeBytes }) => largestNodeBytes));
   return [

@@ -3,7 +3,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Processes } from "../../../test/support/node-process.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { configureLogrotate, rotatedLogsIn } from "./logrotate.js";
 import {
   EXCEPTION,
@@ -53,6 +52,8 @@ export class Traffic {
   lines = 0;
   rotations = 0;
   readonly #directory: string;
+  /** The names of the full nodes. */
+  readonly #nodes: readonly string[];
   readonly #nginx: Nginx;
   readonly #onLine: (line: Line) => void;
   readonly #logrotate: () => Promise<unknown>;
@@ -66,34 +67,40 @@ export class Traffic {
   #requests = 0;
 
   /** Creates the sources and starts nginx, but writes no line yet. */
-  static async open(directory: string, processes: Processes, onLine: (line: Line) => void): Promise<Traffic> {
-    for (const node of [...NODE_NAMES, RESTRICTED.name])
+  static async open(
+    directory: string,
+    nodes: readonly string[],
+    processes: Processes,
+    onLine: (line: Line) => void,
+  ): Promise<Traffic> {
+    for (const node of [...nodes, RESTRICTED.name])
       for (const source of SOURCES) mkdirSync(join(logsOf(directory, node), source), { recursive: true, mode: 0o755 });
-    const nginx = await startNginx(processes, new Map(NODE_NAMES.map((node) => [node, accessLogOf(directory, node)])));
-    return new Traffic(directory, nginx, onLine);
+    const nginx = await startNginx(processes, new Map(nodes.map((node) => [node, accessLogOf(directory, node)])));
+    return new Traffic(directory, nodes, nginx, onLine);
   }
 
-  private constructor(directory: string, nginx: Nginx, onLine: (line: Line) => void) {
+  private constructor(directory: string, nodes: readonly string[], nginx: Nginx, onLine: (line: Line) => void) {
     this.#directory = directory;
+    this.#nodes = nodes;
     this.#nginx = nginx;
     this.#onLine = (line) => {
       this.lines += 1;
       if (line.file === LOSSLESS_LOG) this.#newest.set(line.node, line);
       onLine(line);
     };
-    const logs = NODE_NAMES.flatMap((node) => [
+    const logs = nodes.flatMap((node) => [
       ...rotatedLogsIn(join(logsOf(directory, node), "app")),
       { path: accessLogOf(directory, node), method: "compress" } as const,
     ]);
     logs.push(...rotatedLogsIn(join(logsOf(directory, RESTRICTED.name), "app")));
-    for (const node of [...NODE_NAMES, RESTRICTED.name])
+    for (const node of [...nodes, RESTRICTED.name])
       this.#writers.set(node, new TimedWriter(logsOf(directory, node), 0, layoutOf(node)));
     this.#logrotate = configureLogrotate(directory, logs, ROTATED_FILES);
   }
 
   /** Starts writing, or changes the pace. */
   write({ linesPerSecond, writeEveryMs }: Load): void {
-    for (const node of NODE_NAMES) this.#writers.get(node)?.setPace(linesPerSecond, writeEveryMs);
+    for (const node of this.#nodes) this.#writers.get(node)?.setPace(linesPerSecond, writeEveryMs);
   }
 
   writeRestricted(linesPerSecond: number): void {

@@ -13,13 +13,12 @@ import { TailProcess } from "../../../test/support/clusters/tail-cluster.js";
 import { startConsole } from "../../../test/support/console-process.js";
 import type { Processes } from "../../../test/support/node-process.js";
 import { RandomStream } from "../../../test/support/random-stream.js";
-import { NODE_NAMES } from "../chaos/arena.js";
 import { type Notification, RULES, rulesFile, WEBHOOK_PATH } from "./alert-ledger.js";
 import type { Client } from "./children/client.js";
 import { type Fleet, logmr } from "./fleet.js";
 import { SOURCES } from "./model.js";
 import { SERVICE_HOST } from "./network.js";
-import { FULL_LOAD, LIGHT_LOAD, type Load, type Plan } from "./plan.js";
+import type { Load, Plan } from "./plan.js";
 import { MAX_SEARCH_MS, type Recorder } from "./recorder.js";
 import {
   drawExceptionJob,
@@ -57,7 +56,7 @@ export interface Parts {
 export class Workload {
   /** The IDs of the processes that it has started, by their role. */
   readonly pids: Record<string, number | undefined> = {};
-  #load = LIGHT_LOAD;
+  #load: Load;
   #webhook = "";
   readonly #parts: Parts;
   readonly #timers: NodeJS.Timeout[] = [];
@@ -66,6 +65,7 @@ export class Workload {
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#load = parts.plan.lightLoad;
   }
 
   /** Starts `task` at a fixed rate, even while earlier calls are running, so that a stall does not reduce the load. */
@@ -89,7 +89,7 @@ export class Workload {
     await this.#tail.started();
     const firstMs = Date.now();
     traffic.write(this.#load);
-    this.#thinned("webRequest", EVERY_MS.request, () => Promise.all(NODE_NAMES.map((node) => traffic.request(node))));
+    this.#thinned("webRequest", EVERY_MS.request, () => Promise.all(plan.nodes.map((node) => traffic.request(node))));
     // A gap is dated by its arrival, so this outlasts the other timers.
     setInterval(() => this.#collectGaps(), 1_000).unref();
     this.every(plan.rotateEveryMs, async () => {
@@ -106,22 +106,23 @@ export class Workload {
     this.#repeat("job", firstMs, drawJob);
     this.#repeat("dashboard", firstMs, (context) => refreshDashboard(context, ui));
     this.#repeat("exceptions", firstMs, drawExceptionJob);
-    this.every(EVERY_MS.doctor, async (turn) => this.#load === FULL_LOAD && this.#runDoctor(fleet.addresses(turn)));
+    this.every(EVERY_MS.doctor, async (turn) => this.#load === plan.fullLoad && this.#runDoctor(fleet.addresses(turn)));
   }
 
   /** Call it once no node runs the previous release. */
   async beginFullLoad(): Promise<void> {
-    await this.#setLoad(FULL_LOAD);
+    await this.#setLoad(this.#parts.plan.fullLoad);
     this.#parts.traffic.startNoise();
   }
 
   /** Waits for the running requests, because some of them need this release on all nodes. */
   async endFullLoad(): Promise<void> {
-    this.#parts.traffic.stopNoise();
+    const { plan, traffic } = this.#parts;
+    traffic.stopNoise();
     // The rules are replaced only once they have caught up, which an overloaded machine never allows under the full load.
-    this.#load = LIGHT_LOAD;
-    this.#parts.traffic.write(LIGHT_LOAD);
-    await this.#setLoad(LIGHT_LOAD);
+    this.#load = plan.lightLoad;
+    traffic.write(plan.lightLoad);
+    await this.#setLoad(plan.lightLoad);
     await Promise.all(this.#running);
   }
 
@@ -194,7 +195,7 @@ export class Workload {
     const intervalMs = SPACING[name] * plan.searchEveryMs;
     let open = 0;
     this.#thinned("query", intervalMs, async (turn) => {
-      if (name === "exceptions" && this.#load !== FULL_LOAD) return;
+      if (name === "exceptions" && this.#load !== plan.fullLoad) return;
       // An unbounded backlog would keep an overloaded machine from recovering.
       if (open * intervalMs > MAX_BACKLOG_MS) {
         if (kind === "search") await recorder.attempt(kind, UNSENT, () => traffic.settle());
@@ -230,10 +231,10 @@ export class Workload {
     }).unref();
     await new Promise<void>((resolve) => webhook.listen(0, SERVICE_HOST, resolve));
     this.#webhook = `http://${SERVICE_HOST}:${(webhook.address() as AddressInfo).port}/${WEBHOOK_PATH}`;
-    await this.#setLoad(LIGHT_LOAD);
+    await this.#setLoad(plan.lightLoad);
     const random = new RandomStream(plan.seed, "incidents");
     this.every(EVERY_MS.incident, async (turn) => {
-      const [rule = "", node] = [RULES[turn % RULES.length], random.pick(NODE_NAMES)];
+      const [rule = "", node] = [RULES[turn % RULES.length], random.pick(plan.nodes)];
       const timeMs = await traffic.request(node, rule);
       recorder.alerts.incidents.push({ rule, node, timeMs });
     });
