@@ -12,6 +12,14 @@ const SHARED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   format: ["--format", "--formats", "--log-tz", "--countries", "--age-identity"],
   mask: ["--mask"],
   search: ["-e", "--no-seek"],
+  matching: [
+    "--ignore-case",
+    "--invert-match",
+    "--word-regexp",
+    "--fixed-strings",
+    "--extended-regexp",
+    "--files-with-matches",
+  ],
   context: ["--after-context", "--before-context", "--context"],
   query: ["--allow-incomplete", "--access-logs", "--seek", "--max-result", "--strict"],
   result: ["-o", "--stats"],
@@ -26,6 +34,8 @@ const escaped = (text: string): string => text.replace(/[|<>*$]/g, "\\$&");
 const capitalized = (text: string): string => text.replace(/^./, (letter) => letter.toUpperCase());
 const listed = (items: readonly string[]): string =>
   items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
+/** Markdown joins the wrapped lines. */
+const wrapped = (list: string): string => list.replace(/(.{90,}?,) /g, "$1\n");
 const table = (heading: string, rows: readonly string[]): string =>
   [`| ${heading} | description |`, "|---|---|", ...rows].join("\n");
 const row = (name: string, description: string): string => `| \`${name.replaceAll("|", "\\|")}\` | ${description} |`;
@@ -62,8 +72,7 @@ function sharedLine(flags: readonly OutlineFlag[], groups: readonly Group[]): re
     .filter((group) => !whole.includes(group))
     .flatMap((group) => group.flags.filter(takes).map(({ names }) => `[\`${names[0]}\`](#${group.name}-options)`));
   const items = [...links, ...singles];
-  // Markdown joins the wrapped lines.
-  return items.length === 0 ? [] : [`Shared options: ${listed(items).replace(/(.{90,}?,) /g, "$1\n")}.`];
+  return items.length === 0 ? [] : [`Shared options: ${wrapped(listed(items))}.`];
 }
 
 /** A shared option is also in the command's own table if its description differs there. */
@@ -97,12 +106,12 @@ const groups = Object.entries(SHARED_OPTIONS).map(([name, names]) => ({
   name,
   flags: names.map((flag) => usualFlag(flag, allFlags)),
 }));
-const overview = commands.map(({ name, description }) => `| [\`${name}\`](#logmr-${name}) | ${escaped(description)} |`);
+const overview = commands.map(({ name }) => `[\`${name}\`](#logmr-${name})`);
 const blocks = [
   ...groups.flatMap(({ name, flags }) => [`### ${capitalized(name)} options`, table("option", flags.map(flagRow))]),
   ...commands.flatMap((command) => sections(command, ["logmr"], groups)),
 ];
 writeTables("docs/reference/commands.md", {
-  commands: [table("command", overview)],
+  commands: [`The commands are ${wrapped(listed(overview))}.`],
   reference: [blocks.join("\n\n")],
 });
