@@ -82,9 +82,10 @@ function sections(command: CommandOutline, path: readonly string[], groups: read
   const usage = `${name} ${command.usage}`.replace(" [options]", "");
   const shared = groups.flatMap((group) => group.flags);
   const rows = [
-    ...command.arguments.map(({ name: argument, description }) =>
-      row(argument, description === OPTIONAL_INPUTS_HELP ? "the [logs to read](../inputs.md)" : escaped(description)),
-    ),
+    ...command.arguments
+      // The top of the page describes the usual inputs.
+      .filter(({ description }) => description !== OPTIONAL_INPUTS_HELP)
+      .map(({ name: argument, description }) => row(argument, escaped(description))),
     ...flags.filter((flag) => !shared.some((other) => isSame(flag, other))).map(flagRow),
   ];
   return [
