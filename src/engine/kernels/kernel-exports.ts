@@ -191,6 +191,7 @@ export interface KernelExports {
   locateStrings(text: number, search: number, out: number, rows: number): void;
   updateFirstLocations(groups: number, selection: number, count: number, locations: number, offset: number): void;
   updateLastLocations(groups: number, selection: number, count: number, locations: number, offset: number): void;
+  selectContenders(groups: number, selection: number, count: number, locations: number, present: number, values: number, isLast: number, out: number): number;
   mergeFirstLocations(groups: number, sources: number, count: number, offset: number): void;
   mergeLastLocations(groups: number, sources: number, count: number, offset: number): void;
   positionRows(first: bigint, out: number, rows: number): void;

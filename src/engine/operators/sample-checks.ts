@@ -115,5 +115,8 @@ export function affectsPlan(plan: MapPlan, finding: Finding): boolean {
 }
 
 /** Whether a plan has text that is not ASCII, which cannot match the same text in another encoding than UTF-8. */
-export const hasNonAsciiText = ({ filter, keys, aggregates }: MapPlan): boolean =>
-  /[^ -~]/.test(JSON.stringify([filter, keys, aggregates]));
+export function hasNonAsciiText({ filter, keys, aggregates }: MapPlan): boolean {
+  // The table of a join can have megabytes, which a regular expression would take long to search.
+  const json = JSON.stringify([filter, keys, aggregates]);
+  return Buffer.byteLength(json) > json.length;
+}

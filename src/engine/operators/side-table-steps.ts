@@ -46,10 +46,10 @@ export function compileSideTable(
   locations: LocationColumns | undefined,
 ): SideTableSteps {
   const { groups, sideTable } = tables;
-  const memo = MEMOIZED.includes(side.tableKind.name)
-    ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups])
-    : undefined;
-  const passes = sideRowColumns(compiler, side, locations).map((columns) =>
+  const { name } = side.tableKind;
+  if (name === "firsts" || name === "lasts") return compileContenders(compiler, side, sideTable, keys, locations);
+  const memo = MEMOIZED.includes(name) ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups]) : undefined;
+  const passes = sideRowColumns(compiler, name, side, locations).map((columns) =>
     memo === undefined
       ? compilePass(compiler, sideTable, keys, columns)
       : compileMemoizedPass(compiler, sideTable, keys, columns, memo),
@@ -58,6 +58,48 @@ export function compileSideTable(
     captureGroups: (count) => memo?.setMemoGroups(count),
     fill: (count) => {
       for (const pass of passes) pass(count);
+    },
+  };
+}
+
+/** Only the first or last value of a group matters, so a row that another in its batch beats is not stored. */
+function compileContenders(
+  compiler: ExpressionCompiler,
+  side: SideTable,
+  table: PartialTable,
+  keys: readonly Column[],
+  locations: LocationColumns | undefined,
+): SideTableSteps {
+  assert(locations !== undefined, "row locations are computed for side tables that need them");
+  const { batch } = compiler;
+  const { selection, groups, kernels } = batch;
+  const value = groupable(compiler, compiler.compile(side.argument));
+  // NULL is a value here too, so skip only the rows that FILTER rejects.
+  const present = filtered(compiler, side, one(compiler)).vector;
+  const isLast = Number(side.tableKind.name === "lasts");
+  const contenders = batch.newList();
+  const lookup = compileGroupLookup(compiler, table.groups, [...keys, value], contenders);
+  const [accumulator] = table.schema.accumulators;
+  const { address } = locations;
+  let rows = 0;
+  return {
+    captureGroups: (count) => {
+      rows = kernels.call.selectContenders(
+        groups,
+        selection,
+        count,
+        address,
+        present,
+        value.vector,
+        isLast,
+        contenders,
+      );
+    },
+    fill: () => {
+      if (rows === 0) return;
+      lookup(rows);
+      const found = { groups, selection: contenders, count: rows };
+      accumulator?.aggregate.update(kernels.call, found, address, accumulator.offset);
     },
   };
 }
@@ -107,11 +149,11 @@ function compileMemoizedPass(
 
 function sideRowColumns(
   compiler: ExpressionCompiler,
+  name: Exclude<SideTableName, "firsts" | "lasts">,
   side: SideTable,
   locations: LocationColumns | undefined,
 ): readonly SideRowColumns[] {
   const { batch } = compiler;
-  const { name } = side.tableKind;
   switch (name) {
     case "values":
     case "counts": {
@@ -132,13 +174,6 @@ function sideRowColumns(
       const value = filtered(compiler, side, doubles(compiler, side));
       const count = { key: batch.constant("i64", COUNT_KEY), present: value.vector, value: one(compiler).vector };
       return [count, sumParts(compiler, value), squareParts(compiler, value, 0), squareParts(compiler, value, 1)];
-    }
-    case "firsts":
-    case "lasts": {
-      assert(locations !== undefined, "row locations are computed for side tables that need them");
-      const key = groupable(compiler, compiler.compile(side.argument));
-      // NULL is a value here too, so skip only the rows that FILTER rejects.
-      return [{ key, present: filtered(compiler, side, one(compiler)).vector, value: locations.address }];
     }
     case "entries":
       assert(locations !== undefined, "row locations are computed for side tables that need them");

@@ -140,7 +140,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
     rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY, among: ["string"] },
     resultType: () => "string",
     evaluate: (values) => concatenate("concat", values),
-    inKernels: false,
+    inKernels: true,
   }),
   documented(
     [

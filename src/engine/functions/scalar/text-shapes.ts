@@ -85,7 +85,7 @@ export const TEXT_SHAPES: readonly ScalarFunction[] = [
       resultType: () => "string",
       evaluate: ([separator = null, ...values]) =>
         separator === null ? null : concatenate("concat_ws", values, String(separator)),
-      inKernels: false,
+      inKernels: true,
     },
   ),
   documented(

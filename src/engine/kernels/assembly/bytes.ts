@@ -42,13 +42,21 @@ export function equalKeys(left: usize, right: usize, length: u32): bool {
   return !v128.any_true(v128.and(v128.or(front, back), v128.load(MASKS + 16 - (length - last))));
 }
 
+/** Returns the length of the common prefix of two ranges that have `length` bytes. */
+@inline
+export function sharedBytes(left: usize, right: usize, length: u32): u32 {
+  let same: u32 = 0;
+  for (let offset: u32 = 0; same == offset && offset < length; offset += 16) {
+    same += ctz(~i8x16.bitmask(i8x16.eq(v128.load(left + offset), v128.load(right + offset))));
+  }
+  return min(same, length);
+}
+
 /** Compares lexicographically and returns a negative number, 0 or a positive number. A prefix sorts first. */
 export function compareBytes(left: usize, leftLength: u32, right: usize, rightLength: u32): i32 {
   const shared = min(leftLength, rightLength);
-  for (let offset: u32 = 0; offset < shared; offset += 16) {
-    const same = offset + ctz(~i8x16.bitmask(i8x16.eq(v128.load(left + offset), v128.load(right + offset))));
-    if (same < min(offset + 16, shared)) return i32(load<u8>(left + same)) - i32(load<u8>(right + same));
-  }
+  const same = sharedBytes(left, right, shared);
+  if (same < shared) return i32(load<u8>(left + same)) - i32(load<u8>(right + same));
   return i32(leftLength > rightLength) - i32(leftLength < rightLength);
 }
 

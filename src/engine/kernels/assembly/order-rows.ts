@@ -4,9 +4,10 @@
  * comparisons never read the row.
  */
 
-import { compareBytes, equalKeys } from "./bytes";
+import { compareBytes, equalKeys, sharedBytes } from "./bytes";
 import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
 import { sortByRank } from "./sort-ranks";
+import { spanAddress, spanLength } from "./vector";
 
 /** Sort key kinds addressed by index: a fixed-width key column or a string key column. */
 const FIXED_KEY: u32 = 0;
@@ -277,11 +278,12 @@ function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u3
     sortEntries(order, table, entries, count, scratch);
     return;
   }
-  if (hasMoreBytes) {
+  const nextPart = hasMoreBytes ? firstDifferingPart(order, table, entries, end, part + 1) : 0;
+  if (nextPart != 0) {
     for (let entry = entries; entry < end; entry += 16) {
-      store<u64>(entry, rankOfPart(order, table, usize(load<u64>(entry, 8)), part + 1));
+      store<u64>(entry, rankOfPart(order, table, usize(load<u64>(entry, 8)), nextPart));
     }
-    sortRanked(order, table, entries, count, scratch, part + 1);
+    sortRanked(order, table, entries, count, scratch, nextPart);
     return;
   }
   if (order.count == 1) return;
@@ -291,6 +293,26 @@ function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u3
   sortRanked(order, table, entries, count, scratch, 0);
   order.keys -= KEY_BYTES;
   order.count++;
+}
+
+/**
+ * Skips the parts that the strings in [entries, end) share, such as the directory of a URL. Returns the first part from `part`
+ * on in which they may differ, or 0 if they are equal.
+ */
+function firstDifferingPart(order: RowOrder, table: GroupTable, entries: usize, end: usize, part: u32): u32 {
+  const index = load<u32>(order.keys, 4);
+  const first = stringOf(order, table, usize(load<u64>(entries, 8)), index);
+  // Strings tie on a part if they share its bytes and one more.
+  const needed = LONGER + (part - 1) * PART_BYTES;
+  let shared = spanLength(first);
+  let areEqual = true;
+  for (let entry = entries + 16; entry < end; entry += 16) {
+    const text = inline.always(stringOf(order, table, usize(load<u64>(entry, 8)), index));
+    shared = sharedBytes(spanAddress(first), spanAddress(text), min(shared, spanLength(text)));
+    areEqual = areEqual && shared == spanLength(first) && shared == spanLength(text);
+    if (!areEqual && shared < needed) return part;
+  }
+  return areEqual ? 0 : min(part + 1 + (shared - needed) / PART_BYTES, MAX_PARTS);
 }
 
 /**

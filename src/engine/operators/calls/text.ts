@@ -1,17 +1,18 @@
 /** Compiles string functions. */
 
-import type { Batch } from "../../batches/batch.js";
+import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { maskStep } from "../../formats/steps/mask-step.js";
 import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
+import type { Expression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import { literalText } from "../literals.js";
-import { argumentOf, type CallCompiler } from "./call-compiler.js";
+import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";
-import { candidates, joinColumns, textKernel } from "./text-columns.js";
+import { candidates, END, joinColumns, repaired, sliceColumn, textKernel } from "./text-columns.js";
 
 /** A LIKE pattern split at each `%`. */
 interface LikeSegments {
@@ -119,6 +120,37 @@ const unicodeFolding =
 const compileConcatenation: CallCompiler = (compiler, call) =>
   joinColumns(compiler, compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1)));
 
+/** Returns the concatenation of `prefix` and each part that is not NULL. */
+function joinPresent(compiler: Compilation, prefix: string, parts: readonly Expression[]): Column {
+  const { batch } = compiler;
+  const constant = (value: string): Column => compiler.compile({ kind: "literal", type: "string", value });
+  const pieces = parts.map((part) => {
+    const text = repaired(compiler, compiler.compile(part));
+    const piece = prefix === "" ? text : joinColumns(compiler, constant(prefix), text);
+    const [empty, out] = [constant(""), batch.newColumn("string")];
+    compiler.addStep((rows) => batch.kernels.call.coalesceWide(piece.vector, empty.vector, out.vector, rows));
+    return out;
+  });
+  return pieces.reduce((left, right) => joinColumns(compiler, left, right));
+}
+
+/** Each join copies the parts before it, so longer lists are memoized. */
+const MAX_JOINED_PARTS = 8;
+
+const compileConcat: CallCompiler = (compiler, call) =>
+  call.arguments.length > MAX_JOINED_PARTS
+    ? compileMemoized(compiler, call)
+    : joinPresent(compiler, "", call.arguments);
+
+/** Compiles `concat_ws`, by putting the separator before every part and dropping the first one. */
+const compileSeparated: CallCompiler = (compiler, call) => {
+  const [separator, ...parts] = call.arguments;
+  if (separator?.kind !== "literal" || separator.value === null || parts.length > MAX_JOINED_PARTS)
+    return compileMemoized(compiler, call);
+  const prefix = String(separator.value);
+  return sliceColumn(compiler, joinPresent(compiler, prefix, parts), [...prefix].length, END);
+};
+
 const compilePattern: CallCompiler = (compiler, call) => {
   const out = compiler.batch.newColumn("string");
   compiler.addStep(maskStep(compiler.batch, compiler.compile(argumentOf(call, 0)), out));
@@ -143,6 +175,8 @@ const compileTemplate: CallCompiler = (compiler, call) => {
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
   like: like("like"),
   ilike: like("ilike"),
+  concat: compileConcat,
+  concat_ws: compileSeparated,
   contains: search(MATCH_MODE.contains),
   starts_with: search(MATCH_MODE.starts_with),
   ends_with: search(MATCH_MODE.ends_with),
