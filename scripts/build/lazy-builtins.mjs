@@ -3,7 +3,7 @@
  * fs/promises and zlib indirectly but never call them.
  */
 
-const LAZY = /^(?:node:)?(?:child_process|crypto|(?:fs|stream|timers)\/promises|v8|worker_threads|zlib)$/;
+const LAZY = /^(?:node:)?(?:child_process|crypto|(?:fs|stream|timers)\/promises|stream|v8|worker_threads|zlib)$/;
 const NAMESPACE = "lazy-builtin";
 
 /**

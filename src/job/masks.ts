@@ -3,6 +3,7 @@
  * does not remove the prefix rejects the format instead of reading unmasked text.
  */
 
+import { lazy } from "../base/lazy.js";
 /** In the order of their bits in the kernels. */
 export const MASK_KINDS = ["secrets", "cards", "emails", "ips"] as const;
 
@@ -32,7 +33,7 @@ export interface ScanMask {
 }
 
 const MAX_KEYS = 32;
-const KEY_NAME = /^[\p{L}\p{N}_@$.-]{0,63}[\p{L}\p{N}]$/u;
+const keyName = lazy(() => /^[\p{L}\p{N}_@$.-]{0,63}[\p{L}\p{N}]$/u);
 
 export const kindsOfMask = (mask: Mask | undefined): readonly string[] => (mask ? mask.split(",") : []);
 
@@ -40,7 +41,7 @@ export const kindsOfMask = (mask: Mask | undefined): readonly string[] => (mask 
 export function parseMask(text: string): Mask {
   const kinds = new Set(text.split(",").map((kind) => kind.trim().replace(/[A-Z]/g, (letter) => letter.toLowerCase())));
   const keys = [...kinds].filter((kind) => kind !== "all" && !MASK_KINDS.some((known) => known === kind));
-  const invalid = keys.find((kind) => !kind.startsWith(KEY_KIND) || !KEY_NAME.test(kind.slice(KEY_KIND.length)));
+  const invalid = keys.find((kind) => !kind.startsWith(KEY_KIND) || !keyName().test(kind.slice(KEY_KIND.length)));
   if (invalid?.startsWith(KEY_KIND))
     throw new RangeError(
       `${JSON.stringify(invalid)} needs a name of up to 64 letters, digits and _ - . @ $, as in key:ssn`,

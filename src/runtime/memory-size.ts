@@ -1,6 +1,7 @@
 /** The `--memory` budget: its syntax, its default, and how it is divided among threads. */
 
 import { parseByteSize } from "../base/byte-size.js";
+import { lazy } from "../base/lazy.js";
 import { availableMemoryBytes } from "./cgroup-limits.js";
 
 const MIB = 2 ** 20;
@@ -29,8 +30,11 @@ export function parseMemorySize(text: string): number | undefined {
   return bytes !== undefined && bytes >= MIN_BYTES && Number.isSafeInteger(bytes) ? bytes : undefined;
 }
 
+/** Reading the limits takes a millisecond, and a query asks several times. */
+const ownLimit = lazy(() => ({ bytes: availableMemoryBytes() }));
+
 /** Returns half of the memory of the machine or cgroup, between 64 MiB and 4 GiB. */
-export function defaultMemoryBytes(limitBytes = availableMemoryBytes()): number {
+export function defaultMemoryBytes(limitBytes = ownLimit().bytes): number {
   return Math.max(MIN_BYTES, Math.min(MAX_DEFAULT_BYTES, Math.floor(limitBytes / 2), limitBytes - PROCESS_BYTES));
 }
 

@@ -1,6 +1,7 @@
 /** Points out field tests that do not mean what they seem to. */
 
 import { allOf, hasRange, rangeCondition } from "../../analysis/search/matches.js";
+import { lazy } from "../../base/lazy.js";
 import { nameList } from "../../base/name-list.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { fieldTestsOf, type Search, ZONE } from "../../engine/front/search.js";
@@ -20,13 +21,13 @@ export const fieldNotes = async (
 ];
 
 /** A test of one element, such as `tags[1]:x` or `items[-1].n>2`, and the name of its array. */
-const SUBSCRIPT_TEST = /^([\p{L}_@][\p{L}\p{N}_@.-]*)\[(?:-?\d+|\*)?\][\p{L}\p{N}_@.[\]-]*(?=[:<>].)/u;
+const subscriptTest = lazy(() => /^([\p{L}_@][\p{L}\p{N}_@.-]*)\[(?:-?\d+|\*)?\][\p{L}\p{N}_@.[\]-]*(?=[:<>].)/u);
 
 /** A search has no subscripts. Text such as `sshd[7]:error` needs no note, because `sshd` is not a field. */
 function subscriptNotes(snapshot: Snapshot, node: Search["root"]): readonly Note[] {
   if ("operands" in node) return node.operands.flatMap((operand) => subscriptNotes(snapshot, operand));
   if (node.kind === "not") return subscriptNotes(snapshot, node.operand);
-  const [name, array] = (node.kind === "word" && SUBSCRIPT_TEST.exec(node.text)) || [];
+  const [name, array] = (node.kind === "word" && node.text.includes("[") && subscriptTest().exec(node.text)) || [];
   if (name === undefined || ![...snapshot.fields].some((field) => field.toLowerCase() === array?.toLowerCase()))
     return [];
   const advice = `use ${name.replace(/\[.*?\]/g, "")} to test all elements, or logmr query to test one`;

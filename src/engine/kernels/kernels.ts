@@ -53,7 +53,7 @@ export class Kernels {
     };
     const instance = new WebAssembly.Instance(module, { env });
     // V8 looks up each call in a hash table when an object has this many properties, unless the object is a prototype.
-    const call: KernelExports = Object.create({ ...instance.exports });
+    const call: KernelExports = Object.create(instance.exports);
     memory.startAt(call.heapBase() >>> 0);
     const kernels = new Kernels(call, memory);
     return kernels;

@@ -1,5 +1,6 @@
 /** Builds search text from the names and values in a log. Whatever they contain, they never become search syntax. */
 
+import { lazy } from "../../base/lazy.js";
 import { type FieldTest, parseSearch, type Search, type SearchNode } from "./parse-search.js";
 import { regexOfParts } from "./pattern-regex.js";
 import { isNodeTest, NODE } from "./search-scope.js";
@@ -8,16 +9,16 @@ const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
   ["_level", "level"],
   ["_node", "node"],
 ]);
-const PLAIN_NAME = /^[\p{L}_@][\p{L}\p{N}_@.-]*$/u;
-const PLAIN_VALUE = /^(?!(?:AND|OR|NOT)$)[\p{L}\p{N}_@][\p{L}\p{N}_@.+-]*$/u;
+const plainName = lazy(() => /^[\p{L}_@][\p{L}\p{N}_@.-]*$/u);
+const plainValue = lazy(() => /^(?!(?:AND|OR|NOT)$)[\p{L}\p{N}_@][\p{L}\p{N}_@.+-]*$/u);
 /** A text box drops line breaks, a terminal interprets control characters, and copying may lose or replace the others. */
-const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}]/gu;
+const invisible = lazy(() => /(?! )[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}]/gu);
 
 /** Returns the source of a `/regex/` term that matches this text, with only visible characters. */
 export const literalRegex = (text: string): string =>
   regexOfParts([text], false)
     .replaceAll("/", "\\/")
-    .replace(INVISIBLE, (found) => {
+    .replace(invisible(), (found) => {
       const digits = (found.codePointAt(0) ?? 0).toString(16).padStart(2, "0");
       return digits.length === 2 ? `\\x${digits}` : `\\x{${digits}}`;
     });
@@ -27,15 +28,15 @@ export const phraseTerm = (text: string): string => `"${text.replace(/["\\]/g, "
 
 /** Like {@link phraseTerm}, for a term that is printed and copied. */
 export const visibleTerm = (text: string): string =>
-  text.search(INVISIBLE) < 0 ? phraseTerm(text) : `/${literalRegex(text)}/`;
+  text.search(invisible()) < 0 ? phraseTerm(text) : `/${literalRegex(text)}/`;
 
 function nameText(name: string): string {
-  const isPlain = PLAIN_NAME.test(name) && name !== NODE;
+  const isPlain = plainName().test(name) && name !== NODE;
   return SHORT_NAMES.get(name) ?? (isPlain ? name : `\`${name.replaceAll("`", "``")}\``);
 }
 
 function valueText(value: string, matchesCase: boolean): string {
-  if (!matchesCase && value.search(INVISIBLE) < 0) return PLAIN_VALUE.test(value) ? value : phraseTerm(value);
+  if (!matchesCase && value.search(invisible()) < 0) return plainValue().test(value) ? value : phraseTerm(value);
   return `/(?-i)\\A${literalRegex(value)}\\z/`;
 }
 

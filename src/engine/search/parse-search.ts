@@ -3,6 +3,7 @@
  * parentheses. `compile-search.ts` compiles the result to a SQL condition.
  */
 
+import { lazy } from "../../base/lazy.js";
 import { QueryError } from "../errors/query-error.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
 import { PatternError } from "../regex/pattern.js";
@@ -69,8 +70,9 @@ const KEYWORD = /(?:AND|OR|NOT)(?=[\s()]|$)/y;
 const NEGATION = /-(?=[^\s)-])/y;
 /** `error: timeout`, `std::vector` and `https://host` are words. Any name can be written in backticks. */
 /** The name of a Kubernetes label may have a slash. */
-const FIELD =
-  /(?:label\.[\w.-]+\/[\w.-]+|[\p{L}_@][\p{L}\p{N}_@.-]*|`(?:[^`]|``)+`)(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy;
+const fieldPrefix = lazy(
+  () => /(?:label\.[\w.-]+\/[\w.-]+|[\p{L}_@][\p{L}\p{N}_@.-]*|`(?:[^`]|``)+`)(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy,
+);
 const PHRASE = /"(?:[^"\\]|\\[\s\S])*"/y;
 /** The closing slash must end the term, so that `/api/users` is a word. */
 const REGEX = /\/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+\/(?=[\s)]|$)/y;
@@ -131,7 +133,8 @@ class SearchParser {
   }
 
   #takeField(): FieldPrefix | undefined {
-    const written = this.#take(FIELD);
+    // The Unicode classes take two milliseconds to compile.
+    const written = /[:<>]/.test(this.#text) ? this.#take(fieldPrefix()) : undefined;
     if (written === undefined) return undefined;
     const operator = (["<=", ">=", "<", ">"] as const).find((symbol) => written.endsWith(symbol)) ?? ":";
     const name = written.replace(/[:<>=]+$/, "");

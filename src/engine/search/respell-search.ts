@@ -1,9 +1,10 @@
 /** Translates the operators of other query languages, which the search syntax reads as plain words. */
 
+import { lazy } from "../../base/lazy.js";
 import type { Search, SearchTerm } from "./parse-search.js";
 
 /** A field test with spaces around its operator, or with `=` in place of the colon. */
-const LOOSE_TEST = /^([\p{L}_@][\p{L}\p{N}_@.-]*) ?(:|==?|!=|[<>]=?) ?([^\s=<>:].*)$/su;
+const looseTest = lazy(() => /^([\p{L}_@][\p{L}\p{N}_@.-]*) ?(:|==?|!=|[<>]=?) ?([^\s=<>:].*)$/su);
 /** As in `grep -E 'a|b'` and `grep 'a\|b'`. */
 const ALTERNATIVES = /^[^|]+(?:\|[^|]+)+$/;
 /** `status >= 500` is three words. */
@@ -33,7 +34,9 @@ function respelledStart(
 ): { readonly text: string; readonly length: number } {
   const first = joined(terms.slice(0, 1));
   for (let length = 1; length <= terms.length; length += 1) {
-    const [, name = "", operator = "", value = ""] = LOOSE_TEST.exec(joined(terms.slice(0, length))) ?? [];
+    const text = joined(terms.slice(0, length));
+    if (!/[:=<>]/.test(text)) continue;
+    const [, name = "", operator = "", value = ""] = looseTest().exec(text) ?? [];
     // Messages often have `name=` and `name:`, but seldom a comparison.
     if (/^[<>]/.test(operator)) return { text: name + operator + value, length };
     if (isField(name)) return { text: `${operator === "!=" ? "-" : ""}${name}:${value}`, length };
