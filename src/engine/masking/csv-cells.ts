@@ -81,13 +81,17 @@ export class CsvCells {
     );
   }
 
-  /** In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. */
+  /**
+   * In a record with too many cells, a value may have unquoted delimiters, or be in any of the next cells. In one with too few, it
+   * may be in any of the previous cells.
+   */
   #nameCells(log: Buffer, bounds: readonly number[], cuts: ColumnCuts): void {
     const surplus = Math.max(0, bounds.length / 2 - this.#expected);
+    const missing = Math.max(0, this.#fewest - bounds.length / 2);
     for (const [column, test] of this.#tests.entries()) {
       if (test === undefined) continue;
       const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);
-      for (let cell = column; cell <= column + surplus; cell += 1) {
+      for (let cell = Math.max(0, column - missing); cell <= column + surplus; cell += 1) {
         const [start, end] = [bounds[2 * cell], bounds[2 * cell + 1]];
         if (start === undefined || end === undefined) continue;
         if (this.#isTitle(log.subarray(start, end), column) && this.#isHeader(log, bounds)) continue;

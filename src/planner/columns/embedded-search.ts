@@ -2,6 +2,7 @@
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import {
+  ADDED_FIELDS,
   COMMON_FIELDS,
   columnOfOtherFormat,
   EMBEDDED_NAMES,
@@ -35,6 +36,8 @@ export const mayHaveEmbeddedFields = (state: QueryState, from: string | null): b
 
 export function mayBeEmbedded({ state, from, name }: Lookup): boolean {
   if (name === "" || isOptionalColumn(name) || name.startsWith(LABEL_PREFIX)) return false;
+  // Every log has these, so the name belongs to a joined table.
+  if (ADDED_FIELDS.some((field) => field.name === name.toLowerCase())) return false;
   const isKnown = [...filesOf(state, from)].some((file) => hasKey(state.formats[file] ?? "plain", name));
   return !isKnown && mayHaveEmbeddedFields(state, from);
 }

@@ -347,3 +347,10 @@ test.each([1, 32, 33])("A lookup in a table with %i different values finds those
   );
   expect(new Map(Array.from(table.rows, ([plan, sum]) => [plan, sum]))).toEqual(sums);
 });
+
+test("the _time of a joined table is an unknown column, with the reason", async () => {
+  const path = write("shifts.csv", ["time,team", `${timeOf(0)},red`]);
+  await expect(query(`SELECT team FROM logs AS a JOIN '${path}' AS b ON a._time = b._time`)).rejects.toThrow(
+    'unknown column "b._time"; a table, a CSV file or a subquery has no _time',
+  );
+});

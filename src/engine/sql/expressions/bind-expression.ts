@@ -316,6 +316,9 @@ export class ExpressionBinder implements Binder {
   #columnHint(node: SyntaxNode<"name">, written: string): ColumnHint {
     const { fields, aliases, qualifiers, sql } = this.context;
     if (fields.get(written) !== undefined) return { hint: `; a name with dots needs quotes: "${written}"` };
+    const isAdded = node.name.startsWith("_") && fields.get(node.name)?.isHidden === true;
+    if (isAdded && qualifiers.has(node.qualifier?.toLowerCase() ?? ""))
+      return { hint: `; a table, a CSV file or a subquery has no ${node.name}, so name one of its own columns` };
     const shown = fields.names();
     const known = [...shown, ...LISTED_HIDDEN_COLUMNS.filter((name) => fields.get(name)?.isHidden === true)];
     const others = [...aliases.keys()].filter((name) => name !== node.name.toLowerCase());

@@ -155,6 +155,11 @@ test.each([
     "secret,city\n«a»,Rome,",
   ],
   [
+    'csv:{"columns":[["id","string"],["city","string"],["secret","string"]],"delimiter":",","header":"id,city,secret"}',
+    "secrets",
+    "id,city,secret\n1,Rome,«a»\n2,«b»",
+  ],
+  [
     'csv:{"columns":[["token=****","string"],["secret","string"]],"delimiter":",","header":"token=****,secret"}',
     "secrets",
     "token=«a1b2»,secret\nann,«a»",
