@@ -48,7 +48,13 @@ export function compileSideTable(
   const { groups, sideTable } = tables;
   const { name } = side.tableKind;
   if (name === "firsts" || name === "lasts") return compileContenders(compiler, side, sideTable, keys, locations);
-  const memo = MEMOIZED.includes(name) ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups]) : undefined;
+  // A histogram has few values, and a key with strings is slow to build.
+  const isHistogram =
+    name === "counts" && side.argument.type !== "string" && keys.some(({ type }) => type === "string");
+  const memo =
+    MEMOIZED.includes(name) || isHistogram
+      ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups])
+      : undefined;
   const passes = sideRowColumns(compiler, name, side, locations).map((columns) =>
     memo === undefined
       ? compilePass(compiler, sideTable, keys, columns)

@@ -40,6 +40,28 @@ function classAt(at: usize): u32 {
   return byte < 0x80 ? u32(load<u8>(CLASSES + byte)) : 0;
 }
 
+/** The classes WORD and NOTABLE as tables for SIMD. The low half of a byte selects an entry, and its high half a bit. */
+const WORD_BITS = memory.data(16, 16);
+const NOTABLE_BITS = memory.data(16, 16);
+
+function fillClassBits(): void {
+  for (let byte: u32 = 0; byte < 0x80; byte++) {
+    const entry = byte & 15;
+    const classes = u32(load<u8>(CLASSES + byte));
+    if ((classes & WORD) != 0) store<u8>(WORD_BITS + entry, u32(load<u8>(WORD_BITS + entry)) | (1 << (byte >> 4)));
+    if ((classes & NOTABLE) != 0) store<u8>(NOTABLE_BITS + entry, u32(load<u8>(NOTABLE_BITS + entry)) | (1 << (byte >> 4)));
+  }
+}
+
+/** Returns a bitmask of those of the 16 bytes at `at` that are not in the class of a table. */
+@inline
+function bytesOutside(table: usize, at: usize): u32 {
+  const bytes = v128.load(at);
+  const entries = i8x16.swizzle(v128.load(table), v128.and(bytes, i8x16.splat(15)));
+  const bits = i8x16.swizzle(i8x16(1, 2, 4, 8, 16, 32, 64, -128, 0, 0, 0, 0, 0, 0, 0, 0), i8x16.shr_u(bytes, 4));
+  return u32(i8x16.bitmask(i8x16.eq(v128.and(entries, bits), i8x16.splat(0))));
+}
+
 @inline
 function tripleAt(at: usize): u32 {
   return load<u32>(at) & 0xffffff;
@@ -144,10 +166,11 @@ export function maskMessage(start: usize, end: usize, pattern: usize): usize {
   const limit = pattern + MAX_PATTERN_BYTES;
   let at = start;
   let top = pattern;
+  if (load<u8>(WORD_BITS) == 0) fillClassBits();
   while (at < end && load<u8>(at) <= SPACE) at++;
   while (at < end && top <= limit) {
     const byte = u32(load<u8>(at));
-    let classes = classAt(at);
+    const classes = classAt(at);
     if ((classes & WORD) == 0) {
       if (byte == 0x0a) break;
       const isOpening = (classes & QUOTE) != 0 && (at == start || !isWordByte(load<u8>(at - 1)));
@@ -165,14 +188,18 @@ export function maskMessage(start: usize, end: usize, pattern: usize): usize {
       continue;
     }
     let word = at;
-    for (at++; at < end && (classAt(at) & WORD) != 0; at++) classes |= classAt(at);
+    let notable: u32 = 0;
+    for (let length: u32 = 16; length == 16; at += length) {
+      length = min(ctz(bytesOutside(WORD_BITS, at) | 0x10000), u32(end - at));
+      notable |= ~bytesOutside(NOTABLE_BITS, at) & ((1 << length) - 1);
+    }
     const isQuery = at < end && load<u8>(at) == 0x3f && isPath(word, at);
     if (isQuery || (tripleAt(at) == SCHEME_END && at + 3 <= end)) {
       at = endOfUrl(at, end);
       top = appendVariable(pattern, top);
       continue;
     }
-    if ((classes & NOTABLE) != 0) {
+    if (notable != 0) {
       // Periods at the end of a word are punctuation.
       let body = at;
       while (load<u8>(body - 1) == 0x2e) body--;
@@ -187,6 +214,8 @@ export function maskMessage(start: usize, end: usize, pattern: usize): usize {
     if (at - word <= 16) v128.store(top, v128.load(word));
     else copyBytes(top, word, u32(min(at - word, MAX_PATTERN_BYTES + 1)));
     top += at - word;
+    // The usual separator needs none of the tests above.
+    if (at < end && top <= limit && load<u8>(at) == SPACE) store<u8>(top++, load<u8>(at++));
   }
   if (top > limit) for (top = limit; top > pattern && (load<u8>(top) & 0xc0) == 0x80; ) top--;
   return top > pattern && load<u8>(top - 1) == SPACE ? top - 1 : top;

@@ -2,6 +2,7 @@
  * Parses the fields that precede a log message, such as level, host and program. Follows the contract in tokenizer.ts.
  */
 
+import { partialWord } from "./hash";
 import { isDigit } from "./ascii";
 import { bitsOfEither } from "./bytes";
 import { failLine } from "./tokens";
@@ -78,11 +79,13 @@ function takeCapitalLevels(lines: usize, from: u32, rows: u32, out: usize): u32 
 /** Whether a word equals one of `count` lowercase name spans, ignoring case. */
 export function isLevelName(at: usize, length: u32, names: usize, count: u32): bool {
   if (length == 0) return false;
+  // Setting this bit lowercases letters and leaves digits unchanged.
+  const start = partialWord(at, length) | (0x2020202020202020 >> (64 - (u64(min(length, 8)) << 3)));
   for (let index: u32 = 0; index < count; index++) {
     const name = load<u64>(names + (usize(index) << 3));
     if (spanLength(name) != length) continue;
-    let same: u32 = 0;
-    // Setting this bit lowercases letters and leaves digits unchanged.
+    if (partialWord(spanAddress(name), length) != start) continue;
+    let same = min(length, 8);
     while (same < length && (load<u8>(at + same) | 0x20) == load<u8>(spanAddress(name) + same)) same++;
     if (same == length) return true;
   }
