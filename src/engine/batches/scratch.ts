@@ -14,14 +14,14 @@ const MAX_ALLOCATED_BYTES = 8 * 2 ** 20;
 /** Kernel memory never shrinks, so an instance that a long line has grown beyond this size is discarded. */
 const MAX_MEMORY_BYTES = 32 * 2 ** 20;
 /** Kernels process up to this many rows at once, even if a batch has only one. */
-const MIN_BATCH_ROWS = 64;
+export const SCRATCH_ROWS = 64;
 const NEWLINE = 0x0a;
 
 export class Scratch {
   readonly kernels: Kernels;
   readonly call: KernelExports;
   readonly memory: LinearMemory;
-  /** A batch for one row. */
+  /** A batch for {@link SCRATCH_ROWS} rows. */
   readonly row: Batch;
   /** One per active call of {@link withText}. */
   readonly #buffers: ScratchBuffer[] = [];
@@ -31,7 +31,7 @@ export class Scratch {
     this.kernels = kernels;
     this.call = kernels.call;
     this.memory = kernels.memory;
-    this.row = new Batch(kernels, MIN_BATCH_ROWS);
+    this.row = new Batch(kernels, SCRATCH_ROWS);
   }
 
   /** Returns a value that refers to this memory, creating it on first use. A key must always be used with the same type. */

@@ -9,9 +9,9 @@ import { GIVE_UP_LINES, isIndented, spread } from "../lines/sample-lines.js";
 import { namesIn } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
-import { type ParsedLine, readLine, readRecord } from "../parsing/parse-line.js";
+import { acceptsAny, type ParsedLine, readLine, readRecord } from "../parsing/parse-line.js";
 import { recordsOfLines } from "../parsing/split-records.js";
-import { mayParse, recordStarts } from "./prefilter.js";
+import { mayHaveRecords, mayParse, probesFor, recordStarts } from "./prefilter.js";
 
 export interface Fit {
   /** A format string. */
@@ -83,7 +83,8 @@ export function fitOf(formatString: string, lines: readonly Uint8Array[], minPar
   const formats = segmentsOf(formatString).map((segment) => formatByName(segment.format));
   const [first] = format.required;
   const isJoined = first?.kind === "csv" || (format.joins ?? format.elements) !== undefined;
-  if (!isJoined && !mayFit(formats, recordStarts(format, lines))) return noFit(formatString);
+  if (isJoined ? !mayHaveRecords(format, lines) : !mayFit(formats, recordStarts(format, lines)))
+    return noFit(formatString);
   const names = rejectedFields(format);
   let rows = 0;
   let joined = 0;
@@ -168,17 +169,17 @@ const traceLines = (lines: readonly Uint8Array[]): number =>
 export function recordsAmong(format: Format, lines: readonly Uint8Array[]): readonly Uint8Array[] {
   const starts = recordStarts(format, lines);
   if (!mayFit([format], starts)) return [];
-  const names = rejectedFields(format);
-  return starts.filter((line) => {
-    const row = readAsAny([format], line, names);
-    return typeof row !== "string" && isLikely(format, row, line);
-  });
+  return starts.filter((line) => isLikelyRecord(format, line));
 }
 
-const NO_NAMES: ReadonlySet<string> = new Set();
+/** Whether a format parses a line on its own, and detection would count it. */
+export function isLikelyRecord(format: Format, line: Uint8Array): boolean {
+  const row = readAsAny([format], line, rejectedFields(format));
+  return typeof row !== "string" && isLikely(format, row, line);
+}
 
 const mayFit = (formats: readonly Format[], lines: readonly Uint8Array[]): boolean =>
-  spread(lines, GIVE_UP_LINES).some((line) => readAsAny(formats, line, NO_NAMES) !== "unparsed");
+  formats.some((format) => acceptsAny(format, probesFor(format, lines)));
 
 /** Parses a line with the first format that accepts it, or returns the last format's outcome. */
 function readAsAny(formats: readonly Format[], line: Uint8Array, names: ReadonlySet<string>) {

@@ -4,8 +4,9 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
-import { hasShape } from "../lines/line-kinds.js";
+import { shapeFilter } from "../lines/line-kinds.js";
 import { sampleCache } from "../lines/sample-cache.js";
+import { GIVE_UP_LINES, spread } from "../lines/sample-lines.js";
 import type { FieldOperation, Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 
@@ -55,27 +56,51 @@ function needlesOf(format: Format): readonly string[] {
 
 const knownTexts = sampleCache<Uint8Array, string>();
 
-/** Returns false only if the line is certain to be unparsed in this format. */
-export function mayParse(format: Format, line: Uint8Array): boolean {
-  const needles = needlesOf(format);
-  if (needles.length === 0 || line.length === 0) return true;
-  const text = getOrCreate(knownTexts.entries, line, latin1Of);
+const textOf = (line: Uint8Array): string => getOrCreate(knownTexts.entries, line, latin1Of);
+
+function hasNeedles(text: string, needles: readonly string[]): boolean {
   let cursor = 0;
   for (const needle of needles) {
     const found = text.indexOf(needle, cursor);
-    if (found < 0) return false;
+    if (found < 0) return text === "";
     cursor = found + needle.length;
   }
   return true;
 }
 
-/** By the shapes, of which many formats have the same. */
-const knownStarts = sampleCache<Lines, Map<string, Lines>>();
+/** Returns false only if the line is certain to be unparsed in this format. */
+export function mayParse(format: Format, line: Uint8Array): boolean {
+  const needles = needlesOf(format);
+  return needles.length === 0 || hasNeedles(textOf(line), needles);
+}
+
+const knownProbes = sampleCache<Lines, { readonly probes: Lines; readonly texts: readonly string[] }>();
+
+/** Returns those of {@link GIVE_UP_LINES} lines from all over `lines` that the format may parse. */
+export function probesFor(format: Format, lines: Lines): Lines {
+  if (lines.length === 0) return lines;
+  const { probes, texts } = getOrCreate(knownProbes.entries, lines, () => {
+    const chosen = spread(lines, GIVE_UP_LINES);
+    return { probes: chosen, texts: chosen.map(textOf) };
+  });
+  const needles = needlesOf(format);
+  return probes.filter((_, index) => hasNeedles(texts[index] ?? "", needles));
+}
+
+const knownWholes = sampleCache<Lines, string>();
+
+/** For a table, returns false only if none of its records can parse, however the lines are joined. */
+export function mayHaveRecords(format: Format, lines: Lines): boolean {
+  if (format.required[0]?.kind !== "csv" || lines.some(({ length }) => length === 0)) return true;
+  const whole = getOrCreate(knownWholes.entries, lines, () => lines.map(textOf).join("\n"));
+  return hasNeedles(whole, needlesOf(format));
+}
+
+const knownFilters = sampleCache<Lines, ReturnType<typeof shapeFilter>>();
 
 /** Returns the lines that have one of a format's start shapes, or all of them if it has none. */
 export function recordStarts({ startShapes }: Format, lines: Lines): Lines {
   if (startShapes === undefined) return lines;
-  const byShapes = getOrCreate(knownStarts.entries, lines, () => new Map());
-  const key = startShapes.join("\n");
-  return getOrCreate(byShapes, key, () => lines.filter((line) => hasShape(line, startShapes)));
+  const starts = getOrCreate(knownFilters.entries, lines, shapeFilter)(startShapes);
+  return starts.length === lines.length ? lines : starts;
 }

@@ -1,12 +1,16 @@
 /** Asks the detectors of definitions and of inference for candidates. */
 
+import { groupBy } from "../../../base/group-by.js";
 import { DEFINED_DETECTORS } from "../definitions/detectors.js";
 import { INFERRING_DETECTORS } from "../inference/inferred-formats.js";
 import type { Detector } from "../model/detector.js";
 import type { Priority, SampleLines } from "../model/traits.js";
 import type { Wrapper } from "../model/wrapper.js";
 
-const DETECTORS: readonly Detector[] = [...DEFINED_DETECTORS, ...INFERRING_DETECTORS];
+const DETECTORS: ReadonlyMap<Priority, readonly Detector[]> = groupBy(
+  [...DEFINED_DETECTORS, ...INFERRING_DETECTORS],
+  ({ priority }) => priority,
+);
 
 export interface Nesting {
   /** Whether the lines are those inside a wrapper. */
@@ -22,8 +26,7 @@ export function* proposals(
   { isWrapped, wrap }: Nesting = { isWrapped: false },
 ): Generator<string, undefined> {
   for (const priority of priorities) {
-    for (const detector of DETECTORS) {
-      if (detector.priority !== priority) continue;
+    for (const detector of DETECTORS.get(priority) ?? []) {
       if ("formats" in detector) {
         for (const format of detector.formats(sample, isWrapped)) if (format !== undefined) yield format;
       } else if (wrap !== undefined) {

@@ -58,7 +58,7 @@ export function csvDelimiter(lines: readonly Uint8Array[]): string {
 function typicalWidth(lines: readonly string[], delimiter: string): number | undefined {
   const counts = new Map<number, number>();
   for (const line of lines) {
-    const width = csvTokens(line, delimiter)?.length ?? 0;
+    const width = line.includes(delimiter) ? (csvTokens(line, delimiter)?.length ?? 0) : 0;
     if (width > 1) counts.set(width, (counts.get(width) ?? 0) + 1);
   }
   return [...counts].sort(([, left], [, right]) => right - left)[0]?.[0];

@@ -1,12 +1,13 @@
 /** Infers the columns of CSV, and their types, from a sample. */
 
+import { joinLines } from "../lines/lines.js";
 import { csvTokens, hasBlanks, type RecordToken } from "../lines/tokens.js";
 import { TOKEN_CLASS, valueTypeOf } from "../model/guessed-types.js";
 import { latin1Of, unicodeOf } from "../model/latin1.js";
 import { levelPattern } from "../model/levels.js";
 import type { Roles } from "../model/pick.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
-import { joinLines, splitRecords } from "../parsing/split-records.js";
+import { splitRecords } from "../parsing/split-records.js";
 import { ColumnTypes } from "./column-types.js";
 import { judgeFirstLine } from "./csv-first-line.js";
 import { type CsvHead, csvHead, singleColumnHead, tableDelimiters } from "./csv-head.js";

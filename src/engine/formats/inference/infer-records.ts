@@ -1,7 +1,7 @@
 /** Infers the columns of JSON lines and logfmt, and their types, from a sample. For CSV, see infer-csv.ts. */
 
 import { spread, withoutComments } from "../lines/sample-lines.js";
-import { jsonTokens, logfmtTokens, type RecordToken } from "../lines/tokens.js";
+import { jsonTokens, logfmtTokens, type RecordToken, type RecordTokens } from "../lines/tokens.js";
 import { latin1Of } from "../model/latin1.js";
 import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
 import { ColumnTypes } from "./column-types.js";
@@ -81,28 +81,36 @@ function specOf(kind: Kind, lines: readonly string[], isStrict: boolean): Record
   return { kind, columns, ...(roles && { roles }) };
 }
 
-function inferKeyed(kind: Kind, lines: readonly Uint8Array[]): RecordSpec | undefined {
-  const probes = probesOf(lines);
-  const records = probes.filter((line) => TOKENIZERS[kind](latin1Of(line)) !== undefined);
-  if (records.length * 4 < probes.length) return undefined;
-  return specOf(kind, lines.map(latin1Of), false);
+/** `probes` has the tokens of each probed line, or undefined if that line is not a record. */
+function inferKeyed(
+  kind: Kind,
+  lines: readonly Uint8Array[],
+  probes: readonly (RecordTokens | undefined)[],
+): RecordSpec | undefined {
+  const records = probes.filter((tokens) => tokens !== undefined);
+  return records.length * 4 < probes.length ? undefined : specOf(kind, lines.map(latin1Of), false);
 }
 
-export const inferJson = (lines: readonly Uint8Array[]): RecordSpec | undefined => inferKeyed("json", lines);
+const OPEN_BRACE = 0x7b;
+
+export function inferJson(lines: readonly Uint8Array[]): RecordSpec | undefined {
+  const probes = probesOf(lines).map((line) => (line.includes(OPEN_BRACE) ? jsonTokens(latin1Of(line)) : undefined));
+  return inferKeyed("json", lines, probes);
+}
 
 /** Like {@link inferJson}, but returns undefined unless every line is a JSON object. */
 export const inferJsonLines = (lines: readonly string[]): RecordSpec | undefined => specOf("json", lines, true);
 
 /** Whether a line of LEEF or CEF looks like logfmt, although its values can have spaces. Syslog takes `LEEF:` for the program. */
-const isLeef = (line: Uint8Array): boolean =>
-  /^(?:[^="]*\b(?:LEEF|CEF):)?\d(?:\.\d)?\|(?:[^| =]*\|){4,6}\w+=/.test(latin1Of(line.subarray(0, 256)));
+const isLeef = (line: string): boolean =>
+  /^(?:[^="]*\b(?:LEEF|CEF):)?\d(?:\.\d)?\|(?:[^| =]*\|){4,6}\w+=/.test(line.slice(0, 256));
 
 /** Returns undefined if most lines have only one pair, which is common in plain sentences. */
 export function inferLogfmt(lines: readonly Uint8Array[]): RecordSpec | undefined {
-  if (probesOf(lines).some(isLeef)) return undefined;
-  const pairs = probesOf(lines)
-    .map((line) => logfmtTokens(latin1Of(line))?.size ?? 0)
-    .filter((count) => count > 0);
+  const texts = probesOf(lines).map(latin1Of);
+  if (texts.some(isLeef)) return undefined;
+  const probes = texts.map((text) => logfmtTokens(text));
+  const pairs = probes.map((tokens) => tokens?.size ?? 0).filter((count) => count > 0);
   const hasEnoughPairs = pairs.filter((count) => count > 1).length * 2 >= pairs.length;
-  return hasEnoughPairs ? inferKeyed("logfmt", lines) : undefined;
+  return hasEnoughPairs ? inferKeyed("logfmt", lines, probes) : undefined;
 }

@@ -17,8 +17,10 @@ import { inferTemplate } from "./infer-template.js";
 const print = (spec: RecordSpec | undefined): string | undefined => spec && recordFormatString(spec);
 
 /** Infers JSON or logfmt columns from the start of the file or, if that is in another format, from all sampled lines. */
-const keyedFormat = (infer: typeof inferJson, { head, sampled }: SampleLines): string | undefined =>
-  print(infer(head) ?? infer(sampled));
+function keyedFormat(infer: typeof inferJson, { head, sampled }: SampleLines): string | undefined {
+  const areSame = head.length === sampled.length && head.every((line, index) => line === sampled[index]);
+  return print(infer(head) ?? (areSame ? undefined : infer(sampled)));
+}
 
 /** Returns a template only if no line is in the Common Log Format. */
 function unknownAccessLog({ sampled }: SampleLines): string | undefined {

@@ -13,12 +13,16 @@ const LINE_KINDS = [
 
 export type LineKind = (typeof LINE_KINDS)[number];
 
+const NEWLINE = 0x0a;
 const NO_SHAPES: readonly string[] = [];
 
 const ruleOf = (scratch: Scratch, shapes: readonly string[]): Address =>
   scratch.cached(shapes, "rule", () =>
     scratch.row.shared(`rule ${shapes.join("\n")}`, () => recordRule(scratch.kernels, shapes, 0).shapes),
   );
+
+const storedShapes = (scratch: Scratch, shapes: readonly string[]): Address =>
+  scratch.cached(shapes, "only", () => storeShapes(scratch.row, shapes));
 
 const startOf = (line: Uint8Array): Uint8Array => line.subarray(0, RECORD_START_BYTES);
 
@@ -30,10 +34,24 @@ export const startsRecord = (line: Uint8Array, shapes: readonly string[]): boole
 
 /** Tests exactly these shapes, and ignores any rules among them. */
 export const hasShape = (line: Uint8Array, shapes: readonly string[]): boolean =>
-  withText(line.subarray(0, SHAPE_CHARACTERS), 0, (scratch, start, end) => {
-    const stored = scratch.cached(shapes, "only", () => storeShapes(scratch.row, shapes));
-    return scratch.call.hasStartShape(start, end, stored) !== 0;
-  });
+  withText(line.subarray(0, SHAPE_CHARACTERS), 0, (scratch, start, end) =>
+    scratch.call.hasStartShape(start, end, storedShapes(scratch, shapes)),
+  ) !== 0;
+
+/** Returns a function that selects the lines which pass {@link hasShape}. It is faster than testing each line. */
+export function shapeFilter(lines: readonly Uint8Array[]): (shapes: readonly string[]) => readonly Uint8Array[] {
+  const stride = SHAPE_CHARACTERS + 1;
+  const heads = new Uint8Array(lines.length * stride).fill(NEWLINE);
+  for (const [index, line] of lines.entries()) heads.set(line.subarray(0, SHAPE_CHARACTERS), index * stride);
+  return (shapes) =>
+    withText(heads, 0, (scratch, first) => {
+      const stored = storedShapes(scratch, shapes);
+      return lines.filter(({ length }, index) => {
+        const start = first + index * stride;
+        return scratch.call.hasStartShape(start, start + Math.min(length, SHAPE_CHARACTERS), stored) !== 0;
+      });
+    });
+}
 
 /** Whether a line is the first of a stack trace or, in Python, also the last. */
 export const isException = (line: Uint8Array): boolean =>

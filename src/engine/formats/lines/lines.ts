@@ -27,3 +27,14 @@ export function splitLines(text: Uint8Array): readonly Uint8Array[] {
   }
   return lines;
 }
+
+/** Returns a text that has exactly these lines. */
+export function joinLines(lines: readonly Uint8Array[]): Uint8Array {
+  const text = new Uint8Array(lines.reduce((sum, { length }) => sum + length + 1, 0)).fill(0x0a);
+  let at = 0;
+  for (const line of lines) {
+    text.set(line, at);
+    at += line.length + 1;
+  }
+  return text;
+}

@@ -126,11 +126,12 @@ function inOneBuffer(lines: readonly Uint8Array[]): readonly Uint8Array[] {
 
 /** Returns up to `count` items from all over a list. The spacing varies, so that it cannot match a period of the list. */
 export function spread<Item>(items: readonly Item[], count: number): readonly Item[] {
+  if (items.length <= count) return items;
   const step = Math.ceil(items.length / count);
   const chosen: Item[] = [];
   for (let run = 0; run * step < items.length; run += 1) {
     const index = run * step + (run % step);
-    chosen.push(...items.slice(index, index + 1));
+    if (index < items.length) chosen.push(items[index] as Item);
   }
   return chosen;
 }

@@ -5,11 +5,11 @@
 
 import { getOrCreate } from "../../../base/get-or-create.js";
 import type { Column } from "../../batches/batch.js";
-import { type Scratch, withText } from "../../batches/scratch.js";
+import { SCRATCH_ROWS, type Scratch, withText } from "../../batches/scratch.js";
 import { noFailures } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { FAILED_CURSOR, VECTOR } from "../../kernels/layout.js";
-import type { LogRecord } from "../lines/lines.js";
+import { FAILED_CURSOR, LINE_BYTES, VECTOR } from "../../kernels/layout.js";
+import { joinLines, type LogRecord } from "../lines/lines.js";
 import type { Format } from "../model/format.js";
 import { LEVEL_COLUMN, supplies } from "../model/supplied-columns.js";
 import { FieldColumns } from "../steps/field-columns.js";
@@ -80,6 +80,20 @@ class RecordParser {
     return { values, isWhole, malformed: failures.malformedFields };
   }
 
+  /** The lines are at `first`, each followed by a newline. Returns false if all are unparsed. The format must not be wrapped. */
+  acceptsAny(lines: readonly Uint8Array[], first: Address): boolean {
+    const { row, memory } = this.#scratch;
+    let start = first;
+    for (const [index, { length }] of lines.entries()) {
+      this.#setPair(row.lines + index * LINE_BYTES, start, start + length);
+      this.#setPair(row.records + index * LINE_BYTES, start + length, 1);
+      start += length + 1;
+    }
+    memory.bytes.fill(0, this.#ignored, this.#ignored + lines.length);
+    this.#fields.run(lines.length, noFailures());
+    return lines.some((_, index) => memory.bytes[row.live + index] !== 0 || memory.bytes[this.#ignored + index] !== 0);
+  }
+
   #valueOf({ type, vector }: Column): FieldValue {
     const { view, bytes } = this.#scratch.memory;
     if (bytes[this.#word(vector + VECTOR.nulls)] !== 0) return null;
@@ -103,13 +117,15 @@ class RecordParser {
 const knownKeys = new WeakMap<ReadonlySet<string>, string>();
 const LINE_END = new Uint8Array([0x0a]);
 
+function parserOf(scratch: Scratch, format: Format, names: ReadonlySet<string>): RecordParser {
+  const key = getOrCreate(knownKeys, names, () => JSON.stringify([...names]));
+  return scratch.cached(format, key, () => new RecordParser(scratch, format, names));
+}
+
 function readWith(format: Format, record: LogRecord, names: ReadonlySet<string>): LineOutcome {
   const { text, inner, lines } = record;
-  const key = getOrCreate(knownKeys, names, () => JSON.stringify([...names]));
   const all = inner === undefined || lines === 1 ? text : Buffer.concat([text, LINE_END, inner.text]);
-  return withText(all, 0, (scratch, start) =>
-    scratch.cached(format, key, () => new RecordParser(scratch, format, names)).parse(record, start),
-  );
+  return withText(all, 0, (scratch, start) => parserOf(scratch, format, names).parse(record, start));
 }
 
 const recordOfLine = (line: Uint8Array): LogRecord => ({ first: line, text: line, lines: 1 });
@@ -151,6 +167,15 @@ export function readRecord(format: Format, record: LogRecord, names: ReadonlySet
 /** Like {@link readRecord}, for a line on its own. */
 export const readLine = (format: Format, line: Uint8Array, names = NO_NAMES): LineOutcome =>
   readRecord(format, recordOfLine(line), names);
+
+/** Whether {@link readLine} returns anything but `unparsed` for one of the lines. A few lines are parsed as one batch. */
+export function acceptsAny(format: Format, lines: readonly Uint8Array[]): boolean {
+  if (lines.length <= 1 || lines.length > SCRATCH_ROWS || (format.others ?? format.joins) !== undefined)
+    return lines.some((line) => readLine(format, line) !== "unparsed");
+  return withText(joinLines(lines), 0, (scratch, start) =>
+    parserOf(scratch, format, NO_NAMES).acceptsAny(lines, start),
+  );
+}
 
 /** Like {@link readLine}, but returns undefined if the line is not a row. */
 export function runFieldProgram(format: Format, line: Uint8Array, names = NO_NAMES): ParsedLine | undefined {

@@ -5,7 +5,7 @@ import { type Scratch, withText } from "../../batches/scratch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { FAILED_CURSOR, LINE_BYTES } from "../../kernels/layout.js";
 import { startsRecord } from "../lines/line-kinds.js";
-import { type LogRecord, splitLines } from "../lines/lines.js";
+import { joinLines, type LogRecord, splitLines } from "../lines/lines.js";
 import { skipsNuls, splitsAtNuls } from "../lines/nul-runs.js";
 import { recordRule } from "../lines/record-rule.js";
 import { recordReachOf } from "../lines/record-shapes.js";
@@ -117,17 +117,6 @@ export function recordsOf(format: Format, text: Uint8Array): readonly LogRecord[
   if (elements !== undefined) return splitElements(elements, text);
   const nuls = { skipsNuls: skipsNuls(format), splitsAtNuls: splitsAtNuls(format) };
   return splitRecords({ ...nuls, startShapes, joins, csv: csvRuleOf(format) }, text);
-}
-
-/** Returns a text that has exactly these lines. */
-export function joinLines(lines: readonly Uint8Array[]): Uint8Array {
-  const text = new Uint8Array(lines.reduce((sum, { length }) => sum + length + 1, 0)).fill(0x0a);
-  let at = 0;
-  for (const line of lines) {
-    text.set(line, at);
-    at += line.length + 1;
-  }
-  return text;
 }
 
 /** Like {@link recordsOf}, for lines that need not be adjacent. The records refer to a copy of them. */
