@@ -15,7 +15,6 @@ import { type ByteReader, readToEnd } from "./byte-reader.js";
 import { BlockScan, type ScanTally } from "./columns/block-scan.js";
 import type { FilePart } from "./columns/columnar-file.js";
 import { hasIndependentRows, scanColumnar } from "./columns/columnar-scan.js";
-import { PlanColumns } from "./columns/plan-columns.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { steppedSegmentsOf, stepsOf } from "./formats/definitions/clock-steps.js";
 import { withOwner } from "./formats/inference/own-columns.js";
@@ -37,6 +36,7 @@ import type { DerivedGroups } from "./pipeline/derived-groups.js";
 import { encodingCheck } from "./pipeline/encoding-check.js";
 import { keysReadBy } from "./pipeline/keys-read.js";
 import type { PlanGroups } from "./pipeline/plan-groups.js";
+import { ProgramCache } from "./pipeline/program-cache.js";
 import { SegmentedProgram } from "./pipeline/segmented-program.js";
 import type { MapPlan } from "./plan.js";
 import type { ScannedFile } from "./plan-ranges.js";
@@ -72,8 +72,7 @@ export class RangeScanner {
   readonly #derived: DerivedGroups;
   readonly #totals: ScanTotals;
   /** By format, and by the plans that read the file. */
-  readonly #programs = new Map<string, BatchProgram>();
-  readonly #columns = new Map<BatchProgram, PlanColumns>();
+  readonly #programs: ProgramCache;
   /** For each grouping, the files that it reads, unless it reads all. */
   readonly #files: readonly (ReadonlySet<string> | undefined)[];
   /** The position at which the previous range started. */
@@ -81,6 +80,7 @@ export class RangeScanner {
 
   constructor(batch: Batch, groupings: readonly PlanGroups[], derived: DerivedGroups, totals: ScanTotals) {
     this.#batch = batch;
+    this.#programs = new ProgramCache(batch);
     this.#lines = new LineReader(batch.kernels, batch.lines, batch.records);
     this.#groupings = groupings;
     this.#derived = derived;
@@ -199,14 +199,14 @@ export class RangeScanner {
     if (program instanceof BatchProgram) program.beginUndated(this.#lines, range);
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
-    const shared = { batch: this.#batch, filePosition, tally, keepBounded, onProgress };
+    const shared = { batch: this.#programs.batch, filePosition, tally, keepBounded, onProgress };
     const isColumnar = program instanceof BatchProgram && reader.openColumnar !== undefined;
     const file = isColumnar && hasIndependentRows(program) ? reader.openColumnar?.(this.#batch.kernels) : undefined;
     if (isColumnar && file !== undefined) {
       const scanLines = this.#lineScanner(program, range, { onBatch, isEnough });
       scanColumnar({ ...shared, program, scanLines, isEnough }, file, range.part);
-    } else if (cache !== undefined && program instanceof BatchProgram && this.#columnsOf(program).isUsable) {
-      new BlockScan({ ...shared, program, plan: this.#columnsOf(program), cache, scanText }, range).run();
+    } else if (cache !== undefined && program instanceof BatchProgram && this.#programs.columnsOf(program).isUsable) {
+      new BlockScan({ ...shared, program, plan: this.#programs.columnsOf(program), cache, scanText }, range).run();
     } else if ((range.part?.index ?? 0) === 0) scanText(range);
     return this.#count(program, range, tally, events);
   }
@@ -375,22 +375,11 @@ export class RangeScanner {
   #programOf(formatName: string, range: VertexRange): BatchProgram {
     const readers = this.#readersOf(range);
     const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${formatName}`;
-    const known = this.#programs.get(name);
-    if (known !== undefined) return known;
-    const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
-    const format = formatFor(
-      formatName,
-      readers.map(({ plan }) => plan),
-    );
-    const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
-    this.#programs.set(name, program);
-    return program;
-  }
-
-  #columnsOf(program: BatchProgram): PlanColumns {
-    const columns = this.#columns.get(program) ?? new PlanColumns(this.#batch, program);
-    this.#columns.set(program, columns);
-    return columns;
+    return this.#programs.get(name, (batch) => {
+      const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
+      const plans = readers.map(({ plan }) => plan);
+      return new BatchProgram(batch, scanned, formatFor(formatName, plans));
+    });
   }
 
   /** Returns the groupings that read a file. */

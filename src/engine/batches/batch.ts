@@ -57,19 +57,20 @@ export class Batch {
   /** While a program is compiled: how many of those buffers it uses, by type. */
   #usedBuffers: Map<ValueType, number> | undefined;
 
-  constructor(kernels: Kernels, capacity = BATCH_ROWS) {
+  /** With `rows`, the batch uses the lines, selections and keys of that batch, and allocates only its own columns. */
+  constructor(kernels: Kernels, capacity = BATCH_ROWS, rows?: Batch) {
     this.capacity = capacity;
     this.kernels = kernels;
-    this.lines = this.#allocate(this.capacity * LINE_BYTES);
-    this.records = this.#allocate(this.capacity * LINE_BYTES);
-    this.joinedTexts = this.#allocate(this.capacity * LINE_BYTES);
-    this.joinedRaws = this.#allocate(this.capacity * SPAN_BYTES);
-    this.live = this.#allocate(this.capacity);
-    this.selection = this.#allocate(this.capacity * 4 + 4);
-    this.nonNullSelection = this.#allocate(this.capacity * 4 + 4);
-    this.groups = this.#allocate(this.capacity * 4);
-    this.sources = this.#allocate(this.capacity * 4);
-    this.probe = this.#allocateProbe();
+    this.lines = rows?.lines ?? this.#allocate(this.capacity * LINE_BYTES);
+    this.records = rows?.records ?? this.#allocate(this.capacity * LINE_BYTES);
+    this.joinedTexts = rows?.joinedTexts ?? this.#allocate(this.capacity * LINE_BYTES);
+    this.joinedRaws = rows?.joinedRaws ?? this.#allocate(this.capacity * SPAN_BYTES);
+    this.live = rows?.live ?? this.#allocate(this.capacity);
+    this.selection = rows?.selection ?? this.#allocate(this.capacity * 4 + 4);
+    this.nonNullSelection = rows?.nonNullSelection ?? this.#allocate(this.capacity * 4 + 4);
+    this.groups = rows?.groups ?? this.#allocate(this.capacity * 4);
+    this.sources = rows?.sources ?? this.#allocate(this.capacity * 4);
+    this.probe = rows?.probe ?? this.#allocateProbe();
     this.#notNull = this.#allocate(1);
     kernels.memory.bytes[this.#notNull] = 0;
   }

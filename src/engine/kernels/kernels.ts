@@ -42,6 +42,11 @@ export class Kernels {
     this.memory = memory;
   }
 
+  /** Returns the same instance with an allocator of its own, whose regions can all be released at once. */
+  withArena(): Kernels {
+    return new Kernels(this.call, new LinearMemory(this.memory));
+  }
+
   /** Creates an instance with new memory. */
   static instantiate(module: WebAssembly.Module = compileKernels()): Kernels {
     const memory = new LinearMemory();

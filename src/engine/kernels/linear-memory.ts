@@ -28,21 +28,37 @@ export interface Region {
   readonly isFresh: boolean;
 }
 
+/** The current views of a memory, which are replaced when it grows. */
+interface Views {
+  bytes: Uint8Array;
+  view: DataView;
+  texts: Buffer | undefined;
+}
+
+const viewsOf = ({ buffer }: WebAssembly.Memory): Views => ({
+  bytes: new Uint8Array(buffer),
+  view: new DataView(buffer),
+  texts: undefined,
+});
+
 export class LinearMemory {
   readonly memory: WebAssembly.Memory;
+  /** For an arena: the allocator that supplies its regions, and those regions. */
+  readonly #parent: LinearMemory | undefined;
+  readonly #borrowed: Region[] = [];
   #base: Address = 0;
   #top: Address = 0;
   #highest: Address = 0;
   /** Free lists by region size. */
   readonly #released = new Map<number, Region[]>();
-  #bytes: Uint8Array;
-  #view: DataView;
-  #texts: Buffer | undefined;
+  readonly #views: Views;
 
-  constructor() {
-    this.memory = new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum: MAX_PAGES, shared: true });
-    this.#bytes = new Uint8Array(this.memory.buffer);
-    this.#view = new DataView(this.memory.buffer);
+  /** With `parent`, creates an arena in its memory. {@link releaseAll} then returns only the arena's regions to the parent. */
+  constructor(parent?: LinearMemory) {
+    this.#parent = parent;
+    this.memory =
+      parent?.memory ?? new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum: MAX_PAGES, shared: true });
+    this.#views = parent === undefined ? viewsOf(this.memory) : parent.#views;
   }
 
   /** Starts the heap after `base`. The memory below it holds the module's static data. */
@@ -54,18 +70,18 @@ export class LinearMemory {
 
   /** A view of all memory. Any allocation may replace it, so do not cache it. */
   get bytes(): Uint8Array {
-    return this.#bytes;
+    return this.#views.bytes;
   }
 
   /** A view of all memory. Any allocation may replace it, so do not cache it. */
   get view(): DataView {
-    return this.#view;
+    return this.#views.view;
   }
 
   /** All memory as a Buffer, for encoding and decoding UTF-8 in place. TextDecoder would require an unshared copy. */
   get texts(): Buffer {
-    this.#texts ??= Buffer.from(this.memory.buffer);
-    return this.#texts;
+    this.#views.texts ??= Buffer.from(this.memory.buffer);
+    return this.#views.texts;
   }
 
   /** The size of all regions, including the released ones. */
@@ -83,6 +99,12 @@ export class LinearMemory {
     const alignedBytes = Math.ceil(sizeBytes / ALIGNMENT) * ALIGNMENT;
     const released = this.#released.get(alignedBytes)?.pop();
     if (released !== undefined) return { ...released, isFresh: false };
+    if (this.#parent !== undefined) {
+      const region = this.#parent.allocate(alignedBytes);
+      this.#borrowed.push(region);
+      this.#top += region.sizeBytes;
+      return region;
+    }
     const address = this.#top;
     const end = address + alignedBytes;
     this.#growTo(end + LOAD_SLACK_BYTES);
@@ -97,7 +119,7 @@ export class LinearMemory {
    * faults twice, and the second fault interrupts the other cores for a TLB shootdown.
    */
   touch({ address, sizeBytes }: Region): void {
-    for (let at = address; at < address + sizeBytes; at += OS_PAGE_BYTES) this.#bytes[at] = 0;
+    for (let at = address; at < address + sizeBytes; at += OS_PAGE_BYTES) this.#views.bytes[at] = 0;
   }
 
   /** Releases a region for reuse by a later allocation of the same size. */
@@ -124,14 +146,15 @@ export class LinearMemory {
 
   /** Releases all regions. */
   releaseAll(): void {
+    for (const region of this.#borrowed.splice(0)) this.#parent?.release(region);
     this.#top = this.#base;
     this.#released.clear();
   }
 
   #growTo(end: number): void {
-    const missing = Math.ceil(end / PAGE_BYTES) - this.#bytes.length / PAGE_BYTES;
+    const missing = Math.ceil(end / PAGE_BYTES) - this.#views.bytes.length / PAGE_BYTES;
     if (missing <= 0) return;
-    const availablePages = MAX_PAGES - 1 - this.#bytes.length / PAGE_BYTES;
+    const availablePages = MAX_PAGES - 1 - this.#views.bytes.length / PAGE_BYTES;
     const pages = Math.max(missing, Math.min(GROW_PAGES, availablePages));
     try {
       if (missing > availablePages) throw new RangeError("the address space is exhausted");
@@ -143,8 +166,6 @@ export class LinearMemory {
         { cause },
       );
     }
-    this.#bytes = new Uint8Array(this.memory.buffer);
-    this.#view = new DataView(this.memory.buffer);
-    this.#texts = undefined;
+    Object.assign(this.#views, viewsOf(this.memory));
   }
 }
