@@ -19,6 +19,16 @@ describe("kernel memory", () => {
     }
   });
 
+  test("an arena returns only its own regions, and sees the memory grow", () => {
+    const memory = emptyMemory();
+    const arena = new LinearMemory(memory);
+    const [own, other] = [arena.allocate(1000), memory.allocate(10_000_000)];
+    expect(arena.bytes.length).toBeGreaterThan(other.address + other.sizeBytes);
+    arena.releaseAll();
+    expect(memory.allocate(1000)).toEqual({ ...own, isFresh: false });
+    expect(memory.allocate(10_000_000).address).toBeGreaterThan(other.address);
+  });
+
   test("tracks which regions were used before", () => {
     const memory = emptyMemory();
     expect(memory.allocate(100).isFresh).toBe(true);
