@@ -1,14 +1,13 @@
-/** Writes a result as Parquet with Snappy, one row group at a time. */
+/** Writes a result as Parquet with Snappy, one row group at a time. The engine encodes the values, and the library the rest. */
 
 import { ByteWriter, ParquetWriter, type SchemaElement } from "hyparquet-writer";
-import { snappyCompressor } from "../../engine/front/output.js";
-import type { LazyResultTable, ResultColumn, Value } from "../../job/result.js";
+import { writePageHeader } from "hyparquet-writer/src/datapage.js";
+import { writeRleBitPackedHybrid } from "hyparquet-writer/src/encoding.js";
+import { type ParquetChunk, ParquetGroup, snappyCompressor, validBatches } from "../../engine/front/output.js";
+import type { LazyResultTable, ResultColumn } from "../../job/result.js";
 
-/** A row group ends when its values take about this much memory. Encoding it takes several times as much. */
+/** A row group ends when its values take this much memory. Each of its columns is one page. */
 const GROUP_BYTES = 8 * 2 ** 20;
-/** Approximate size of a value, without the characters of a string. */
-const VALUE_BYTES = 32;
-const SAMPLE_VALUES = 1024;
 
 const TYPES: Readonly<Record<ResultColumn["type"], Omit<SchemaElement, "name">>> = {
   i64: { type: "INT64" },
@@ -39,53 +38,115 @@ function fieldsOf(columns: readonly ResultColumn[]): SchemaElement[] {
 export async function* parquetFormat(table: Pick<LazyResultTable, "columns" | "rows">): AsyncGenerator<Uint8Array> {
   const fields = fieldsOf(table.columns);
   const writer = new ByteWriter();
-  const schema = [{ name: "root", num_children: fields.length }, ...fields];
-  const file = new ParquetWriter({ writer, schema, compressors: { SNAPPY: snappyCompressor() } });
-  for (const group of rowGroups(table.rows, fields.length)) {
-    const columnData = fields.map(({ name }, index) => ({
-      name,
-      data: encoded(group[index] ?? []),
-      offsetIndex: false,
-    }));
-    await file.write({ columnData, rowGroupSize: group[0]?.length ?? 1 });
+  const file = new ParquetWriter({ writer, schema: [{ name: "root", num_children: fields.length }, ...fields] });
+  const group = new ParquetGroup(table.columns);
+  const compress = snappyCompressor();
+  for (const batch of validBatches(table)) {
+    group.add(batch);
+    if (group.bytes < GROUP_BYTES) continue;
+    writeGroup(file, group, compress);
     yield writer.getBytes().slice();
     // Empties the buffer. The writer counts the offset in the file separately.
     writer.index = 0;
   }
+  if (group.rows > 0) writeGroup(file, group, compress);
   await file.finish();
   yield writer.getBytes();
 }
 
-/** Encodes a column of mostly distinct ASCII strings at once, because the library would allocate a buffer for each. */
-function encoded(values: Value[]): (Value | Uint8Array)[] {
-  const sample = values.slice(0, SAMPLE_VALUES).filter((value) => typeof value === "string");
-  if (new Set(sample).size < SAMPLE_VALUES * 0.75) return values;
-  const text = values.join("");
-  const bytes = new TextEncoder().encode(text);
-  if (bytes.length > text.length) return values;
-  let end = 0;
-  return values.map((value) => {
-    if (typeof value !== "string") return value;
-    end += value.length;
-    return bytes.subarray(end - value.length, end);
+type ColumnChunk = ParquetWriter["row_groups"][number]["columns"][number];
+type Compress = (bytes: Uint8Array) => Uint8Array;
+
+/** Writes the pages of a row group, and lists it for the footer. */
+function writeGroup(file: ParquetWriter, group: ParquetGroup, compress: Compress): void {
+  const [start, rows] = [file.writer.offset, BigInt(group.rows)];
+  const columns = Array.from(group.take(), (chunk, index) => writeChunk(file, index, chunk, compress));
+  file.num_rows += rows;
+  file.row_groups.push({
+    columns,
+    num_rows: rows,
+    total_byte_size: columns.reduce((sum, { meta_data }) => sum + (meta_data?.total_uncompressed_size ?? 0n), 0n),
+    total_compressed_size: BigInt(file.writer.offset - start),
   });
 }
 
-/** Yields each group as one array per column. */
-function* rowGroups(rows: Iterable<readonly Value[]>, width: number): Generator<Value[][]> {
-  const emptyGroup = (): Value[][] => Array.from({ length: width }, () => []);
-  let group = emptyGroup();
-  let bytes = 0;
-  for (const row of rows) {
-    for (let index = 0; index < width; index += 1) {
-      const value = row[index] ?? null;
-      group[index]?.push(value);
-      bytes += VALUE_BYTES + (typeof value === "string" ? value.length : 0);
-    }
-    if (bytes < GROUP_BYTES) continue;
-    yield group;
-    group = emptyGroup();
-    bytes = 0;
+function writeChunk(
+  { writer, schema }: ParquetWriter,
+  column: number,
+  chunk: ParquetChunk,
+  compress: Compress,
+): ColumnChunk {
+  const { name = "", type = "BYTE_ARRAY" } = schema[column + 1] ?? {};
+  const { levels, nullCount, plain, dictionary, bounds } = chunk;
+  const start = writer.offset;
+  const dictionarySaving = dictionary ? writeDictionaryPage(writer, plain, dictionary.count, compress) : 0;
+  const dataStart = writer.offset;
+  const savedBytes = dictionarySaving + writeDataPage(writer, chunk, compress);
+  return {
+    file_offset: BigInt(start),
+    meta_data: {
+      type,
+      encodings: dictionary ? ["PLAIN", "RLE", "RLE_DICTIONARY"] : ["PLAIN", "RLE"],
+      path_in_schema: [name],
+      codec: "SNAPPY",
+      num_values: BigInt(levels.length),
+      total_compressed_size: BigInt(writer.offset - start),
+      total_uncompressed_size: BigInt(writer.offset - start + savedBytes),
+      data_page_offset: BigInt(dataStart),
+      ...(dictionary && { dictionary_page_offset: BigInt(start) }),
+      statistics: {
+        null_count: BigInt(nullCount),
+        ...(bounds.min !== undefined && { min_value: bounds.min }),
+        ...(bounds.max !== undefined && { max_value: bounds.max }),
+        // Without a count, a reader assumes that there may be NaNs.
+        ...(bounds.hasNaN === false && { nan_count: 0n }),
+      },
+    },
+  };
+}
+
+type Writer = ParquetWriter["writer"];
+
+/** Returns the number of bytes that compression has saved. */
+function writeDictionaryPage(writer: Writer, plain: Uint8Array, count: number, compress: Compress): number {
+  const compressed = compress(plain);
+  writePageHeader(writer, {
+    type: "DICTIONARY_PAGE",
+    uncompressed_page_size: plain.length,
+    compressed_page_size: compressed.length,
+    dictionary_page_header: { num_values: count, encoding: "PLAIN" },
+  });
+  writer.appendBytes(compressed);
+  return plain.length - compressed.length;
+}
+
+/** Returns the number of bytes that compression has saved. */
+function writeDataPage(writer: Writer, chunk: ParquetChunk, compress: Compress): number {
+  const { nullCount, plain, dictionary } = chunk;
+  const [levels, indexes] = [new ByteWriter(), new ByteWriter()];
+  writeRleBitPackedHybrid(levels, chunk.levels, 1);
+  if (dictionary !== undefined) {
+    const bitWidth = Math.ceil(Math.log2(dictionary.count));
+    indexes.appendUint8(bitWidth);
+    writeRleBitPackedHybrid(indexes, dictionary.indexes, bitWidth);
   }
-  if (bytes > 0) yield group;
+  const values = dictionary ? indexes.getBytes() : plain;
+  const compressed = compress(values);
+  writePageHeader(writer, {
+    type: "DATA_PAGE_V2",
+    uncompressed_page_size: levels.offset + values.length,
+    compressed_page_size: levels.offset + compressed.length,
+    data_page_header_v2: {
+      num_values: chunk.levels.length,
+      num_nulls: nullCount,
+      num_rows: chunk.levels.length,
+      encoding: dictionary ? "RLE_DICTIONARY" : "PLAIN",
+      definition_levels_byte_length: levels.offset,
+      repetition_levels_byte_length: 0,
+      is_compressed: true,
+    },
+  });
+  writer.appendBytes(levels.getBytes());
+  writer.appendBytes(compressed);
+  return values.length - compressed.length;
 }
