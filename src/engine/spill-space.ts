@@ -32,6 +32,8 @@ export interface SpillSpace {
 export interface MemoryBudget {
   readonly bytes: number;
   readonly space: SpillSpace;
+  /** A lower limit for a plan that returns all of its rows. Unlike groups, those cost little more when they are spilled. */
+  readonly listedBytes?: number | undefined;
   /** Returns true if `bytes` may be exceeded because others are not using their budgets. */
   readonly canExceed?: () => boolean;
 }

@@ -96,6 +96,8 @@ export class LocalPool implements Executor {
   readonly slices = SEALED_SLICES;
   /** Where the next scan streams its rows, if the plan allows streaming. */
   output: RowOutputOrder | undefined;
+  /** See `MemoryBudget.listedBytes`. It applies to each thread, and must be set before any has started. */
+  listedBytes: number | undefined;
   /** Cache that may hold the groups of an earlier scan. This scan's groups are added to it when the pool is closed. */
   groupStore: GroupStore | undefined;
   #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
@@ -313,7 +315,7 @@ export class LocalPool implements Executor {
 
   #scanContext({ map }: ScanTask, threads: number, events: TaskEvents<PartialHandle>): ParallelScanContext {
     const memoryBytes = threadMemoryBytes(this.#memoryBytes, threads);
-    const budget = { bytes: memoryBytes, space: this.#space };
+    const budget = { bytes: memoryBytes, listedBytes: this.listedBytes, space: this.#space };
     this.#accumulators.setBudget(budget);
     let reportedMs = Number.NEGATIVE_INFINITY;
     return {
@@ -348,7 +350,8 @@ export class LocalPool implements Executor {
   }
 
   #startHelper(memoryBytes: number): HelperThread {
-    const helper = new HelperThread(this.#program, { kernels: this.#kernels, memory: memoryOf(memoryBytes) });
+    const memory = { ...memoryOf(memoryBytes), listedBytes: this.listedBytes };
+    const helper = new HelperThread(this.#program, { kernels: this.#kernels, memory });
     this.#helpers.push(helper);
     return helper;
   }

@@ -20,6 +20,8 @@ import type { RowOutputOrder } from "./row-output.js";
 /** A thread's memory budget and spill directory. */
 export interface ThreadMemory {
   readonly bytes: number;
+  /** See `MemoryBudget.listedBytes`. */
+  readonly listedBytes?: number | undefined;
   readonly directory: string;
   /** Advice for error messages on how to get more spill space. */
   readonly wayOut: string;

@@ -85,7 +85,8 @@ class RequestHandler {
 
   #newAccumulators(): ThreadAccumulator {
     const { kernels, memory } = this.#start;
-    return new ThreadAccumulator(Kernels.instantiate(kernels), { bytes: memory.bytes, space: this.#space });
+    const { bytes, listedBytes } = memory;
+    return new ThreadAccumulator(Kernels.instantiate(kernels), { bytes, listedBytes, space: this.#space });
   }
 
   get #usedBytes(): number {

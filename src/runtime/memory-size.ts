@@ -21,6 +21,9 @@ const MAX_DEFAULT_BYTES = 4 * GIB;
 /** A thread's WebAssembly memory is limited to 4 GiB and holds more than the groups. */
 const MAX_THREAD_BYTES = 3 * GIB;
 
+/** Without `--memory`, a thread spills the rows of a long result at this size, so that memory does not grow with the logs. */
+export const DEFAULT_LISTED_BYTES = 208 * MIB;
+
 /** For error messages about a size that {@link parseMemorySize} rejects. */
 export const MEMORY_SIZE_HINT = "expected a size of 64MiB or more, such as 512MB or 4GiB";
 

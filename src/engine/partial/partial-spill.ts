@@ -36,8 +36,12 @@ export class PartialSpill {
   readonly #budget: MemoryBudget;
   readonly #writer: RunWriter;
   readonly #spilled: readonly SpilledTable[];
+  /** The size at which the tables are spilled. */
+  #bytes: number;
 
-  constructor(kernels: Kernels, tables: readonly PartialTable[], budget: MemoryBudget) {
+  /** `preferredBytes` lowers the budget, unless the spill space turns out to be unavailable. */
+  constructor(kernels: Kernels, tables: readonly PartialTable[], budget: MemoryBudget, preferredBytes = budget.bytes) {
+    this.#bytes = Math.min(budget.bytes, preferredBytes);
     this.#kernels = kernels;
     this.#tables = tables;
     this.#budget = budget;
@@ -55,7 +59,14 @@ export class PartialSpill {
   keepBounded(workingBytes: number): void {
     let heldBytes = workingBytes;
     for (const { groups } of this.#tables) heldBytes += groups.heldBytes;
-    if (heldBytes > this.#budget.bytes && this.#budget.canExceed?.() !== true) this.spill();
+    if (heldBytes <= this.#bytes || this.#budget.canExceed?.() === true) return;
+    try {
+      this.spill();
+    } catch (error) {
+      // A failure discards what was spilled before.
+      if (!(error instanceof SpillError) || this.isSpilled || heldBytes > this.#budget.bytes) throw error;
+      this.#bytes = this.#budget.bytes;
+    }
   }
 
   /** Spills all rows. */
@@ -103,7 +114,7 @@ export class PartialSpill {
   }
 
   /** Loads one range after another into the table, and releases the table's memory at the end. */
-  *#load(stored: StoredTable, capacityBytes = this.#budget.bytes): Iterable<PartialTable> {
+  *#load(stored: StoredTable, capacityBytes = this.#bytes): Iterable<PartialTable> {
     try {
       for (const range of rangesOf([stored], capacityBytes)) {
         reload(stored, range);
@@ -152,7 +163,7 @@ export class PartialSpill {
     if (groups === undefined) return;
     const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
     const regrouped = sides.map((side, index) => this.#regroup(side, context, counters[index], pruners[index]));
-    const { bytes } = this.#budget;
+    const bytes = this.#bytes;
     refuseLargeParts(
       regrouped.filter((_, index) => ranks[index] === undefined),
       bytes,
@@ -188,7 +199,7 @@ export class PartialSpill {
       return { table: side.table, spilled: regrouper.spilled };
     }
     const counts = { table: counter.table, spilled: new SpilledTable(this.#budget.space) };
-    const halfBytes = this.#budget.bytes / 2;
+    const halfBytes = this.#bytes / 2;
     for (const range of this.#load(side, halfBytes)) {
       counter.count(range, () => {
         if (counter.table.groups.heldBytes > halfBytes) this.#spillTable(counts);

@@ -112,7 +112,8 @@ export class PlanGroups {
     this.rowLimit =
       plan.rows === undefined ? undefined : new RowLimit(kernels, this.schema, groups, plan.rows, budget !== undefined);
     this.#budget = budget;
-    this.#spill = budget === undefined ? undefined : new PartialSpill(kernels, this.tables, budget);
+    const preferredBytes = plan.rows?.limit === null ? budget?.listedBytes : undefined;
+    this.#spill = budget && new PartialSpill(kernels, this.tables, budget, preferredBytes);
   }
 
   get count(): number {
