@@ -4,11 +4,10 @@ import { once } from "node:events";
 import { messageOf } from "../base/message-of.js";
 import { requestInZone } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, recordJson } from "../engine/front/search.js";
-import { isoTimestamp } from "../engine/front/time.js";
 import { chosenMask, parseMaskChoice } from "../job/default-mask.js";
 import { withMasks } from "../job/masks.js";
 import { noteTexts } from "../job/note.js";
-import type { Value as EngineValue, ResultColumn } from "../job/result.js";
+import type { LazyResultTable } from "../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../runtime/memory-size.js";
 import { platform } from "../runtime/platform.js";
 import { CommandError, EXIT, exitCodeOf } from "./exit-codes.js";
@@ -22,6 +21,7 @@ import type {
   TailMessage,
   WhyMessage,
 } from "./library/messages.js";
+import { publicValue } from "./library/row-objects.js";
 import type { SearchSummary, Summary, Value, WhyAnswer } from "./library/types.js";
 import { useCountriesOf } from "./local/own-countries.js";
 import { logPatterns } from "./log-patterns.js";
@@ -106,7 +106,8 @@ async function runSearch({ text, options }: SearchMessage): Promise<SearchSummar
   if (cursor !== undefined && limit === undefined) throw usage("cursor needs limit, the size of a page");
   const position = cursor === undefined ? undefined : parseCursor(cursor);
   const request = { ...times, search: parseSearch(text), limit, before, after, seeks: seek, cursor: position };
-  const { status, lines: _, notes, ...summary } = await searchLogs(settings, request, { onRecords: sendRecords });
+  const events = { onRecords: sendRecords, onColumns: sendRows };
+  const { status, lines: _, notes, ...summary } = await searchLogs(settings, request, events);
   requireComplete({ status, notes }, options.allowIncomplete);
   return {
     ...summary,
@@ -228,8 +229,17 @@ function sizesOf({ threads, memory }: Options): Pick<ClientOptions, "threads" | 
 
 /** Sends the columns, then each block of rows when the parent requests it. */
 async function deliver({ table, status: { missing }, notes }: QueryResult): Promise<Summary> {
-  const { columns, rows, counters } = table;
-  await sendAndWait({ kind: "columns", columns });
+  await sendAndWait({ kind: "columns", columns: table.columns });
+  await sendRows(table);
+  const { lines, bytes, unparsed, malformedFields } = table.counters;
+  return { lines, bytes, unparsed, malformedFields, missing, notes: noteTexts(notes) };
+}
+
+async function sendRows({ columns, rows }: Pick<LazyResultTable, "columns" | "rows">): Promise<void> {
+  if (rows.batches !== undefined) {
+    for (const batch of rows.batches()) await sendAndWait({ kind: "batch", columns, batch });
+    return;
+  }
   let block: (readonly Value[])[] = [];
   let characters = 0;
   for (const row of rows) {
@@ -242,14 +252,6 @@ async function deliver({ table, status: { missing }, notes }: QueryResult): Prom
     characters = 0;
   }
   if (block.length > 0) await sendAndWait({ kind: "rows", rows: block });
-  const { lines, bytes, unparsed, malformedFields } = counters;
-  return { lines, bytes, unparsed, malformedFields, missing, notes: noteTexts(notes) };
-}
-
-function publicValue(value: EngineValue, type: ResultColumn["type"]): Value {
-  if (typeof value !== "bigint") return value;
-  if (type === "timestamp") return isoTimestamp(value);
-  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 async function sendAndWait(reply: Reply): Promise<void> {

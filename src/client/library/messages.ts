@@ -1,5 +1,6 @@
 /** Messages between the caller's process and the child process. Each request has one reply. */
 
+import type { ColumnBatch } from "../../job/result.js";
 import type {
   Column,
   LogRecord,
@@ -44,6 +45,8 @@ export type Request = QueryMessage | SearchMessage | TailMessage | PatternsMessa
 export type Reply =
   | { readonly kind: "columns"; readonly columns: readonly Column[] }
   | { readonly kind: "rows"; readonly rows: readonly (readonly Value[])[] }
+  /** Rows or records in the layout of the kernels, which is much cheaper to send than values. */
+  | { readonly kind: "batch"; readonly columns: readonly Column[]; readonly batch: ColumnBatch }
   | { readonly kind: "end"; readonly summary: Summary }
   | { readonly kind: "records"; readonly records: readonly LogRecord[] }
   | { readonly kind: "search-end"; readonly summary: SearchSummary }

@@ -4,7 +4,8 @@ import { EXIT } from "../exit-codes.js";
 import { LogmrError } from "./logmr-error.js";
 import type { Statement } from "./messages.js";
 import { QueryProcess } from "./query-process.js";
-import type { Answer, Column, QueryOptions, Row, Summary, Value } from "./types.js";
+import { objectsOfBatch, objectsOfRows } from "./row-objects.js";
+import type { Answer, Column, QueryOptions, Row, Summary } from "./types.js";
 
 export class ProcessAnswer implements Answer {
   readonly #statement: Statement;
@@ -28,11 +29,11 @@ export class ProcessAnswer implements Answer {
     if (this.#isRead) throw new LogmrError("usage", EXIT.usage, "the rows can be read only once; run the query again");
     this.#isRead = true;
     try {
-      const names = (await this.columns).map(({ name }) => name);
-      for (let rows = await this.#nextRows(); rows !== undefined; rows = await this.#nextRows()) {
+      const columns = await this.columns;
+      for (let rows = await this.#nextRows(columns); rows !== undefined; rows = await this.#nextRows(columns)) {
         for (const row of rows) {
           this.#options.signal?.throwIfAborted();
-          yield Object.fromEntries(names.map((name, index) => [name, row[index] ?? null]));
+          yield row;
         }
       }
     } finally {
@@ -48,9 +49,10 @@ export class ProcessAnswer implements Answer {
     return reply.kind === "columns" ? reply.columns : [];
   }
 
-  async #nextRows(): Promise<readonly (readonly Value[])[] | undefined> {
+  async #nextRows(columns: readonly Column[]): Promise<readonly Row[] | undefined> {
     const reply = await this.#process?.send("more");
     if (reply?.kind === "end") this.summary = reply.summary;
-    return reply?.kind === "rows" ? reply.rows : undefined;
+    if (reply?.kind === "batch") return objectsOfBatch(columns, reply.batch);
+    return reply?.kind === "rows" ? objectsOfRows(columns, reply.rows) : undefined;
   }
 }

@@ -3,6 +3,7 @@
 import { EXIT } from "../exit-codes.js";
 import { LogmrError } from "./logmr-error.js";
 import { QueryProcess } from "./query-process.js";
+import { objectsOfBatch } from "./row-objects.js";
 import type { LogRecord, SearchOptions, SearchResult, SearchSummary } from "./types.js";
 
 /**
@@ -23,8 +24,11 @@ export function search(text: string, { signal, ...options }: SearchOptions = {})
       const child = new QueryProcess(signal);
       try {
         let reply = await child.send({ kind: "search", text, options });
-        for (; reply.kind === "records"; reply = await child.send("more")) {
-          for (const record of reply.records) {
+        for (; reply.kind === "records" || reply.kind === "batch"; reply = await child.send("more")) {
+          // The columns of a batch are the keys of a record.
+          const records =
+            reply.kind === "records" ? reply.records : objectsOfBatch<LogRecord>(reply.columns, reply.batch);
+          for (const record of records) {
             signal?.throwIfAborted();
             yield record;
           }

@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../../../src/base/package-root.js";
-import { LogmrError, query } from "../../../src/client/library/query.js";
+import { LogmrError, query, search } from "../../../src/client/library/query.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("library");
@@ -40,6 +40,20 @@ async function rowsOf(sql: string, options: Parameters<typeof query>[1]): Promis
   for await (const row of query(sql, options)) rows.push(row);
   return rows;
 }
+
+test("A long result, which is sent by column, has the same rows and records as a short one", async () => {
+  const files = join(directory, "types.log");
+  const record = `{"time":"2026-03-02T10:00:00.25Z","level":"warn","msg":"caf\u00e9","big":9007199254740993,"ratio":0.5,"ok":true}`;
+  writeFileSync(files, `${record}\n{"time":"2026-03-02T10:00:01Z","big":-1}\n`.repeat(2000));
+  const sql = 'SELECT *, msg AS "__proto__"';
+  const [all, first] = await Promise.all([rowsOf(sql, { files }), rowsOf(`${sql} LIMIT 2`, { files })]);
+  expect(all.length).toBe(4000);
+  expect(all.slice(-2).map((row) => Object.entries(row ?? {}))).toEqual(first.map((row) => Object.entries(row ?? {})));
+  const records: unknown[][] = [[], []];
+  for await (const match of search("", { files })) records[0]?.push(match);
+  for await (const match of search("", { files, limit: 2001 })) records[1]?.push(match);
+  expect(records[0]?.slice(-2001)).toEqual(records[1]);
+});
 
 test("The type declarations compile under the strictest settings", () => {
   const file = join(directory, "caller.mts");
