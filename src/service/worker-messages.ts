@@ -15,8 +15,11 @@ export interface Assignment {
   readonly isAdmitted?: boolean;
 }
 
-/** `written` acknowledges one `write`. `cancel` stops the queries of the current request on a cluster. */
-export type ToWorker = Assignment | "written" | "cancel";
+/**
+ * `assignment` is an {@link Assignment} as JSON. `written` acknowledges one `write`. `cancel` stops the queries of the current request
+ * on a cluster.
+ */
+export type ToWorker = { readonly assignment: string } | "written" | "cancel";
 
 export type FromWorker =
   | { readonly kind: "start"; readonly output: Output; readonly headers: Readonly<Record<string, string>> }

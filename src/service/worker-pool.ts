@@ -153,6 +153,8 @@ export class WorkerPool {
   #start(): ChildProcess {
     const worker = fork(builtFile("bin/console-worker.js"), this.#arguments, {
       execArgv: [],
+      // JSON would escape and parse the text of every response.
+      serialization: "advanced",
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       // Only the scope decides whether a query goes to a cluster.
       env: { ...process.env, LOGMR_NODE: "" },
@@ -189,7 +191,7 @@ function exchange(worker: ChildProcess, assignment: Assignment, reply: Reply): P
       relay(message).catch((error: unknown) => end({ kind: "end", failure: failureOf(error), isReusable: false }));
     };
     worker.on("message", onMessage).on("exit", onExit).on("error", onExit);
-    send(assignment);
+    send({ assignment: JSON.stringify(assignment) });
   });
 }
 

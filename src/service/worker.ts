@@ -26,6 +26,7 @@ export async function serveRequests(routes: readonly Route[]): Promise<void> {
   process.on("message", async (message: ToWorker) => {
     if (message === "written") return unacknowledged.shift()?.();
     if (message === "cancel") return current?.abort();
+    const assignment = JSON.parse(message.assignment) as Assignment;
     const controller = new AbortController();
     current = controller;
     let hasEnded = false;
@@ -38,11 +39,11 @@ export async function serveRequests(routes: readonly Route[]): Promise<void> {
         await new Promise<void>((resolve) => unacknowledged.push(resolve));
       },
     };
-    const failure = await run(routes, message, reply, controller.signal).then(() => undefined, failureOf);
+    const failure = await run(routes, assignment, reply, controller.signal).then(() => undefined, failureOf);
     hasEnded = true;
     controller.abort();
     // Any failure other than a mistake in the request may have left work running, which only a cluster can cancel.
-    const isClean = failure === undefined || failure.status === 400 || message.scope.cluster !== undefined;
+    const isClean = failure === undefined || failure.status === 400 || assignment.scope.cluster !== undefined;
     send({
       kind: "end",
       failure,
