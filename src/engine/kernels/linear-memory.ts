@@ -20,6 +20,9 @@ const INITIAL_PAGES = 16;
 /** Grow in large steps: each costs a system call, whereas untouched pages are free. */
 const GROW_PAGES = 64;
 const ALIGNMENT = 64;
+/** An arena cuts small regions from chunks, so that it need not list each of them. */
+const CHUNK_BYTES = 64 * 1024;
+const MAX_CHUNKED_BYTES = 1024;
 
 export interface Region {
   readonly address: Address;
@@ -46,6 +49,8 @@ export class LinearMemory {
   /** For an arena: the allocator that supplies its regions, and those regions. */
   readonly #parent: LinearMemory | undefined;
   readonly #borrowed: Region[] = [];
+  /** The unused rest of the arena's last chunk. */
+  #chunk: Region | undefined;
   #base: Address = 0;
   #top: Address = 0;
   #highest: Address = 0;
@@ -99,12 +104,7 @@ export class LinearMemory {
     const alignedBytes = Math.ceil(sizeBytes / ALIGNMENT) * ALIGNMENT;
     const released = this.#released.get(alignedBytes)?.pop();
     if (released !== undefined) return { ...released, isFresh: false };
-    if (this.#parent !== undefined) {
-      const region = this.#parent.allocate(alignedBytes);
-      this.#borrowed.push(region);
-      this.#top += region.sizeBytes;
-      return region;
-    }
+    if (this.#parent !== undefined) return this.#borrow(this.#parent, alignedBytes);
     const address = this.#top;
     const end = address + alignedBytes;
     this.#growTo(end + LOAD_SLACK_BYTES);
@@ -147,8 +147,26 @@ export class LinearMemory {
   /** Releases all regions. */
   releaseAll(): void {
     for (const region of this.#borrowed.splice(0)) this.#parent?.release(region);
+    this.#chunk = undefined;
     this.#top = this.#base;
     this.#released.clear();
+  }
+
+  #borrow(parent: LinearMemory, sizeBytes: number): Region {
+    this.#top += sizeBytes;
+    const take = (bytes: number): Region => {
+      const region = parent.allocate(bytes);
+      this.#borrowed.push(region);
+      return region;
+    };
+    if (sizeBytes > MAX_CHUNKED_BYTES) return take(sizeBytes);
+    const chunk = this.#chunk !== undefined && this.#chunk.sizeBytes >= sizeBytes ? this.#chunk : take(CHUNK_BYTES);
+    this.#chunk = {
+      address: chunk.address + sizeBytes,
+      sizeBytes: chunk.sizeBytes - sizeBytes,
+      isFresh: chunk.isFresh,
+    };
+    return { address: chunk.address, sizeBytes, isFresh: chunk.isFresh };
   }
 
   #growTo(end: number): void {

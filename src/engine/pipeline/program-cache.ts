@@ -9,17 +9,24 @@ import { Batch } from "../batches/batch.js";
 import { PlanColumns } from "../columns/plan-columns.js";
 import type { BatchProgram } from "./batch-program.js";
 
-/** Limit for the arena and the programs' JavaScript objects. Most pages of the arena are never touched. */
-const MAX_BYTES = 32 * 2 ** 20;
+/**
+ * The capacity starts low, because V8 frees a short-lived program at once, but an older one only in a full collection. It doubles
+ * whenever an evicted program is needed again.
+ */
+const INITIAL_CAPACITY = 2;
+const MAX_CAPACITY = 16;
+/** The capacity counts programs of at least this size. Smaller ones count in proportion, by their part of the arena. */
+const LARGE_PROGRAM_BYTES = 4 * 2 ** 20;
 /** Estimated size of a program's JavaScript objects. */
-const PROGRAM_HEAP_BYTES = 128 * 2 ** 10;
-/** This many programs are kept whatever their size, so that a few alternating formats are compiled only once. */
-const MIN_PROGRAMS = 8;
+const PROGRAM_HEAP_BYTES = 256 * 2 ** 10;
 
 export class ProgramCache {
   readonly #rows: Batch;
   readonly #programs = new Map<string, BatchProgram>();
   readonly #columns = new Map<BatchProgram, PlanColumns>();
+  /** The names of the programs that were evicted since the capacity last changed. */
+  readonly #evicted = new Set<string>();
+  #capacity = INITIAL_CAPACITY;
   #batch: Batch;
 
   /** The programs run on the rows of `rows`. */
@@ -40,6 +47,7 @@ export class ProgramCache {
   /** Returns a program, compiling it if necessary. That invalidates the programs and the batch that were returned earlier. */
   get(name: string, compile: (batch: Batch) => BatchProgram): BatchProgram {
     return getOrCreate(this.#programs, name, () => {
+      if (this.#evicted.has(name)) this.#grow();
       if (this.#isFull) this.#evictAll();
       return this.#batch.compileProgram(() => compile(this.#batch));
     });
@@ -52,10 +60,17 @@ export class ProgramCache {
 
   get #isFull(): boolean {
     const count = this.#programs.size;
-    return count >= MIN_PROGRAMS && this.#batch.kernels.memory.allocatedBytes + count * PROGRAM_HEAP_BYTES > MAX_BYTES;
+    const bytes = this.#batch.kernels.memory.allocatedBytes + count * PROGRAM_HEAP_BYTES;
+    return Math.min(count, bytes / LARGE_PROGRAM_BYTES) >= this.#capacity;
+  }
+
+  #grow(): void {
+    this.#capacity = Math.min(MAX_CAPACITY, 2 * this.#capacity);
+    this.#evicted.clear();
   }
 
   #evictAll(): void {
+    if (this.#capacity < MAX_CAPACITY) for (const name of this.#programs.keys()) this.#evicted.add(name);
     this.#programs.clear();
     this.#columns.clear();
     this.#batch.kernels.memory.releaseAll();

@@ -229,7 +229,7 @@ function storeProgram(
   for (const node of nodes) {
     nodeWords.push(entryWords.length / 4, node.keys.size, 0);
     for (const [key, { slot, child }] of node.keys) {
-      const bytes = new TextEncoder().encode(key);
+      const bytes = Buffer.from(key);
       const childIndex = child === undefined ? RECORD_NONE : nodes.indexOf(child);
       entryWords.push(batch.storeBytes(bytes), bytes.length, slot, childIndex);
     }

@@ -22,10 +22,12 @@ describe("kernel memory", () => {
   test("an arena returns only its own regions, and sees the memory grow", () => {
     const memory = emptyMemory();
     const arena = new LinearMemory(memory);
-    const [own, other] = [arena.allocate(1000), memory.allocate(10_000_000)];
+    const [own, other] = [arena.allocate(5000), memory.allocate(10_000_000)];
     expect(arena.bytes.length).toBeGreaterThan(other.address + other.sizeBytes);
+    const small = Array.from({ length: 3000 }, () => arena.allocate(64).address);
+    expect(new Set(small).size).toBe(small.length);
     arena.releaseAll();
-    expect(memory.allocate(1000)).toEqual({ ...own, isFresh: false });
+    expect(memory.allocate(5000)).toEqual({ ...own, isFresh: false });
     expect(memory.allocate(10_000_000).address).toBeGreaterThan(other.address);
   });
 
