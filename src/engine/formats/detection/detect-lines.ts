@@ -21,7 +21,7 @@ import { type Priority, type SampleLines, SCORED_PRIORITIES, type Traits } from 
 import type { Wrapper } from "../model/wrapper.js";
 import { runFieldProgram } from "../parsing/parse-line.js";
 import { withCheckedName } from "./bare-names.js";
-import { allFits, bestFit, dropsEndOfTimestamp, type Fit, fitOf, isLikelyRecord, parsesHalf } from "./format-fit.js";
+import { allFits, bestFit, dropsEndOfTimestamp, type Fit, fitOf, hasRecords, parsesHalf } from "./format-fit.js";
 import { proposals } from "./proposals.js";
 
 export interface Detection {
@@ -181,8 +181,7 @@ function losesColumns({ guess }: Wrapper, formatString: string, { sampled }: Sam
 
 /** Whether no line would count with any inner format, as when a syslog header has a level in place of its host. */
 function rejectsAll({ name }: Wrapper, lines: readonly Uint8Array[]): boolean {
-  const format = formatByName(`${name}:${plainFormatString({})}`);
-  return !lines.some((line) => isLikelyRecord(format, line));
+  return !hasRecords(formatByName(`${name}:${plainFormatString({})}`), lines);
 }
 
 /** Returns undefined if the wrapper parses fewer than half of the lines, unless the others may continue its records. */
@@ -190,10 +189,10 @@ function detectInside(wrapper: Wrapper, sample: SampleLines, depth: number): str
   const { sampled, referenceMs } = sample;
   const alike = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
     lines.filter((line) => wrapper.looksLike?.test(latin1Of(line)) !== false);
+  if (wrapper.isShared === true && rejectsAll(wrapper, sampled)) return undefined;
   const probes = spread(sampled, GIVE_UP_LINES);
   const wrapsHalf = wrapsAtLeast(wrapper, alike(probes), probes.length / 2);
   if (!wrapsHalf && wrapper.takesBareLines !== true) return undefined;
-  if (wrapper.isShared === true && rejectsAll(wrapper, sampled)) return undefined;
   const [head = [], inner = []] = [sample.head, sampled].map((lines) => unwrapLines(wrapper, alike(lines)));
   const inside = { head, sampled: withoutComments(inner), referenceMs };
   // A wrapper that needs an inner format is rejected around any plain text, so its details are not worth inferring.

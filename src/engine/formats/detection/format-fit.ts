@@ -172,8 +172,11 @@ export function recordsAmong(format: Format, lines: readonly Uint8Array[]): read
   return starts.filter((line) => isLikelyRecord(format, line));
 }
 
-/** Whether a format parses a line on its own, and detection would count it. */
-export function isLikelyRecord(format: Format, line: Uint8Array): boolean {
+/** Whether {@link recordsAmong} returns any line, for a format without start shapes. */
+export const hasRecords = (format: Format, lines: readonly Uint8Array[]): boolean =>
+  mayFit([format], lines) && lines.some((line) => isLikelyRecord(format, line));
+
+function isLikelyRecord(format: Format, line: Uint8Array): boolean {
   const row = readAsAny([format], line, rejectedFields(format));
   return typeof row !== "string" && isLikely(format, row, line);
 }
