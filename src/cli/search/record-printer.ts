@@ -146,23 +146,19 @@ export class RecordPrinter {
     const { date = this.#date, time = "" } = record.time === null ? {} : this.clock(record.time);
     const heading = date === this.#date ? "" : `${this.paint("dim", `${date} ${timeZone}`)}\n`;
     this.#date = date;
-    const columns = [this.paint("dim", time.padEnd(TIME_WIDTH)), this.level(record.level)];
+    const margin = marksMatches !== true ? "" : record.match ? "> " : "  ";
+    let text = `${margin}${this.paint("dim", time.padEnd(TIME_WIDTH))} ${this.level(record.level)} `;
     this.align([record]);
     if (showsOrigin === true) {
       const origin = this.#origin(record);
       const pod = record.container?.name ?? parsePodPath(record.file)?.pod;
       const style = pod === undefined ? undefined : HUES[podColor(pod, HUES.length)];
-      columns.push(this.paint(style ?? "moved", origin + " ".repeat(this.#originWidth - displayWidth(origin))));
+      text += `${this.paint(style ?? "moved", origin + " ".repeat(this.#originWidth - displayWidth(origin)))} `;
     }
     const [first, ...rest] = this.#body(unwrappedRecord(record));
     const isFolded = folds === true && rest.length > 0 && rest.every((line) => this.#matches(line).length === 0);
-    const fold = isFolded ? [this.paint("dim", `[+${rest.length}]`)] : [];
-    const lines = [
-      [...columns, first, ...fold].join(" "),
-      ...(isFolded ? [] : rest.map((line) => INDENT + this.#highlight(line))),
-    ];
-    const margin = marksMatches !== true ? "" : record.match ? "> " : "  ";
-    const text = lines.map((line) => `${margin}${line}\n`).join("");
+    text += isFolded ? `${first} ${this.paint("dim", `[+${rest.length}]`)}\n` : `${first}\n`;
+    for (const line of isFolded ? [] : rest) text += `${margin}${INDENT}${this.#highlight(line)}\n`;
     return heading + (isTTY ? wrapWords(text, width, margin.length + INDENT.length) : text);
   }
 
@@ -222,7 +218,7 @@ const linesOf = (text: string): readonly string[] =>
   text.includes("\n") ? text.replace(/\r?\n$/, "").split(/\r?\n/) : [text];
 
 /** Stack traces are indented with tabs. */
-const printable = (text: string): string => safeText(text.replaceAll("\t", "    "));
+const printable = (text: string): string => safeText(text.includes("\t") ? text.replaceAll("\t", "    ") : text);
 
 /** Returns a function that keeps as few directories of a path as distinguish these paths. Without paths, it keeps all. */
 export function shortNames(paths: readonly string[]): (file: string) => string {

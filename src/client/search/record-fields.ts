@@ -17,7 +17,8 @@ const JOURNAL_METADATA =
   /^(?:_(?!SYSTEMD_UNIT$|PID$)|SYSLOG_(?!IDENTIFIER$)|CODE_|(?:PRIORITY|TID|MESSAGE_ID|INVOCATION_ID)$)/;
 /** Deeper values are shown as JSON. */
 const MAX_DEPTH = 4;
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
+/** Captures the JSON text up to the next number outside a string, and that number. */
+const NEXT_NUMBER = /([^"\d-]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"\d-]*)*)(-?\d[\d.eE+-]*)/gy;
 const LOGFMT_START = /^[^\s="]+=/;
 const LOGFMT_PAIR = /([^\s="]+)=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)/gy;
 
@@ -47,17 +48,26 @@ function jsonFields(raw: string): readonly RecordField[] | undefined {
   if (!raw.startsWith("{")) return undefined;
   try {
     // Numbers are read as strings, so that long IDs keep all their digits.
-    return flatten(JSON.parse(raw.replace(JSON_TOKEN, (token) => (token[0] === '"' ? token : `"${token}"`))), []);
+    return addFields([], JSON.parse(raw.replace(NEXT_NUMBER, '$1"$2"')), "", 1);
   } catch {
     return undefined;
   }
 }
 
-function flatten(value: unknown, path: readonly string[]): readonly RecordField[] {
-  if (typeof value !== "object" || value === null || Array.isArray(value) || path.length === MAX_DEPTH) {
-    return [{ name: path.join("."), value: typeof value === "string" ? value : JSON.stringify(value) }];
+/** Appends the members of an object at `depth` to `fields`, and returns those. `prefix` is the object's path with a final dot. */
+function addFields(
+  fields: RecordField[],
+  object: Readonly<Record<string, unknown>>,
+  prefix: string,
+  depth: number,
+): RecordField[] {
+  for (const key of Object.keys(object)) {
+    const value = object[key];
+    if (typeof value === "object" && value !== null && !Array.isArray(value) && depth < MAX_DEPTH)
+      addFields(fields, value as Record<string, unknown>, `${prefix}${key}.`, depth + 1);
+    else fields.push({ name: prefix + key, value: typeof value === "string" ? value : JSON.stringify(value) });
   }
-  return Object.entries(value).flatMap(([key, member]) => flatten(member, [...path, key]));
+  return fields;
 }
 
 function logfmtFields(raw: string): readonly RecordField[] | undefined {

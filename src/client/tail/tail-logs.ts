@@ -264,7 +264,8 @@ export class Tail {
       .map(({ time = null, offset, raw, level = null, message = raw, isContext, values }) => {
         const record = {
           time,
-          ...origin,
+          node: origin.node,
+          file: origin.file,
           offset: Number(offset),
           raw,
           level,
