@@ -36,11 +36,11 @@ import type { DerivedGroups } from "./pipeline/derived-groups.js";
 import { encodingCheck } from "./pipeline/encoding-check.js";
 import { keysReadBy } from "./pipeline/keys-read.js";
 import type { PlanGroups } from "./pipeline/plan-groups.js";
-import { ProgramCache } from "./pipeline/program-cache.js";
 import { SegmentedProgram } from "./pipeline/segmented-program.js";
 import type { MapPlan } from "./plan.js";
 import type { ScannedFile } from "./plan-ranges.js";
 import { timeLimitsOf } from "./plan-time.js";
+import { ProgramCache } from "./program-cache.js";
 import type { ScanEvents } from "./scan-events.js";
 
 /** A file range to scan. */

@@ -4,10 +4,10 @@
  * evicted together.
  */
 
-import { getOrCreate } from "../../base/get-or-create.js";
-import { Batch } from "../batches/batch.js";
-import { PlanColumns } from "../columns/plan-columns.js";
-import type { BatchProgram } from "./batch-program.js";
+import { getOrCreate } from "../base/get-or-create.js";
+import { Batch } from "./batches/batch.js";
+import { PlanColumns } from "./columns/plan-columns.js";
+import type { BatchProgram } from "./pipeline/batch-program.js";
 
 /**
  * The capacity starts low, because V8 frees a short-lived program at once, but an older one only in a full collection. It doubles
