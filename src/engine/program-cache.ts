@@ -5,6 +5,7 @@
  */
 
 import { getOrCreate } from "../base/get-or-create.js";
+import { withTransientValues } from "../base/recovering-cache.js";
 import { Batch } from "./batches/batch.js";
 import { PlanColumns } from "./columns/plan-columns.js";
 import type { BatchProgram } from "./pipeline/batch-program.js";
@@ -27,6 +28,7 @@ export class ProgramCache {
   /** The names of the programs that were evicted since the capacity last changed. */
   readonly #evicted = new Set<string>();
   #capacity = INITIAL_CAPACITY;
+  #hasEvicted = false;
   #batch: Batch;
 
   /** The programs run on the rows of `rows`. */
@@ -49,7 +51,9 @@ export class ProgramCache {
     return getOrCreate(this.#programs, name, () => {
       if (this.#evicted.has(name)) this.#grow();
       if (this.#isFull) this.#evictAll();
-      return this.#batch.compileProgram(() => compile(this.#batch));
+      const compiled = (): BatchProgram => this.#batch.compileProgram(() => compile(this.#batch));
+      // The formats of so many programs would displace the cached ones, and outlive the programs.
+      return this.#hasEvicted ? withTransientValues(compiled) : compiled();
     });
   }
 
@@ -71,6 +75,7 @@ export class ProgramCache {
 
   #evictAll(): void {
     if (this.#capacity < MAX_CAPACITY) for (const name of this.#programs.keys()) this.#evicted.add(name);
+    this.#hasEvicted = true;
     this.#programs.clear();
     this.#columns.clear();
     this.#batch.kernels.memory.releaseAll();
