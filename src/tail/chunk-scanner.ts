@@ -118,7 +118,7 @@ export class ChunkScanner {
     this.#setFormat(lastOf(this.#format));
     return table.rows.map((row) => {
       const record = recordOf(row);
-      return Object.assign(record, { offset: chunk.offset + record.offset });
+      return { ...record, offset: chunk.offset + record.offset };
     });
   }
 

@@ -264,8 +264,7 @@ export class Tail {
       .map(({ time = null, offset, raw, level = null, message = raw, isContext, values }) => {
         const record = {
           time,
-          node: origin.node,
-          file: origin.file,
+          ...origin,
           offset: Number(offset),
           raw,
           level,

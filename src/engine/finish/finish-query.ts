@@ -87,7 +87,7 @@ export function resultOfGroups(
 }
 
 /** Fewer rows are not worth the buffers of a batch. */
-const MIN_BATCHED_ROWS = 256;
+const MIN_BATCHED_ROWS = 1024;
 
 /**
  * Lets a long result be read by column, unless JavaScript computes one of its columns. `fitsBatch` tests whether all values of an
