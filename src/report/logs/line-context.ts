@@ -36,7 +36,8 @@ export async function contextsOf(run: RunQuery, wanted: readonly RecordLocation[
     between(record, record.offset + 1, record.offset + MAX_CONTEXT_BYTES),
   ]);
   const lists = sides.map((side, index) => `list(_raw ORDER BY _offset) FILTER (WHERE ${side}) AS side_${index}`);
-  const { table } = await run({ sql: `SELECT ${lists.join(", ")} FROM logs WHERE (${sides.join(") OR (")})` });
+  // A scan of `logs` would read everything, to count the lines that do not parse.
+  const { table } = await run({ sql: `SELECT ${lists.join(", ")} FROM records() WHERE (${sides.join(") OR (")})` });
   const [row] = rowsOf(table);
   const side = (index: number): readonly string[] => JSON.parse(row?.text(`side_${index}`) ?? "[]");
   return records.map((_, index) => ({
