@@ -4,7 +4,7 @@ import { assert } from "../base/assert.js";
 import { definedOnly } from "../base/defined-only.js";
 import { sqlString } from "../base/sql-text.js";
 import { HOUR_MS } from "../base/time-units.js";
-import type { QueryAnswer, RunQuery } from "./run-query.js";
+import type { AnalysisRequest, QueryAnswer, RunQuery } from "./run-query.js";
 import type { TimeWindow } from "./series/why-model.js";
 
 /** SQL by name, alone or in lists. An undefined query is not run. */
@@ -48,8 +48,22 @@ export async function runNamed<Given extends Queries>(run: RunQuery, queries: Gi
 /** The records that some queries need. */
 export interface ScanScope extends TimeWindow {
   /** Values of `_file`. The default is all files. */
-  readonly files?: readonly string[];
+  readonly files?: readonly string[] | undefined;
 }
+
+/** Returns the smallest scope that contains the given ones. There must be at least one. */
+export const scopeOfAll = (scopes: readonly ScanScope[]): ScanScope => ({
+  fromMs: Math.min(...scopes.map(({ fromMs }) => fromMs)),
+  untilMs: Math.max(...scopes.map(({ untilMs }) => untilMs)),
+  files: scopes.every(({ files }) => files) ? [...new Set(scopes.flatMap(({ files = [] }) => files))] : undefined,
+});
+
+/** Returns the parts of a request that let its scan skip the records outside a scope. */
+export const limitsOf = ({ fromMs, untilMs, files }: ScanScope): Omit<AnalysisRequest, "sql"> => ({
+  sinceMs: fromMs,
+  untilMs,
+  ...(files && { selectedFiles: new Set(files) }),
+});
 
 /** A longer list of files would slow down the planning more than it saves. */
 const MAX_LISTED_FILES = 200;
@@ -101,15 +115,9 @@ export function sharedScans(run: RunQuery): Ask {
 
 function scan(run: RunQuery, calls: readonly Call[]): Promise<Readonly<Record<number, unknown>>> {
   const windows = calls.flatMap(({ queries, window }) => (listQueries(queries).length > 0 ? [window] : []));
-  const range = windows.every((window) => window !== undefined) && {
-    sinceMs: Math.min(...windows.map(({ fromMs }) => fromMs)),
-    untilMs: Math.max(...windows.map(({ untilMs }) => untilMs)),
-  };
-  const selection = windows.every((window) => window?.files !== undefined) && {
-    selectedFiles: new Set(windows.flatMap((window) => window?.files ?? [])),
-  };
+  const limits = windows.every((window) => window !== undefined) && limitsOf(scopeOfAll(windows));
   const named = Object.fromEntries(calls.map(({ index, queries }) => [index, queries]));
-  return runNamed((request) => run({ ...request, ...range, ...selection }), named);
+  return runNamed((request) => run({ ...request, ...limits }), named);
 }
 
 /** Returns the SQL of all queries, in order. */

@@ -104,10 +104,13 @@ export function whyAnalysis(
       );
     }
     const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
+    const ranged = within(run, { ...request, sinceMs });
+    // Queries of `records()` have no notes on how these columns were guessed.
+    await ranged({ sql: "SELECT _time, _level, _message FROM logs LIMIT 0", needsNoRows: true });
     try {
       const matches = { condition, searchText: search?.text, skipFields: skippedFields(search) };
       const timed = await explainWhy(run, { ...request, ...matches, sinceMs, healthy });
-      return healthy ? await explainRun(within(run, { ...request, sinceMs }), healthy, timed, condition) : timed;
+      return healthy ? await explainRun(ranged, healthy, timed, condition) : timed;
     } catch (error) {
       throw error instanceof WhyError ? usage(error.message) : error;
     }

@@ -45,6 +45,8 @@ export interface Target extends Selection {
   readonly startMs?: number | undefined;
   /** The frequent values of the matches, if they have been sampled already. */
   readonly candidates?: readonly Candidates[] | undefined;
+  /** The only values of `_file` that can have matches. The default is all files. */
+  readonly files?: readonly string[] | undefined;
   /** Those of the candidates that cannot be findings. */
   readonly alike?: readonly AlikeDimension[] | undefined;
   /** Values by which the matches were narrowed, so that all earlier matches have them too. */

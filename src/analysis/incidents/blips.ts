@@ -5,13 +5,14 @@
 
 import { groupBy } from "../../base/group-by.js";
 import { MINUTE_MS } from "../../base/time-units.js";
+import { filesSql, type ScanScope } from "../run-named.js";
+import { whereClause } from "../series/buckets.js";
 import { MIN_MATCHES } from "../series/episodes.js";
 import { fraction, sum } from "../series/statistics.js";
 import { ratesIn } from "../series/time-windows.js";
 import { countsOf, indexAt } from "../series/timeline.js";
-import type { TimeWindow } from "../series/why-model.js";
 import type { Survey } from "./detector.js";
-import { comparedWindow, conditionOf, type Surge } from "./surges.js";
+import { comparedWindow, conditionOf, filesOfSurge, type Surge } from "./surges.js";
 
 /** Slow requests must outlast this many bursts, and known errors one. */
 const BURSTS = 3;
@@ -27,8 +28,9 @@ export async function weigh(surge: Surge, survey: Survey): Promise<Surge & { rea
   if (!isSlow && !(isKnown && rise.untilMs - rise.fromMs <= 3 * MINUTE_MS)) return surge;
   const [fromMs, { untilMs }] = [Math.max(timeline.startMs, rise.fromMs - BASELINE_MS), comparedWindow(rise)];
   const isTraced = isSlow && spans.trace !== undefined && spans.span !== undefined;
-  const query = requestsSql(surge, survey, isTraced, { fromMs, untilMs });
-  const { rows } = (await (isTraced ? survey.run({ sql: query }) : survey.ask(query, { fromMs, untilMs }))).table;
+  const scope = { fromMs, untilMs, files: filesOfSurge(surge, survey) };
+  const query = requestsSql(surge, survey, isTraced, scope);
+  const { rows } = (await (isTraced ? survey.run({ sql: query }) : survey.ask(query, scope))).table;
   const series = (column: number, startMs: number, stepMs: number, length: number): number[] => {
     const buckets = groupBy(rows, (row) => indexAt({ startMs, stepMs }, Number(row[0])));
     return Array.from({ length }, (_, index) => sum(countsOf(buckets.get(index) ?? [], column)));
@@ -53,10 +55,11 @@ export async function weigh(surge: Surge, survey: Survey): Promise<Surge & { rea
 }
 
 /** Counts the matching requests, the stalled ones, and all with the surge's values: per second in the window, else per bucket. */
-function requestsSql(surge: Surge, { measures, spans, timeline }: Survey, isTraced: boolean, window: TimeWindow) {
+function requestsSql(surge: Surge, { measures, spans, timeline }: Survey, isTraced: boolean, window: ScanScope) {
   const { thresholdMs = 0, values } = surge;
   const duration = surge.thresholdMs === undefined ? "0" : measures.durationSql;
-  const records = `records() WHERE ${conditionOf(thresholdMs && values[0] ? { ...surge, thresholdMs: 0 } : surge, measures)}`;
+  const condition = conditionOf(thresholdMs && values[0] ? { ...surge, thresholdMs: 0 } : surge, measures);
+  const records = `records() ${whereClause(filesSql(window), condition)}`;
   const requests = `(SELECT max_by(_time, ${duration}) AS logged, max(${duration}) AS longest FROM ${records}
     GROUP BY coalesce(nullif(${spans.trace}, ''), concat(_node, _file, _offset))) AS requests`;
   const [time, ms] = isTraced ? ["epoch_ms(logged)", "longest"] : ["epoch_ms(_time)", duration];

@@ -8,11 +8,12 @@
 import { lazy } from "../../base/lazy.js";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { visibleTerm } from "../../engine/front/search.js";
+import { mayReportOutageSql } from "../calls/failed-calls.js";
 import { undatedLinesOf } from "../calls/undated-lines.js";
 import { spanColumnsOf } from "../chain/spans.js";
 import { errorKindsOf } from "../failures/error-kinds.js";
 import { Services } from "../failures/services.js";
-import { runNamed, sharedScans } from "../run-named.js";
+import { limitsOf, runNamed, sharedScans } from "../run-named.js";
 import { type Dimension, machineOf } from "../series/dimensions.js";
 import { MIN_MATCHES } from "../series/episodes.js";
 import { findRises, mostRelevant } from "../series/find-onset.js";
@@ -21,11 +22,12 @@ import {
   type Logs,
   SAMPLE_SIZE,
   type Stratum,
+  sampledSql,
   sampleValues,
   unionOf,
 } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
-import { countIn, rangeOf } from "../series/time-windows.js";
+import { countIn } from "../series/time-windows.js";
 import { endOf, type Grid, type Measures, type Timeline } from "../series/timeline.js";
 import { undatedLinesSql } from "../series/undated-query.js";
 import { strideFor, valueSeriesOf, valueSeriesSql } from "../series/value-series.js";
@@ -36,13 +38,13 @@ import { firstFailure } from "./first-failure.js";
 import { activitySql, findGaps } from "./gaps.js";
 import { lostCallees } from "./lost-callees.js";
 import { newErrors, newTraces, renamedSignatures } from "./new-errors.js";
-import { reportsSql } from "./outage-reports.js";
+import { reportedWindow, reportsSql } from "./outage-reports.js";
 import { pauses, silences } from "./outages.js";
 import type { Signal } from "./signals.js";
 import { findSlowRises } from "./slow-rises.js";
 import { slowedSpans } from "./slowed-spans.js";
 import { slowRequests } from "./slowed-values.js";
-import { comparedWindow, slowCondition } from "./surges.js";
+import { comparedWindow } from "./surges.js";
 
 /** Incidents that ended earlier are listed only if there is no later one of their kind. */
 const LISTED_MS = DAY_MS;
@@ -80,10 +82,9 @@ export async function detectIncidents(logs: Logs, measures: Measures, timeline: 
   const services = new Services(logs.files, measures.serviceField);
   const hasFailures = timeline.kinds !== undefined || (measures.matchesErrors === true && errorTotals.length > 0);
   const checksCallees = hasFailures && !options.healthy && !timeline.gaps?.length;
-  const reports = checksCallees ? reportsSql(services, measures, timeline) : undefined;
   const { samples, ...examined } =
     examinesValues === "always" || (examinesValues === "after-rise" && totals.length > 0)
-      ? await examineValues(logs, measures, timeline, { recent, totals, reports })
+      ? await examineValues(logs, measures, timeline, { recent, totals, callers: checksCallees ? services : undefined })
       : { values: [], gaps: [], outageReports: undefined, samples: undefined };
   const reader = { ask: sharedScans(logs.run), services, spans: spanColumnsOf(logs.columns) };
   const kinds = errorKindsOf(timeline, services);
@@ -130,33 +131,36 @@ function recentGrid(timeline: Timeline, totals: readonly Signal[]): Grid {
 interface Examination {
   readonly recent: Grid;
   readonly totals: readonly Signal[];
-  /** A query that shares the scan of the values. */
-  readonly reports: string | undefined;
+  /** The services whose reports of outages are read in the scan of the values, if any. */
+  readonly callers: Services | undefined;
 }
 
 async function examineValues(
   logs: Logs,
   measures: Measures,
   timeline: Timeline,
-  { recent, totals, reports }: Examination,
+  { recent, totals, callers }: Examination,
 ) {
-  const sampled = totals.filter(({ rise }) => rise.fromMs >= recent.startMs);
+  // Slow requests are sampled only if they turn out to be an incident.
+  const sampled = totals.filter(({ rise, thresholdMs }) => rise.fromMs >= recent.startMs && thresholdMs === undefined);
   const strata = strataOf(measures, timeline, recent, sampled);
   const samples = await sampleValues(logs, strata);
   const ofRequests = samples.filter((_, index) => strata[index]?.isExhaustive).flat();
   const isTimed = ({ dimension }: Candidates): boolean => ofRequests.some((one) => one.dimension.sql === dimension.sql);
   const untimed = { ...measures, durationSql: undefined };
-  // The samples of slow requests only serve to explain them.
-  const candidates = unionOf(samples.filter((_, index) => sampled[index]?.thresholdMs === undefined));
+  const candidates = unionOf(samples);
   const machine = machineDimension(logs, measures);
-  const range = rangeOf({ fromMs: recent.startMs, untilMs: endOf(recent) });
+  const range = limitsOf({ fromMs: recent.startMs, untilMs: endOf(recent) });
   const stride = strideFor(timeline, recent);
+  const counted = stride > 1 ? `${measures.condition} OR ${sampledSql(stride)}` : undefined;
+  // If all queries start with one sampling condition, the scan parses the other fields only of the records that pass it.
+  const parsed = counted && callers ? `${counted} OR ${mayReportOutageSql(reportedWindow(timeline))}` : undefined;
   const answers = await runNamed((request) => logs.run({ ...request, ...range }), {
     values: new Map(
-      candidates.map((one) => [one, valueSeriesSql(one, isTimed(one) ? measures : untimed, recent, stride)]),
+      candidates.map((one) => [one, valueSeriesSql(one, isTimed(one) ? measures : untimed, recent, [parsed, counted])]),
     ),
     activity: machine && activitySql(machine, recent, measures.where),
-    reports,
+    reports: callers && reportsSql(callers, measures, timeline, parsed),
   });
   return {
     outageReports: answers.reports?.table,
@@ -176,10 +180,9 @@ function strataOf(measures: Measures, timeline: Timeline, recent: Grid, totals: 
     fromMs: Math.max(recent.startMs, endOf(recent) - ms),
     untilMs: endOf(recent),
   });
-  const ofRises = totals.map(({ rise, matches, thresholdMs }) => {
-    const condition = thresholdMs === undefined ? measures.condition : slowCondition(measures, thresholdMs);
-    return stratum(condition, matches, comparedWindow(rise), SAMPLE_SIZE);
-  });
+  const ofRises = totals.map(({ rise, matches }) =>
+    stratum(measures.condition, matches, comparedWindow(rise), SAMPLE_SIZE),
+  );
   const ofMatches = SAMPLED_MS.map((ms) =>
     stratum(measures.condition, timeline.matches, lastWindow(ms), SMALL_SAMPLE_SIZE),
   );

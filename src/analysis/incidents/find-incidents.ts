@@ -7,7 +7,7 @@ import { MINUTE_MS } from "../../base/time-units.js";
 import { alikeDimensions } from "../causes/alike-values.js";
 import { compareWindows, LOOK_BACK_MS, type Target, type WindowComparison } from "../causes/compare-window.js";
 import { clockOf, withDates } from "../causes/summary.js";
-import { DOMINANT, excessMatches, mostRelevant } from "../series/find-onset.js";
+import { DOMINANT, excessMatches, mostRelevant, type Rise } from "../series/find-onset.js";
 import type { Logs } from "../series/sample-values.js";
 import { countIn, overlaps } from "../series/time-windows.js";
 import type { Measures, Timeline } from "../series/timeline.js";
@@ -22,7 +22,7 @@ import { type Explained, isSameIncident, withoutMinorRises } from "./one-headlin
 import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
 import { splitSurge } from "./split-surge.js";
-import { comparedWindow, conditionOf, type Surge, surgesOf } from "./surges.js";
+import { comparedWindow, conditionOf, filesOfSurge, hasAnyLevel, type Surge, surgesOf } from "./surges.js";
 
 /** Faster requests are slow only if a user asks about slowness. Logs round such durations too coarsely. */
 export const MIN_SLOW_MS = 8;
@@ -123,10 +123,13 @@ type Detected = Pick<Awaited<ReturnType<typeof detectIncidents>>, "survey" | "sa
 
 function targetOf(surge: Surge, all: readonly Surge[], { survey, samples, baseline }: Detected): Target {
   const [{ measures, timeline, recent, values, healthy }, window] = [survey, comparedWindow(surge.rise)];
-  // The sample of a total's rise serves the incident that has that total to itself.
-  const total = surge.group.find(({ value }) => !value && surge.values.length + surge.excluded.length === 0);
+  const isWhole = surge.values.length + surge.excluded.length === 0;
+  // The sample of a total's rise serves an incident that has about the same matches.
+  const isLike = ({ matches }: Rise): boolean =>
+    !hasAnyLevel(surge) && Math.min(matches, surge.rise.matches) >= SAME_SHARE * Math.max(matches, surge.rise.matches);
+  const total = surge.group.find(({ value, rise }) => !value && (isWhole || isLike(rise)));
   const candidates = total && samples?.get(total);
-  const isCounted = surge.thresholdMs === undefined && baseline === undefined;
+  const isCounted = isWhole && baseline === undefined;
   const stride = strideFor(timeline, recent);
   return {
     condition: conditionOf(surge, measures),
@@ -137,6 +140,7 @@ function targetOf(surge: Surge, all: readonly Surge[], { survey, samples, baseli
     startMs: timeline.startMs,
     baseline,
     candidates,
+    files: filesOfSurge(surge, survey),
     alike: candidates && isCounted ? alikeDimensions(candidates, values, { grid: recent, window, stride }) : undefined,
     narrowedTo: surge.values.map(({ value }) => value),
     outbreak: outbreakOf(surge, all, survey),

@@ -35,11 +35,11 @@ export const reportedWindow = (timeline: Timeline): TimeWindow => ({
   untilMs: endOf(timeline),
 });
 
-/** Returns a query for a scan of the last hours. */
-export const reportsSql = (services: Services, { where }: Measures, timeline: Timeline): string =>
+/** Returns a query for a scan of the last hours. `filter` must keep every report. */
+export const reportsSql = (services: Services, { where }: Measures, timeline: Timeline, filter?: string): string =>
   `SELECT ${services.sql}, _pattern, min(_offset), left(min_by(_message, _offset), ${MAX_MESSAGE_LENGTH}),
     left(min_by(_raw, _offset), 4000), count(*), min(_time), max(_time), ${bucketSql(timeline.stepMs)}
-    FROM records() ${whereClause(where, windowSql(reportedWindow(timeline)), mayReportOutageSql(reportedWindow(timeline)))}
+    FROM records() ${whereClause(where, filter, windowSql(reportedWindow(timeline)), mayReportOutageSql(reportedWindow(timeline)))}
     GROUP BY 1, 2, 3, 4, 11 ORDER BY 9 DESC, 5, 1 LIMIT ${MAX_ROWS}`;
 
 /** Takes the result of {@link reportsSql}. Returns the oldest first, and the time from which they are complete. */

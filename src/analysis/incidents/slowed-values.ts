@@ -12,6 +12,7 @@ import { overlaps } from "../series/time-windows.js";
 import {
   bucketQuery,
   CLASSES_PER_DOUBLING,
+  endOf,
   rowsByBucket,
   type SizeClasses,
   sizeClassesOf,
@@ -38,10 +39,11 @@ const MIN_EVIDENCE = 10;
 
 /** Groups the rises of all slow requests with those of single values, and adds those that only a minor log shows. */
 export const slowRequests: Detector = async (survey) => {
-  const { timeline, recent, values, slowRises } = survey;
+  const { timeline, recent, values, slowRises, measures } = survey;
+  const timed = { fromMs: timeline.startMs, untilMs: endOf(timeline), files: measures.durationFiles };
   const slowed = slowedValues(values, timeline.durations.slice(-recent.length));
   const [ofValues, ofLogs] = await Promise.all([
-    Promise.all(slowed.map((value) => slowRisesOf(value, survey))),
+    Promise.all(slowed.map((value) => slowRisesOf(value, survey, timed))),
     Promise.all(minorLogs(survey).map(({ scope, ...value }) => slowRisesOf(value, survey, scope))),
   ]);
   const known = [...slowRises, ...ofValues.flat()];
@@ -50,7 +52,7 @@ export const slowRequests: Detector = async (survey) => {
 };
 
 /** Counts the whole past of a value, and finds its rises at its own threshold. */
-async function slowRisesOf(value: FieldValue, survey: Survey, scope?: ScanScope): Promise<readonly Signal[]> {
+async function slowRisesOf(value: FieldValue, survey: Survey, scope: ScanScope): Promise<readonly Signal[]> {
   const { ask, measures, timeline, recent, minSlowMs } = survey;
   const { stepMs, durations, length } = timeline;
   const aggregate = sizeClassesSql(measures.durationSql ?? "NULL");

@@ -1,12 +1,13 @@
 /** Decides which records and which period make up the incident that a group of signals shows. */
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
+import type { Counted } from "../failures/count-failures.js";
 import { type FieldValue, valueSql } from "../series/dimensions.js";
 import { excessMatches, type Rise } from "../series/find-onset.js";
 import { isIdentity } from "../series/identity.js";
 import { sum } from "../series/statistics.js";
 import { countIn, hullOf, overlaps, ratesIn } from "../series/time-windows.js";
-import { type Grid, indexAt, type Measures } from "../series/timeline.js";
+import { type Grid, indexAt, MAX_KINDS, type Measures } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
 import { CALLEE_FIELD, haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
 
@@ -132,6 +133,15 @@ export const isOfLostCallee = ({ group, values }: Pick<Surge, "group" | "values"
 /** Whether the values of a surge select its records, whatever their level. */
 export const hasAnyLevel = (surge: Pick<Surge, "group" | "values">): boolean =>
   isOfLostCallee(surge) || surge.group.some((one) => one.hasAnyLevel && one.value && surge.values.includes(one.value));
+
+/** Returns the only files that can have the records of a surge, if the first scan has shown them. */
+export function filesOfSurge(surge: Surge, { measures, timeline: { kinds } }: Counted): readonly string[] | undefined {
+  if (surge.thresholdMs !== undefined) return measures.durationFiles;
+  if (kinds === undefined || kinds.length >= MAX_KINDS || hasAnyLevel(surge)) return undefined;
+  const identities = surge.values.flatMap(({ dimension, value }) => (isIdentity(dimension) ? value : []));
+  const own = identities.length === 0 ? kinds : kinds.filter((row) => identities.includes(String(row[3])));
+  return own.length === 0 ? undefined : [...new Set(own.map(([file]) => String(file)))];
+}
 
 /** Returns the SQL that selects the records of a surge. */
 export function conditionOf(surge: Surge, measures: Measures): string {

@@ -7,11 +7,13 @@ import { groupBy } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/formats.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { filesSql, limitsOf, scopeOfAll } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
+import { whereClause } from "./buckets.js";
 import { columnDimensions, type Dimension, type FieldValue, type LogFile, textValuesOf } from "./dimensions.js";
 import { IDENTITY_DIMENSIONS, isIdentity } from "./identity.js";
 import { sum } from "./statistics.js";
-import { hullOf, rangeOf, windowSql } from "./time-windows.js";
+import { windowSql } from "./time-windows.js";
 import { textOf } from "./timeline.js";
 import type { TimeWindow, WhyRequest } from "./why-model.js";
 
@@ -28,7 +30,7 @@ const MAX_TEXT_DIMENSIONS = 10;
 /** The characters of a record in which values are looked for. The search is quadratic in the worst case. */
 const MAX_TEXT = 2000;
 /** A sample of less than this share is drawn before any field is parsed. */
-const SELECTIVE = 0.06;
+const SELECTIVE = 0.25;
 /** A pseudorandom number for each record of a file, from 0 up to `SHUFFLE_RANGE`. */
 const SHUFFLE_RANGE = 1_000_003;
 const SHUFFLED = `((_offset + 1) % ${SHUFFLE_RANGE} * 618041 % ${SHUFFLE_RANGE})`;
@@ -53,6 +55,8 @@ export interface Stratum {
   readonly size: number;
   /** Whether to return rare values too: those of columns that three records of the sample have. */
   readonly isExhaustive?: boolean;
+  /** The only values of `_file` that can have such records. The default is all files. */
+  readonly files?: readonly string[] | undefined;
 }
 
 export interface Candidates {
@@ -85,10 +89,10 @@ export async function sampleValues(
   const coarse = chosen.map((test, index) =>
     (cutoffs[index] ?? 0) < SELECTIVE * SHUFFLE_RANGE ? `${SHUFFLED} < ${cutoffs[index]}` : test,
   );
-  const clauses = `FROM records() WHERE (${coarse.join(" OR ")}) AND (${chosen.join(" OR ")})
+  const scope = scopeOfAll(strata.map(({ window, files }) => ({ ...window, files })));
+  const clauses = `FROM records() ${whereClause(filesSql(scope), coarse.join(" OR "), chosen.join(" OR "))}
     ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
-  const range = rangeOf(hullOf(strata.map(({ window }) => window)));
-  const { rows } = (await run({ sql: `SELECT ${select.join(", ")} ${clauses}`, ...range })).table;
+  const { rows } = (await run({ sql: `SELECT ${select.join(", ")} ${clauses}`, ...limitsOf(scope) })).table;
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
   const embedded = rows.map((row) =>
     embeddedValuesOf({ raw: String(row[strata.length]), message: String(row[strata.length + 1]) }),

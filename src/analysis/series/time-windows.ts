@@ -18,12 +18,6 @@ export const hullOf = (windows: readonly TimeWindow[]): TimeWindow => ({
 export const windowSql = ({ fromMs, untilMs }: TimeWindow): string =>
   `_time >= ${sqlTime(fromMs)} AND _time < ${sqlTime(untilMs)}`;
 
-/** Returns the time range of a scan that reads the window. */
-export const rangeOf = ({ fromMs, untilMs }: TimeWindow): { sinceMs: number; untilMs: number } => ({
-  sinceMs: fromMs,
-  untilMs,
-});
-
 /** Sums the counts of the buckets that the window touches. */
 export const countIn = (counts: readonly number[], grid: Grid, { fromMs, untilMs }: TimeWindow): number =>
   sum(counts.slice(Math.max(0, indexAt(grid, fromMs)), Math.max(0, indexAt(grid, untilMs - 1) + 1)));

@@ -55,6 +55,8 @@ export interface Measures {
   readonly timedFiles?:
     | readonly { readonly file: string; readonly node: string | null; readonly count: number }[]
     | undefined;
+  /** The only values of `_file` that have durations, if the first scan has shown them. */
+  readonly durationFiles?: readonly string[] | undefined;
   readonly hasNodes: boolean;
   /** SQL for the machine that wrote a record, if the log names it. */
   readonly host?: string | undefined;
@@ -79,7 +81,7 @@ export interface Timeline extends Grid, MatchSeries {
   readonly records: readonly number[];
   readonly durations: readonly SizeClasses[];
   /** See {@link Measures.countsWords}. */
-  readonly byWords: MatchSeries;
+  readonly byWords: MatchSeries & { readonly kinds: ResultTable["rows"] };
   /** The time of the last record. */
   readonly lastMs: number;
   /** Whether the logs go back further than {@link MAX_SPAN_MS}. */
@@ -106,6 +108,7 @@ export interface Timeline extends Grid, MatchSeries {
 export type TimelineQueries = Readonly<{
   buckets: string;
   words: string | undefined;
+  wordKinds: string | undefined;
   origins: string;
   kinds: string | undefined;
   tracedKinds: string | undefined;
@@ -128,10 +131,12 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
   // Only an argument that is NULL saves the search.
   const isThrown = `(CASE WHEN _level = 'warn' THEN _message END) ~ ${sqlString(`${THROWN_MESSAGE.source}|${FRAME_MESSAGE.source}`)}`;
   const isTraced = `(${SIGNATURE.sql} IS NOT NULL OR ${isThrown}) AND _level IN ('info', 'warn')`;
+  const lacksLevel = `_level IS NULL AND ${condition} IS NOT TRUE`;
   return {
     buckets: query(aggregates),
-    words: countsWords
-      ? query(matchAggregates(IS_ERROR_BY_WORDS), `_level IS NULL AND ${condition} IS NOT TRUE`)
+    words: countsWords ? query(matchAggregates(IS_ERROR_BY_WORDS), lacksLevel) : undefined,
+    wordKinds: countsWords
+      ? kindsQuery({ ...measures, condition: `${lacksLevel} AND ${IS_ERROR_BY_WORDS}` })
       : undefined,
     tracedKinds: countsWords ? kindsQuery({ ...measures, condition: isTraced }) : undefined,
     undatedLines: table === "logs" ? undefined : undatedLinesSql(where),
@@ -141,7 +146,7 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
 }
 
 /** Returns the query for {@link Timeline.kinds}. */
-export function kindsQuery({ where, condition, hasNodes, serviceField, table = "logs" }: Measures): string {
+function kindsQuery({ where, condition, hasNodes, serviceField, table = "logs" }: Measures): string {
   const service = serviceField === undefined ? "''" : `CAST(${sqlName(serviceField)} AS VARCHAR)`;
   return `SELECT _file, ${hasNodes ? "_node" : "''"}, ${service}, ${IDENTITY_SQL}, count(*), min(_time), max(_time),
     left(min_by(_message, _time), 300), ${thrownMessageSql("_time")}, ${THROWN_KEY_SQL}
@@ -179,7 +184,10 @@ export async function readTimeline(
     recordsWithLevel: sum(countsOf(rows, 6)),
     recordsWithErrorLevel: sum(countsOf(rows, 7)),
     durations: sizeClassesOf(rows, 8),
-    byWords: matchSeriesOf(rowsByBucket(coarsened(words?.table.rows ?? [], stepMs, MATCH_MERGES), grid), 1),
+    byWords: {
+      ...matchSeriesOf(rowsByBucket(coarsened(words?.table.rows ?? [], stepMs, MATCH_MERGES), grid), 1),
+      kinds: answers.wordKinds?.table.rows ?? [],
+    },
     undated: undatedIn(buckets, 3) + undatedIn(words, 1),
     origins: origins.table,
     kinds: kinds?.table.rows,
@@ -187,6 +195,20 @@ export async function readTimeline(
     undatedLines: answers.undatedLines?.table,
     skewMs: skew === undefined ? 0 : Number(skew.parameters.spreadMs),
     gaps: gapsOfNotes(buckets.notes),
+  };
+}
+
+/** Returns the timeline in which the records with words such as "failed" are matches too. See {@link Measures.countsWords}. */
+export function withWords(timeline: Timeline): Timeline {
+  const { matches, firstMatchMs, kinds } = timeline.byWords;
+  return {
+    ...timeline,
+    matches: timeline.matches.map((count, index) => count + (matches[index] ?? 0)),
+    traffic: timeline.traffic.map((count, index) => count - (matches[index] ?? 0)),
+    firstMatchMs: timeline.firstMatchMs.map((ms, index) => Math.min(ms, firstMatchMs[index] ?? ms)),
+    kinds: [...(timeline.kinds ?? []), ...kinds]
+      .sort((left, right) => msOf(left[5]) - msOf(right[5]))
+      .slice(0, MAX_KINDS),
   };
 }
 

@@ -37,6 +37,8 @@ export interface TextDurations {
 export interface Timing {
   /** SQL for the duration in milliseconds, or NULL for a record that is not a timed request. */
   readonly sql: string;
+  /** The only values of `_file` that have durations. Undefined if any file may have one in its text. */
+  readonly files: readonly string[] | undefined;
   /** Returns text such as `duration_ms ≥ 512`. */
   describe(thresholdMs: number): string;
   /** Returns the search for the requests that took at least that long, or null if no search can select them. */
@@ -142,9 +144,11 @@ export function timingOf(fields: readonly TimedField[], condition?: string, inTe
   const duration = sources.length > 1 ? `coalesce(${sources.join(", ")})` : sources.join();
   const hasValues = fields.some(({ files }) => files.length > 0);
   const shown = units.filter((_, index) => !hasValues || fields[index]?.files.length).flat();
+  const paths = new Set(fields.flatMap(({ files }) => files.map(({ file }) => file)));
   const inUnit = (ms: number, { msPerUnit }: Duration): number => Number((ms / msPerUnit).toPrecision(3));
   return {
     sql: condition === undefined ? `(${duration})` : `CASE WHEN ${condition} THEN ${duration} END`,
+    files: inMessages || afterBytes || paths.size === 0 || paths.size > MAX_LISTED_FILES ? undefined : [...paths],
     describe: (ms) =>
       [
         ...shown.map(

@@ -4,7 +4,7 @@ import { msOf } from "../../base/time-units.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { whereClause } from "./buckets.js";
 import type { FieldValue } from "./dimensions.js";
-import { type Candidates, candidateSql, sampledSql } from "./sample-values.js";
+import { type Candidates, candidateSql } from "./sample-values.js";
 import { sum } from "./statistics.js";
 import {
   bucketSql,
@@ -39,20 +39,20 @@ const MAX_OTHERS = 150_000;
 export const strideFor = ({ records }: Timeline, recent: Grid): number =>
   Math.max(1, Math.floor(sum(records.slice(-recent.length)) / MAX_OTHERS));
 
-/** Counts all matches, and one in `stride` of the other records. */
+/** `filters` may select a sample of the records that do not match. */
 export function valueSeriesSql(
   candidates: Candidates,
   { where, condition, durationSql }: Measures,
   { stepMs }: Grid,
-  stride: number,
+  filters: readonly (string | undefined)[],
 ): string {
   const { sql } = candidates.dimension;
   const durations = durationSql === undefined ? "" : `, count(${durationSql}), sum(${sizeClassSql(durationSql)})`;
   return `SELECT ${candidateSql(candidates)}, ${bucketSql(stepMs)}, count(*), ${matchAggregates(condition).join(", ")}${durations}
-    FROM records() ${whereClause(where, stride > 1 ? `${condition} OR ${sampledSql(stride)}` : undefined, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
+    FROM records() ${whereClause(where, ...filters, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
 }
 
-/** Reads the result of {@link valueSeriesSql}. */
+/** Reads the result of {@link valueSeriesSql}, which has all matches and one in `stride` of the other records. */
 export function valueSeriesOf(
   { dimension, values }: Candidates,
   table: ResultTable,

@@ -34,7 +34,7 @@ import { countText } from "../series/phrases.js";
 import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
-import { kindsQuery, type Measures, type Timeline, textOf } from "../series/timeline.js";
+import { type Measures, type Timeline, textOf, withWords } from "../series/timeline.js";
 import type { Incident, TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
 import { blipSentences, kindLimitSentences, lowerLevelSentences, undecidedSentences } from "./caveats.js";
 import { type Glimpse, glimpseOf, readOverview } from "./overview.js";
@@ -69,8 +69,6 @@ export const explainWhy = (unbounded: RunQuery, request: Request): Promise<WhyRe
 async function countLogs(unbounded: RunQuery, request: Request): Promise<(Question & { logs: Logs }) | undefined> {
   const run = within(unbounded, request);
   const columns = await columnsOf(unbounded, "logs", request.slow);
-  // Queries of `records()` have no notes on how these columns were guessed.
-  await run({ sql: "SELECT _time, _level, _message FROM logs LIMIT 0", needsNoRows: true });
   const isTimed = request.slow || (request.condition === undefined && request.window === undefined);
   const field = typeof request.slow === "string" ? request.slow : undefined;
   const glimpse = await glimpseOf(unbounded, isTimed ? columns : undefined, field);
@@ -194,36 +192,25 @@ async function askAboutMatches(
   const { measures, timeline: counted, timing } = overview;
   const questionOf = async (rows: Timeline, own: string, name: string, search: string | null): Promise<Question> => {
     const chosen = { ...measures, condition: own, countsWords: false };
-    const kinds =
-      rows === counted || sum(counted.byWords.matches) === 0
-        ? rows.kinds
-        : (await run({ sql: kindsQuery(chosen) })).table.rows;
-    const failures = await countFailures(run, { measures: chosen, timeline: { ...rows, kinds } }, healthy);
+    const failures = await countFailures(run, { measures: chosen, timeline: rows }, healthy);
     const noun = request.noun ?? (healthy === undefined ? name : `${name} beyond the baseline`);
     const subject = { condition: failures.measures.condition, noun, matches: failures.timeline.matches };
     return { ...failures, noun, search, timing, subject };
   };
   if (!isDefault) return questionOf(counted, condition, "matches", "");
-  const { matches, firstMatchMs } = counted.byWords;
-  const withWords = {
-    ...counted,
-    matches: counted.matches.map((count, index) => count + (matches[index] ?? 0)),
-    traffic: counted.traffic.map((count, index) => count - (matches[index] ?? 0)),
-    firstMatchMs: counted.firstMatchMs.map((ms, index) => Math.min(ms, firstMatchMs[index] ?? ms)),
-  };
   // Among logs with levels, one without them may still have the only rise.
   const hasOnlyRise = (): boolean =>
     request.window === undefined &&
-    sum(matches) > 0 &&
+    sum(counted.byWords.matches) > 0 &&
     findOnset(counted) === undefined &&
-    findOnset(withWords) !== undefined;
+    findOnset(withWords(counted)) !== undefined;
   // Unless a request has failed at a lower level, the later scans need not search the text for a status.
   const [byLevel, byWords, search] =
     sum(counted.matches) > counted.recordsWithErrorLevel
       ? [IS_FAILURE, IS_FAILURE_BY_WORDS, FAILURE_SEARCH]
       : [IS_ERROR, IS_ERROR_BY_WORDS, "level:>=error"];
   return counted.recordsWithLevel < MIN_LEVEL_SHARE * sum(counted.records) || hasOnlyRise()
-    ? questionOf(withWords, byWords, 'messages with a word like "error" or "failed"', null)
+    ? questionOf(withWords(counted), byWords, 'messages with a word like "error" or "failed"', null)
     : questionOf(counted, byLevel, "errors", search);
 }
 

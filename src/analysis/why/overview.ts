@@ -77,7 +77,8 @@ export async function readOverview(
   // During an incident, the durations at the end of a log can suggest another unit.
   const timed = answers.magnitudes && timedFieldsOf(fields, answers.magnitudes.table);
   const timing = timed ? timingOf(timed, requests, inText) : guess;
-  const measures = { ...guessed, durationSql: timing?.sql, timedFiles: timed?.flatMap(({ files }) => files) };
+  const timedFiles = timed?.flatMap(({ files }) => files);
+  const measures = { ...guessed, durationSql: timing?.sql, timedFiles, durationFiles: timed && timing?.files };
   const timeline = await readTimeline(run, measures, timing?.sql === guess?.sql ? answers.timeline : undefined);
   return timeline && { measures, timeline, timing };
 }
