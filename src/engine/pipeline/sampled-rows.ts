@@ -20,11 +20,18 @@ const hasOffsetModulo = (expression: Expression): boolean =>
     ? fieldsOf(expression).some(({ name }) => name === RECORD_OFFSET)
     : expression.arguments.some(hasOffsetModulo));
 
-/** Only `FROM records()` qualifies, because other scans count the failures in the records that they reject. */
+const fieldCountOf = (expression: Expression): number => new Set(fieldsOf(expression).map(({ name }) => name)).size;
+
+/**
+ * Only `FROM records()` qualifies, because other scans count the failures in the records that they reject. Of several conditions,
+ * it returns the one with the fewest fields.
+ */
 export function sampleConditionOf(plan: MapPlan): Expression | undefined {
   const isPlain = (plan.code ?? plan.unnests ?? plan.input?.files ?? inputOrderLimit(plan)) === undefined;
   return isPlain && plan.withUnparsed === true && plan.countsNearMisses !== true
-    ? conjunctsOf(plan.filter).find(hasOffsetModulo)
+    ? conjunctsOf(plan.filter)
+        .filter(hasOffsetModulo)
+        .sort((left, right) => fieldCountOf(left) - fieldCountOf(right))[0]
     : undefined;
 }
 

@@ -2,6 +2,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { RECORD_OFFSET } from "../../../src/engine/formats/canonical/canonical-fields.js";
+import { sampleConditionOf } from "../../../src/engine/pipeline/sampled-rows.js";
+import type { Expression, MapPlan } from "../../../src/engine/plan.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("sampled-rows");
@@ -29,6 +32,16 @@ const FORMATS: Readonly<Record<string, (at: number) => readonly string[]>> = {
   container: (at) =>
     [`${levelOf(at)} step ${at % 7}`, ...(hasCrashed(at) ? TRACE : [])].map((text) => `${timeOf(at)} stdout F ${text}`),
 };
+
+test("Of two sampling conditions, the one with fewer fields comes first", () => {
+  const field = (name: string): Expression => ({ kind: "field", type: "i64", name });
+  const call = (name: string, ...operands: Expression[]) =>
+    ({ kind: "call", function: name, arguments: operands }) as Expression;
+  const cheap = call("lt", call("mod", field(RECORD_OFFSET)));
+  const costly = call("or", cheap, field("status"));
+  for (const filter of [call("and", cheap, costly), call("and", costly, cheap)])
+    expect(sampleConditionOf({ filter, withUnparsed: true, keys: [] } as unknown as MapPlan)).toBe(cheap);
+});
 
 test.each(Object.entries(FORMATS))("A sample of %s has the same rows as any other filter", async (name, linesAt) => {
   const path = join(directory, `${name}.log`);
