@@ -152,15 +152,15 @@ async function examineValues(
   const machine = machineDimension(logs, measures);
   const range = limitsOf({ fromMs: recent.startMs, untilMs: endOf(recent) });
   const stride = strideFor(timeline, recent);
-  const counted = stride > 1 ? `${measures.condition} OR ${sampledSql(stride)}` : undefined;
-  // If all queries start with one sampling condition, the scan parses the other fields only of the records that pass it.
-  const parsed = counted && callers ? `${counted} OR ${mayReportOutageSql(reportedWindow(timeline))}` : undefined;
+  const counted = `${measures.condition} OR ${sampledSql(stride)}`;
+  const parsed = callers ? `${counted} OR ${mayReportOutageSql(reportedWindow(timeline))}` : counted;
+  const sampling = stride > 1 ? { counted, parsed } : undefined;
   const answers = await runNamed((request) => logs.run({ ...request, ...range }), {
     values: new Map(
-      candidates.map((one) => [one, valueSeriesSql(one, isTimed(one) ? measures : untimed, recent, [parsed, counted])]),
+      candidates.map((one) => [one, valueSeriesSql(one, isTimed(one) ? measures : untimed, recent, sampling)]),
     ),
     activity: machine && activitySql(machine, recent, measures.where),
-    reports: callers && reportsSql(callers, measures, timeline, parsed),
+    reports: callers && reportsSql(callers, measures, timeline, sampling?.parsed),
   });
   return {
     outageReports: answers.reports?.table,

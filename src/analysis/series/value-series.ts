@@ -39,17 +39,25 @@ const MAX_OTHERS = 150_000;
 export const strideFor = ({ records }: Timeline, recent: Grid): number =>
   Math.max(1, Math.floor(sum(records.slice(-recent.length)) / MAX_OTHERS));
 
-/** `filters` may select a sample of the records that do not match. */
+/** Two conditions for a sample, which has every match. */
+export interface Sampling {
+  readonly counted: string;
+  /** The scan parses all fields only of these records, which include the counted ones. Its queries must all have this condition. */
+  readonly parsed: string;
+}
+
+/** Without `sampling`, it counts all records. */
 export function valueSeriesSql(
   candidates: Candidates,
   { where, condition, durationSql }: Measures,
   { stepMs }: Grid,
-  filters: readonly (string | undefined)[],
+  sampling: Sampling | undefined,
 ): string {
   const { sql } = candidates.dimension;
   const durations = durationSql === undefined ? "" : `, count(${durationSql}), sum(${sizeClassSql(durationSql)})`;
-  return `SELECT ${candidateSql(candidates)}, ${bucketSql(stepMs)}, count(*), ${matchAggregates(condition).join(", ")}${durations}
-    FROM records() ${whereClause(where, ...filters, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
+  const bucket = sampling ? `CASE WHEN ${sampling.counted} THEN ${bucketSql(stepMs)} END` : bucketSql(stepMs);
+  return `SELECT ${candidateSql(candidates)}, ${bucket}, count(*), ${matchAggregates(condition).join(", ")}${durations}
+    FROM records() ${whereClause(where, sampling?.parsed, `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
 }
 
 /** Reads the result of {@link valueSeriesSql}, which has all matches and one in `stride` of the other records. */
@@ -68,7 +76,7 @@ export function valueSeriesOf(
       { ...empty(), dimension, value, withField, firstMatchMs: filled(Number.POSITIVE_INFINITY) },
     ]),
   );
-  for (const row of table.rows) {
+  for (const row of table.rows.filter(([, bucket]) => bucket !== null)) {
     const index = indexAt(grid, msOf(row[1]));
     addRow(withField, index, row, stride);
     const series = all.get(row[0]);

@@ -32,6 +32,18 @@ test.each([
   expect(await onsetIn({ syslog: burstOf(message) })).toBe(isError ? timeOf(3200) : null);
 });
 
+test.each([
+  ["GET /cart status=503", true],
+  ['GET /cart {"status":500,"ms":3}', true],
+  ['"GET /cart HTTP/1.1" 502 17', true],
+  ["GET /cart 500 3 ms", true],
+  ["GET /cart status=5031", false],
+  ["GET /cart status=200 bytes=512", false],
+])("why counts %j at the level info as a failure: %s", async (message, isFailure) => {
+  const log = anHourOf((second) => `${timeOf(second)} INFO ${second < 3200 ? "job done" : message}`);
+  expect(await onsetIn({ "app.log": log })).toBe(isFailure ? timeOf(3200) : null);
+});
+
 test("why finds a burst in a log without levels next to a calm log with levels", async () => {
   const calm = anHourOf((second) => JSON.stringify({ time: timeOf(second), level: "info", msg: "served" }));
   expect(await onsetIn({ syslog: burstOf("worker crashed"), "app.json": calm })).toBe(timeOf(3200));
