@@ -43,7 +43,7 @@ export interface Target extends Selection {
   readonly onsetMs?: number | undefined;
   /** The start of the logs. A value that occurs between then and the baseline period is not new. */
   readonly startMs?: number | undefined;
-  /** The frequent values of the matches, if they have been sampled already. */
+  /** The frequent values of the matches, if they have been sampled already. With an empty list, no values are compared. */
   readonly candidates?: readonly Candidates[] | undefined;
   /** The only values of `_file` that can have matches. The default is all files. */
   readonly files?: readonly string[] | undefined;
@@ -116,7 +116,13 @@ export async function compareWindows(
   const explained = targets.map(async (target) => {
     const queries = { firstRecords, writers: writersSql(target, services), patterns: matchPatternsSql(target) };
     const parts = [countValues(reader, target, counting, sampleOf(target), queries), chainOf(reader, target)] as const;
-    return await comparisonOf(reader, target, ...(await Promise.all(parts)));
+    const [counted, chain] = await Promise.all(parts);
+    // Only the values of the matches show whether a flood is a coincidence.
+    const needsSample = chain.flood !== undefined && target.candidates?.length === 0;
+    const sampled = needsSample
+      ? await compareWindows(logs, [{ ...target, candidates: undefined, alike: undefined }])
+      : undefined;
+    return sampled?.windows[0] ?? (await comparisonOf(reader, target, counted, chain));
   });
   const preceding = moments.map(async (moment) => {
     const lookBack = { fromMs: moment.baselineMs, untilMs: moment.timeMs + MINUTE_MS };

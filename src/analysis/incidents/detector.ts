@@ -16,7 +16,7 @@ import type { Gap } from "./gaps.js";
 import type { Signal, SignalGroup } from "./signals.js";
 
 export interface DetectOptions {
-  /** Requests that are faster than this are never slow. */
+  /** Requests that are faster than this are never slow. Infinity turns the search for slow requests off. */
   readonly minSlowMs: number;
   /** When to spend two scans on single values and on machines that resumed. `after-rise` needs a rise of a total. */
   readonly examinesValues: "always" | "after-rise" | "never";

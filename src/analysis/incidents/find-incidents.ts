@@ -128,7 +128,7 @@ function targetOf(surge: Surge, all: readonly Surge[], { survey, samples, baseli
   const isLike = ({ matches }: Rise): boolean =>
     !hasAnyLevel(surge) && Math.min(matches, surge.rise.matches) >= SAME_SHARE * Math.max(matches, surge.rise.matches);
   const total = surge.group.find(({ value, rise }) => !value && (isWhole || isLike(rise)));
-  const candidates = total && samples?.get(total);
+  const candidates = survey.examinesValues === "never" ? [] : total && samples?.get(total);
   const isCounted = isWhole && baseline === undefined;
   const stride = strideFor(timeline, recent);
   return {

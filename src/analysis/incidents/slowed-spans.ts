@@ -36,6 +36,7 @@ interface Shift {
 /** Adds the clearest step to the groups of slow requests. Scans up to three times, and only short logs of spans. */
 export const slowedSpans: Detector = async (survey, earlier) => {
   const { ask, measures, timeline, services, spans: columns } = survey;
+  if (!Number.isFinite(survey.minSlowMs)) return {};
   // Longer logs have enough requests for the other tests, and cycles that this one would take for a step.
   if (!hasSpans(columns) || measures.durationSql === undefined || !isShort(timeline)) return {};
   const whole = { fromMs: timeline.startMs, untilMs: endOf(timeline) };

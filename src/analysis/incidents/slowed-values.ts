@@ -40,6 +40,7 @@ const MIN_EVIDENCE = 10;
 /** Groups the rises of all slow requests with those of single values, and adds those that only a minor log shows. */
 export const slowRequests: Detector = async (survey) => {
   const { timeline, recent, values, slowRises, measures } = survey;
+  if (!Number.isFinite(survey.minSlowMs)) return {};
   const timed = { fromMs: timeline.startMs, untilMs: endOf(timeline), files: measures.durationFiles };
   const slowed = slowedValues(values, timeline.durations.slice(-recent.length));
   const [ofValues, ofLogs] = await Promise.all([

@@ -9,11 +9,14 @@ import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent, Breach } from "../../job/alert-status.js";
 import { seekTo } from "../../job/request.js";
 import { MIN_MATCHES } from "../causes/rank-values.js";
+import { type IncidentOptions, MIN_SLOW_MS } from "../incidents/find-incidents.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
+import { findRises } from "../series/find-onset.js";
 import { SIGNATURE } from "../series/identity.js";
 import { THROWN_TEMPLATE_SQL } from "../series/thrown-key.js";
+import type { Timeline } from "../series/timeline.js";
 import type { ChainStep, Explanation, Finding, Incident } from "../series/why-model.js";
-import { explainWhy } from "../why/explain-why.js";
+import { explainWhy, listIncidents } from "../why/explain-why.js";
 import { countedSearch, floorTo, type RuleResult, type RunRuleQuery, runSearches, zoneOf } from "./rule-query.js";
 import { withoutSource } from "./rule-sql.js";
 
@@ -103,20 +106,21 @@ export async function collectEvidence(
   onFound({ lines, nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES) });
   // Fewer records cannot have a finding, so `why` would scan an hour of logs in vain.
   if (lines < MIN_MATCHES || isAbsence(rule, event.alert)) return;
-  const compared = explainWhy(run, {
-    condition,
-    sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
-    untilMs: window.untilMs,
-    skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(event.alert.labels)],
-    window: { fromMs: window.sinceMs, untilMs: window.untilMs },
-  }).then((result) => onFound(firstFinding(result)));
-  const caused = incidentOfAlert(rule, event, runRule).then(async (incident) => {
-    onFound(definedOnly({ origin: originOf(incident) }));
-    await compared;
-    // The window also has the matches of older incidents. The one that just began made the rule fire.
-    if (incident !== undefined && incident.scope.length > 0) onFound(firstFinding(incident));
-  });
-  await Promise.allSettled([compared, caused]).then(() => Promise.all([compared, caused]));
+  // The origin matters most, so the comparison must not compete with it for the time until the deadline.
+  const incident = await incidentOfAlert(rule, event, runRule);
+  onFound(definedOnly({ origin: originOf(incident) }));
+  // The window also has the matches of older incidents. The one that just began made the rule fire.
+  const hasOwnFinding = incident !== undefined && incident.scope.length > 0 && incident.findings.length > 0;
+  const explanation = hasOwnFinding
+    ? incident
+    : await explainWhy(run, {
+        condition,
+        sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
+        untilMs: window.untilMs,
+        skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(event.alert.labels)],
+        window: { fromMs: window.sinceMs, untilMs: window.untilMs },
+      });
+  onFound(firstFinding(explanation));
 }
 
 function firstFinding({ findings: [first] }: Explanation): Evidence {
@@ -128,6 +132,19 @@ function firstFinding({ findings: [first] }: Explanation): Evidence {
 /** A person who is paged acts on the origin, so weak evidence does not suffice. */
 export const originOf = (incident: Incident | undefined): Evidence["origin"] =>
   incident?.evidence && incident.evidence !== "weak" ? incident.chain : undefined;
+
+/**
+ * If the errors of all logs first rose since `sinceMs`, their chain is all that a notification needs. Single values and durations,
+ * which take half of the time, are examined only if an incident may be hidden in the total or in an older one.
+ */
+function optionsFor(timeline: Timeline, sinceMs: number): IncidentOptions {
+  const [rise, ...others] = findRises(timeline).filter(({ untilMs }) => untilMs > sinceMs);
+  const isPlain = rise !== undefined && others.length === 0 && rise.fromMs + timeline.stepMs > sinceMs;
+  const effort = isPlain
+    ? ({ examinesValues: "never", minSlowMs: Number.POSITIVE_INFINITY } as const)
+    : ({ examinesValues: "always", minSlowMs: MIN_SLOW_MS } as const);
+  return { noun: "errors", search: null, ...effort };
+}
 
 /** Returns the incident in a rule's sources with which the records of an alert rose. Unavailable logs could have its origin. */
 export async function incidentOfAlert(
@@ -145,8 +162,10 @@ export async function incidentOfAlert(
     isComplete &&= result.status.state === "COMPLETED";
     return result;
   };
-  const { incidents } = await explainWhy(run, range);
-  const current = incidents.filter(({ kind, end }) => kind !== "silent" && (end === null || Date.parse(end) > fromMs));
+  const listed = await listIncidents(run, range, (timeline) => optionsFor(timeline, fromMs - rule.forMs));
+  const current = (listed?.found ?? [])
+    .map(({ incident }) => incident)
+    .filter(({ kind, end }) => kind !== "silent" && (end === null || Date.parse(end) > fromMs));
   if (current.length === 0 || !isComplete) return undefined;
   const { table } = await runSearches(runRule, [search], ([predicate]) => {
     const counts = current.flatMap(({ condition, onset }) => {

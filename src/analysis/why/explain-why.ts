@@ -83,7 +83,7 @@ async function countLogs(unbounded: RunQuery, request: Request): Promise<(Questi
   );
 }
 
-/** Returns the incidents that {@link explainWhy} lists, for a report. `optionsOf` may limit the effort. */
+/** Returns the incidents that {@link explainWhy} lists, for a report or an alert. `optionsOf` may limit the effort. */
 export async function listIncidents(
   run: RunQuery,
   request: Request,

@@ -5,6 +5,7 @@ import { collectEvidence, type Evidence } from "../../../src/analysis/rules/aler
 import { evaluateRules } from "../../../src/analysis/rules/evaluate-rules.js";
 import { notificationOf } from "../../../src/analysis/rules/notification.js";
 import type { RunRuleQuery } from "../../../src/analysis/rules/rule-query.js";
+import { sampledSql } from "../../../src/analysis/series/sample-values.js";
 import { advanceRule } from "../../../src/job/alert-status.js";
 import { logOf, minute, ruleOf } from "./rule-logs.js";
 
@@ -43,6 +44,19 @@ test("A rule on the errors of a caller names their origin, from the rule's sourc
   expect(origin).toMatchObject([{ service: "store", time: "2026-03-10T12:10:00.000Z" }, { service: "api" }]);
   expect(text).toContain("The origin is likely `store`, which logged `cannot append to ‹!here> the journal`.");
   expect(new Set(requests.flatMap(({ inputs }) => inputs))).toEqual(new Set(ruleOf({ above: 1 }).sources));
+});
+
+test("The origin of a new rise of all errors is known before any value is sampled", async () => {
+  const rule = ruleOf({ window: "1m", search: "level:error", above: 5 });
+  const [observation] = await evaluateRules([rule], minute(11), run);
+  const [event] = advanceRule(rule, undefined, observation).events;
+  const steps: string[] = [];
+  const noting: RunRuleQuery = (request) => {
+    if (request.sql.includes(sampledSql(1).replace(/ <.*/, ""))) steps.push("sample");
+    return run(request);
+  };
+  await collectEvidence(rule, event, noting, ({ origin }) => steps.push(...(origin ? [origin[0]?.service ?? ""] : [])));
+  expect(steps).toEqual(["store", "sample"]);
 });
 
 test("A rule on a percentage names the origin, and rounds only its text", async () => {
