@@ -17,7 +17,7 @@ const FAILED_STATUS = String.raw`(^|[\s,{"(\[.])(http_?|response_?)?([Ss]tatus(_
 const REQUEST_WORDS = String.raw`\b(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed 5\d\d)\b|([Mm]ethod|[Pp]ath|route|ur[li])\\?"?[=:]`;
 
 /** The end of such a status. A search for it skips from one 5 to the next, whereas the full expression visits every byte. */
-const STATUS_END = String.raw`5\d\d([\x00-/:-@\[-^\x60{-~]|$)`;
+const STATUS_END = String.raw`5\d\d(\W|$)`;
 
 /** Many frameworks log every request as `info`. The text is tested, because no column has the status in every format. */
 const IS_FAILED_REQUEST = `(CASE WHEN (CASE WHEN _raw ~ '${STATUS_END}' THEN _raw END) ~ '${FAILED_STATUS}' THEN _raw END) ~ '${REQUEST_WORDS}'`;

@@ -37,6 +37,7 @@ test.each([
   ['GET /cart {"status":500,"ms":3}', true],
   ['"GET /cart HTTP/1.1" 502 17', true],
   ["GET /cart 500 3 ms", true],
+  ["GET /cart status=500\uff0cms=3", true],
   ["GET /cart status=5031", false],
   ["GET /cart status=200 bytes=512", false],
 ])("why counts %j at the level info as a failure: %s", async (message, isFailure) => {
