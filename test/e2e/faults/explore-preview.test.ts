@@ -33,7 +33,7 @@ test("The lines and counts of the other holders precede the complete ones", asyn
     slow.kill("SIGSTOP");
     seen.push((await pageOfLines(query, 1)).lines[0].message);
     slow.kill("SIGSTOP");
-    seen.push((await countLines(query, null, [], ({ lines }) => resume(lines))).counts.lines);
+    seen.push((await countLines(query, null, [], ({ lines }) => resume(lines))).lines);
   });
   expect(seen).toEqual(["one", "two", 20, 40]);
 });
