@@ -12,29 +12,38 @@ export interface MessageSink<Message> {
   once(event: "drain", listener: () => void): unknown;
 }
 
-/**
- * Writes each item as a message, pausing while the stream is full. Stops if `isOpen` returns false; otherwise calls
- * `onWritten` after the last item.
- */
-export function writeAll<Item, Message>(
+/** Writes each message, pausing while the stream is full. Stops if `isOpen` returns false; otherwise calls `onWritten` after the last. */
+export function writeAll<Message>(
   sink: MessageSink<Message>,
-  items: Iterator<Item>,
-  messageOf: (item: Item) => Message,
+  messages: Iterator<Message>,
   isOpen: () => boolean,
   onWritten: () => void,
 ): void {
   while (isOpen()) {
-    const next = items.next();
+    const next = messages.next();
     if (next.done === true) {
       onWritten();
       return;
     }
-    if (!sink.write(messageOf(next.value))) {
-      sink.once("drain", () => writeAll(sink, items, messageOf, isOpen, onWritten));
+    if (!sink.write(next.value)) {
+      sink.once("drain", () => writeAll(sink, messages, isOpen, onWritten));
       return;
     }
   }
 }
+
+/** Sends the response of a server stream, unless its caller leaves. By default, the call then ends successfully. */
+export function respondWith<Message>(
+  call: MessageSink<Message> & { readonly cancelled: boolean; end(): unknown },
+  messages: Iterable<Message>,
+  end: () => unknown = () => call.end(),
+): void {
+  writeAll(call, messages[Symbol.iterator](), () => !call.cancelled, end);
+}
+
+/** Returns the frames as the messages of a stream. */
+export const framedMessages = (bytes: Uint8Array): { data: Buffer }[] =>
+  Array.from(framesOf(bytes), (data) => ({ data }));
 
 /** Yields views of at most `frameBytes` bytes. Empty input yields one empty frame. */
 export function* framesOf(bytes: Uint8Array, frameBytes = FRAME_BYTES): Generator<Buffer, void> {

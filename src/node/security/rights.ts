@@ -74,7 +74,6 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Dashboards/DeleteDashboard": SUBMITTERS,
   "/logmr.v1.Exchange/Who": NODES,
   "/logmr.v1.Exchange/Pull": NODES,
-  "/logmr.v1.Exchange/PullMany": NODES,
   "/logmr.v1.Exchange/Replicate": NODES,
   "/logmr.v1.Exchange/FetchRecord": NODES,
   "/logmr.v1.Exchange/Describe": NODES,

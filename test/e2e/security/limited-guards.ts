@@ -254,7 +254,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   ...forbidden("Link", ["Attach", "Reply", "Segments", "Relay"]),
   ...forbidden("Tail", ["FollowFeed"]),
   ...forbidden("Cluster", ["RetireMember", "Revoke", "ClearCache", "Forget"]),
-  ...forbidden("Exchange", ["Who", "Pull", "PullMany", "Replicate", "FetchRecord", "Describe", "Ask", "Carry"]),
+  ...forbidden("Exchange", ["Who", "Pull", "Replicate", "FetchRecord", "Describe", "Ask", "Carry"]),
   ...Object.fromEntries(
     ["CreateToken", "FirstSeen", "Renew", "ApplySso", "GetSso"].map((method) => [
       `/logmr.v1.Admin/${method}`,

@@ -12,14 +12,15 @@ import { ExchangeClient, type ExchangeServer, ExchangeService } from "../../../s
 import { bind } from "../../../src/node/adapters/grpc/services/server.js";
 import { GuardedServer, guarded } from "../../../src/transport/grpc/guarded-server.js";
 
-type Handler = ExchangeServer["pullMany"];
+type Handler = ExchangeServer["pull"];
 
 const MESSAGE = {
   number: 1,
-  pull: undefined,
-  response: undefined,
+  task: undefined,
   end: undefined,
-  heartbeat: [],
+  places: undefined,
+  failure: undefined,
+  progress: [],
 };
 const nothing = (): void => undefined;
 const defect = (): never => {
@@ -32,21 +33,21 @@ async function callWith(handler: Handler, ...interceptors: ServerInterceptor[]) 
   const logged: unknown[] = [];
   const log = { info: nothing, warn: nothing, error: ({ reason }: Record<string, unknown>) => logged.push(reason) };
   const server = new GuardedServer(interceptors, log);
-  server.addService({ pullMany: ExchangeService.pullMany }, { pullMany: handler });
+  server.addService({ pull: ExchangeService.pull }, { pull: handler });
   const port = await bind(server, "127.0.0.1:0", ServerCredentials.createInsecure());
   const client = new ExchangeClient(`127.0.0.1:${port}`, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
   onTestFinished(() => {
     client.close();
     server.forceShutdown();
   });
-  const call = client.pullMany().on("error", nothing).resume();
+  const call = client.pull().on("error", nothing).resume();
   call.write(MESSAGE);
   call.end();
   const { code, details } = await new Promise<StatusObject>((resolve) => call.on("status", resolve));
   return { code, details, logged };
 }
 
-const FAILED = { code: status.INTERNAL, details: "Exchange.PullMany failed unexpectedly; see the node's log" };
+const FAILED = { code: status.INTERNAL, details: "Exchange.Pull failed unexpectedly; see the node's log" };
 
 test.each<[string, Handler]>([
   ["a handler", defect],

@@ -149,7 +149,15 @@ test("A peer that stops reading holds only a few chunks, however many files it p
   const unwritten: string[] = [];
   const serve = (peer: string): StreamResponder => {
     const write = (): boolean => unwritten.push(peer) > 0;
-    const sink = { peer, chunkBytes: FRAME_BYTES, write, once: vi.fn(), isOpen: () => true, end: vi.fn() };
+    const sink = {
+      peer,
+      chunkBytes: FRAME_BYTES,
+      write,
+      progress: vi.fn(),
+      once: vi.fn(),
+      isOpen: () => true,
+      end: vi.fn(),
+    };
     const responder = new StreamResponder(sink);
     responder.partial(file, { isFound: true });
     closers.push(() => responder.close());

@@ -1,14 +1,14 @@
 import { credentials } from "@grpc/grpc-js";
 import { expect, test } from "vitest";
-import { ExchangeClient, type PullManyResponse } from "../../../src/generated/logmr/v1/exchange.js";
+import { ExchangeClient, type PullResponse } from "../../../src/generated/logmr/v1/exchange.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
-import { pullToWire } from "../../../src/node/adapters/grpc/peers/pull-client.js";
 import { SAME_VERSION } from "../../../src/node/adapters/grpc/peers/same-version.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
+import { taskToWire } from "../../../src/wire/wire-wants.js";
 import { refuseAll, SLICE_REQUEST } from "../../support/exchange-pair.js";
 
 /** The messages that a node sends for one small partial. */
-async function messagesFor(): Promise<readonly PullManyResponse[]> {
+async function messagesFor(): Promise<readonly PullResponse[]> {
   const exchange = new GrpcExchange();
   exchange.start({
     ...refuseAll,
@@ -19,11 +19,11 @@ async function messagesFor(): Promise<readonly PullManyResponse[]> {
   });
   const server = await openGrpcServer("127.0.0.1:0", exchange.server);
   const client = new ExchangeClient(server.address, credentials.createInsecure(), SAME_VERSION);
-  const call = client.pullMany();
-  call.write({ number: 1, pull: pullToWire(SLICE_REQUEST) });
+  const call = client.pull();
+  call.write({ number: 1, task: taskToWire(SLICE_REQUEST) });
   call.end();
-  const messages: PullManyResponse[] = [];
-  for await (const message of call) messages.push(message as PullManyResponse);
+  const messages: PullResponse[] = [];
+  for await (const message of call) messages.push(message as PullResponse);
   client.close();
   await server.stop(0);
   return messages;
@@ -45,18 +45,18 @@ test("the progress of three pulls shares a message", async () => {
   });
   const server = await openGrpcServer("127.0.0.1:0", exchange.server);
   const client = new ExchangeClient(server.address, credentials.createInsecure(), SAME_VERSION);
-  const call = client.pullMany();
-  for (const number of [1, 2, 3]) call.write({ number, pull: pullToWire(SLICE_REQUEST) });
+  const call = client.pull();
+  for (const number of [1, 2, 3]) call.write({ number, task: taskToWire(SLICE_REQUEST) });
   call.end();
-  const reports = (await call.toArray()).filter(({ response }) => response?.event?.$case !== "failure");
+  const reports = (await call.toArray()).filter(({ failure }) => failure === undefined);
   client.close();
   await server.stop(0);
-  expect(reports.map(({ heartbeat }) => heartbeat.map(({ number }) => number))).toEqual([[1, 2, 3]]);
+  expect(reports.map(({ progress }) => progress.map(({ number }) => number))).toEqual([[1, 2, 3]]);
 });
 
 test("the end of a partial comes with its last chunk", async () => {
   const [message, ...others] = await messagesFor();
   expect(others).toEqual([]);
-  expect(message?.response?.event?.$case).toBe("chunk");
-  expect(message?.end?.length).toBe(2000n);
+  expect(message?.data).toHaveLength(2000);
+  expect(message?.end?.length).toBe(2000);
 });

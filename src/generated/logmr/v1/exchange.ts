@@ -29,35 +29,6 @@ export const protobufPackage = "logmr.v1";
 
 export const protobufFileName = "logmr/v1/exchange.proto";
 
-export const PullFailureCode = {
-  UNSPECIFIED: 0,
-  /** UNKNOWN_JOB - The node does not have the job's manifest yet. */
-  UNKNOWN_JOB: 1,
-  /** NOT_HOLDER - The node cannot read the bytes. */
-  NOT_HOLDER: 2,
-  /** DECLINED - The node may not run the job, or is shutting down. */
-  DECLINED: 3,
-  /** INPUT_CHANGED - The file no longer matches the manifest. */
-  INPUT_CHANGED: 4,
-  FAILED: 5,
-  /** CODE_FAILED - The job's own code threw, timed out or ran out of memory, as it would on any node. */
-  CODE_FAILED: 6,
-  UNRECOGNIZED: -1,
-} as const;
-
-export type PullFailureCode = typeof PullFailureCode[keyof typeof PullFailureCode];
-
-export namespace PullFailureCode {
-  export type UNSPECIFIED = typeof PullFailureCode.UNSPECIFIED;
-  export type UNKNOWN_JOB = typeof PullFailureCode.UNKNOWN_JOB;
-  export type NOT_HOLDER = typeof PullFailureCode.NOT_HOLDER;
-  export type DECLINED = typeof PullFailureCode.DECLINED;
-  export type INPUT_CHANGED = typeof PullFailureCode.INPUT_CHANGED;
-  export type FAILED = typeof PullFailureCode.FAILED;
-  export type CODE_FAILED = typeof PullFailureCode.CODE_FAILED;
-  export type UNRECOGNIZED = typeof PullFailureCode.UNRECOGNIZED;
-}
-
 export interface CarryRequest {
   /** The ID of the target. Only in the first message. */
   member: string;
@@ -105,21 +76,6 @@ export interface WhoResponse {
   runningMs: bigint;
 }
 
-/** A vertex that is computed by scanning byte ranges of log files. */
-export interface MapTask {
-  /**
-   * Canonical name of the vertex. r<file>.<level>.<index> is a range of the manifest's file number <file>, and
-   * f<level>.<index> is a run of whole files.
-   */
-  vertex: string;
-}
-
-/** A vertex that is computed by merging the partials of its children. */
-export interface ReduceTask {
-  /** As in MapTask. */
-  vertex: string;
-}
-
 /** A hash bucket: the groups of a vertex whose hash (docs/internals/partial-format.md) starts with a given prefix. */
 export interface HashPart {
   /** Length of the prefix, from 0 (all groups) to 10. */
@@ -147,134 +103,114 @@ export interface Leaders {
 
 /** The location of a finished partial. */
 export interface FinishedVertex {
-  /** As in MapTask. */
+  /** As in PullTask. */
   vertex: string;
   /** The node's id. */
   node: string;
   bytes: bigint;
   groups: bigint;
   /** The partial digest, which distinguishes this partial from others of the same vertex. */
-  basis: string;
+  partialDigest: string;
   /** Optional, and only in responses. */
   leaders: Leaders | undefined;
 }
 
-/** Requests one hash bucket of a finished partial. */
-export interface SliceTask {
-  /** As in MapTask. */
+/** A PullRequest of src/ports/exchange.ts. */
+export interface PullTask {
+  jobId: string;
+  /** Digest of the caller's manifest. A node with a different manifest fetches the caller's. */
+  manifestDigest: string;
+  /** Whether the vertex is merged from its children. Otherwise it is computed by scanning byte ranges of log files. */
+  isMerged: boolean;
+  /**
+   * Canonical name of the vertex. r<file>.<level>.<index> is a range of the manifest's file number <file>, and
+   * f<level>.<index> is a run of whole files.
+   */
   vertex: string;
-  part:
-    | HashPart
+  /** If set, return only what is already finished, collected within this many milliseconds. Starts no new work. */
+  previewMs?:
+    | number
     | undefined;
-  /** The expected partial digest. The request fails if the node has a different partial. */
-  basis: string;
+  /** The part of the manifest that the task needs, as deflated JSON. If absent, the node needs the job's record. */
+  excerpt?:
+    | Buffer
+    | undefined;
+  /** With an excerpt, the key of the vertex. A node that derives another key refuses the task. */
+  vertexKey?:
+    | string
+    | undefined;
+  /** If absent, the whole partial is wanted. */
+  want: Want | undefined;
 }
 
-/** Requests one hash bucket, merged across several finished partials on the node. */
-export interface SlicesTask {
-  /** As in MapTask. The partials belong to its descendants. */
-  vertex: string;
+/** What a pull requests of a vertex. */
+export interface Want {
+  /**
+   * value: the partial, or its locations if it exceeds inline_bytes.
+   * slice: one hash bucket of a finished partial. The request fails unless that has partial_digest.
+   * slices: one hash bucket, merged across several finished partials on the node.
+   * part: one hash bucket of the whole vertex, merged from slices of its finished partials. Groups that cannot appear in
+   * the job's result are dropped.
+   */
+  kind: string;
+  inlineBytes?: number | undefined;
   part: HashPart | undefined;
-  finished: FinishedVertex[];
-}
-
-/**
- * Requests one hash bucket of a whole vertex, merged from slices of its finished partials. Groups that cannot appear in
- * the job's result are dropped.
- */
-export interface PartTask {
-  /** As in MapTask. */
-  vertex: string;
-  part: HashPart | undefined;
+  partialDigest: string;
   finished: FinishedVertex[];
 }
 
 export interface PullRequest {
-  jobId: string;
-  /** Digest of the caller's manifest. A node with a different manifest fetches the caller's. */
-  manifestDigest: string;
-  task:
-    | { $case: "map"; value: MapTask }
-    | { $case: "reduce"; value: ReduceTask }
-    | { $case: "slice"; value: SliceTask }
-    | { $case: "part"; value: PartTask }
-    | { $case: "slices"; value: SlicesTask }
-    | undefined;
-  /** If positive, return only what is already finished, collected within this many milliseconds. Starts no new work. */
-  previewMs: number;
-  /** If positive, a map or reduce task whose partial exceeds this size responds with locations instead of data. */
-  inlineBytes: bigint;
-  /** The part of the manifest that the task needs, as deflated JSON. If empty, the node needs the job's record. */
-  excerpt: Buffer;
-  /** With an excerpt, the key of the vertex. A node that derives another key refuses the task. */
-  vertexKey: string;
-}
-
-export interface PullManyRequest {
   /** Chosen by the caller, and unique within the call. */
   number: number;
   /** If absent, withdraws the pull with this number. */
-  pull: PullRequest | undefined;
+  task: PullTask | undefined;
 }
 
-export interface PullManyResponse {
+/** A pull has any number of progress reports, followed by chunks, by places, or by a failure. */
+export interface PullResponse {
+  /** A chunk: a piece of the sealed partial (docs/internals/partial-format.md), at most 1 MiB. */
+  data?:
+    | Buffer
+    | undefined;
   /** The number of the corresponding request. */
   number: number;
-  response:
-    | PullResponse
-    | undefined;
   /** Set together with the last chunk. */
-  end:
-    | PartialEnd
+  end: PartialEnd | undefined;
+  places: PartialPlaces | undefined;
+  failure:
+    | PullFailure
     | undefined;
-  /** If not empty, the message has only the progress of these pulls, by their numbers. */
-  heartbeat: NumberedProgress[];
-}
-
-export interface NumberedProgress {
-  number: number;
-  progress: PullProgress | undefined;
-}
-
-/** Any number of progress events, followed by chunks and an end, by places, or by a failure. */
-export interface PullResponse {
-  event:
-    | { $case: "progress"; value: PullProgress }
-    | { $case: "chunk"; value: PartialChunk }
-    | { $case: "end"; value: PartialEnd }
-    | { $case: "failure"; value: PullFailure }
-    | { $case: "places"; value: PartialPlaces }
-    | undefined;
+  /** If not empty, the message has only the progress of these pulls. */
+  progress: PullProgress[];
 }
 
 export interface PullProgress {
+  /** The number of the corresponding request. */
+  number: number;
   /** Bytes of the vertex scanned so far. */
-  doneBytes: bigint;
+  doneBytes: number;
   /** Bytes waiting to be scanned on the node, across all jobs. */
-  queuedBytes: bigint;
+  queuedBytes: number;
   /** The vertex is a single scan task that is waiting for a thread. */
-  waiting: boolean;
+  isWaiting: boolean;
   /** A counter that changes while the vertex, or other work ahead of it in the queue, makes progress. */
-  activity: bigint;
+  activity: number;
   /** The IDs of some nodes that have long made no progress on private files of the vertex. */
   stalled: string[];
   /** The ID of the node with the most work left below the vertex, if that is another one. */
   slowest?: string | undefined;
 }
 
-/** A piece of the sealed partial (docs/internals/partial-format.md), at most 1 MiB. */
-export interface PartialChunk {
-  data: Buffer;
-}
-
 export interface PartialEnd {
   /** Length and CRC-32 of the whole partial, to detect corruption in transit. */
-  length: bigint;
+  length: number;
   crc32: number;
   /** Whether the partial was already cached. */
-  found: boolean;
+  isFound: boolean;
   /** For a preview, the bytes of the vertex that it covers. */
-  coveredBytes: bigint;
+  coveredBytes?:
+    | number
+    | undefined;
   /** Ranges missing from the partial. Only a complete partial may be cached for other jobs. */
   skipped: SkippedRange[];
 }
@@ -283,7 +219,7 @@ export interface PartialEnd {
 export interface PartialPlaces {
   finished: FinishedVertex[];
   /** As in PartialEnd. */
-  found: boolean;
+  isFound: boolean;
 }
 
 /**
@@ -292,16 +228,19 @@ export interface PartialPlaces {
  */
 export interface SkippedRange {
   file: number;
-  start: bigint;
-  end: bigint;
+  start: number;
+  end: number;
   /** The path of the file, if the manifest's entry represents a list of files. */
-  path: string;
+  path?:
+    | string
+    | undefined;
   /** Set if a restricted node has not delivered the range. */
   reason?: string | undefined;
 }
 
 export interface PullFailure {
-  code: PullFailureCode;
+  /** A VertexFailure of src/cluster/reduction/reduction-events.ts, such as unknown-job. */
+  kind: string;
   detail: string;
 }
 
@@ -756,98 +695,6 @@ export const WhoResponse: MessageFns<WhoResponse> = {
   },
 };
 
-function createBaseMapTask(): MapTask {
-  return { vertex: "" };
-}
-
-export const MapTask: MessageFns<MapTask> = {
-  encode(message: MapTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.vertex !== "") {
-      writer.uint32(10).string(message.vertex);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): MapTask {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseMapTask();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.vertex = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseReduceTask(): ReduceTask {
-  return { vertex: "" };
-}
-
-export const ReduceTask: MessageFns<ReduceTask> = {
-  encode(message: ReduceTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.vertex !== "") {
-      writer.uint32(10).string(message.vertex);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): ReduceTask {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseReduceTask();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.vertex = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
 function createBaseHashPart(): HashPart {
   return { bits: 0, prefix: 0, only: [], groups: [] };
 }
@@ -1074,7 +921,7 @@ export const Leaders: MessageFns<Leaders> = {
 };
 
 function createBaseFinishedVertex(): FinishedVertex {
-  return { vertex: "", node: "", bytes: 0n, groups: 0n, basis: "", leaders: undefined };
+  return { vertex: "", node: "", bytes: 0n, groups: 0n, partialDigest: "", leaders: undefined };
 }
 
 export const FinishedVertex: MessageFns<FinishedVertex> = {
@@ -1097,8 +944,8 @@ export const FinishedVertex: MessageFns<FinishedVertex> = {
       }
       writer.uint32(32).int64(message.groups);
     }
-    if (message.basis !== "") {
-      writer.uint32(42).string(message.basis);
+    if (message.partialDigest !== "") {
+      writer.uint32(42).string(message.partialDigest);
     }
     if (message.leaders !== undefined) {
       Leaders.encode(message.leaders, writer.uint32(50).fork()).join();
@@ -1156,7 +1003,7 @@ export const FinishedVertex: MessageFns<FinishedVertex> = {
               break;
             }
 
-            message.basis = reader.string();
+            message.partialDigest = reader.string();
             continue;
           }
           case 6: {
@@ -1180,266 +1027,49 @@ export const FinishedVertex: MessageFns<FinishedVertex> = {
   },
 };
 
-function createBaseSliceTask(): SliceTask {
-  return { vertex: "", part: undefined, basis: "" };
-}
-
-export const SliceTask: MessageFns<SliceTask> = {
-  encode(message: SliceTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.vertex !== "") {
-      writer.uint32(10).string(message.vertex);
-    }
-    if (message.part !== undefined) {
-      HashPart.encode(message.part, writer.uint32(18).fork()).join();
-    }
-    if (message.basis !== "") {
-      writer.uint32(26).string(message.basis);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): SliceTask {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseSliceTask();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.vertex = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.part = HashPart.decode(reader, reader.uint32());
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.basis = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseSlicesTask(): SlicesTask {
-  return { vertex: "", part: undefined, finished: [] };
-}
-
-export const SlicesTask: MessageFns<SlicesTask> = {
-  encode(message: SlicesTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.vertex !== "") {
-      writer.uint32(10).string(message.vertex);
-    }
-    if (message.part !== undefined) {
-      HashPart.encode(message.part, writer.uint32(18).fork()).join();
-    }
-    for (const v of message.finished) {
-      FinishedVertex.encode(v!, writer.uint32(26).fork()).join();
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): SlicesTask {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseSlicesTask();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.vertex = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.part = HashPart.decode(reader, reader.uint32());
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.finished.push(FinishedVertex.decode(reader, reader.uint32()));
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBasePartTask(): PartTask {
-  return { vertex: "", part: undefined, finished: [] };
-}
-
-export const PartTask: MessageFns<PartTask> = {
-  encode(message: PartTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.vertex !== "") {
-      writer.uint32(10).string(message.vertex);
-    }
-    if (message.part !== undefined) {
-      HashPart.encode(message.part, writer.uint32(18).fork()).join();
-    }
-    for (const v of message.finished) {
-      FinishedVertex.encode(v!, writer.uint32(26).fork()).join();
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): PartTask {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePartTask();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.vertex = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.part = HashPart.decode(reader, reader.uint32());
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.finished.push(FinishedVertex.decode(reader, reader.uint32()));
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBasePullRequest(): PullRequest {
+function createBasePullTask(): PullTask {
   return {
     jobId: "",
     manifestDigest: "",
-    task: undefined,
-    previewMs: 0,
-    inlineBytes: 0n,
-    excerpt: Buffer.alloc(0),
-    vertexKey: "",
+    isMerged: false,
+    vertex: "",
+    previewMs: undefined,
+    excerpt: undefined,
+    vertexKey: undefined,
+    want: undefined,
   };
 }
 
-export const PullRequest: MessageFns<PullRequest> = {
-  encode(message: PullRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const PullTask: MessageFns<PullTask> = {
+  encode(message: PullTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.jobId !== "") {
       writer.uint32(10).string(message.jobId);
     }
     if (message.manifestDigest !== "") {
       writer.uint32(18).string(message.manifestDigest);
     }
-    switch (message.task?.$case) {
-      case "map":
-        MapTask.encode(message.task.value, writer.uint32(26).fork()).join();
-        break;
-      case "reduce":
-        ReduceTask.encode(message.task.value, writer.uint32(34).fork()).join();
-        break;
-      case "slice":
-        SliceTask.encode(message.task.value, writer.uint32(50).fork()).join();
-        break;
-      case "part":
-        PartTask.encode(message.task.value, writer.uint32(58).fork()).join();
-        break;
-      case "slices":
-        SlicesTask.encode(message.task.value, writer.uint32(74).fork()).join();
-        break;
+    if (message.isMerged !== false) {
+      writer.uint32(24).bool(message.isMerged);
     }
-    if (message.previewMs !== 0) {
-      writer.uint32(40).int32(message.previewMs);
+    if (message.vertex !== "") {
+      writer.uint32(34).string(message.vertex);
     }
-    if (message.inlineBytes !== 0n) {
-      if (BigInt.asIntN(64, message.inlineBytes) !== message.inlineBytes) {
-        throw new globalThis.Error("value provided for field message.inlineBytes of type int64 too large");
-      }
-      writer.uint32(64).int64(message.inlineBytes);
+    if (message.previewMs !== undefined) {
+      writer.uint32(41).double(message.previewMs);
     }
-    if (message.excerpt.length !== 0) {
-      writer.uint32(82).bytes(message.excerpt);
+    if (message.excerpt !== undefined) {
+      writer.uint32(50).bytes(message.excerpt);
     }
-    if (message.vertexKey !== "") {
-      writer.uint32(90).string(message.vertexKey);
+    if (message.vertexKey !== undefined) {
+      writer.uint32(58).string(message.vertexKey);
+    }
+    if (message.want !== undefined) {
+      Want.encode(message.want, writer.uint32(66).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): PullRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): PullTask {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1448,7 +1078,7 @@ export const PullRequest: MessageFns<PullRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePullRequest();
+      const message = createBasePullTask();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1469,11 +1099,11 @@ export const PullRequest: MessageFns<PullRequest> = {
             continue;
           }
           case 3: {
-            if (tag !== 26) {
+            if (tag !== 24) {
               break;
             }
 
-            message.task = { $case: "map", value: MapTask.decode(reader, reader.uint32()) };
+            message.isMerged = reader.bool();
             continue;
           }
           case 4: {
@@ -1481,7 +1111,15 @@ export const PullRequest: MessageFns<PullRequest> = {
               break;
             }
 
-            message.task = { $case: "reduce", value: ReduceTask.decode(reader, reader.uint32()) };
+            message.vertex = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.previewMs = reader.double();
             continue;
           }
           case 6: {
@@ -1489,7 +1127,7 @@ export const PullRequest: MessageFns<PullRequest> = {
               break;
             }
 
-            message.task = { $case: "slice", value: SliceTask.decode(reader, reader.uint32()) };
+            message.excerpt = Buffer.from(reader.bytes());
             continue;
           }
           case 7: {
@@ -1497,104 +1135,15 @@ export const PullRequest: MessageFns<PullRequest> = {
               break;
             }
 
-            message.task = { $case: "part", value: PartTask.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 9: {
-            if (tag !== 74) {
-              break;
-            }
-
-            message.task = { $case: "slices", value: SlicesTask.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 5: {
-            if (tag !== 40) {
-              break;
-            }
-
-            message.previewMs = reader.int32();
-            continue;
-          }
-          case 8: {
-            if (tag !== 64) {
-              break;
-            }
-
-            message.inlineBytes = reader.int64() as bigint;
-            continue;
-          }
-          case 10: {
-            if (tag !== 82) {
-              break;
-            }
-
-            message.excerpt = Buffer.from(reader.bytes());
-            continue;
-          }
-          case 11: {
-            if (tag !== 90) {
-              break;
-            }
-
             message.vertexKey = reader.string();
             continue;
           }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBasePullManyRequest(): PullManyRequest {
-  return { number: 0, pull: undefined };
-}
-
-export const PullManyRequest: MessageFns<PullManyRequest> = {
-  encode(message: PullManyRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.number !== 0) {
-      writer.uint32(8).int32(message.number);
-    }
-    if (message.pull !== undefined) {
-      PullRequest.encode(message.pull, writer.uint32(18).fork()).join();
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): PullManyRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePullManyRequest();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 8) {
+          case 8: {
+            if (tag !== 66) {
               break;
             }
 
-            message.number = reader.int32();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.pull = PullRequest.decode(reader, reader.uint32());
+            message.want = Want.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1610,28 +1159,31 @@ export const PullManyRequest: MessageFns<PullManyRequest> = {
   },
 };
 
-function createBasePullManyResponse(): PullManyResponse {
-  return { number: 0, response: undefined, end: undefined, heartbeat: [] };
+function createBaseWant(): Want {
+  return { kind: "", inlineBytes: undefined, part: undefined, partialDigest: "", finished: [] };
 }
 
-export const PullManyResponse: MessageFns<PullManyResponse> = {
-  encode(message: PullManyResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.number !== 0) {
-      writer.uint32(8).int32(message.number);
+export const Want: MessageFns<Want> = {
+  encode(message: Want, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
     }
-    if (message.response !== undefined) {
-      PullResponse.encode(message.response, writer.uint32(18).fork()).join();
+    if (message.inlineBytes !== undefined) {
+      writer.uint32(17).double(message.inlineBytes);
     }
-    if (message.end !== undefined) {
-      PartialEnd.encode(message.end, writer.uint32(26).fork()).join();
+    if (message.part !== undefined) {
+      HashPart.encode(message.part, writer.uint32(26).fork()).join();
     }
-    for (const v of message.heartbeat) {
-      NumberedProgress.encode(v!, writer.uint32(34).fork()).join();
+    if (message.partialDigest !== "") {
+      writer.uint32(34).string(message.partialDigest);
+    }
+    for (const v of message.finished) {
+      FinishedVertex.encode(v!, writer.uint32(42).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): PullManyResponse {
+  decode(input: BinaryReader | Uint8Array, length?: number): Want {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1640,24 +1192,24 @@ export const PullManyResponse: MessageFns<PullManyResponse> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePullManyResponse();
+      const message = createBaseWant();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
           case 1: {
-            if (tag !== 8) {
+            if (tag !== 10) {
               break;
             }
 
-            message.number = reader.int32();
+            message.kind = reader.string();
             continue;
           }
           case 2: {
-            if (tag !== 18) {
+            if (tag !== 17) {
               break;
             }
 
-            message.response = PullResponse.decode(reader, reader.uint32());
+            message.inlineBytes = reader.double();
             continue;
           }
           case 3: {
@@ -1665,7 +1217,7 @@ export const PullManyResponse: MessageFns<PullManyResponse> = {
               break;
             }
 
-            message.end = PartialEnd.decode(reader, reader.uint32());
+            message.part = HashPart.decode(reader, reader.uint32());
             continue;
           }
           case 4: {
@@ -1673,7 +1225,15 @@ export const PullManyResponse: MessageFns<PullManyResponse> = {
               break;
             }
 
-            message.heartbeat.push(NumberedProgress.decode(reader, reader.uint32()));
+            message.partialDigest = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.finished.push(FinishedVertex.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -1689,22 +1249,22 @@ export const PullManyResponse: MessageFns<PullManyResponse> = {
   },
 };
 
-function createBaseNumberedProgress(): NumberedProgress {
-  return { number: 0, progress: undefined };
+function createBasePullRequest(): PullRequest {
+  return { number: 0, task: undefined };
 }
 
-export const NumberedProgress: MessageFns<NumberedProgress> = {
-  encode(message: NumberedProgress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const PullRequest: MessageFns<PullRequest> = {
+  encode(message: PullRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.number !== 0) {
       writer.uint32(8).int32(message.number);
     }
-    if (message.progress !== undefined) {
-      PullProgress.encode(message.progress, writer.uint32(18).fork()).join();
+    if (message.task !== undefined) {
+      PullTask.encode(message.task, writer.uint32(18).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): NumberedProgress {
+  decode(input: BinaryReader | Uint8Array, length?: number): PullRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1713,7 +1273,7 @@ export const NumberedProgress: MessageFns<NumberedProgress> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNumberedProgress();
+      const message = createBasePullRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1730,7 +1290,7 @@ export const NumberedProgress: MessageFns<NumberedProgress> = {
               break;
             }
 
-            message.progress = PullProgress.decode(reader, reader.uint32());
+            message.task = PullTask.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1747,27 +1307,28 @@ export const NumberedProgress: MessageFns<NumberedProgress> = {
 };
 
 function createBasePullResponse(): PullResponse {
-  return { event: undefined };
+  return { data: undefined, number: 0, end: undefined, places: undefined, failure: undefined, progress: [] };
 }
 
 export const PullResponse: MessageFns<PullResponse> = {
   encode(message: PullResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    switch (message.event?.$case) {
-      case "progress":
-        PullProgress.encode(message.event.value, writer.uint32(10).fork()).join();
-        break;
-      case "chunk":
-        PartialChunk.encode(message.event.value, writer.uint32(18).fork()).join();
-        break;
-      case "end":
-        PartialEnd.encode(message.event.value, writer.uint32(26).fork()).join();
-        break;
-      case "failure":
-        PullFailure.encode(message.event.value, writer.uint32(34).fork()).join();
-        break;
-      case "places":
-        PartialPlaces.encode(message.event.value, writer.uint32(42).fork()).join();
-        break;
+    if (message.data !== undefined) {
+      writer.uint32(10).bytes(message.data);
+    }
+    if (message.number !== 0) {
+      writer.uint32(16).int32(message.number);
+    }
+    if (message.end !== undefined) {
+      PartialEnd.encode(message.end, writer.uint32(26).fork()).join();
+    }
+    if (message.places !== undefined) {
+      PartialPlaces.encode(message.places, writer.uint32(34).fork()).join();
+    }
+    if (message.failure !== undefined) {
+      PullFailure.encode(message.failure, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.progress) {
+      PullProgress.encode(v!, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -1790,15 +1351,15 @@ export const PullResponse: MessageFns<PullResponse> = {
               break;
             }
 
-            message.event = { $case: "progress", value: PullProgress.decode(reader, reader.uint32()) };
+            message.data = Buffer.from(reader.bytes());
             continue;
           }
           case 2: {
-            if (tag !== 18) {
+            if (tag !== 16) {
               break;
             }
 
-            message.event = { $case: "chunk", value: PartialChunk.decode(reader, reader.uint32()) };
+            message.number = reader.int32();
             continue;
           }
           case 3: {
@@ -1806,7 +1367,7 @@ export const PullResponse: MessageFns<PullResponse> = {
               break;
             }
 
-            message.event = { $case: "end", value: PartialEnd.decode(reader, reader.uint32()) };
+            message.end = PartialEnd.decode(reader, reader.uint32());
             continue;
           }
           case 4: {
@@ -1814,7 +1375,7 @@ export const PullResponse: MessageFns<PullResponse> = {
               break;
             }
 
-            message.event = { $case: "failure", value: PullFailure.decode(reader, reader.uint32()) };
+            message.places = PartialPlaces.decode(reader, reader.uint32());
             continue;
           }
           case 5: {
@@ -1822,7 +1383,15 @@ export const PullResponse: MessageFns<PullResponse> = {
               break;
             }
 
-            message.event = { $case: "places", value: PartialPlaces.decode(reader, reader.uint32()) };
+            message.failure = PullFailure.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.progress.push(PullProgress.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -1839,37 +1408,31 @@ export const PullResponse: MessageFns<PullResponse> = {
 };
 
 function createBasePullProgress(): PullProgress {
-  return { doneBytes: 0n, queuedBytes: 0n, waiting: false, activity: 0n, stalled: [], slowest: undefined };
+  return { number: 0, doneBytes: 0, queuedBytes: 0, isWaiting: false, activity: 0, stalled: [], slowest: undefined };
 }
 
 export const PullProgress: MessageFns<PullProgress> = {
   encode(message: PullProgress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.doneBytes !== 0n) {
-      if (BigInt.asIntN(64, message.doneBytes) !== message.doneBytes) {
-        throw new globalThis.Error("value provided for field message.doneBytes of type int64 too large");
-      }
-      writer.uint32(8).int64(message.doneBytes);
+    if (message.number !== 0) {
+      writer.uint32(8).int32(message.number);
     }
-    if (message.queuedBytes !== 0n) {
-      if (BigInt.asIntN(64, message.queuedBytes) !== message.queuedBytes) {
-        throw new globalThis.Error("value provided for field message.queuedBytes of type int64 too large");
-      }
-      writer.uint32(16).int64(message.queuedBytes);
+    if (message.doneBytes !== 0) {
+      writer.uint32(17).double(message.doneBytes);
     }
-    if (message.waiting !== false) {
-      writer.uint32(24).bool(message.waiting);
+    if (message.queuedBytes !== 0) {
+      writer.uint32(25).double(message.queuedBytes);
     }
-    if (message.activity !== 0n) {
-      if (BigInt.asIntN(64, message.activity) !== message.activity) {
-        throw new globalThis.Error("value provided for field message.activity of type int64 too large");
-      }
-      writer.uint32(32).int64(message.activity);
+    if (message.isWaiting !== false) {
+      writer.uint32(32).bool(message.isWaiting);
+    }
+    if (message.activity !== 0) {
+      writer.uint32(41).double(message.activity);
     }
     for (const v of message.stalled) {
-      writer.uint32(42).string(v!);
+      writer.uint32(50).string(v!);
     }
     if (message.slowest !== undefined) {
-      writer.uint32(82).string(message.slowest);
+      writer.uint32(58).string(message.slowest);
     }
     return writer;
   },
@@ -1892,23 +1455,23 @@ export const PullProgress: MessageFns<PullProgress> = {
               break;
             }
 
-            message.doneBytes = reader.int64() as bigint;
+            message.number = reader.int32();
             continue;
           }
           case 2: {
-            if (tag !== 16) {
+            if (tag !== 17) {
               break;
             }
 
-            message.queuedBytes = reader.int64() as bigint;
+            message.doneBytes = reader.double();
             continue;
           }
           case 3: {
-            if (tag !== 24) {
+            if (tag !== 25) {
               break;
             }
 
-            message.waiting = reader.bool();
+            message.queuedBytes = reader.double();
             continue;
           }
           case 4: {
@@ -1916,19 +1479,27 @@ export const PullProgress: MessageFns<PullProgress> = {
               break;
             }
 
-            message.activity = reader.int64() as bigint;
+            message.isWaiting = reader.bool();
             continue;
           }
           case 5: {
-            if (tag !== 42) {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.activity = reader.double();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
               break;
             }
 
             message.stalled.push(reader.string());
             continue;
           }
-          case 10: {
-            if (tag !== 82) {
+          case 7: {
+            if (tag !== 58) {
               break;
             }
 
@@ -1948,75 +1519,23 @@ export const PullProgress: MessageFns<PullProgress> = {
   },
 };
 
-function createBasePartialChunk(): PartialChunk {
-  return { data: Buffer.alloc(0) };
-}
-
-export const PartialChunk: MessageFns<PartialChunk> = {
-  encode(message: PartialChunk, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.data.length !== 0) {
-      writer.uint32(10).bytes(message.data);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): PartialChunk {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBasePartialChunk();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.data = Buffer.from(reader.bytes());
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
 function createBasePartialEnd(): PartialEnd {
-  return { length: 0n, crc32: 0, found: false, coveredBytes: 0n, skipped: [] };
+  return { length: 0, crc32: 0, isFound: false, coveredBytes: undefined, skipped: [] };
 }
 
 export const PartialEnd: MessageFns<PartialEnd> = {
   encode(message: PartialEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.length !== 0n) {
-      if (BigInt.asIntN(64, message.length) !== message.length) {
-        throw new globalThis.Error("value provided for field message.length of type int64 too large");
-      }
-      writer.uint32(8).int64(message.length);
+    if (message.length !== 0) {
+      writer.uint32(9).double(message.length);
     }
     if (message.crc32 !== 0) {
       writer.uint32(21).fixed32(message.crc32);
     }
-    if (message.found !== false) {
-      writer.uint32(24).bool(message.found);
+    if (message.isFound !== false) {
+      writer.uint32(24).bool(message.isFound);
     }
-    if (message.coveredBytes !== 0n) {
-      if (BigInt.asIntN(64, message.coveredBytes) !== message.coveredBytes) {
-        throw new globalThis.Error("value provided for field message.coveredBytes of type int64 too large");
-      }
-      writer.uint32(32).int64(message.coveredBytes);
+    if (message.coveredBytes !== undefined) {
+      writer.uint32(33).double(message.coveredBytes);
     }
     for (const v of message.skipped) {
       SkippedRange.encode(v!, writer.uint32(42).fork()).join();
@@ -2038,11 +1557,11 @@ export const PartialEnd: MessageFns<PartialEnd> = {
         const tag = reader.uint32();
         switch (tag >>> 3) {
           case 1: {
-            if (tag !== 8) {
+            if (tag !== 9) {
               break;
             }
 
-            message.length = reader.int64() as bigint;
+            message.length = reader.double();
             continue;
           }
           case 2: {
@@ -2058,15 +1577,15 @@ export const PartialEnd: MessageFns<PartialEnd> = {
               break;
             }
 
-            message.found = reader.bool();
+            message.isFound = reader.bool();
             continue;
           }
           case 4: {
-            if (tag !== 32) {
+            if (tag !== 33) {
               break;
             }
 
-            message.coveredBytes = reader.int64() as bigint;
+            message.coveredBytes = reader.double();
             continue;
           }
           case 5: {
@@ -2091,7 +1610,7 @@ export const PartialEnd: MessageFns<PartialEnd> = {
 };
 
 function createBasePartialPlaces(): PartialPlaces {
-  return { finished: [], found: false };
+  return { finished: [], isFound: false };
 }
 
 export const PartialPlaces: MessageFns<PartialPlaces> = {
@@ -2099,8 +1618,8 @@ export const PartialPlaces: MessageFns<PartialPlaces> = {
     for (const v of message.finished) {
       FinishedVertex.encode(v!, writer.uint32(10).fork()).join();
     }
-    if (message.found !== false) {
-      writer.uint32(16).bool(message.found);
+    if (message.isFound !== false) {
+      writer.uint32(16).bool(message.isFound);
     }
     return writer;
   },
@@ -2131,7 +1650,7 @@ export const PartialPlaces: MessageFns<PartialPlaces> = {
               break;
             }
 
-            message.found = reader.bool();
+            message.isFound = reader.bool();
             continue;
           }
         }
@@ -2148,7 +1667,7 @@ export const PartialPlaces: MessageFns<PartialPlaces> = {
 };
 
 function createBaseSkippedRange(): SkippedRange {
-  return { file: 0, start: 0n, end: 0n, path: "", reason: undefined };
+  return { file: 0, start: 0, end: 0, path: undefined, reason: undefined };
 }
 
 export const SkippedRange: MessageFns<SkippedRange> = {
@@ -2156,19 +1675,13 @@ export const SkippedRange: MessageFns<SkippedRange> = {
     if (message.file !== 0) {
       writer.uint32(8).int32(message.file);
     }
-    if (message.start !== 0n) {
-      if (BigInt.asIntN(64, message.start) !== message.start) {
-        throw new globalThis.Error("value provided for field message.start of type int64 too large");
-      }
-      writer.uint32(16).int64(message.start);
+    if (message.start !== 0) {
+      writer.uint32(17).double(message.start);
     }
-    if (message.end !== 0n) {
-      if (BigInt.asIntN(64, message.end) !== message.end) {
-        throw new globalThis.Error("value provided for field message.end of type int64 too large");
-      }
-      writer.uint32(24).int64(message.end);
+    if (message.end !== 0) {
+      writer.uint32(25).double(message.end);
     }
-    if (message.path !== "") {
+    if (message.path !== undefined) {
       writer.uint32(34).string(message.path);
     }
     if (message.reason !== undefined) {
@@ -2199,19 +1712,19 @@ export const SkippedRange: MessageFns<SkippedRange> = {
             continue;
           }
           case 2: {
-            if (tag !== 16) {
+            if (tag !== 17) {
               break;
             }
 
-            message.start = reader.int64() as bigint;
+            message.start = reader.double();
             continue;
           }
           case 3: {
-            if (tag !== 24) {
+            if (tag !== 25) {
               break;
             }
 
-            message.end = reader.int64() as bigint;
+            message.end = reader.double();
             continue;
           }
           case 4: {
@@ -2244,13 +1757,13 @@ export const SkippedRange: MessageFns<SkippedRange> = {
 };
 
 function createBasePullFailure(): PullFailure {
-  return { code: 0, detail: "" };
+  return { kind: "", detail: "" };
 }
 
 export const PullFailure: MessageFns<PullFailure> = {
   encode(message: PullFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== 0) {
-      writer.uint32(8).int32(message.code);
+    if (message.kind !== "") {
+      writer.uint32(10).string(message.kind);
     }
     if (message.detail !== "") {
       writer.uint32(18).string(message.detail);
@@ -2272,11 +1785,11 @@ export const PullFailure: MessageFns<PullFailure> = {
         const tag = reader.uint32();
         switch (tag >>> 3) {
           case 1: {
-            if (tag !== 8) {
+            if (tag !== 10) {
               break;
             }
 
-            message.code = reader.int32() as any;
+            message.kind = reader.string();
             continue;
           }
           case 2: {
@@ -2662,30 +2175,18 @@ export const DescribeResponse: MessageFns<DescribeResponse> = {
 export type ExchangeService = typeof ExchangeService;
 export const ExchangeService = {
   /**
-   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
-   * progress. Canceling the call withdraws the request.
+   * Requests the partial aggregates of vertices in a job's tree. Unless one is cached, the node computes it and reports
+   * progress. Pulls with small responses share a call, and start in order. The call ends after the client has closed its
+   * side. Canceling it withdraws all its pulls.
    */
   pull: {
     path: "/logmr.v1.Exchange/Pull" as const,
-    requestStream: false as const,
+    requestStream: true as const,
     responseStream: true as const,
     requestSerialize: (value: PullRequest): Buffer => Buffer.from(PullRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): PullRequest => PullRequest.decode(value),
     responseSerialize: (value: PullResponse): Buffer => Buffer.from(PullResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PullResponse => PullResponse.decode(value),
-  },
-  /**
-   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
-   * order. The call ends after the client has closed its side.
-   */
-  pullMany: {
-    path: "/logmr.v1.Exchange/PullMany" as const,
-    requestStream: true as const,
-    responseStream: true as const,
-    requestSerialize: (value: PullManyRequest): Buffer => Buffer.from(PullManyRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): PullManyRequest => PullManyRequest.decode(value),
-    responseSerialize: (value: PullManyResponse): Buffer => Buffer.from(PullManyResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): PullManyResponse => PullManyResponse.decode(value),
   },
   /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate: {
@@ -2757,15 +2258,11 @@ export const ExchangeService = {
 
 export interface ExchangeServer extends UntypedServiceImplementation {
   /**
-   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
-   * progress. Canceling the call withdraws the request.
+   * Requests the partial aggregates of vertices in a job's tree. Unless one is cached, the node computes it and reports
+   * progress. Pulls with small responses share a call, and start in order. The call ends after the client has closed its
+   * side. Canceling it withdraws all its pulls.
    */
-  pull: handleServerStreamingCall<PullRequest, PullResponse>;
-  /**
-   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
-   * order. The call ends after the client has closed its side.
-   */
-  pullMany: handleBidiStreamingCall<PullManyRequest, PullManyResponse>;
+  pull: handleBidiStreamingCall<PullRequest, PullResponse>;
   /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate: handleClientStreamingCall<ReplicateRequest, ReplicateResponse>;
   /** Streams a job record in frames. NOT_FOUND if the node does not have it. */
@@ -2788,18 +2285,13 @@ export interface ExchangeServer extends UntypedServiceImplementation {
 
 export interface ExchangeClient extends Client {
   /**
-   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
-   * progress. Canceling the call withdraws the request.
+   * Requests the partial aggregates of vertices in a job's tree. Unless one is cached, the node computes it and reports
+   * progress. Pulls with small responses share a call, and start in order. The call ends after the client has closed its
+   * side. Canceling it withdraws all its pulls.
    */
-  pull(request: PullRequest, options?: Partial<CallOptions>): ClientReadableStream<PullResponse>;
-  pull(request: PullRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<PullResponse>;
-  /**
-   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
-   * order. The call ends after the client has closed its side.
-   */
-  pullMany(): ClientDuplexStream<PullManyRequest, PullManyResponse>;
-  pullMany(options: Partial<CallOptions>): ClientDuplexStream<PullManyRequest, PullManyResponse>;
-  pullMany(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<PullManyRequest, PullManyResponse>;
+  pull(): ClientDuplexStream<PullRequest, PullResponse>;
+  pull(options: Partial<CallOptions>): ClientDuplexStream<PullRequest, PullResponse>;
+  pull(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<PullRequest, PullResponse>;
   /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate(
     callback: (error: ServiceError | null, response: ReplicateResponse) => void,

@@ -34,7 +34,7 @@ const RULES = "rules: [{ name: errors, search: 'status:>=500', sources: [web], e
 export function rpcMessage(path: string, { job }: Target, random: RandomStream): Buffer {
   if (path.endsWith("/ServerReflectionInfo")) return LIST_SERVICES;
   const jobId = random.chance(0.8) ? job.id : "0".repeat(20);
-  const pull = { jobId, manifestDigest: job.manifestDigest, map: { vertex: "r0.0.0" } };
+  const pull = { jobId, manifestDigest: job.manifestDigest, vertex: "r0.0.0" };
   const query = { search: "GET", inputs: ["web:live.log"] };
   // No second holder ever joins, so such a submission waits until its caller disconnects.
   const waiting = { request: { sql: SQL, expectHolders: 2 }, waitMs: 3_600_000 };
@@ -46,8 +46,7 @@ export function rpcMessage(path: string, { job }: Target, random: RandomStream):
     ApplyDashboards: { file: "dashboards.yaml", yaml: "views: [{ name: errors, sources: [web] }]" },
     DeleteDashboard: { name: "errors", isView: true },
     Revoke: { name: "former" },
-    Pull: pull,
-    PullMany: { number: 1, pull },
+    Pull: { number: 1, task: pull },
     Replicate: { data: job.record },
     FetchRecord: { jobId },
     Describe: { source: "web", glob: "*.log" },

@@ -43,7 +43,6 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Alerts/EndSilence": ["local", "submit", "admin"],
   "/logmr.v1.Exchange/Who": ["local", "node"],
   "/logmr.v1.Exchange/Pull": ["local", "node"],
-  "/logmr.v1.Exchange/PullMany": ["local", "node"],
   "/logmr.v1.Exchange/Replicate": ["local", "node"],
   "/logmr.v1.Exchange/FetchRecord": ["local", "node"],
   "/logmr.v1.Exchange/Describe": ["local", "node"],

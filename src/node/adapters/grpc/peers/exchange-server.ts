@@ -1,5 +1,6 @@
 /** The server side of the exchange: dispatches gRPC calls to the node's handlers. */
 
+import type { EventEmitter } from "node:events";
 import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../../base/ids.js";
 import { Lifetime } from "../../../../base/lifetime.js";
@@ -9,6 +10,8 @@ import type {
   DescribeRequest,
   DescribeResponse,
   ExchangeServer,
+  FetchRecordRequest,
+  FetchRecordResponse,
 } from "../../../../generated/logmr/v1/exchange.js";
 import type { ExchangeHandlers } from "../../../../ports/exchange.js";
 import type { HolderReply } from "../../../../ports/holder-requests.js";
@@ -16,11 +19,11 @@ import type { Listing } from "../../../../ports/source-catalog.js";
 import { Admission, type AdmissionLimits } from "../../../../runtime/admission/admission.js";
 import { monotonicMs, processClock } from "../../../../runtime/clock.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
-import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { FrameJoiner, framedMessages, MAX_RECORD_BYTES, respondWith } from "../../../../wire/frames.js";
 import { holderReplyToBytes, holderRequestFromBytes } from "../../../../wire/holder-messages.js";
 import { listingRequestFromBytes, listingToBytes } from "../../../../wire/listing-messages.js";
 import { PROCESS_START } from "./process-start.js";
-import { servePull, servePulls } from "./serve-pulls.js";
+import { servePulls } from "./serve-pulls.js";
 import { serveCarry } from "./tunnel.js";
 
 /** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
@@ -39,6 +42,13 @@ const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - PROCESS_START.
 /** `handlers` returns undefined while the node is starting or shutting down. */
 export function exchangeServer(handlers: () => ExchangeHandlers | undefined): ExchangeServer {
   const listings = new Admission(processClock, LISTING_LIMITS);
+  const streaming =
+    <Call extends EventEmitter>(serve: (serving: ExchangeHandlers, call: Call) => void) =>
+    (call: Call): void => {
+      const serving = handlers();
+      if (serving === undefined) call.emit("error", NOT_STARTED);
+      else serve(serving, call);
+    };
   return {
     who: (_call, callback) => {
       const serving = handlers();
@@ -46,16 +56,7 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
       else callback(null, { ...serving.onWho(), start: PROCESS_START.id, runningMs: runningMs() });
     },
     carry: (call) => serveCarry(call, (member) => handlers()?.onCarry?.(member)),
-    pull: (call) => {
-      const serving = handlers();
-      if (serving === undefined) call.emit("error", NOT_STARTED);
-      else servePull(serving, call);
-    },
-    pullMany: (call) => {
-      const serving = handlers();
-      if (serving === undefined) call.emit("error", NOT_STARTED);
-      else servePulls(serving, call);
-    },
+    pull: streaming(servePulls),
     replicate: (call, callback) => {
       const serving = handlers();
       if (serving === undefined) {
@@ -83,42 +84,22 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         );
       });
     },
-    fetchRecord: (call) => {
-      const serving = handlers();
-      if (serving === undefined) {
-        call.emit("error", NOT_STARTED);
-        return;
-      }
-      const send = (record: Uint8Array | undefined): void => {
-        if (record === undefined) {
-          call.emit("error", { code: status.NOT_FOUND, details: `this node has no job ${call.request.jobId}` });
-          return;
-        }
-        const isOpen = () => !call.cancelled;
-        writeAll(
-          call,
-          framesOf(record),
-          (data) => ({ data }),
-          isOpen,
-          () => call.end(),
-        );
-      };
-      serving.onFetchRecord(call.request.jobId as JobId, guarded(call, send));
-    },
-    ask: (call) => {
-      const serving = handlers();
-      if (serving === undefined) call.emit("error", NOT_STARTED);
-      else serveHolderRequest(serving, call);
-    },
-    describe: (call) => {
-      const serving = handlers();
-      if (serving === undefined) {
-        call.emit("error", NOT_STARTED);
-        return;
-      }
-      serveListing(serving, listings, call);
-    },
+    fetchRecord: streaming(serveRecord),
+    ask: streaming(serveHolderRequest),
+    describe: streaming((serving, call) => serveListing(serving, listings, call)),
   };
+}
+
+function serveRecord(
+  serving: ExchangeHandlers,
+  call: ServerWritableStream<FetchRecordRequest, FetchRecordResponse>,
+): void {
+  const { jobId } = call.request;
+  const send = (record: Uint8Array | undefined): void => {
+    if (record === undefined) call.emit("error", { code: status.NOT_FOUND, details: `this node has no job ${jobId}` });
+    else respondWith(call, framedMessages(record));
+  };
+  serving.onFetchRecord(jobId as JobId, guarded(call, send));
 }
 
 /** A listing cannot be canceled, so it waits here, where it is dropped if its caller gives up. */
@@ -138,7 +119,11 @@ function serveListing(
     hasStarted = true;
     // One that hangs, as on a failed mount, must not keep other sources from being listed.
     slot.own(processClock.setTimer(MAX_LISTING_MS, slot.end));
-    const send = guarded(call, (listing: Listing | "forbidden") => sendFiles(call, request.source, listing));
+    const send = guarded(call, (listing: Listing | "forbidden") => {
+      const details = `the submitter may not read ${request.source}`;
+      if (listing === "forbidden") call.emit("error", { code: status.PERMISSION_DENIED, details });
+      else respondWith(call, framedMessages(listingToBytes(listing)));
+    });
     serving.onDescribe(request, (listing) => {
       slot.end();
       send(listing);
@@ -156,33 +141,8 @@ function serveHolderRequest(serving: ExchangeHandlers, call: ServerWritableStrea
     call.emit("error", MALFORMED);
     return;
   }
-  const reply = (outcome: HolderReply): void =>
-    writeAll(
-      call,
-      framesOf(holderReplyToBytes(outcome)),
-      (data) => ({ data }),
-      () => !call.cancelled,
-      () => call.end(),
-    );
+  const reply = (outcome: HolderReply): void => respondWith(call, framedMessages(holderReplyToBytes(outcome)));
   const heartbeat = (): unknown => call.write({ data: Buffer.alloc(0) });
   if (!call.cancelled)
     call.on("cancelled", serving.onAsk(request, { heartbeat: guarded(call, heartbeat), reply: guarded(call, reply) }));
-}
-
-function sendFiles(
-  call: ServerWritableStream<DescribeRequest, DescribeResponse>,
-  source: string,
-  listing: Listing | "forbidden",
-): void {
-  if (listing === "forbidden") {
-    call.emit("error", { code: status.PERMISSION_DENIED, details: `the submitter may not read ${source}` });
-    return;
-  }
-  writeAll(
-    call,
-    framesOf(listingToBytes(listing)),
-    (data) => ({ data }),
-    () => !call.cancelled,
-    () => call.end(),
-  );
 }

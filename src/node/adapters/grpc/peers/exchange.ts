@@ -4,7 +4,7 @@
  * limit.
  */
 
-import { Metadata, status } from "@grpc/grpc-js";
+import { type ClientReadableStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
@@ -15,7 +15,7 @@ import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports
 import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
-import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { FrameJoiner, framedMessages, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
 import { listingFromBytes, listingRequestToBytes } from "../../../../wire/listing-messages.js";
 import type { LocalUsers } from "../../../security/local-users.js";
@@ -103,67 +103,37 @@ export class GrpcExchange implements Exchange {
     const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
     writeAll(
       call,
-      framesOf(record),
-      (data) => ({ data }),
+      framedMessages(record).values(),
       () => open,
       () => call.end(),
     );
   }
 
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void {
-    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(from);
-    const call = client.fetchRecord({ jobId }, withTimeout());
-    const stopTimer = cancelUnlessConnected(client, call, CONNECT_TIMEOUT_MS);
-    readStream(
-      call,
-      ({ data }) => {
-        if (!joiner.push(data)) call.cancel();
-      },
-      (error) => {
-        stopTimer();
-        if (error === null) done(joiner.join());
-        else done(error.code === status.NOT_FOUND ? undefined : "unreachable");
-      },
-    );
+    readReply(client, client.fetchRecord({ jobId }, withTimeout()), (record, error) => {
+      if (typeof record !== "string") done(record);
+      else done(error?.code === status.NOT_FOUND ? undefined : "unreachable");
+    });
   }
 
   describe(from: Member, request: CatalogRequest, done: (listing: Listing | CallFailure) => void): void {
-    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(from);
-    const call = client.describe({ request: listingRequestToBytes(request) }, withTimeout());
-    const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
-    readStream(
-      call,
-      ({ data }) => {
-        if (!joiner.push(data)) call.cancel();
-      },
-      (error) => {
-        const failure = causeOf(error);
-        done((error === null ? listingFromBytes(joiner.join()) : undefined) ?? failure);
-      },
+    readReply(client, client.describe({ request: listingRequestToBytes(request) }, withTimeout()), (reply) =>
+      done(typeof reply === "string" ? reply : (listingFromBytes(reply) ?? "malformed")),
     );
   }
 
   ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | CallFailure>): Cancel {
-    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
     const { client } = this.#channel(holder);
     const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout(ASK_TIMEOUT_MS));
-    const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
     let isOver = false;
-    readStream(
-      call,
-      ({ data }) => {
-        events.heartbeat();
-        if (data.length > 0 && !joiner.push(data)) call.cancel();
-      },
-      (error) => {
-        const failure = causeOf(error);
-        if (isOver) return;
-        isOver = true;
-        events.reply((error === null ? holderReplyFromBytes(joiner.join()) : undefined) ?? failure);
-      },
-    );
+    call.on("data", () => events.heartbeat());
+    readReply(client, call, (reply) => {
+      if (isOver) return;
+      isOver = true;
+      events.reply(typeof reply === "string" ? reply : (holderReplyFromBytes(reply) ?? "malformed"));
+    });
     return () => {
       if (!isOver) call.cancel();
       isOver = true;
@@ -229,6 +199,26 @@ export class GrpcExchange implements Exchange {
     this.#channels.set(member.grpc, channel);
     return channel;
   }
+}
+
+/** Joins the frames of a reply. Empty ones are heartbeats. */
+function readReply(
+  client: ExchangeClient,
+  call: ClientReadableStream<{ readonly data: Buffer }>,
+  done: (reply: Uint8Array | CallFailure, error: ServiceError | null) => void,
+): void {
+  const joiner = new FrameJoiner(MAX_RECORD_BYTES);
+  const causeOf = watchCall(client, call, CONNECT_TIMEOUT_MS);
+  readStream(
+    call,
+    ({ data }) => {
+      if (data.length > 0 && !joiner.push(data)) call.cancel();
+    },
+    (error) => {
+      const failure = causeOf(error);
+      done(error === null ? joiner.join() : failure, error);
+    },
+  );
 }
 
 const withTimeout = (timeoutMs = CALL_TIMEOUT_MS) => ({ deadline: Date.now() + timeoutMs });

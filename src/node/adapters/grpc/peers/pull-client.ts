@@ -1,49 +1,57 @@
 /** The client side of a pull. Reports progress, followed by either the verified partial or one failure. */
 
-import { type ServiceError, status } from "@grpc/grpc-js";
+import { type ClientDuplexStream, type ServiceError, status } from "@grpc/grpc-js";
+import { definedOnly } from "../../../../base/defined-only.js";
 import type { NodeId } from "../../../../base/ids.js";
 import {
   type ExchangeClient,
   ExchangeService,
   type PartialEnd,
   type PullResponse,
-  type PullRequest as WirePull,
+  type PullProgress as WireProgress,
+  type PullRequest as WireRequest,
 } from "../../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../../job/hash-bucket.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../../ports/exchange.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { MAX_RECORD_BYTES } from "../../../../wire/frames.js";
-import { skippedFromWire } from "../../../../wire/wire-skipped.js";
 import { allFromWire, taskToWire } from "../../../../wire/wire-wants.js";
 import { IncomingPartial, type ReceiveProblem } from "./incoming-partial.js";
-import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
 
 /** A transfer is reported as progress after this many bytes, whatever the size of its chunks. */
 const REPORTED_BYTES = 256 * 1024;
 
-export const pullToWire = (request: PullRequest): WirePull => ({
-  jobId: request.jobId,
-  manifestDigest: request.manifestDigest,
-  ...taskToWire(request),
-  excerpt: Buffer.from(request.excerpt ?? []),
-  vertexKey: request.vertexKey ?? "",
-  previewMs: Math.ceil(request.previewMs ?? 0),
-});
+/** A node cannot report itself as `unreachable`. */
+const REPORTED_FAILURES: readonly PullFailure[] = [
+  "unknown-job",
+  "not-holder",
+  "declined",
+  "input-changed",
+  "code-failed",
+];
+
+export type PullStream = ClientDuplexStream<WireRequest, PullResponse>;
 
 export interface TransferEvents extends PullEvents {
   /** The pull has ended without an outcome, because the draft could not be written. */
   onNoSpace(): void;
 }
 
+export function openPullStream(channel: ExchangeClient): PullStream {
+  const { path, requestSerialize } = ExchangeService.pull;
+  return channel.makeBidiStreamRequest(path, requestSerialize, pullResponseFromBytes);
+}
+
+/** Pulls over a call of its own, so that a large partial delays no other. */
 export function startPull(channel: ExchangeClient, request: PullRequest, events: TransferEvents): Cancel {
   const pull = new Pull(request, events);
-  const { path, requestSerialize } = ExchangeService.pull;
-  const call = channel.makeServerStreamRequest(path, requestSerialize, pullResponseFromBytes, pullToWire(request));
+  const call = openPullStream(channel).end({ number: 0, task: taskToWire(request) });
   readStream(
     call,
     (message) => {
+      for (const progress of message.progress) pull.handleProgress(progress);
       if (!pull.handle(message)) call.cancel();
     },
     (error) => pull.end(error),
@@ -77,38 +85,24 @@ export class Pull {
     this.#partial.discard();
   }
 
-  /** Handles a message. Returns false if the stream should be canceled. */
-  handle({ event }: PullResponse): boolean {
+  handleProgress({ number: _, stalled, slowest, ...progress }: WireProgress): void {
+    if (this.#isDone) return;
+    this.#report({
+      ...progress,
+      ...(stalled.length > 0 && { stalled: stalled as NodeId[] }),
+      ...(slowest !== undefined && { slowest: slowest as NodeId }),
+    });
+  }
+
+  /** Handles a chunk or an outcome. Returns false if the pull should be withdrawn. */
+  handle({ data, end, places, failure }: PullResponse): boolean {
+    if (data !== undefined && !this.#isDone) this.#receive(data);
     if (this.#isDone) return false;
-    switch (event?.$case) {
-      case "progress":
-        this.#report({
-          doneBytes: Number(event.value.doneBytes),
-          queuedBytes: Number(event.value.queuedBytes),
-          isWaiting: event.value.waiting,
-          activity: Number(event.value.activity),
-          ...(event.value.stalled.length > 0 && { stalled: event.value.stalled as NodeId[] }),
-          ...(event.value.slowest !== undefined && { slowest: event.value.slowest as NodeId }),
-        });
-        return true;
-      case "chunk":
-        this.#receive(event.value.data);
-        return !this.#isDone;
-      case "end":
-        this.#deliver(event.value);
-        return true;
-      case "places": {
-        const finished = allFromWire(event.value.finished);
-        if (finished === undefined) this.#fail("failed", "the partial's locations contain an invalid vertex name");
-        else this.#places(finished, event.value.found);
-        return true;
-      }
-      case "failure":
-        this.#fail(pullFailureOf(event.value.code), event.value.detail);
-        return true;
-      case undefined:
-        return true;
-    }
+    if (end !== undefined) this.#deliver(end);
+    else if (places !== undefined) this.#places(allFromWire(places.finished), places.isFound);
+    else if (failure !== undefined)
+      this.#fail(REPORTED_FAILURES.find((kind) => kind === failure.kind) ?? "failed", failure.detail);
+    return true;
   }
 
   end(error: ServiceError | null): void {
@@ -142,7 +136,7 @@ export class Pull {
   }
 
   #deliver(end: PartialEnd): void {
-    if (Number(end.length) !== this.#partial.lengthBytes || !this.#partial.matches(end.crc32)) {
+    if (end.length !== this.#partial.lengthBytes || !this.#partial.matches(end.crc32)) {
       this.#fail("failed", "the partial was corrupted in transit");
       return;
     }
@@ -152,13 +146,19 @@ export class Pull {
       return;
     }
     this.#isDone = true;
-    const { found: isFound, coveredBytes } = end;
-    const preview = coveredBytes > 0n ? { coveredBytes: Number(coveredBytes) } : {};
-    const skipped = end.skipped.map(skippedFromWire);
-    this.#events.onPartial(partial, { isFound, skipped, ...preview });
+    const skipped = end.skipped.map(({ path, reason, ...range }) => ({ ...range, ...definedOnly({ path, reason }) }));
+    this.#events.onPartial(partial, {
+      isFound: end.isFound,
+      skipped,
+      ...definedOnly({ coveredBytes: end.coveredBytes }),
+    });
   }
 
-  #places(finished: readonly FinishedVertex[], isFound: boolean): void {
+  #places(finished: readonly FinishedVertex[] | undefined, isFound: boolean): void {
+    if (finished === undefined) {
+      this.#fail("failed", "the partial's locations contain an invalid vertex name");
+      return;
+    }
     this.withdraw();
     this.#events.onLocations?.(finished, isFound);
   }

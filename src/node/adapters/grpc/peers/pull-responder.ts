@@ -1,7 +1,7 @@
 /** Converts the events of one pull into response messages. */
 
 import { crc32 } from "node:zlib";
-import type { PartialEnd, PullResponse } from "../../../../generated/logmr/v1/exchange.js";
+import type { PullResponse } from "../../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../../job/hash-bucket.js";
 import { NOTHING_SKIPPED } from "../../../../job/skipped.js";
 import type { PartialOrigin, PullFailure, PullProgress, PullResponder } from "../../../../ports/exchange.js";
@@ -10,20 +10,16 @@ import { paceCollector } from "../../../../runtime/pace-collector.js";
 import { releasePayload } from "../../../../runtime/release-buffer.js";
 import { SealedFileReader } from "../../../../runtime/sealed-file.js";
 import { framesOf, type MessageSink, writeAll } from "../../../../wire/frames.js";
-import { skippedToWire } from "../../../../wire/wire-skipped.js";
 import { finishedToWire } from "../../../../wire/wire-wants.js";
-import { pullFailureCode } from "./pull-codes.js";
 import { releaseEncoding } from "./pull-messages.js";
 import { SendWindows } from "./send-window.js";
 
-/** `end` is set only with the last chunk. */
-export interface Answer {
-  readonly response: PullResponse;
-  readonly end?: PartialEnd;
-}
+/** A chunk or an outcome. */
+export type Answer = Partial<Pick<PullResponse, "data" | "end" | "places" | "failure">>;
 
-/** The destination of one pull's responses: a call of its own, or a shared call. */
+/** The destination of one pull's responses. */
 export interface ResponseSink extends MessageSink<Answer> {
+  progress(progress: PullProgress): void;
   /** Identifies the caller's connection. */
   readonly peer: string;
   /** Calls `onWritten` once the answer has left the stream's buffer. It may never do so if the caller disconnects. */
@@ -44,23 +40,15 @@ function chunkAnswers(
   origin: PartialOrigin,
   knownSum: () => number | undefined,
 ): (data: Buffer) => Answer {
-  const { isFound, coveredBytes = 0, skipped = NOTHING_SKIPPED } = origin;
+  const { isFound, coveredBytes, skipped = NOTHING_SKIPPED } = origin;
   let checksum = 0;
   let writtenBytes = 0;
   return (data) => {
     checksum = knownSum() ?? crc32(data, checksum);
     writtenBytes += data.length;
     paceCollector(data.length);
-    const response: PullResponse = { event: { $case: "chunk", value: { data } } };
-    if (writtenBytes < lengthBytes) return { response };
-    const end = {
-      length: BigInt(lengthBytes),
-      crc32: checksum,
-      found: isFound,
-      coveredBytes: BigInt(coveredBytes),
-      skipped: skipped.map(skippedToWire),
-    };
-    return { response, end };
+    if (writtenBytes < lengthBytes) return { data };
+    return { data, end: { length: lengthBytes, crc32: checksum, isFound, coveredBytes, skipped: [...skipped] } };
   };
 }
 
@@ -76,17 +64,8 @@ export class StreamResponder implements PullResponder {
     this.#sink = sink;
   }
 
-  progress({ doneBytes, queuedBytes, isWaiting, activity, stalled = [], slowest }: PullProgress): void {
-    if (this.#isDone || !this.#sink.isOpen()) return;
-    const value = {
-      doneBytes: BigInt(Math.round(doneBytes)),
-      queuedBytes: BigInt(Math.round(queuedBytes)),
-      waiting: isWaiting,
-      activity: BigInt(Math.round(activity)),
-      stalled: [...stalled],
-      slowest,
-    };
-    this.#write({ $case: "progress", value });
+  progress(progress: PullProgress): void {
+    if (!this.#isDone && this.#sink.isOpen()) this.#sink.progress(progress);
   }
 
   partial(partial: PartialSource, origin: PartialOrigin, onLost?: () => void): void {
@@ -94,18 +73,20 @@ export class StreamResponder implements PullResponder {
     const sink = this.#sink;
     if (partial instanceof Uint8Array) {
       const answerOf = chunkAnswers(partial.length, origin, () => origin.checksum);
-      const write = (answer: Answer): boolean =>
-        sink.write(answer, () => {
-          releaseEncoding(answer.response);
+      const write = (data: Buffer): boolean => {
+        const answer = answerOf(data);
+        return sink.write(answer, () => {
+          releaseEncoding(data);
           if (origin.isDisposable && answer.end !== undefined) releasePayload(partial);
         });
-      writeAll({ ...sink, write }, framesOf(partial, sink.chunkBytes), answerOf, sink.isOpen, sink.end);
+      };
+      writeAll({ ...sink, write }, framesOf(partial, sink.chunkBytes), sink.isOpen, sink.end);
       return;
     }
     const lose = (): void => {
       this.close();
       onLost?.();
-      this.#writeFailure("failed", "the partial's file is missing or damaged");
+      this.#end({ failure: { kind: "failed", detail: "the partial's file is missing or damaged" } });
     };
     const file = SealedFileReader.open(partial.key, partial.path);
     this.#file = file;
@@ -125,9 +106,8 @@ export class StreamResponder implements PullResponder {
       if (file === undefined || !this.#sink.isOpen()) return this.close();
       const data = file.read(Buffer.allocUnsafeSlow(Math.min(file.length, this.#sink.chunkBytes)));
       if (data === undefined) return lose();
-      const answer = answerOf(data);
-      this.#sink.write(answer, () => {
-        releaseEncoding(answer.response);
+      this.#sink.write(answerOf(data), () => {
+        releaseEncoding(data);
         releasePayload(data);
         release();
         if (!file.isAtEnd) return this.#sendChunks(answerOf, lose);
@@ -145,24 +125,16 @@ export class StreamResponder implements PullResponder {
   }
 
   places(finished: readonly FinishedVertex[], isFound: boolean): void {
-    if (!this.#claimOutcome()) return;
-    const value = { finished: finished.map(finishedToWire), found: isFound };
-    this.#write({ $case: "places", value });
+    if (this.#claimOutcome()) this.#end({ places: { finished: finished.map(finishedToWire), isFound } });
+  }
+
+  fail(kind: PullFailure, detail: string): void {
+    if (this.#claimOutcome()) this.#end({ failure: { kind, detail } });
+  }
+
+  #end(outcome: Answer): void {
+    this.#sink.write(outcome);
     this.#sink.end();
-  }
-
-  fail(failure: PullFailure, detail: string): void {
-    if (this.#claimOutcome()) this.#writeFailure(failure, detail);
-  }
-
-  #writeFailure(failure: PullFailure, detail: string): void {
-    const value = { code: pullFailureCode(failure), detail };
-    this.#write({ $case: "failure", value });
-    this.#sink.end();
-  }
-
-  #write(event: PullResponse["event"]): void {
-    this.#sink.write({ response: { event } });
   }
 
   /** Returns whether an outcome may be written: at most once, and only while the caller is connected. */

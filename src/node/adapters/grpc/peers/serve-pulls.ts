@@ -1,106 +1,62 @@
-/** Serves the Pull and PullMany calls. */
+/** Serves `Exchange.Pull`. */
 
-import { type ServerDuplexStream, type ServerWritableStream, status } from "@grpc/grpc-js";
-import type { JobId } from "../../../../base/ids.js";
-import type {
-  PullManyRequest,
-  PullManyResponse,
-  PullRequest,
-  PullResponse,
-} from "../../../../generated/logmr/v1/exchange.js";
+import { type ServerDuplexStream, status } from "@grpc/grpc-js";
+import type { PullRequest, PullResponse, PullTask } from "../../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../../ports/clock.js";
-import type { ExchangeHandlers } from "../../../../ports/exchange.js";
+import type { ExchangeHandlers, PullProgress } from "../../../../ports/exchange.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { FRAME_BYTES } from "../../../../wire/frames.js";
 import { taskFromWire } from "../../../../wire/wire-wants.js";
-import { type Answer, type ResponseSink, StreamResponder } from "./pull-responder.js";
+import { type Answer, StreamResponder } from "./pull-responder.js";
 
-const NO_TASK = { code: status.INVALID_ARGUMENT, details: "a pull requires a map, reduce, slice, slices or part task" };
+const INVALID_TASK = { code: status.INVALID_ARGUMENT, details: "the task of a pull is malformed" };
+const EMPTY: PullResponse = { number: 0, end: undefined, places: undefined, failure: undefined, progress: [] };
 
 /** Small, so that one pull's data does not delay the progress reports of the others. Slices report no progress. */
 const SHARED_CHUNK_BYTES = 64 * 1024;
 /** A larger chunk takes so long to arrive that its buffers survive until a full garbage collection. */
 const SLICE_CHUNK_BYTES = 256 * 1024;
 
-/** Returns undefined for an invalid request. */
-function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink): Cancel | undefined {
-  const { jobId, manifestDigest, previewMs, excerpt, vertexKey } = wire;
-  const task = taskFromWire(wire);
-  if (task === undefined) return undefined;
-  const preview = previewMs > 0 ? { previewMs } : {};
-  const carried = { ...(excerpt.length > 0 && { excerpt }), ...(vertexKey !== "" && { vertexKey }) };
-  const responder = new StreamResponder(sink);
-  const withdraw = handlers.onPull(
-    { jobId: jobId as JobId, manifestDigest, ...task, ...preview, ...carried },
-    responder,
-  );
-  return () => {
-    responder.close();
-    withdraw();
-  };
+function chunkBytesOf({ want }: PullTask): number {
+  if (want?.kind === "slice" || want?.kind === "slices") return SLICE_CHUNK_BYTES;
+  return want?.inlineBytes === undefined ? FRAME_BYTES : SHARED_CHUNK_BYTES;
 }
 
-/** Writes `end` as a separate message. */
-function writeSeparately(
-  { response, end }: Answer,
-  onWritten: (() => void) | undefined,
-  write: (response: PullResponse, onWritten?: () => void) => boolean,
-): boolean {
-  const isReady = write(response, onWritten);
-  return end === undefined ? isReady : write({ event: { $case: "end", value: end } });
-}
-
-export function servePull(handlers: ExchangeHandlers, call: ServerWritableStream<PullRequest, PullResponse>): void {
-  const withdraw = serve(handlers, call.request, {
-    peer: call.getPeer(),
-    chunkBytes: FRAME_BYTES,
-    write: (answer, onWritten) => writeSeparately(answer, onWritten, (response, done) => call.write(response, done)),
-    once: (event, listener) => call.once(event, listener),
-    isOpen: () => !call.cancelled,
-    end: () => call.end(),
-  });
-  if (withdraw === undefined) call.emit("error", NO_TASK);
-  else call.on("cancelled", withdraw);
-}
-
-export function servePulls(
-  handlers: ExchangeHandlers,
-  call: ServerDuplexStream<PullManyRequest, PullManyResponse>,
-): void {
+export function servePulls(handlers: ExchangeHandlers, call: ServerDuplexStream<PullRequest, PullResponse>): void {
   // Each pull that is blocked by backpressure adds a `drain` listener.
   call.setMaxListeners(0);
   const pulls = new MultiplexedPulls(handlers, call);
-  call.on("data", (request: PullManyRequest) => pulls.handle(request));
+  call.on("data", (request: PullRequest) => pulls.handle(request));
   call.on("end", () => pulls.endWhenServed());
   call.on("cancelled", () => pulls.withdrawAll());
   call.on("error", () => pulls.withdrawAll());
 }
 
 /**
- * The pulls of one PullMany call. Each starts in its own event loop turn, and none starts under backpressure. Slicing
+ * The pulls of one call. Each starts in its own event loop turn, and none starts under backpressure. Slicing
  * is synchronous, so hundreds of requests would otherwise block the node.
  */
 class MultiplexedPulls {
   readonly #handlers: ExchangeHandlers;
-  readonly #call: ServerDuplexStream<PullManyRequest, PullManyResponse>;
-  readonly #waiting = new Map<number, PullRequest>();
+  readonly #call: ServerDuplexStream<PullRequest, PullResponse>;
+  readonly #waiting = new Map<number, PullTask>();
   readonly #open = new Map<number, Cancel>();
   #isStarting = false;
   #isClientDone = false;
   /** The progress events of the current turn of the event loop. */
-  readonly #unsent: PullManyResponse["heartbeat"] = [];
+  readonly #unsent: PullResponse["progress"] = [];
 
-  constructor(handlers: ExchangeHandlers, call: ServerDuplexStream<PullManyRequest, PullManyResponse>) {
+  constructor(handlers: ExchangeHandlers, call: ServerDuplexStream<PullRequest, PullResponse>) {
     this.#handlers = handlers;
     this.#call = call;
   }
 
-  handle({ number, pull }: PullManyRequest): void {
-    if (pull === undefined) {
+  handle({ number, task }: PullRequest): void {
+    if (task === undefined) {
       this.#withdraw(number);
       return;
     }
-    this.#waiting.set(number, pull);
+    this.#waiting.set(number, task);
     if (this.#isStarting) return;
     this.#isStarting = true;
     this.#startSoon();
@@ -132,20 +88,25 @@ class MultiplexedPulls {
     const [next] = this.#waiting;
     this.#isStarting = next !== undefined;
     if (next === undefined) return;
-    const [number, pull] = next;
+    const [number, task] = next;
     this.#waiting.delete(number);
-    this.#start(number, pull);
+    this.#start(number, task);
     if (this.#call.writableNeedDrain) this.#call.once("drain", () => this.#startNext());
     else this.#startSoon();
   }
 
-  #start(number: number, pull: PullRequest): void {
-    // The pull may complete synchronously, before `serve` returns its cancel function.
+  #start(number: number, task: PullTask): void {
+    const request = taskFromWire(task);
+    if (request === undefined) {
+      this.#call.emit("error", INVALID_TASK);
+      return;
+    }
+    // The pull may complete synchronously, before `onPull` returns its cancel function.
     this.#open.set(number, () => undefined);
-    const withdraw = serve(this.#handlers, pull, {
+    const responder = new StreamResponder({
       peer: this.#call.getPeer(),
-      chunkBytes:
-        pull.task?.$case === "slice" || pull.task?.$case === "slices" ? SLICE_CHUNK_BYTES : SHARED_CHUNK_BYTES,
+      chunkBytes: chunkBytesOf(task),
+      progress: (progress) => this.#report(number, progress),
       write: (answer, onWritten) => this.#write(number, answer, onWritten),
       once: (event, listener) => this.#call.once(event, listener),
       isOpen: () => this.#open.has(number),
@@ -154,24 +115,27 @@ class MultiplexedPulls {
         this.#endIfServed();
       },
     });
-    if (withdraw === undefined) this.#call.emit("error", NO_TASK);
-    else if (this.#open.has(number)) this.#open.set(number, withdraw);
+    const withdraw = this.#handlers.onPull(request, responder);
+    if (!this.#open.has(number)) return;
+    this.#open.set(number, () => {
+      responder.close();
+      withdraw();
+    });
+  }
+
+  #report(number: number, { stalled = [], ...progress }: PullProgress): void {
+    if (this.#unsent.length === 0) queueMicrotask(guarded(this.#call, () => this.#sendHeartbeat()));
+    this.#unsent.push({ ...progress, number, stalled: [...stalled] });
   }
 
   #write(number: number, answer: Answer, onWritten?: () => void): boolean {
-    const { event } = answer.response;
-    if (event?.$case === "progress") {
-      if (this.#unsent.length === 0) queueMicrotask(guarded(this.#call, () => this.#sendHeartbeat()));
-      this.#unsent.push({ number, progress: event.value });
-      return true;
-    }
     this.#sendHeartbeat();
-    return this.#call.write({ number, response: answer.response, end: answer.end, heartbeat: [] }, onWritten);
+    return this.#call.write({ ...EMPTY, ...answer, number }, onWritten);
   }
 
   #sendHeartbeat(): void {
-    const heartbeat = this.#unsent.splice(0).filter(({ number }) => this.#open.has(number));
-    if (heartbeat.length > 0) this.#call.write({ number: 0, response: undefined, end: undefined, heartbeat });
+    const progress = this.#unsent.splice(0).filter(({ number }) => this.#open.has(number));
+    if (progress.length > 0) this.#call.write({ ...EMPTY, progress });
   }
 
   #endIfServed(): void {

@@ -3,24 +3,18 @@
  * is more than most responses contain. The call stays open briefly after the last pull, in case more follow.
  */
 
-import type { ClientDuplexStream } from "@grpc/grpc-js";
-import {
-  type ExchangeClient,
-  ExchangeService,
-  type PullManyRequest,
-  type PullManyResponse,
-} from "../../../../generated/logmr/v1/exchange.js";
+import type { ExchangeClient, PullResponse } from "../../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { PullRequest } from "../../../../ports/exchange.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
-import { Pull, pullToWire, type TransferEvents } from "./pull-client.js";
-import { pullManyResponseFromBytes } from "./pull-messages.js";
+import { taskToWire } from "../../../../wire/wire-wants.js";
+import { openPullStream, Pull, type PullStream, type TransferEvents } from "./pull-client.js";
 
 /** An unused call is closed after one to two of these intervals. */
 const IDLE_MS = 1000;
 
 interface SharedCall {
-  readonly stream: ClientDuplexStream<PullManyRequest, PullManyResponse>;
+  readonly stream: PullStream;
   readonly pulls: Map<number, Pull>;
   readonly idleTimer: NodeJS.Timeout;
   isUsed: boolean;
@@ -43,7 +37,7 @@ export class SharedPulls {
     this.#nextNumber += 1;
     const pull = new Pull(request, events);
     call.pulls.set(number, pull);
-    call.stream.write({ number, pull: pullToWire(request) });
+    call.stream.write({ number, task: taskToWire(request) });
     return () => {
       if (!call.pulls.has(number)) return;
       pull.withdraw();
@@ -52,8 +46,7 @@ export class SharedPulls {
   }
 
   #open(): SharedCall {
-    const { path, requestSerialize } = ExchangeService.pullMany;
-    const stream = this.#channel.makeBidiStreamRequest(path, requestSerialize, pullManyResponseFromBytes);
+    const stream = openPullStream(this.#channel);
     const idleTimer = setInterval(() => this.#endIfIdle(call), IDLE_MS);
     const call: SharedCall = { stream, pulls: new Map(), idleTimer, isUsed: true };
     readStream(
@@ -70,20 +63,18 @@ export class SharedPulls {
     return call;
   }
 
-  #handle(call: SharedCall, { number, response, end, heartbeat }: PullManyResponse): void {
-    for (const { number, progress: value } of heartbeat)
-      if (value !== undefined) call.pulls.get(number)?.handle({ event: { $case: "progress", value } });
+  #handle(call: SharedCall, response: PullResponse): void {
+    for (const progress of response.progress) call.pulls.get(progress.number)?.handleProgress(progress);
+    const { number } = response;
     const pull = call.pulls.get(number);
-    if (pull === undefined || response === undefined) return;
-    const isWanted =
-      pull.handle(response) && (end === undefined || pull.handle({ event: { $case: "end", value: end } }));
-    if (!isWanted) this.#withdraw(call, number);
+    if (pull === undefined) return;
+    if (!pull.handle(response)) this.#withdraw(call, number);
     else if (pull.isDone) call.pulls.delete(number);
   }
 
   /** Withdraws a pull on the server. */
   #withdraw(call: SharedCall, number: number): void {
-    call.stream.write({ number, pull: undefined });
+    call.stream.write({ number, task: undefined });
     call.pulls.delete(number);
   }
 

@@ -2,9 +2,10 @@
 
 import { type sendUnaryData, status } from "@grpc/grpc-js";
 import type { Replicated } from "../../../../cluster/alerts/alert-events.js";
-import type { AlertsServer, RuleReplication } from "../../../../generated/logmr/v1/alerts.js";
+import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
+import type { AlertsServer, ListRulesResponse, RuleReplication } from "../../../../generated/logmr/v1/alerts.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { writeAll } from "../../../../wire/frames.js";
+import { respondWith } from "../../../../wire/frames.js";
 import type { AlertRefusal } from "../../../alerts/alert-refusal.js";
 import type { NodeAlerts } from "../../../alerts/node-alerts.js";
 import type { Gate } from "./gate.js";
@@ -45,17 +46,10 @@ export function alertsService(alerts: ServedAlerts, gate: Gate): AlertsServer {
         changes: [...applied.changes],
         notes: [...applied.notes],
       })),
-    listRules: (call) =>
-      writeAll(
-        call,
-        alerts.list(gate.permit(call).sources, gate.permit(call).mask).values(),
-        (rule) => {
-          const { name, state, value, since } = rule;
-          return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };
-        },
-        () => !call.cancelled,
-        () => call.end(),
-      ),
+    listRules: (call) => {
+      const { sources, mask } = gate.permit(call);
+      respondWith(call, alerts.list(sources, mask).map(ruleToWire));
+    },
     deleteRule: (call, callback) =>
       answer(alerts.deleteRule(call.request.name, gate.permit(call)), callback, onlyReplication),
     deleteReceiver: (call, callback) =>
@@ -82,6 +76,11 @@ export function alertsService(alerts: ServedAlerts, gate: Gate): AlertsServer {
         until: untilMs === 0 ? undefined : new Date(untilMs).toISOString(),
       })),
   };
+}
+
+function ruleToWire(rule: ListedRule): ListRulesResponse {
+  const { name, state, value, since } = rule;
+  return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };
 }
 
 const refusalOf = ({ code, message }: AlertRefusal): Refusal =>

@@ -2,7 +2,7 @@
 
 import type { DashboardsServer, SavedItem } from "../../../../generated/logmr/v1/dashboards.js";
 import type { Saved } from "../../../../job/dashboard.js";
-import { writeAll } from "../../../../wire/frames.js";
+import { respondWith } from "../../../../wire/frames.js";
 import type { NodeDashboards } from "../../../alerts/node-dashboards.js";
 import { answer, onlyReplication } from "./alerts-service.js";
 import type { Gate } from "./gate.js";
@@ -23,14 +23,10 @@ export const dashboardsService = (dashboards: NodeDashboards, gate: Gate): Dashb
       changes: changes.map(({ saved, action }) => ({ name: saved.definition.name, action, item: itemToWire(saved) })),
       notes: [...notes],
     })),
-  listDashboards: (call) =>
-    writeAll(
-      call,
-      dashboards.list(gate.permit(call)).values(),
-      (saved) => ({ item: itemToWire(saved) }),
-      () => !call.cancelled,
-      () => call.end(),
-    ),
+  listDashboards: (call) => {
+    const items = dashboards.list(gate.permit(call)).map((saved) => ({ item: itemToWire(saved) }));
+    respondWith(call, items);
+  },
   deleteDashboard: (call, callback) => {
     const { name, isView, version } = call.request;
     const request = { kind: isView ? "view" : "dashboard", name, version } as const;

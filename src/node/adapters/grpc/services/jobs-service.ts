@@ -6,19 +6,17 @@ import type { JobId } from "../../../../base/ids.js";
 import { Lifetime } from "../../../../base/lifetime.js";
 import type { WaitLimits } from "../../../../cluster/job/job-events.js";
 import {
-  type GetResultResponse,
   type JobsServer,
   type WatchStatusResponse,
   JobStatus as WireStatus,
 } from "../../../../generated/logmr/v1/jobs.js";
 import type { AbsentMember } from "../../../../job/absent-member.js";
 import { type JobRequest, MAX_CODE_BYTES } from "../../../../job/request.js";
-import type { LazyResultTable } from "../../../../job/result.js";
 import { isTerminal, type JobStatus } from "../../../../job/status.js";
 import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { type Refusal, refusal } from "../../../../wire/error-details.js";
-import { writeAll } from "../../../../wire/frames.js";
+import { respondWith } from "../../../../wire/frames.js";
 import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { waitingMetadata } from "../../../../wire/waiting-metadata.js";
 import { requestFromWire, statusToWire } from "../../../../wire/wire-jobs.js";
@@ -88,7 +86,7 @@ export function jobsService(node: NodeService, admission: JobAdmission, gate: Ga
       const ask = call.request.preview ? node.preview.bind(node) : node.result.bind(node);
       askAbout(call, { node, gate, refuse, ask }, (job) => {
         if (job.table === undefined) refuse(noResult(job.status));
-        else writeResult(call, job.status, job.table, call.request.also);
+        else respondWith(call, resultMessagesOf(job.status, job.table, call.request.also));
       });
     },
     cancel: (call, callback) =>
@@ -132,21 +130,6 @@ function askAbout<Answer extends JobStatus | FinishedJob>(
     const withdraw = ask(id, guarded(call, onAnswer));
     if (typeof withdraw === "function") call.on("cancelled", () => withdraw());
   }
-}
-
-function writeResult(
-  call: ServerWritableStream<unknown, GetResultResponse>,
-  jobStatus: JobStatus,
-  table: LazyResultTable,
-  includesExtra: boolean,
-): void {
-  writeAll(
-    call,
-    resultMessagesOf(jobStatus, table, includesExtra),
-    (message: GetResultResponse) => message,
-    () => !call.cancelled,
-    () => call.end(),
-  );
 }
 
 /** Stops waiting shortly before the call's deadline, so that the caller receives the reason rather than a timeout. */

@@ -5,7 +5,7 @@ import type { JobsServer, QueryRequest, QueryResponse } from "../../../../genera
 import type { JobRequest } from "../../../../job/request.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import type { Refusal } from "../../../../wire/error-details.js";
-import { writeAll } from "../../../../wire/frames.js";
+import { respondWith } from "../../../../wire/frames.js";
 import { resultMessagesOf } from "../../../../wire/result-pages.js";
 import { openedToWire } from "../../../../wire/wire-snapshot.js";
 import type { Permit } from "../../../security/rights.js";
@@ -25,13 +25,7 @@ export const queryHandler =
           : outcome.kind === "canceled"
             ? noResult(outcome.status)
             : undefined;
-      writeAll(
-        call,
-        messagesOf(outcome),
-        (message: QueryResponse) => message,
-        () => !call.cancelled,
-        () => (refusal === undefined ? call.end() : call.emit("error", refusal)),
-      );
+      respondWith(call, messagesOf(outcome), () => (refusal === undefined ? call.end() : call.emit("error", refusal)));
     };
     const { isFollowUp, omitsLateNodes, isInSurge, reportsStalls } = call.request;
     const onStalled = (nodes: readonly string[]): void => {

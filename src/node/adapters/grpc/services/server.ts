@@ -15,7 +15,7 @@ import { GuardedServer } from "../../../../transport/grpc/guarded-server.js";
 import { closeSilentConnections } from "../../../../transport/grpc/silent-connections.js";
 import type { LocalUsers } from "../../../security/local-users.js";
 import type { Trust } from "../../../security/trust.js";
-import { pullManyResponseToBytes, pullResponseToBytes } from "../peers/pull-messages.js";
+import { pullResponseToBytes } from "../peers/pull-messages.js";
 import { alertsService } from "./alerts-service.js";
 import type { Audit } from "./audit-calls.js";
 import { clusterService, type ServedNode } from "./cluster-service.js";
@@ -78,8 +78,7 @@ export async function openGrpcServer(
     for (const service of ["", ...SERVICES]) health.setStatus(service, state);
   };
   const pull = { ...ExchangeService.pull, responseSerialize: pullResponseToBytes };
-  const pullMany = { ...ExchangeService.pullMany, responseSerialize: pullManyResponseToBytes };
-  server.addService({ ...ExchangeService, pull, pullMany }, exchange);
+  server.addService({ ...ExchangeService, pull }, exchange);
   if (links !== undefined) server.addService(LinkService, links(gate));
   health.addToServer(server);
   addReflection(server);
