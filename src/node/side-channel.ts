@@ -1,8 +1,7 @@
 /** Lets a small protocol outside the driver share the peer network. Its messages are a tag byte followed by JSON. */
 
 import type { NodeId } from "../base/ids.js";
-import { decodeJson, encodeJson } from "../base/json-bytes.js";
-import { orElse } from "../base/or-else.js";
+import { decodeFields, encodeJson } from "../base/json-bytes.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../ports/peer-network.js";
 
 interface Listener<Message> {
@@ -25,7 +24,7 @@ export class SideChannel<Message> {
       const route =
         (otherwise: PeerNetworkHandlers["onMessage"]) =>
         (from: NodeId, bytes: Uint8Array): void => {
-          if (bytes[0] === tag) listener.onMessage(from, decodeFields(bytes.subarray(1)));
+          if (bytes[0] === tag) listener.onMessage(from, decodeFields(bytes.subarray(1)) as object);
           else otherwise(from, bytes);
         };
       return {
@@ -71,8 +70,3 @@ export const withHandlers = (
   send: (to, message) => network.send(to, message),
   publish: (message) => network.publish(message),
 });
-
-/** A malformed message has no fields. */
-function decodeFields(bytes: Uint8Array): object {
-  return orElse(() => ({ ...(decodeJson(bytes) as object) }), {});
-}

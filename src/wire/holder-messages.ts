@@ -1,6 +1,7 @@
 /** Encodes the requests of small queries and their replies. Like job records, they are compressed JSON; partials follow as they are. */
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
+import { isCount, isNumber, isString, listOf, objectWith, optional } from "../base/json-shape.js";
 import { isCallFailure } from "../job/holder-failure.js";
 import {
   type HolderReply,
@@ -10,7 +11,7 @@ import {
   type OmittedBytes,
 } from "../ports/holder-requests.js";
 import { listingForOthers } from "./listing-messages.js";
-import { type Check, isNumber, isText, isWellFormedListing, listOf, objectWith } from "./listing-shapes.js";
+import { isWellFormedListing } from "./listing-shapes.js";
 
 /** The JSON of a reply. It follows its own length, as four little-endian bytes, and has the lengths of the partials. */
 interface ReplyHead extends Pick<HolderReply, "holders" | "late" | "failed"> {
@@ -19,23 +20,22 @@ interface ReplyHead extends Pick<HolderReply, "holders" | "late" | "failed"> {
 
 const LENGTH_BYTES = 4;
 
-const isLength: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
-const isScanned = objectWith({ partials: listOf(isLength), ruledOutBytes: isNumber, skippedBytes: isNumber });
+const isScanned = objectWith({ partials: listOf(isCount), ruledOutBytes: isNumber, skippedBytes: isNumber });
 const isReplyHead = objectWith({
-  holders: listOf(objectWith({ holder: isText, listings: listOf(isWellFormedListing) })),
+  holders: listOf(objectWith({ holder: isString, listings: listOf(isWellFormedListing) })),
   scan: (scan) => NOT_SCANNED.some((reason) => reason === scan) || isScanned(scan),
-  late: (late) => late === undefined || listOf(isText)(late),
-  failed: (failed) => failed === undefined || listOf(objectWith({ holder: isText, cause: isCallFailure }))(failed),
+  late: optional(listOf(isString)),
+  failed: optional(listOf(objectWith({ holder: isString, cause: isCallFailure }))),
 });
 
-const isSlots = objectWith({ first: isLength, count: isLength });
+const isSlots = objectWith({ first: isCount, count: isCount });
 const isRequest = objectWith({
-  questions: listOf(objectWith({ source: isText, glob: isText })),
+  questions: listOf(objectWith({ source: isString, glob: isString })),
   tasks: listOf(
     objectWith({
-      holder: isText,
-      questions: listOf(objectWith({ index: isLength })),
-      lists: listOf(objectWith({ entry: objectWith({ source: isText, digest: isText }), slots: isSlots })),
+      holder: isString,
+      questions: listOf(objectWith({ index: isCount })),
+      lists: listOf(objectWith({ entry: objectWith({ source: isString, digest: isString }), slots: isSlots })),
     }),
   ),
 });

@@ -1,12 +1,13 @@
 /** Encodes the request for a listing, and the listing, as JSON. */
 
 import { decodeValidJson, encodeJson } from "../base/json-bytes.js";
+import { isString, objectWith } from "../base/json-shape.js";
 import type { CatalogRequest, Listing } from "../ports/source-catalog.js";
-import { isText, isWellFormedListing, objectWith } from "./listing-shapes.js";
+import { isWellFormedListing } from "./listing-shapes.js";
 
 const hasRequestShape = objectWith({
-  source: isText,
-  glob: isText,
+  source: isString,
+  glob: isString,
   // The versions in a listing of `sizes` mean something only to the holder.
   detail: (detail) => detail === "versions" || detail === "names",
 });

@@ -1,61 +1,40 @@
-/** Checks the structure of the JSON in a peer's reply, so that its readers can rely on their types. */
+/** Checks the structure of a peer's listing, so that its readers can rely on their types. */
 
+import { type Check, isNumber, isString, listOf, objectWith, optional } from "../base/json-shape.js";
 import type { Listing } from "../ports/source-catalog.js";
 
-export type Check = (value: unknown) => boolean;
-
-export const isText: Check = (value) => typeof value === "string";
-export const isNumber: Check = (value) => typeof value === "number";
-
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value);
-
-export const listOf =
-  (check: Check): Check =>
-  (value) =>
-    Array.isArray(value) && value.every(check);
-
-/** Other keys are allowed. */
-export function objectWith(fields: Readonly<Record<string, Check>>): Check {
-  const checks = Object.entries(fields);
-  return (value) =>
-    typeof value === "object" && value !== null && checks.every(([name, check]) => check(Reflect.get(value, name)));
-}
-
-const texts = listOf(isText);
+const texts = listOf(isString);
 const isLabeledPod = objectWith({
-  workload: isText,
+  workload: isString,
   labels: objectWith({}),
-  container: optional(objectWith({ name: isText, project: isText, image: isText })),
+  container: optional(objectWith({ name: isString, project: isString, image: isString })),
 });
 const pod = optional((value) => value === "unknown" || isLabeledPod(value));
 const selectedBy = optional(listOf(isNumber));
 
 const file = objectWith({
-  ...{ path: isText, format: isText, size: isNumber, scanSize: isNumber, leafDigests: texts, pod, selectedBy },
-  ...{ doubts: optional(texts), encoding: optional(isText), problem: optional(isText), note: optional(isText) },
+  ...{ path: isString, format: isString, size: isNumber, scanSize: isNumber, leafDigests: texts, pod, selectedBy },
+  ...{ doubts: optional(texts), encoding: optional(isString), problem: optional(isString), note: optional(isString) },
 });
 
 const list = objectWith({
-  ...{ glob: isText, digest: isText, sampleFormat: isText, fileCount: isNumber, scanSize: isNumber, selectedBy },
-  kinds: listOf(objectWith({ format: isText, paths: texts, doubts: optional(texts), pod })),
+  ...{ glob: isString, digest: isString, sampleFormat: isString, fileCount: isNumber, scanSize: isNumber, selectedBy },
+  kinds: listOf(objectWith({ format: isString, paths: texts, doubts: optional(texts), pod })),
   paths: optional(texts),
   notes: texts,
-  onDisk: listOf(objectWith({ 0: isText, 1: isNumber })),
+  onDisk: listOf(objectWith({ 0: isString, 1: isNumber })),
 });
 
 const LISTING: Readonly<Record<keyof Listing, Check>> = {
   files: listOf(file),
   lists: optional(listOf(list)),
-  unreadable: optional(listOf(objectWith({ part: isText, problem: isText }))),
+  unreadable: optional(listOf(objectWith({ part: isString, problem: isString }))),
   gaps: optional(listOf(objectWith({ count: isNumber, kinds: texts, latest: listOf(objectWith({})) }))),
-  watermarks: optional(listOf(objectWith({ keptNode: isText }))),
-  notes: optional(listOf(objectWith({ text: isText }))),
+  watermarks: optional(listOf(objectWith({ keptNode: isString }))),
+  notes: optional(listOf(objectWith({ text: isString }))),
   duplicates: optional(texts),
   copiedPaths: optional(texts),
-  narrowed: optional(listOf(objectWith({ generation: isText, ruledOutBytes: isNumber }))),
+  narrowed: optional(listOf(objectWith({ generation: isString, ruledOutBytes: isNumber }))),
 };
 
 export const isWellFormedListing = objectWith(LISTING);

@@ -4,7 +4,8 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
-import { decodeFields, encodeJson } from "../../base/json-bytes.js";
+import { decodeValidJson } from "../../base/json-bytes.js";
+import { isShortText, isString, listOf, objectWith, oneOf, optional, unionOf } from "../../base/json-shape.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { JOB_STATES, type JobActivity, type JobState } from "../../job/status.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
@@ -108,19 +109,6 @@ export const announcementFor = (
   ...excerptNoticeOf(record),
 });
 
-export const encodeJobMessage = (message: JobMessage): Uint8Array => encodeJson(message);
-
-/** Returns undefined for a malformed message. */
-export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
-  const message = decodeFields(bytes) as Partial<JobMessage>;
-  if (message.kind === "announce") return isAnnouncement(message) ? message : undefined;
-  if (message.kind === "beacon") return isBeacon(message) ? message : undefined;
-  if (message.kind === "retired") return isRetirement(message) ? message : undefined;
-  if (message.kind === "awaited") return isAwaited(message) ? message : undefined;
-  if (message.kind === "offer" || message.kind === "offer-reply") return isOffer(message) ? message : undefined;
-  return undefined;
-}
-
 /** Splits a node's beacon entries into messages that fit the gossip limit. */
 export function beaconsOf(jobs: readonly BeaconEntry[]): readonly Beacon[] {
   const beacons: Beacon[] = [];
@@ -133,43 +121,29 @@ export function beaconsOf(jobs: readonly BeaconEntry[]): readonly Beacon[] {
   return beacons;
 }
 
-const isText = (value: unknown): value is string => typeof value === "string" && value.length <= 256;
+const JOB = { jobId: isShortText, manifestDigest: isShortText };
+const excerpts = optional(objectWith({ user: isShortText }));
+const isBeaconEntry = objectWith({ ...JOB, excerpts, doneBytes: Number.isFinite, doneSpans: Number.isFinite });
+const OFFER = {
+  incarnation: Number.isSafeInteger,
+  records: listOf(objectWith({ jobId: isShortText, version: isShortText }), MAX_OFFERED_RECORDS),
+};
 
-const isNotice = ({ excerpts }: ExcerptNotice): boolean => excerpts === undefined || isText(excerpts?.user);
+const isMessage = unionOf<JobMessage>({
+  announce: {
+    ...JOB,
+    excerpts,
+    version: isShortText,
+    record: optional(isString),
+    state: oneOf(JOB_STATES),
+    copies: listOf(objectWith({ node: isShortText, incarnation: Number.isSafeInteger }), MAX_COPIES),
+  },
+  beacon: { jobs: listOf(isBeaconEntry, MAX_BEACON_JOBS) },
+  retired: JOB,
+  awaited: { jobIds: listOf(isShortText, MAX_BEACON_JOBS) },
+  offer: OFFER,
+  "offer-reply": OFFER,
+});
 
-const isAnnouncement = (message: Partial<JobAnnouncement>): message is JobAnnouncement =>
-  isText(message.jobId) &&
-  isText(message.manifestDigest) &&
-  isText(message.version) &&
-  isNotice(message) &&
-  (message.record === undefined || typeof message.record === "string") &&
-  JOB_STATES.some((state) => state === message.state) &&
-  Array.isArray(message.copies) &&
-  message.copies.length <= MAX_COPIES &&
-  message.copies.every(
-    (copy: Partial<AnnouncedReplica> | null) => isText(copy?.node) && Number.isSafeInteger(copy.incarnation),
-  );
-
-const isRetirement = (message: Partial<Retirement>): message is Retirement =>
-  isText(message.jobId) && isText(message.manifestDigest);
-
-const isAwaited = (message: Partial<AwaitedJobs>): message is AwaitedJobs =>
-  Array.isArray(message.jobIds) && message.jobIds.length <= MAX_BEACON_JOBS && message.jobIds.every(isText);
-
-const isOffer = (message: Partial<ReplicaOffer>): message is ReplicaOffer =>
-  Number.isSafeInteger(message.incarnation) &&
-  Array.isArray(message.records) &&
-  message.records.length <= MAX_OFFERED_RECORDS &&
-  message.records.every((record: Partial<OfferedRecord> | null) => isText(record?.jobId) && isText(record.version));
-
-const isBeacon = (message: Partial<Beacon>): message is Beacon =>
-  Array.isArray(message.jobs) &&
-  message.jobs.length <= MAX_BEACON_JOBS &&
-  message.jobs.every(
-    (entry: Partial<BeaconEntry> | null) =>
-      isText(entry?.jobId) &&
-      isText(entry.manifestDigest) &&
-      isNotice(entry) &&
-      Number.isFinite(entry.doneBytes) &&
-      Number.isFinite(entry.doneSpans),
-  );
+/** Returns undefined for a malformed message. */
+export const decodeJobMessage = (bytes: Uint8Array): JobMessage | undefined => decodeValidJson(bytes, isMessage);

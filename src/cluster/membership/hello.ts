@@ -3,7 +3,8 @@
  * same cluster, before they exchange any member records.
  */
 
-import { decodeValidJson, encodeJson } from "../../base/json-bytes.js";
+import { decodeValidJson } from "../../base/json-bytes.js";
+import { isFlag, oneOf, unionOf } from "../../base/json-shape.js";
 
 export interface Hello {
   readonly kind: "hello";
@@ -47,23 +48,20 @@ const DIGITS = /^[0-9a-f]{20}$/;
 export const isClusterName = (value: unknown): value is string => typeof value === "string" && DIGITS.test(value);
 
 const MAX_BYTES = 1024;
-const FLAGS = ["isFresh", "isSeeking", "isKnown", "isHeard"] as const;
 
-export const encodeHello = (hello: Hello): Uint8Array => encodeJson(hello);
+const isHello = unionOf<Hello>({
+  hello: {
+    cluster: isClusterName,
+    sought: oneOf(["join", "member"]),
+    isFresh: isFlag,
+    isSeeking: isFlag,
+    isKnown: isFlag,
+    isHeard: isFlag,
+  },
+});
 
 /** Returns undefined if the bytes are not a valid hello. */
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   if (bytes.length > MAX_BYTES) return undefined;
   return decodeValidJson(bytes, isHello);
-}
-
-function isHello(value: unknown): value is Hello {
-  if (typeof value !== "object" || value === null) return false;
-  const fields = value as { readonly [name: string]: unknown };
-  return (
-    fields.kind === "hello" &&
-    isClusterName(fields.cluster) &&
-    (fields.sought === "join" || fields.sought === "member") &&
-    FLAGS.every((name) => typeof fields[name] === "boolean")
-  );
 }

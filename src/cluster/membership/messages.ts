@@ -1,7 +1,18 @@
 /** Membership messages, encoded as JSON. They are untrusted input, and invalid messages are ignored. */
 
-import { type NodeId, nodeId } from "../../base/ids.js";
-import { decodeValidJson, encodeJson, isObject } from "../../base/json-bytes.js";
+import type { NodeId } from "../../base/ids.js";
+import { decodeValidJson } from "../../base/json-bytes.js";
+import {
+  type Check,
+  isCount,
+  isFlag,
+  isShortText,
+  listOf,
+  objectWith,
+  oneOf,
+  optional,
+  unionOf,
+} from "../../base/json-shape.js";
 import {
   MAX_GATEWAYS,
   MAX_RESTRICTED_SOURCES,
@@ -106,120 +117,90 @@ export const MAX_SYNC_BUCKETS = 256;
 /** Maximum digests per message. */
 export const MAX_BUCKETS = 1024;
 const MAX_SOURCES = 64;
-const MAX_TEXT = 256;
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
-
-export const encodeMembershipMessage = (message: MembershipMessage): Uint8Array => encodeJson(message);
 
 /** Returns undefined for a malformed or oversized message. */
 export function decodeMembershipMessage(bytes: Uint8Array): MembershipMessage | undefined {
   if (bytes.length > MAX_MESSAGE_BYTES) return undefined;
-  return decodeValidJson(bytes, (message): message is MembershipMessage => isObject(message) && isMessage(message));
+  return decodeValidJson(bytes, isMessage);
 }
 
-type Fields = { readonly [name: string]: unknown };
+const [flag, text] = [optional(isFlag), optional(isShortText)];
+const RETIREMENT = { by: isShortText, atMs: isCount };
 
-const isText = (value: unknown): boolean => typeof value === "string" && value.length <= MAX_TEXT;
-const isCount = (value: unknown): boolean => typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
-const isOptionalFlag = (value: unknown): boolean => value === undefined || typeof value === "boolean";
+const isRestriction = objectWith({
+  sources: listOf(isShortText, MAX_RESTRICTED_SOURCES),
+  gateways: listOf(isShortText, MAX_GATEWAYS),
+  provenIn: text,
+  process: text,
+  clockSkewMs: optional(Number.isSafeInteger),
+});
 
-function isMessage(message: Fields): message is Fields & MembershipMessage {
-  switch (message.kind) {
-    case "compare":
-      return isDigestList(message.digests);
-    case "sync":
-      return (
-        isMemberList(message.members) &&
-        (message.buckets === undefined || areBuckets(message.buckets)) &&
-        isOptionalFlag(message.isNew)
-      );
-    case "news":
-      return isMemberList(message.members);
-    case "ping":
-      return (
-        isCount(message.number) &&
-        (message.about === null || isMember(message.about)) &&
-        (message.incarnation === undefined || isCount(message.incarnation))
-      );
-    case "ping-request":
-      return isCount(message.number) && isText(message.target);
-    case "ack":
-      return isCount(message.number) && (message.from === undefined || isMember(message.from));
-    case "health":
-      return isCount(message.incarnation) && typeof message.demoted === "boolean";
-    case "retire":
-      return isRetirement(message);
-    case "keep":
-      return isCount(message.number) && isMember(message.member);
-    case "kept":
-      return isCount(message.number);
-    default:
-      return false;
-  }
-}
+const isOffer = objectWith({
+  name: isShortText,
+  shared: isFlag,
+  isUnlike: flag,
+  isRemote: flag,
+  isJournal: flag,
+  keptIn: text,
+});
 
-const isRetirement = (value: Fields): boolean => isText(value.by) && isCount(value.atMs);
+const hasMemberShape = objectWith({
+  id: (id) => isShortText(id) && id !== "",
+  name: isShortText,
+  listen: isShortText,
+  grpc: isShortText,
+  http: isShortText,
+  zone: isShortText,
+  incarnation: isCount,
+  threads: isCount,
+  protocolVersion: isCount,
+  semanticsVersion: isCount,
+  state: oneOf(STATES),
+  away: optional(objectWith({ returnMs: isCount })),
+  retired: optional(objectWith(RETIREMENT)),
+  gone: flag,
+  isUntried: flag,
+  demoted: flag,
+  ephemeral: flag,
+  replacesDead: flag,
+  mayBeCopy: flag,
+  hasNamesake: flag,
+  allowsCode: flag,
+  kubernetes: optional(objectWith({ cluster: isShortText, node: isShortText })),
+  version: text,
+  createdMs: optional(isCount),
+  cluster: optional(isClusterName),
+  blocked: optional(areBlockedPorts),
+  restricted: optional(isRestriction),
+  twins: optional(listOf(isShortText, MAX_TWINS)),
+  sources: listOf(isOffer, MAX_SOURCES),
+});
 
-const isMemberList = (value: unknown): boolean =>
-  Array.isArray(value) && value.length <= MAX_SYNC_MEMBERS && value.every(isMember);
+export const isMember = (value: unknown): value is Member => hasMemberShape(value);
 
 const DIGESTS = /^(?:[0-9a-f]{16})+$/;
 const DIGEST_DIGITS = 16;
 
-const isBucketCount = (value: unknown): boolean =>
+const isBucketCount: Check = (value) =>
   typeof value === "number" && value >= 1 && value <= MAX_BUCKETS && Number.isInteger(Math.log2(value));
 
-const isDigestList = (value: unknown): boolean =>
+const isDigestList: Check = (value) =>
   typeof value === "string" && isBucketCount(value.length / DIGEST_DIGITS) && DIGESTS.test(value);
 
-function areBuckets(value: unknown): boolean {
-  if (!isObject(value) || !isBucketCount(value.of) || !Array.isArray(value.numbers)) return false;
-  return value.numbers.length <= MAX_SYNC_BUCKETS && value.numbers.every(isCount);
-}
+const members = listOf(isMember, MAX_SYNC_MEMBERS);
+const buckets = optional(objectWith({ of: isBucketCount, numbers: listOf(isCount, MAX_SYNC_BUCKETS) }));
 
-export function isMember(value: unknown): value is Member {
-  if (!isObject(value)) return false;
-  return (
-    isText(value.id) &&
-    value.id !== nodeId("") &&
-    [value.name, value.listen, value.grpc, value.http, value.zone].every(isText) &&
-    [value.incarnation, value.threads, value.protocolVersion, value.semanticsVersion].every(isCount) &&
-    STATES.some((state) => state === value.state) &&
-    (value.away === undefined || (isObject(value.away) && isCount(value.away.returnMs))) &&
-    (value.retired === undefined || (isObject(value.retired) && isRetirement(value.retired))) &&
-    [value.gone, value.isUntried, value.demoted, value.ephemeral, value.replacesDead].every(isOptionalFlag) &&
-    (value.kubernetes === undefined || isKubernetesNode(value.kubernetes)) &&
-    (value.version === undefined || isText(value.version)) &&
-    (value.createdMs === undefined || isCount(value.createdMs)) &&
-    (value.cluster === undefined || isClusterName(value.cluster)) &&
-    (value.blocked === undefined || areBlockedPorts(value.blocked)) &&
-    [value.mayBeCopy, value.hasNamesake, value.allowsCode].every(isOptionalFlag) &&
-    (value.restricted === undefined || isRestriction(value.restricted)) &&
-    (value.twins === undefined || areTexts(value.twins, MAX_TWINS)) &&
-    Array.isArray(value.sources) &&
-    value.sources.length <= MAX_SOURCES &&
-    value.sources.every(isOffer)
-  );
-}
-
-const areTexts = (value: unknown, maxCount: number): boolean =>
-  Array.isArray(value) && value.length <= maxCount && value.every(isText);
-
-const isRestriction = (value: unknown): boolean =>
-  isObject(value) &&
-  areTexts(value.sources, MAX_RESTRICTED_SOURCES) &&
-  areTexts(value.gateways, MAX_GATEWAYS) &&
-  [value.provenIn, value.process].every((text) => text === undefined || isText(text)) &&
-  (value.clockSkewMs === undefined || Number.isSafeInteger(value.clockSkewMs));
-
-const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
-
-const isOffer = (value: unknown): boolean =>
-  isObject(value) &&
-  isText(value.name) &&
-  typeof value.shared === "boolean" &&
-  isOptionalFlag(value.isUnlike) &&
-  isOptionalFlag(value.isRemote) &&
-  isOptionalFlag(value.isJournal) &&
-  (value.keptIn === undefined || isText(value.keptIn));
+const isMessage = unionOf<MembershipMessage>({
+  compare: { digests: isDigestList },
+  sync: { members, buckets, isNew: flag },
+  news: { members },
+  ping: { number: isCount, about: (about) => about === null || isMember(about), incarnation: optional(isCount) },
+  "ping-request": { number: isCount, target: isShortText },
+  ack: { number: isCount, from: optional(isMember) },
+  health: { incarnation: isCount, demoted: isFlag },
+  retire: RETIREMENT,
+  keep: { number: isCount, member: isMember },
+  kept: { number: isCount },
+});

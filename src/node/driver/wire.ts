@@ -2,18 +2,10 @@
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { orElse } from "../../base/or-else.js";
-import { decodeJobMessage, encodeJobMessage, type JobMessage } from "../../cluster/job/job-messages.js";
-import { decodeHello, encodeHello, type Hello } from "../../cluster/membership/hello.js";
-import {
-  decodeMembershipMessage,
-  encodeMembershipMessage,
-  type MembershipMessage,
-} from "../../cluster/membership/messages.js";
-import {
-  decodeReachMessage,
-  encodeReachMessage,
-  type ReachMessage,
-} from "../../cluster/reachability/reach-messages.js";
+import { decodeJobMessage, type JobMessage } from "../../cluster/job/job-messages.js";
+import { decodeHello, type Hello } from "../../cluster/membership/hello.js";
+import { decodeMembershipMessage, type MembershipMessage } from "../../cluster/membership/messages.js";
+import { decodeReachMessage, type ReachMessage } from "../../cluster/reachability/reach-messages.js";
 import { type CacheHint, decodeCacheHint } from "../../cluster/reduction/cache-hints.js";
 import { CONTROL_TAGS } from "../control-tags.js";
 
@@ -25,57 +17,30 @@ export type ControlMessage =
   | { readonly core: "reduction"; readonly message: CacheHint }
   | { readonly core: "small"; readonly message: unknown };
 
-export function encodeControl(control: ControlMessage): Uint8Array {
-  switch (control.core) {
-    case "membership":
-      return withFirstByte(CONTROL_TAGS.membership, encodeMembershipMessage(control.message));
-    case "job":
-      return withFirstByte(CONTROL_TAGS.job, encodeJobMessage(control.message));
-    case "reach":
-      return withFirstByte(CONTROL_TAGS.reach, encodeReachMessage(control.message));
-    case "hello":
-      return withFirstByte(CONTROL_TAGS.hello, encodeHello(control.message));
-    case "reduction":
-      return withFirstByte(CONTROL_TAGS.reduction, encodeJson(control.message));
-    case "small":
-      return withFirstByte(CONTROL_TAGS.small, encodeJson(control.message));
-  }
-}
+type MessageOf<Core> = Extract<ControlMessage, { readonly core: Core }>["message"];
 
-function withFirstByte(core: number, body: Uint8Array): Uint8Array {
+const DECODERS: { readonly [Core in ControlMessage["core"]]: (body: Uint8Array) => MessageOf<Core> | undefined } = {
+  membership: decodeMembershipMessage,
+  job: decodeJobMessage,
+  reach: decodeReachMessage,
+  hello: decodeHello,
+  reduction: decodeCacheHint,
+  small: (body) => orElse(() => decodeJson(body), undefined),
+};
+
+const CORES = Object.keys(DECODERS) as readonly ControlMessage["core"][];
+
+export function encodeControl({ core, message }: ControlMessage): Uint8Array {
+  const body = encodeJson(message);
   const bytes = new Uint8Array(body.length + 1);
-  bytes[0] = core;
+  bytes[0] = CONTROL_TAGS[core];
   bytes.set(body, 1);
   return bytes;
 }
 
 /** Returns undefined for a malformed message. */
 export function decodeControl(bytes: Uint8Array): ControlMessage | undefined {
-  const body = bytes.subarray(1);
-  switch (bytes[0]) {
-    case CONTROL_TAGS.membership: {
-      const message = decodeMembershipMessage(body);
-      return message && { core: "membership", message };
-    }
-    case CONTROL_TAGS.job: {
-      const message = decodeJobMessage(body);
-      return message && { core: "job", message };
-    }
-    case CONTROL_TAGS.reach: {
-      const message = decodeReachMessage(body);
-      return message && { core: "reach", message };
-    }
-    case CONTROL_TAGS.hello: {
-      const message = decodeHello(body);
-      return message && { core: "hello", message };
-    }
-    case CONTROL_TAGS.reduction: {
-      const message = decodeCacheHint(body);
-      return message && { core: "reduction", message };
-    }
-    case CONTROL_TAGS.small:
-      return orElse(() => ({ core: "small" as const, message: decodeJson(body) }), undefined);
-    default:
-      return undefined;
-  }
+  const core = CORES.find((name) => CONTROL_TAGS[name] === bytes[0]);
+  const message = core && DECODERS[core](bytes.subarray(1));
+  return message === undefined ? undefined : ({ core, message } as ControlMessage);
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { decodeJobMessage, encodeJobMessage, MAX_BEACON_JOBS } from "../../../src/cluster/job/job-messages.js";
+import { encodeJson } from "../../../src/base/json-bytes.js";
+import { decodeJobMessage, MAX_BEACON_JOBS } from "../../../src/cluster/job/job-messages.js";
 import { viewOf } from "./cluster-cores.js";
 import { coreOf, JOB, kinds } from "./job-node.js";
 
@@ -41,7 +42,7 @@ describe("Job messages", () => {
   it("keep a full beacon under the gossip size limit", () => {
     const entry = { jobId: JOB, manifestDigest: "f".repeat(32), doneBytes: 2 ** 52, doneSpans: 100_000 };
     const message = { kind: "beacon" as const, jobs: Array.from({ length: MAX_BEACON_JOBS }, () => entry) };
-    const bytes = encodeJobMessage(message);
+    const bytes = encodeJson(message);
     expect(bytes.length).toBeLessThan(64 * 1024);
     expect(decodeJobMessage(bytes)).toEqual(message);
   });

@@ -1,13 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
+import { encodeJson } from "../../../src/base/json-bytes.js";
 import type { Member } from "../../../src/cluster/member.js";
 import { MemberTable } from "../../../src/cluster/membership/member-table.js";
 import type { MembershipEffect } from "../../../src/cluster/membership/membership-events.js";
-import {
-  encodeMembershipMessage,
-  MAX_MESSAGE_BYTES,
-  type MembershipMessage,
-} from "../../../src/cluster/membership/messages.js";
+import { MAX_MESSAGE_BYTES, type MembershipMessage } from "../../../src/cluster/membership/messages.js";
 
 import { comparisons, member, node, PROTOCOL, sync } from "./membership-node.js";
 
@@ -48,7 +45,7 @@ function converse(left: TestNode, right: TestNode): readonly MembershipMessage[]
 }
 
 const bytesOf = (messages: readonly MembershipMessage[]): number =>
-  messages.reduce((sum, message) => sum + encodeMembershipMessage(message).length, 0);
+  messages.reduce((sum, message) => sum + encodeJson(message).length, 0);
 
 describe("Digests of members", () => {
   it("are equal for the same records in any order, and differ by incarnation and state", () => {
@@ -96,7 +93,7 @@ describe("Two nodes that meet", () => {
     const known = [...numbered(0, common), ...numbered(1000, leftOnly), ...numbered(2000, rightOnly)];
     const expected = ["a", "b", ...known.map(({ id }) => id)].sort();
     for (const each of [left, right]) expect(each.core.view.members.map(({ id }) => id)).toEqual(expected);
-    for (const message of said) expect(encodeMembershipMessage(message).length).toBeLessThan(MAX_MESSAGE_BYTES);
+    for (const message of said) expect(encodeJson(message).length).toBeLessThan(MAX_MESSAGE_BYTES);
   });
 
   it("send little more than the differences", () => {

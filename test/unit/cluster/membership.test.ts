@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
+import { encodeJson } from "../../../src/base/json-bytes.js";
 import type { Member } from "../../../src/cluster/member.js";
 import { replaces } from "../../../src/cluster/membership/member-table.js";
 import type { MembershipEffect, MembershipInput } from "../../../src/cluster/membership/membership-events.js";
 import {
   decodeMembershipMessage,
-  encodeMembershipMessage,
   MAX_MESSAGE_BYTES,
   MAX_SYNC_MEMBERS,
   type MembershipMessage,
@@ -208,7 +208,7 @@ describe("Membership messages", () => {
     const long = "x".repeat(40);
     const members = Array.from({ length: MAX_SYNC_MEMBERS }, (_, index) => member(`${long}${index}`));
     const message = sync(...members);
-    const bytes = encodeMembershipMessage(message);
+    const bytes = encodeJson(message);
     expect(bytes.length).toBeLessThan(MAX_MESSAGE_BYTES);
     expect(decodeMembershipMessage(bytes)).toEqual(message);
   });
@@ -225,7 +225,7 @@ describe("Membership messages", () => {
       { kind: "ack", number: 5 },
       { kind: "health", incarnation: 2, demoted: true },
     ];
-    expect(messages.map((message) => decodeMembershipMessage(encodeMembershipMessage(message)))).toEqual(messages);
+    expect(messages.map((message) => decodeMembershipMessage(encodeJson(message)))).toEqual(messages);
   });
 
   it.each([

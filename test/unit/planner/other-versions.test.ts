@@ -2,11 +2,12 @@
 
 import { describe, expect, test, vi } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
+import { encodeJson } from "../../../src/base/json-bytes.js";
 import { runningRecord } from "../../../src/cluster/job/job-record.js";
 import { Lookups } from "../../../src/cluster/job/lookups.js";
 import type { Member } from "../../../src/cluster/member.js";
 import { updatesOf } from "../../../src/cluster/membership/list-exchange.js";
-import { decodeMembershipMessage, encodeMembershipMessage } from "../../../src/cluster/membership/messages.js";
+import { decodeMembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { placementOf } from "../../../src/cluster/placement/placement.js";
 import { successorsOf } from "../../../src/cluster/placement/successors.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
@@ -123,6 +124,6 @@ test("A tail does not follow them, and says why", async () => {
 test("Their records are passed on with the fields of their version, in messages that peers accept", () => {
   const unknown = Object.fromEntries(Array.from({ length: 128 }, (_, at) => [`a_field_of_that_version_${at}`, 1]));
   const members = Array.from({ length: 100 }, (_, at) => ({ ...memberOf({ name: `n${at}` }), unknown }));
-  const decoded = updatesOf(members).map((message) => decodeMembershipMessage(encodeMembershipMessage(message)));
+  const decoded = updatesOf(members).map((message) => decodeMembershipMessage(encodeJson(message)));
   expect(decoded.flatMap((message) => (message?.kind === "news" ? message.members : []))).toEqual(members);
 });
