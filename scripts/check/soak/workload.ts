@@ -8,6 +8,7 @@ import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { clusterFacts } from "../../../src/client/doctor/cluster-facts.js";
 import { diagnose } from "../../../src/client/doctor/diagnose.js";
+import { rulesOf } from "../../../src/client/remote/alerts.js";
 import { withNode } from "../../../src/client/remote/connect.js";
 import { TailProcess } from "../../../test/support/clusters/tail-cluster.js";
 import { startConsole } from "../../../test/support/console-process.js";
@@ -145,7 +146,7 @@ export class Workload {
     const send: Request["send"] = async () => {
       const fromMs = Date.now();
       const { problems } = await withNode(node, async (client) =>
-        diagnose({ ...(await clusterFacts(client)), rules: await client.alerts((alerts) => alerts.list()) }),
+        diagnose({ ...(await clusterFacts(client)), rules: await rulesOf(client) }),
       );
       const checkup = { fromMs, toMs: Date.now(), problems };
       recorder.doctor.checkups.push(checkup);

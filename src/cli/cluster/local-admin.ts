@@ -1,6 +1,6 @@
 import { messageOf } from "../../base/message-of.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { LocalAdmin } from "../../client/remote/admin-client.js";
+import { type LocalAdmin, openAdmin } from "../../client/remote/admin-client.js";
 import { localNode } from "../../client/remote/default-node.js";
 
 /** Calls the admin service of a local node. Throws a CommandError with the node's message if the call fails. */
@@ -8,7 +8,7 @@ export async function withAdmin<Result>(
   dataDir: string | undefined,
   use: (admin: LocalAdmin) => Promise<Result>,
 ): Promise<Result> {
-  const admin = new LocalAdmin(localNode(dataDir));
+  const admin = openAdmin(localNode(dataDir));
   try {
     return await use(admin);
   } catch (error) {

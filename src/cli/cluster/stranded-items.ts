@@ -2,7 +2,7 @@
 
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { withNode } from "../../client/remote/connect.js";
+import { listAlerts } from "../../client/remote/alerts.js";
 import { clusterStore } from "../../client/remote/dashboards.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 
@@ -19,7 +19,7 @@ export async function refuseToStrandItems(
 ): Promise<void> {
   const last = leaving.find((member) => member.state === "alive" && isLastOfItsVersion(member, remaining));
   if (last === undefined) return;
-  const rules = await withNode(node, (client) => client.alerts((alerts) => alerts.list()));
+  const rules = await listAlerts(node);
   if (rules.length > 0 || (await clusterStore(node).list()).length > 0) return;
   const name = safeText(last.name);
   throw new CommandError(

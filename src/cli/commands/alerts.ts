@@ -4,8 +4,8 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { describeRule } from "../../analysis/rules/describe-rule.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
+import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { scopeText, withLabel } from "../../cluster/alerts/silences.js";
@@ -91,9 +91,12 @@ export function alertsCommand(): Command {
 }
 
 /** `alerts test` on local files does not need gRPC, so it is loaded here. */
-async function call<Response>({ node }: Flags, use: (alerts: AlertCalls) => Promise<Response>): Promise<Response> {
+async function call<Response>(
+  { node }: Flags,
+  use: (alerts: RoamingClient["alerts"]) => Promise<Response>,
+): Promise<Response> {
   const { withNode } = await import("../../client/remote/connect.js");
-  return await withNode(node, (client) => client.alerts(use));
+  return await withNode(node, (client) => use(client.alerts));
 }
 
 /** `$LOGMR_FORMATS` counts only if it has computed fields, which a rule that passes `alerts test` may depend on. */
@@ -106,7 +109,9 @@ async function ruleFormatOf(formats: string | undefined): Promise<string | undef
 async function apply(path: string, flags: Flags & { readonly formats?: string }): Promise<void> {
   const yaml = readRulesFile(path);
   const format = await ruleFormatOf(flags.formats);
-  const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml, format));
+  const { changes, notes, replication } = await call(flags, (alerts) =>
+    alerts.applyRules({ file: path, yaml, format }),
+  );
   for (const { kind, name, action } of changes) standardOutput().write(`${safeText(`${kind} ${name} ${action}`)}\n`);
   printNotes(notes);
   printNotes(replicationNotes(replication));
@@ -129,7 +134,9 @@ function problemsOf({ reason, note, failing = [] }: ListedRule): readonly string
 
 async function remove(name: string, flags: Flags & { readonly receiver?: boolean }): Promise<void> {
   const kind = flags.receiver === true ? "receiver" : "rule";
-  const { replication } = await call(flags, (alerts) => alerts.delete(kind, name));
+  const { replication } = await call(flags, (alerts) =>
+    alerts[flags.receiver ? "deleteReceiver" : "deleteRule"]({ name }),
+  );
   standardOutput().write(`${kind} ${safeText(name)} deleted\n`);
   printNotes(replicationNotes(replication));
 }
@@ -167,7 +174,7 @@ async function silence(name: string, { node, label: labels = {}, ...flags }: Sil
 }
 
 async function sendTest(name: string, flags: Flags): Promise<void> {
-  const { error } = await call(flags, (alerts) => alerts.testReceiver(name));
+  const { error } = await call(flags, (alerts) => alerts.testReceiver({ name }));
   if (error !== undefined)
     throw new CommandError(EXIT.failed, `${name} did not accept the test notification: ${error}`);
   standardOutput().write(`receiver ${safeText(name)} accepted the test notification\n`);

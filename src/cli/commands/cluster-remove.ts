@@ -8,6 +8,7 @@ import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import type { LocalAdmin } from "../../client/remote/admin-client.js";
 import { withNode } from "../../client/remote/connect.js";
 import { localNode } from "../../client/remote/default-node.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
@@ -57,10 +58,10 @@ async function renew(names: readonly string[], flags: RemoveFlags): Promise<void
   const recoveryKey = readNamedFile(recovery === "-" ? 0 : recovery, "the recovery key");
   await withAdmin(dataDir, async (admin) => {
     const cluster = await list();
-    const choice = yes ? choose(cluster, names) : await confirm(cluster, names, await admin.firstSeen());
+    const choice = yes ? choose(cluster, names) : await confirm(cluster, names, await firstSeenOf(admin));
     if (choice === undefined) return;
     const ids = choice.stays.map(({ id }) => id);
-    await admin.renew(recoveryKey, ids);
+    await admin.renew({ recoveryKey, stays: [...ids] });
     const away = await untilChanged(choice.stays, list);
     standardOutput().write(`${changedText(ids.length + 1, away)} All users must sign in again.\n`);
   });
@@ -123,4 +124,9 @@ function changedText(count: number, away: readonly ListedMember[]): string {
   const changed = `Replaced the issuer on ${count - away.length} of ${count} nodes`;
   if (away.length === 0) return `${changed}.`;
   return `${changed}; ${nameList(away.map(({ name }) => safeText(name)))} will be updated after reconnecting.`;
+}
+
+async function firstSeenOf(admin: LocalAdmin): Promise<ReadonlyMap<string, number>> {
+  const { firstSeenMs } = await admin.firstSeen({});
+  return new Map(Object.entries(firstSeenMs).map(([id, ms]) => [id, Number(ms)]));
 }

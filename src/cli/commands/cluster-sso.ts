@@ -25,7 +25,7 @@ export function ssoCommand(): Command {
     .argument("<file>", "the settings, in YAML; - reads standard input")
     .action(async (path: string, { dataDir }: Flags) => {
       const settings = readSettings(path);
-      const response = await withAdmin(dataDir, (admin) => admin.applySso(settings));
+      const response = await withAdmin(dataDir, (admin) => admin.applySso({ settings }));
       const applied = response.status?.settings;
       if (applied?.usesProxy !== settings.usesProxy || applied?.clientAuth !== settings.clientAuth)
         printNotes(["warning: this node ignores use_proxy and client_auth; upgrade it, and apply the file again"]);
@@ -33,10 +33,12 @@ export function ssoCommand(): Command {
     });
   const show = new Command("show")
     .description("print the settings, and the commands with which people sign in")
-    .action(async ({ dataDir }: Flags) => print(await withAdmin(dataDir, (admin) => admin.getSso())));
+    .action(async ({ dataDir }: Flags) => print(await withAdmin(dataDir, (admin) => admin.getSso({}))));
   const off = new Command("off")
     .description("turn single sign-on off; certificates stay valid until they expire")
-    .action(async ({ dataDir }: Flags) => print(await withAdmin(dataDir, (admin) => admin.applySso(undefined))));
+    .action(async ({ dataDir }: Flags) =>
+      print(await withAdmin(dataDir, (admin) => admin.applySso({ settings: undefined }))),
+    );
   const command = new Command("sso").description("set up single sign-on with OpenID Connect");
   for (const each of [apply, show, off]) command.addCommand(each.addOption(dataDirOption()));
   return command;

@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { clusterFacts } from "../../client/doctor/cluster-facts.js";
 import { diagnose } from "../../client/doctor/diagnose.js";
 import { EXIT } from "../../client/exit-codes.js";
+import { rulesOf } from "../../client/remote/alerts.js";
 import { withNode } from "../../client/remote/connect.js";
 import { diagnosisLines } from "../cluster/diagnosis-lines.js";
 import { jsonLine, nodeOption } from "../options/listing.js";
@@ -30,7 +31,7 @@ export function doctorCommand(): Command {
     )
     .action(async ({ node, all = false, output }: DoctorFlags) => {
       const diagnosis = await withNode(node, async (client) =>
-        diagnose({ ...(await clusterFacts(client)), rules: await client.alerts((alerts) => alerts.list()) }),
+        diagnose({ ...(await clusterFacts(client)), rules: await rulesOf(client) }),
       );
       const stream = standardOutput();
       stream.write(

@@ -56,15 +56,15 @@ export async function changeSilence(
   const cut = isCut ? [`${prefix}comment is cut to ${MAX_COMMENT_CHARACTERS} characters`] : [];
   return await withNode(node, async (client): Promise<ChangedSilence> => {
     if (id !== undefined) {
-      const { replication } = await client.alerts((alerts) => alerts.endSilence(name, id));
+      const { replication } = await client.alerts.endSilence({ name, id });
       return { notes: replicationNotes(replication) };
     }
     if (!isScoped) {
-      const { until, replication } = await client.alerts((alerts) => alerts.silence(name, durationMs, comment));
+      const { until, replication } = await client.alerts.silenceRule({ name, durationMs, comment });
       return { until, notes: [...cut, ...replicationNotes(replication)] };
     }
     const request = { name, durationMs, labels, fromMs, comment };
-    const { replication, notes, ...added } = await client.alerts((alerts) => alerts.addSilence(request));
+    const { replication, notes, ...added } = await client.alerts.addSilence(request);
     return { ...added, notes: [...cut, ...notes, ...replicationNotes(replication)] };
   });
 }

@@ -1,5 +1,4 @@
-import { Metadata } from "@grpc/grpc-js";
-import { ClusterClient, type GetHealthResponse } from "../../generated/logmr/v1/cluster.js";
+import { ClusterService, type GetHealthResponse } from "../../generated/logmr/v1/cluster.js";
 import type { RoamingClient } from "./roaming-client.js";
 
 /** Calls `Cluster/GetHealth`. `within` narrows the user's rights. */
@@ -8,7 +7,5 @@ export function requestHealth(
   within: readonly string[] | undefined,
 ): Promise<GetHealthResponse> {
   const request = { within: within && { entries: [...within] }, thisNodeOnly: false, probe: [] };
-  return client.service(ClusterClient, (cluster, run) =>
-    run<GetHealthResponse>((options, done) => cluster.getHealth(request, new Metadata(), options, done)),
-  );
+  return client.call(ClusterService.getHealth, request);
 }

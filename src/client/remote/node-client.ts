@@ -1,18 +1,9 @@
 /** A promise-based client for the services of one node. */
 
-import { type ChannelCredentials, type Client, status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
+import { status as code, type ServiceError } from "@grpc/grpc-js";
 import type { Credential } from "../../credentials/certificates.js";
-import {
-  type ClearCacheResponse,
-  ClusterClient,
-  type ForgetQuery,
-  type ForgetResponse,
-  type ListMembersResponse,
-  type NodeUsage,
-  type RevokeResponse,
-  type SourceFile,
-} from "../../generated/logmr/v1/cluster.js";
-import { JobsClient, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
+import { ClusterService, type NodeUsage, type SourceFile } from "../../generated/logmr/v1/cluster.js";
+import { JobsClient, JobsService, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
 import { type FollowRequest, type FollowResponse, TailClient } from "../../generated/logmr/v1/tail.js";
 import type { AbsentMember } from "../../job/absent-member.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
@@ -20,6 +11,7 @@ import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import type { OpenedSnapshot } from "../../planner/snapshot-facts.js";
+import { callMethod, type Method, type RequestOf, type ResponseOf } from "../../transport/grpc/call-method.js";
 import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
 import { grpcTarget } from "../../transport/grpc/node-address.js";
 import { readStream } from "../../transport/grpc/read-stream.js";
@@ -32,7 +24,6 @@ import { queryErrorFromMetadata } from "../../wire/wire-query-error.js";
 import { openedFromWire } from "../../wire/wire-snapshot.js";
 import { provenSkewMs } from "./client-clock.js";
 import { ResultCollector } from "./result-collector.js";
-import type { RunCall, ServiceClass } from "./service-call.js";
 
 /** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond, and `busy` that it is overloaded. */
 export type NodeRefusal =
@@ -86,6 +77,8 @@ const NO_RESPONSE: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, 
 
 /** Timeout for calls that should return immediately. */
 const CALL_TIMEOUT_MS = 30_000;
+/** The calls without a deadline: the nodes read all their segments, or the node waits for the receiver. */
+const UNLIMITED_CALLS: readonly string[] = ["/logmr.v1.Cluster/Forget", "/logmr.v1.Alerts/TestReceiver"];
 
 /** The job ID, and the number of durable replicas when the job was acknowledged. */
 export interface SubmittedJob {
@@ -164,9 +157,7 @@ export class NodeClient {
   /** How far this machine's clock is ahead of the node's. Set by the first list of members. */
   clockSkewMs?: number;
   readonly #jobs: JobsClient;
-  readonly #cluster: ClusterClient;
   readonly #tail: TailClient;
-  readonly #credentials: ChannelCredentials;
 
   /**
    * Uses plaintext if there is no credential. Connects on the first call. Throws a RangeError for an invalid address.
@@ -177,8 +168,6 @@ export class NodeClient {
     const clientOptions = { ...CLIENT_CHANNEL_OPTIONS, ...options };
     this.#jobs = new JobsClient(this.address, credentials, clientOptions);
     this.#tail = new TailClient(this.address, credentials, clientOptions);
-    this.#credentials = credentials;
-    this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
   }
 
   /** Starts to connect before the first call. */
@@ -193,10 +182,11 @@ export class NodeClient {
       request: requestToWire(request),
       waitMs: waitMs === undefined ? undefined : BigInt(waitMs),
     };
-    return this.#call((done) => {
+    return new Promise((resolve, reject) => {
       const call = this.#jobs.submit(message, (error, response) => {
         clearTimeout(timer);
-        done(error, response);
+        if (error === null) resolve(response);
+        else reject(this.#errorOf(error));
       });
       const timer = setTimeout(() => call.cancel(), CALL_TIMEOUT_MS);
       call.on("metadata", (metadata) => {
@@ -250,24 +240,15 @@ export class NodeClient {
   }
 
   async status(jobId: string): Promise<JobStatus> {
-    const response = await this.#call<{ status: WireStatus | undefined }>((done) =>
-      this.#jobs.getStatus({ jobId }, new Metadata(), withTimeout(), done),
-    );
-    return this.#statusOf(response.status);
+    return this.#statusOf((await this.call(JobsService.getStatus, { jobId })).status);
   }
 
   async cancel(jobId: string): Promise<JobStatus> {
-    const response = await this.#call<{ status: WireStatus | undefined }>((done) =>
-      this.#jobs.cancel({ jobId }, new Metadata(), withTimeout(), done),
-    );
-    return this.#statusOf(response.status);
+    return this.#statusOf((await this.call(JobsService.cancel, { jobId })).status);
   }
 
   async jobs(): Promise<readonly JobStatus[]> {
-    const response = await this.#call<{ jobs: WireStatus[] }>((done) =>
-      this.#jobs.list({}, new Metadata(), withTimeout(), done),
-    );
-    return response.jobs.map(statusFromWire);
+    return (await this.call(JobsService.list, {})).jobs.map(statusFromWire);
   }
 
   /** Calls `onStatus` immediately and on every change. Resolves when the job ends. */
@@ -306,9 +287,7 @@ export class NodeClient {
   /** Returns the node's ID and its view of the members. `all` includes retired members. */
   async cluster(all = false): Promise<ListedCluster> {
     const sentMs = Date.now();
-    const { nowMs, ...response } = await this.#call<ListMembersResponse>((done) =>
-      this.#cluster.listMembers({ all }, new Metadata(), withTimeout(), done),
-    );
+    const { nowMs, ...response } = await this.call(ClusterService.listMembers, { all });
     if (nowMs !== undefined) this.clockSkewMs ??= provenSkewMs(sentMs, nowMs, Date.now());
     return { ...response, members: response.members.map(memberFromWire) };
   }
@@ -319,41 +298,13 @@ export class NodeClient {
 
   /** Retires a member permanently. Returns the number of nodes that have stored the retirement. */
   async retire(id: string): Promise<number> {
-    const response = await this.#call<{ copies: number }>((done) =>
-      this.#cluster.retireMember({ id }, new Metadata(), withTimeout(), done),
-    );
-    return response.copies;
-  }
-
-  /** Revokes all certificates of a user or program. */
-  async revoke(name: string): Promise<RevokeResponse> {
-    return await this.#call<RevokeResponse>((done) =>
-      this.#cluster.revoke({ name }, new Metadata(), withTimeout(), done),
-    );
-  }
-
-  /** Clears the cache of every reachable node. With `results`, also deletes finished jobs. */
-  async clearCache(results: boolean): Promise<ClearCacheResponse> {
-    return await this.#call<ClearCacheResponse>((done) =>
-      this.#cluster.clearCache(
-        { results, thisNodeOnly: false, keepIndexes: false },
-        new Metadata(),
-        withTimeout(),
-        done,
-      ),
-    );
-  }
-
-  /** Counts or removes kept records. There is no deadline, because the nodes read all their segments. */
-  async forget(query: ForgetQuery): Promise<ForgetResponse> {
-    const request = { query, thisNodeOnly: false, standsInFor: [], members: [], selection: undefined };
-    return await this.#call<ForgetResponse>((done) => this.#cluster.forget(request, new Metadata(), done));
+    return (await this.call(ClusterService.retireMember, { id })).copies;
   }
 
   /** `format` is the value of `--format`. A file that it does not fit is listed with an empty format. */
   async sources(format = "", name = ""): Promise<ListedSources> {
     const pageAt = (pageToken: string): Promise<ListedSources & { readonly nextPageToken: string }> =>
-      this.#call((done) => this.#cluster.listSources({ name, format, pageToken }, new Metadata(), withTimeout(), done));
+      this.call(ClusterService.listSources, { name, format, pageToken });
     let page = await pageAt("");
     const [{ unreachable, notes }, files] = [page, [page.files]];
     while (page.nextPageToken !== "") {
@@ -385,28 +336,17 @@ export class NodeClient {
     }
   }
 
-  /** Calls another service over the same connection. */
-  service<Service extends Client, Result>(
-    Service: ServiceClass<Service>,
-    use: (client: Service, run: RunCall) => Promise<Result>,
-  ): Promise<Result> {
-    // Closing the other client closes this channel too.
-    const client = new Service(this.address, this.#credentials, { channelOverride: this.#cluster.getChannel() });
-    return use(client, (start) => this.#call((done) => start(withTimeout(), done)));
+  /** Calls a method of any of the node's services. */
+  async call<Called extends Method>(method: Called, request: RequestOf<Called>): Promise<ResponseOf<Called>> {
+    const timeoutMs = UNLIMITED_CALLS.includes(method.path) ? undefined : CALL_TIMEOUT_MS;
+    return await callMethod(this.#jobs, method, request, timeoutMs).catch((error: ServiceError) =>
+      Promise.reject(this.#errorOf(error)),
+    );
   }
 
   close(): void {
     this.#tail.close();
     this.#jobs.close();
-    this.#cluster.close();
-  }
-
-  #call<Response>(
-    start: (done: (error: ServiceError | null, response: Response) => void) => unknown,
-  ): Promise<Response> {
-    return new Promise((resolve, reject) => {
-      start((error, response) => (error === null ? resolve(response) : reject(this.#errorOf(error))));
-    });
   }
 
   #statusOf(wire: WireStatus | undefined): JobStatus {
@@ -440,5 +380,3 @@ export class NodeClient {
     return this.#error("internal", `the node at ${this.address} failed: ${error.details}`, error);
   }
 }
-
-const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });

@@ -1,6 +1,7 @@
 /** Renews the user's certificate, if its token allowed that. */
 
-import { ClusterClient } from "../../generated/logmr/v1/cluster.js";
+import { ClusterClient, ClusterService } from "../../generated/logmr/v1/cluster.js";
+import { callMethod } from "../../transport/grpc/call-method.js";
 import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
 import { grpcTarget } from "../../transport/grpc/node-address.js";
 import { channelSecurity } from "../../transport/grpc/secure-channel.js";
@@ -22,10 +23,9 @@ export async function renew(address: string, signedIn: SignedIn): Promise<boolea
   if (!canSave()) return false;
   const { credentials, options } = channelSecurity(signedIn);
   const client = new ClusterClient(grpcTarget(address), credentials, { ...CLIENT_CHANNEL_OPTIONS, ...options });
-  const certificate = await new Promise<string | undefined>((resolve) => {
-    const call = client.renewCertificate({}, (error, response) => resolve(error ? undefined : response.certificate));
-    setTimeout(() => call.cancel(), TIMEOUT_MS).unref();
-  });
+  const { certificate } = await callMethod(client, ClusterService.renewCertificate, {}, TIMEOUT_MS).catch(() => ({
+    certificate: undefined,
+  }));
   client.close();
   return certificate !== undefined && saveCertificate(signedIn, certificate);
 }

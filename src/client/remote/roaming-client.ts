@@ -4,13 +4,19 @@
  */
 
 import { setTimeout } from "node:timers/promises";
-import type { Client } from "@grpc/grpc-js";
-import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
+import { AlertsService } from "../../generated/logmr/v1/alerts.js";
+import {
+  type ClearCacheResponse,
+  ClusterService,
+  type ForgetQuery,
+  type ForgetResponse,
+  type RevokeResponse,
+} from "../../generated/logmr/v1/cluster.js";
 import type { FollowRequest, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import type { JobRequest } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
+import { type Method, type RequestOf, type ResponseOf, type Stub, stubOf } from "../../transport/grpc/call-method.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { AlertCalls } from "./alerts-client.js";
 import { findNode, noNodeRespondsError } from "./find-node.js";
 import {
   type ListedCluster,
@@ -25,34 +31,12 @@ import {
   type SubmitOptions,
   type SubmittedJob,
 } from "./node-client.js";
-import type { RunCall, ServiceClass } from "./service-call.js";
 
 /** Delay and number of retries when no node responds. */
 const RETRY_MS = 500;
 const RETRIES = 2;
 
-export type NodeCalls = Pick<
-  NodeClient,
-  | "address"
-  | "clockSkewMs"
-  | "submit"
-  | "query"
-  | "status"
-  | "cancel"
-  | "jobs"
-  | "cluster"
-  | "members"
-  | "retire"
-  | "revoke"
-  | "clearCache"
-  | "forget"
-  | "sources"
-  | "watch"
-  | "result"
-  | "tail"
-  | "service"
-  | "close"
->;
+export type NodeCalls = Omit<NodeClient, "connect">;
 
 /** Opens connections to nodes. */
 export interface NodeAccess {
@@ -66,6 +50,7 @@ export interface NodeAccess {
 const OVER_GRPC: NodeAccess = { open: (address) => new NodeClient(address), find: findNode };
 
 export class RoamingClient {
+  readonly alerts: Stub<AlertsService> = stubOf(AlertsService, (method, request) => this.call(method, request));
   readonly #access: NodeAccess;
   /** Fallback addresses. Nodes that have failed come last. */
   #others: readonly string[] = [];
@@ -129,27 +114,30 @@ export class RoamingClient {
     return this.#call((node) => node.retire(id));
   }
 
-  revoke(name: string): ReturnType<NodeClient["revoke"]> {
-    return this.#call((node) => node.revoke(name));
+  /** Revokes all certificates of a user or program. */
+  revoke(name: string): Promise<RevokeResponse> {
+    return this.call(ClusterService.revoke, { name });
   }
 
-  clearCache(results: boolean): ReturnType<NodeClient["clearCache"]> {
-    return this.#call((node) => node.clearCache(results));
+  /** Clears the cache of every reachable node. With `results`, also deletes finished jobs. */
+  clearCache(results: boolean): Promise<ClearCacheResponse> {
+    return this.call(ClusterService.clearCache, { results, thisNodeOnly: false, keepIndexes: false });
   }
 
-  forget(query: Parameters<NodeClient["forget"]>[0]): ReturnType<NodeClient["forget"]> {
-    return this.#call((node) => node.forget(query));
+  /** Counts or removes kept records. */
+  forget(query: ForgetQuery): Promise<ForgetResponse> {
+    return this.call(ClusterService.forget, {
+      query,
+      thisNodeOnly: false,
+      standsInFor: [],
+      members: [],
+      selection: undefined,
+    });
   }
 
-  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
-    return this.service(AlertsClient, (client, run) => use(new AlertCalls(client, run)));
-  }
-
-  service<Service extends Client, Result>(
-    Service: ServiceClass<Service>,
-    use: (client: Service, run: RunCall) => Promise<Result>,
-  ): Promise<Result> {
-    return this.#call((node) => node.service(Service, use));
+  /** Calls a method of any service. */
+  call<Called extends Method>(method: Called, request: RequestOf<Called>): Promise<ResponseOf<Called>> {
+    return this.#call((node) => node.call(method, request));
   }
 
   sources(format?: string, name?: string): Promise<ListedSources> {

@@ -1,9 +1,10 @@
 /** The routes that change a cluster's alert rules. The node checks the user's rights, and the console its own inputs. */
 
-import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import { listAlerts } from "../../client/remote/alerts.js";
 import { changeSilence } from "../../client/remote/change-silence.js";
 import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
+import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { fieldSetsOf } from "../../engine/front/format-spec.js";
 import { masksOf, withMasks } from "../../job/masks.js";
 import { nameUnavailable } from "../../job/saved-changes.js";
@@ -18,8 +19,8 @@ const FILE = "the console";
 const MAX_SILENCE_MINUTES = 365 * 24 * 60;
 const NAME = required(text("The name of the rule."));
 
-const call = <Response>(scope: Scope, use: (alerts: AlertCalls) => Promise<Response>): Promise<Response> =>
-  withNode(nodeOf(scope), (client) => client.alerts(use));
+const call = <Response>(scope: Scope, use: (alerts: RoamingClient["alerts"]) => Promise<Response>): Promise<Response> =>
+  withNode(nodeOf(scope), (client) => use(client.alerts));
 
 const usage = (message: string): HttpError => new HttpError({ status: 400, code: "usage", message });
 
@@ -37,7 +38,7 @@ const saveRoute = jsonRoute({
     if (rule === undefined || another !== undefined || receivers.length > 0)
       throw usage("the console saves one rule at a time; use logmr alerts apply for receivers");
     checkSources(rule.sources);
-    const stored = (await call(scope, (alerts) => alerts.list())).find(({ name }) => name === rule.name);
+    const stored = (await listAlerts(nodeOf(scope))).find(({ name }) => name === rule.name);
     const current = stored && isVisibleRule(scope, stored) ? stored : undefined;
     if (current?.appliedAt !== appliedAt) {
       const change = current === undefined ? "was deleted" : `was changed by ${current.appliedBy ?? "someone else"}`;
@@ -54,7 +55,7 @@ const saveRoute = jsonRoute({
       fieldSetsOf(scope.format).length > 0 ? scope.format : current?.rule.format,
       masksOf(scope.format),
     );
-    const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml, format));
+    const { notes, replication } = await call(scope, (alerts) => alerts.applyRules({ file: FILE, yaml, format }));
     return { notes: [...notes, ...replicationNotes(replication)] };
   },
 });
@@ -85,7 +86,7 @@ const deleteRoute = jsonRoute({
   isQuick: true,
   async run({ name }, scope) {
     findRule(await visibleRules(scope), name);
-    return { notes: replicationNotes((await call(scope, (alerts) => alerts.delete("rule", name))).replication) };
+    return { notes: replicationNotes((await call(scope, (alerts) => alerts.deleteRule({ name }))).replication) };
   },
 });
 
@@ -94,7 +95,7 @@ const receiversRoute = jsonRoute({
   summary: "List the names and kinds of the receivers.",
   body: {},
   isQuick: true,
-  run: (_body, scope) => call(scope, (alerts) => alerts.receivers()),
+  run: async (_body, scope) => (await call(scope, (alerts) => alerts.listReceivers({}))).receivers,
 });
 
 const draftRoute = jsonRoute({

@@ -124,7 +124,7 @@ function startNode(
 async function runRules(names: readonly string[], { grpc }: NodeProcess): Promise<void> {
   if (names.length === 0) return;
   const rules = names.map((name) => ({ name, sources: [name], every: "2s", window: "1m", above: 1e6 }));
-  await withNode(grpc, (client) => client.alerts((alerts) => alerts.apply("rules.yaml", JSON.stringify({ rules }))));
+  await withNode(grpc, (client) => client.alerts.applyRules({ file: "rules.yaml", yaml: JSON.stringify({ rules }) }));
   await eventually(async () => {
     const seen = await listAlerts(grpc);
     return seen.filter(({ evaluatedAt }) => evaluatedAt != null).length === names.length

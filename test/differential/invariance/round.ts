@@ -148,7 +148,7 @@ async function enter(stage: Stage, served: readonly Served[], nodes: NodePair): 
     const rules = served.flatMap(({ name, checks }) => rulesOf(name, checks));
     if (rules.length === 0) return;
     await withNode(nodes.owner.grpc, (client) =>
-      client.alerts((alerts) => alerts.apply("rules.yaml", JSON.stringify({ rules }))),
+      client.alerts.applyRules({ file: "rules.yaml", yaml: JSON.stringify({ rules }) }),
     );
   } else if (stage === "grown" || stage === "regrown") {
     for (const { name, subject, log } of served) {

@@ -58,9 +58,7 @@ class Nodes {
       sources: unused,
       cluster: unused,
       retire: unused,
-      revoke: unused,
-      clearCache: unused,
-      forget: unused,
+      call: unused,
       close: () => undefined,
     };
   };

@@ -4,16 +4,17 @@
  * limit.
  */
 
-import { type ClientReadableStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { type ClientReadableStream, type ServiceError, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../../base/ids.js";
 import { generationOf, type Member } from "../../../../cluster/member.js";
-import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
+import { ExchangeClient, type ExchangeServer, ExchangeService } from "../../../../generated/logmr/v1/exchange.js";
 import type { CallFailure } from "../../../../job/holder-failure.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
 import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
+import { callMethod } from "../../../../transport/grpc/call-method.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { FrameJoiner, framedMessages, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
 import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
@@ -145,14 +146,10 @@ export class GrpcExchange implements Exchange {
     const channel = this.#channels.get(grpc);
     if (channel?.address !== grpc || channel.id !== id) return false;
     const { client } = channel;
-    const options = { deadline: Date.now() + VERIFY_TIMEOUT_MS };
-    const responds =
-      isConnected(client) &&
-      (await new Promise<boolean>((resolve) =>
-        client.who({ twin: undefined }, new Metadata(), options, (error, who) =>
-          resolve(error === null && who.id === id),
-        ),
-      ));
+    const who = isConnected(client)
+      ? await callMethod(client, ExchangeService.who, { twin: undefined }, VERIFY_TIMEOUT_MS).catch(() => undefined)
+      : undefined;
+    const responds = who?.id === id;
     if (!responds && this.#channels.get(grpc) === channel && this.#channels.delete(grpc)) client.close();
     return responds;
   }

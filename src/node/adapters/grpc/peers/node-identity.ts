@@ -1,8 +1,13 @@
 /** Identifies the node behind a gRPC port, over a fresh connection. */
 
-import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { Credential } from "../../../../credentials/certificates.js";
-import { ExchangeClient, type NodeProcess, type WhoResponse } from "../../../../generated/logmr/v1/exchange.js";
+import {
+  ExchangeClient,
+  ExchangeService,
+  type NodeProcess,
+  type WhoResponse,
+} from "../../../../generated/logmr/v1/exchange.js";
+import { callMethod } from "../../../../transport/grpc/call-method.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 
@@ -20,11 +25,7 @@ export function identityAt(
 ): Promise<WhoResponse | undefined> {
   const { credentials, options: names } = channelSecurity(credential);
   const client = new ExchangeClient(address, credentials, { ...OWN_CONNECTION, ...names });
-  const options = { deadline: Date.now() + WHO_TIMEOUT_MS };
-  return new Promise((resolve) => {
-    client.who({ twin }, new Metadata(), options, (error: ServiceError | null, answer: WhoResponse) => {
-      client.close();
-      resolve(error === null ? answer : undefined);
-    });
-  });
+  return callMethod(client, ExchangeService.who, { twin }, WHO_TIMEOUT_MS)
+    .catch(() => undefined)
+    .finally(() => client.close());
 }
