@@ -7,14 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../base/assert.js";
 import { formatHostPort, parseHostPort } from "../base/host-port.js";
 import { Lifetime } from "../base/lifetime.js";
-import { NO_ADDRESS } from "../cluster/member.js";
 import { CLUSTER_DESTINATION } from "../keep/keep-settings.js";
 import type { ExchangeHandlers } from "../ports/exchange.js";
 import { Dialer } from "./adapters/grpc/peers/dialer.js";
 import { answerCall } from "./adapters/links/restricted/answer-call.js";
 import { SegmentProxy } from "./adapters/links/restricted/segment-proxy.js";
 import { Uplinks } from "./adapters/links/restricted/uplinks.js";
-import { MemoryExchanges } from "./adapters/memory/exchange.js";
+import { NO_PEERS } from "./adapters/memory/exchange.js";
 import type { Connections } from "./connections.js";
 import { ownStatusOf } from "./driver/uplinks-driver.js";
 import type { DataDir } from "./open-data-dir.js";
@@ -47,7 +46,6 @@ export async function openUplinks(
   const isLinked = (): boolean => Boolean(links?.open.length);
   const wanted = await restrictedListeners(config);
   const http = wanted.http && (await explainListenError("http", wanted, openProbes(wanted.http, isLinked, closers)));
-  const alone = new MemoryExchanges().at(NO_ADDRESS);
   const start = (given: ExchangeHandlers): void => {
     handlers = given;
   };
@@ -64,7 +62,7 @@ export async function openUplinks(
     },
     bound: { ...wanted, http },
     isUnlinked: () => !isLinked(),
-    exchangeWith: () => Object.assign(alone, { start }),
+    exchangeWith: () => ({ ...NO_PEERS, start }),
     configure: ({ sources, keep }) => {
       checkGranted(sources, enrollment.node.sources);
       if ((keep.destination === CLUSTER_DESTINATION) === isInCluster) return { ...keep, clusterUrl };

@@ -4,21 +4,9 @@ import { nodeId } from "../../src/base/ids.js";
 import { makeCluster } from "../../src/credentials/cluster-file.js";
 import { GrpcExchange } from "../../src/node/adapters/grpc/peers/exchange.js";
 import { type GrpcServer, openGrpcServer } from "../../src/node/adapters/grpc/services/server.js";
-import { MemoryExchanges } from "../../src/node/adapters/memory/exchange.js";
 import { memberAt, SLICE_REQUEST } from "../support/exchange-pair.js";
 import { removeTrusts, trustOf } from "../support/secured-node.js";
 import { exchangeContract } from "./exchange.js";
-
-exchangeContract("memory", async () => {
-  const exchanges = new MemoryExchanges();
-  return {
-    caller: exchanges.at("caller"),
-    server: exchanges.at("server"),
-    member: memberAt("server"),
-    kill: async () => exchanges.remove("server"),
-    close: async () => undefined,
-  };
-});
 
 const openGrpc = async () => {
   const caller = new GrpcExchange();

@@ -9,7 +9,7 @@ import type { LocalPool, LocalRunResult } from "../../executor/local-pool.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
 import { DEFAULT_DEADLINE_MS, type JobRequest, jobIdOf } from "../../job/request.js";
 import { boundsOf } from "../../job/time-bounds.js";
-import { MemoryExchanges } from "../../node/adapters/memory/exchange.js";
+import { NO_PEERS } from "../../node/adapters/memory/exchange.js";
 import { MemoryStore } from "../../node/adapters/memory/store.js";
 import { NodeDriver } from "../../node/driver/node-driver.js";
 import { TimeSummaries } from "../../node/driver/times/time-summaries.js";
@@ -89,7 +89,7 @@ export async function runLocalJob(
       clock: processClock,
       random: processRandom,
       peerNetwork: null,
-      exchange: new MemoryExchanges().at(SELF.grpc),
+      exchange: NO_PEERS,
       store: new MemoryStore(),
       executor: pool,
       catalog: GIVEN_FILES,

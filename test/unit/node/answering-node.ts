@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../src/base/ids.js";
 import type { GrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
-import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
+import { NO_PEERS } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
 import type { Trust } from "../../../src/node/security/trust.js";
 import type { SmallService } from "../../../src/node/small/small-service.js";
@@ -45,11 +45,7 @@ export function answerWith(
     scannedBytes: () => 0,
     ...answers,
   };
-  const finder = new SourceFinder(
-    { describe: unexpectedCall, open: unexpectedCall },
-    new MemoryExchanges().at("a"),
-    processClock,
-  );
+  const finder = new SourceFinder({ describe: unexpectedCall, open: unexpectedCall }, NO_PEERS, processClock);
   const feeds = new NodeFeeds(
     { locationOf: unexpectedCall, scopeOf: unexpectedCall, formatFor: unexpectedCall, thread: new TableThread("") },
     "",

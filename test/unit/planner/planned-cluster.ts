@@ -8,9 +8,10 @@ import { workViewOf } from "../../../src/cluster/work-view.js";
 import { type Manifest, SEMANTICS_VERSION } from "../../../src/job/manifest.js";
 import type { JobRequest } from "../../../src/job/request.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
-import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
+import { NO_PEERS } from "../../../src/node/adapters/memory/exchange.js";
 import { SourceFinder } from "../../../src/planner/finding/source-files.js";
 import { SourcePlanner } from "../../../src/planner/planner.js";
+import type { Exchange } from "../../../src/ports/exchange.js";
 import type { PlanJob } from "../../../src/ports/planner.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../../src/ports/source-catalog.js";
 
@@ -75,7 +76,6 @@ export function memberOf(node: FakeNode): Member {
 
 /** A cluster whose first node plans. `asked` records which node was queried for which glob. */
 export function clusterOf(nodes: readonly FakeNode[]) {
-  const exchanges = new MemoryExchanges();
   const requested: string[] = [];
   const describeAt =
     (node: FakeNode) =>
@@ -86,22 +86,19 @@ export function clusterOf(nodes: readonly FakeNode[]) {
   const unexpectedCall = (): never => {
     throw new Error("a planner only describes");
   };
-  for (const node of nodes.slice(1)) {
-    if (node.silent === true) continue;
-    const others = {
-      onWho: unexpectedCall,
-      onPull: unexpectedCall,
-      onReplicate: unexpectedCall,
-      onFetchRecord: unexpectedCall,
-    };
-    exchanges.at(`${node.name}:7401`).start({ ...others, onDescribe: describeAt(node) });
-  }
+  const exchange: Exchange = {
+    ...NO_PEERS,
+    describe: ({ grpc }, request, done) => {
+      const node = nodes.find(({ name, silent }) => `${name}:7401` === grpc && silent !== true);
+      queueMicrotask(() => (node === undefined ? done("unreachable") : describeAt(node)(request, done)));
+    },
+  };
   const [self] = nodes;
   if (self === undefined) throw new Error("expected at least one node");
   const clock = { nowMs: () => 0, wallMs: () => NOW_MS, setTimer: () => () => undefined };
   const standIn = (_: unknown, done: (listing: Listing) => void) => done(self.kept ?? { files: [] });
   const catalog = { describe: describeAt(self), standIn, open: unexpectedCall };
-  const finder = new SourceFinder(catalog, exchanges.at(`${self.name}:7401`), clock);
+  const finder = new SourceFinder(catalog, exchange, clock);
   const planner = new SourcePlanner(self.name as NodeId, finder, { wallMs: () => NOW_MS });
   const view: View = workViewOf({ self: self.name as NodeId, members: nodes.map(memberOf) });
   const plan = (sql: string, request: Partial<JobRequest> = {}, more: Partial<PlanJob> = {}) =>
