@@ -63,10 +63,10 @@ export class LyingNode {
         onCall: async ({ request: call }, { send }) => {
           for (const message of this.#answer(call)) await send(message);
         },
-        onEvent: ({ $case, value }) => {
-          if ($case === "accepted") resolve($case);
-          if ($case !== "challenge") return;
-          this.#incarnation = 1 + Math.max(this.#incarnation, value.incarnation);
+        onMessage: (message) => {
+          if (message.kind === "accepted") resolve(message.kind);
+          if (message.kind !== "challenge") return;
+          this.#incarnation = 1 + Math.max(this.#incarnation, message.incarnation);
           this.link.report({ ...this.status, ...claims });
         },
       });

@@ -20,7 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { ClearCacheRequest, ForgetRequest, GetHealthRequest, Retirement } from "./cluster.js";
+import { ClearCacheRequest, ForgetRequest, GetHealthRequest } from "./cluster.js";
 import { FollowFeedRequest } from "./tail.js";
 
 export const protobufPackage = "logmr.v1";
@@ -41,46 +41,10 @@ export interface AttachRequest {
 export interface AttachResponse {
   event:
     | //
-    /** The first event. It is repeated when the full nodes change. */
-    { $case: "directory"; value: LinkDirectory }
-    | { $case: "challenge"; value: LinkChallenge }
-    | //
-    /** The caller has become a live member. */
-    { $case: "accepted"; value: boolean }
+    /** The JSON of a GatewayMessage; see src/cluster/links/link-messages.ts. */
+    { $case: "message"; value: Buffer }
     | { $case: "call"; value: NumberedFrame }
-    | { $case: "retired"; value: Retirement }
-    | { $case: "clock"; value: LinkClock }
     | undefined;
-}
-
-export interface LinkDirectory {
-  /** The id of the callee. */
-  gateway: string;
-  /** The nodes that the caller should use as gateways, best first. */
-  nodes: FullNode[];
-  /** The sources for which the callee serves Segments. */
-  keptSources: string[];
-}
-
-export interface FullNode {
-  id: string;
-  listen: string;
-  grpc: string;
-}
-
-/** Requests a status with a higher incarnation. */
-export interface LinkChallenge {
-  incarnation: number;
-  /** The host of another process that has attached with the same identity, or empty. */
-  twin: string;
-}
-
-/** The reply to a status that has sentMs. */
-export interface LinkClock {
-  /** The value from that status. */
-  sentMs: number;
-  /** The cluster's Unix time in milliseconds. */
-  wallMs: number;
 }
 
 /** A part of an encoded LinkCall. */
@@ -246,23 +210,11 @@ function createBaseAttachResponse(): AttachResponse {
 export const AttachResponse: MessageFns<AttachResponse> = {
   encode(message: AttachResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     switch (message.event?.$case) {
-      case "directory":
-        LinkDirectory.encode(message.event.value, writer.uint32(10).fork()).join();
-        break;
-      case "challenge":
-        LinkChallenge.encode(message.event.value, writer.uint32(18).fork()).join();
-        break;
-      case "accepted":
-        writer.uint32(24).bool(message.event.value);
+      case "message":
+        writer.uint32(10).bytes(message.event.value);
         break;
       case "call":
         NumberedFrame.encode(message.event.value, writer.uint32(34).fork()).join();
-        break;
-      case "retired":
-        Retirement.encode(message.event.value, writer.uint32(42).fork()).join();
-        break;
-      case "clock":
-        LinkClock.encode(message.event.value, writer.uint32(50).fork()).join();
         break;
     }
     return writer;
@@ -286,23 +238,7 @@ export const AttachResponse: MessageFns<AttachResponse> = {
               break;
             }
 
-            message.event = { $case: "directory", value: LinkDirectory.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.event = { $case: "challenge", value: LinkChallenge.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 3: {
-            if (tag !== 24) {
-              break;
-            }
-
-            message.event = { $case: "accepted", value: reader.bool() };
+            message.event = { $case: "message", value: Buffer.from(reader.bytes()) };
             continue;
           }
           case 4: {
@@ -311,272 +247,6 @@ export const AttachResponse: MessageFns<AttachResponse> = {
             }
 
             message.event = { $case: "call", value: NumberedFrame.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
-              break;
-            }
-
-            message.event = { $case: "retired", value: Retirement.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 6: {
-            if (tag !== 50) {
-              break;
-            }
-
-            message.event = { $case: "clock", value: LinkClock.decode(reader, reader.uint32()) };
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseLinkDirectory(): LinkDirectory {
-  return { gateway: "", nodes: [], keptSources: [] };
-}
-
-export const LinkDirectory: MessageFns<LinkDirectory> = {
-  encode(message: LinkDirectory, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.gateway !== "") {
-      writer.uint32(10).string(message.gateway);
-    }
-    for (const v of message.nodes) {
-      FullNode.encode(v!, writer.uint32(18).fork()).join();
-    }
-    for (const v of message.keptSources) {
-      writer.uint32(26).string(v!);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): LinkDirectory {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseLinkDirectory();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.gateway = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.nodes.push(FullNode.decode(reader, reader.uint32()));
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.keptSources.push(reader.string());
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseFullNode(): FullNode {
-  return { id: "", listen: "", grpc: "" };
-}
-
-export const FullNode: MessageFns<FullNode> = {
-  encode(message: FullNode, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.id !== "") {
-      writer.uint32(10).string(message.id);
-    }
-    if (message.listen !== "") {
-      writer.uint32(18).string(message.listen);
-    }
-    if (message.grpc !== "") {
-      writer.uint32(26).string(message.grpc);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): FullNode {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseFullNode();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.id = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.listen = reader.string();
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.grpc = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseLinkChallenge(): LinkChallenge {
-  return { incarnation: 0, twin: "" };
-}
-
-export const LinkChallenge: MessageFns<LinkChallenge> = {
-  encode(message: LinkChallenge, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.incarnation !== 0) {
-      writer.uint32(9).double(message.incarnation);
-    }
-    if (message.twin !== "") {
-      writer.uint32(18).string(message.twin);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): LinkChallenge {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseLinkChallenge();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 9) {
-              break;
-            }
-
-            message.incarnation = reader.double();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.twin = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
-
-function createBaseLinkClock(): LinkClock {
-  return { sentMs: 0, wallMs: 0 };
-}
-
-export const LinkClock: MessageFns<LinkClock> = {
-  encode(message: LinkClock, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.sentMs !== 0) {
-      writer.uint32(9).double(message.sentMs);
-    }
-    if (message.wallMs !== 0) {
-      writer.uint32(17).double(message.wallMs);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): LinkClock {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseLinkClock();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 9) {
-              break;
-            }
-
-            message.sentMs = reader.double();
-            continue;
-          }
-          case 2: {
-            if (tag !== 17) {
-              break;
-            }
-
-            message.wallMs = reader.double();
             continue;
           }
         }

@@ -1,9 +1,8 @@
 /** What both ends of a link agree on, beyond proto/logmr/v1/link.proto. See docs/internals/restricted-nodes.md. */
 
 import { type EventEmitter, once } from "node:events";
-import type { GatewayMessage } from "../../../cluster/links/link-messages.js";
 import type { VertexFailure, VertexProgress } from "../../../cluster/reduction/reduction-events.js";
-import type { AttachResponse, LinkFrame } from "../../../generated/logmr/v1/link.js";
+import type { LinkFrame } from "../../../generated/logmr/v1/link.js";
 import type { SkippedRange } from "../../../job/skipped.js";
 import type { OmittedBytes } from "../../../ports/holder-requests.js";
 import type { Listing } from "../../../ports/source-catalog.js";
@@ -49,41 +48,6 @@ export const OUTCOME = { result: 0, problem: 1 } as const;
 /** A restricted node has sent what no release of logmr sends. The message says what. */
 export class InvalidReply extends Error {
   override readonly name = "InvalidReply";
-}
-
-/** Any event of `Attach` except a call. */
-export type GatewayEvent = Exclude<NonNullable<AttachResponse["event"]>, { $case: "call" }>;
-
-export function gatewayEventOf(message: GatewayMessage): GatewayEvent {
-  switch (message.kind) {
-    case "directory": {
-      const { gateway, nodes, keptSources } = message.directory;
-      return { $case: "directory", value: { gateway, nodes: [...nodes], keptSources: [...keptSources] } };
-    }
-    case "challenge":
-      return { $case: "challenge", value: message };
-    case "accepted":
-      return { $case: "accepted", value: true };
-    case "retired":
-      return { $case: "retired", value: { by: message.retirement.by, atMs: BigInt(message.retirement.atMs) } };
-    case "clock":
-      return { $case: "clock", value: message };
-  }
-}
-
-export function gatewayMessageOf(event: GatewayEvent): GatewayMessage {
-  switch (event.$case) {
-    case "directory":
-      return { kind: "directory", directory: event.value };
-    case "challenge":
-      return { kind: "challenge", ...event.value };
-    case "accepted":
-      return { kind: "accepted" };
-    case "retired":
-      return { kind: "retired", retirement: { by: event.value.by, atMs: Number(event.value.atMs) } };
-    case "clock":
-      return { kind: "clock", ...event.value };
-  }
 }
 
 export function* linkFramesOf(message: Uint8Array): Generator<LinkFrame, void> {

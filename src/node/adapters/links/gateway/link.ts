@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServerDuplexStream, type ServerReadableStream, status } from "@grpc/grpc-js";
+import { encodeJson } from "../../../../base/json-bytes.js";
 import { Lifetime } from "../../../../base/lifetime.js";
 import { Allowance } from "../../../../cluster/links/allowance.js";
 import { type GatewayMessage, LAST_CHANCE_MS, SILENCE_MS } from "../../../../cluster/links/link-messages.js";
@@ -10,7 +11,7 @@ import type { AttachRequest, AttachResponse, LinkFrame, ReplyRequest } from "../
 import type { Cancel } from "../../../../ports/clock.js";
 import { monotonicMs, processClock } from "../../../../runtime/clock.js";
 import type { GatewayLink } from "../../../driver/gateway-driver.js";
-import { gatewayEventOf, linkFramesOf, MAX_CALL_BYTES } from "../link-protocol.js";
+import { linkFramesOf, MAX_CALL_BYTES } from "../link-protocol.js";
 
 /** A large call gets more time, as if the network had this speed. */
 const MIN_BYTES_PER_MS = 128;
@@ -58,7 +59,7 @@ export class Link implements GatewayLink {
   }
 
   send(message: GatewayMessage): void {
-    this.#write(gatewayEventOf(message));
+    this.#write({ $case: "message", value: Buffer.from(encodeJson(message)) });
   }
 
   #write(event: NonNullable<AttachResponse["event"]>): void {

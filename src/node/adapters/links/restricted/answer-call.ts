@@ -11,8 +11,8 @@ import { FeedBatch } from "../../../../generated/logmr/v1/tail.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../../../ports/exchange.js";
 import type { HolderReply } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest } from "../../../../ports/source-catalog.js";
-import { lengthOf, type StoredPartial } from "../../../../ports/stored-partial.js";
-import { SealedFileReader } from "../../../../runtime/sealed-file.js";
+import { lengthOf } from "../../../../ports/stored-partial.js";
+import { readSealedFile } from "../../../../runtime/sealed-file.js";
 import { holderRequestFromBytes } from "../../../../wire/holder-messages.js";
 import { submitterFromWire } from "../../../../wire/wire-submitter.js";
 import { Permit } from "../../../security/rights.js";
@@ -102,7 +102,7 @@ function pull({ exchange }: Answering, bytes: Uint8Array, maxBytes: number, { si
       if (skipped.length > MAX_SKIPPED_RANGES || encodeJson({ value }).length > MAX_HEAD_BYTES)
         return responder.fail("failed", `${skipped.length} ranges of its logs crash the reader`);
       if (value.bytes > maxBytes) return tell({ value });
-      const partial = source instanceof Uint8Array ? source : load(source);
+      const partial = source instanceof Uint8Array ? source : readSealedFile(source.key, source.path);
       if (partial === undefined) {
         onLost?.();
         return responder.fail("failed", "the partial's file is missing or damaged");
@@ -113,13 +113,4 @@ function pull({ exchange }: Answering, bytes: Uint8Array, maxBytes: number, { si
     },
   };
   signal.addEventListener("abort", exchange.onPull({ ...request, excerpt: Buffer.from(excerpt, "base64") }, responder));
-}
-
-function load({ key, path }: StoredPartial): Uint8Array | undefined {
-  const file = SealedFileReader.open(key, path);
-  try {
-    return file?.read(Buffer.allocUnsafeSlow(file.length));
-  } finally {
-    file?.close();
-  }
 }

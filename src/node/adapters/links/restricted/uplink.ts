@@ -2,9 +2,9 @@
 
 import { once } from "node:events";
 import { type ClientDuplexStream, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { encodeJson } from "../../../../base/json-bytes.js";
+import { decodeJson, encodeJson } from "../../../../base/json-bytes.js";
 import { Lifetime } from "../../../../base/lifetime.js";
-import type { LinkStatus } from "../../../../cluster/links/link-messages.js";
+import type { GatewayMessage, LinkStatus } from "../../../../cluster/links/link-messages.js";
 import type { Credential } from "../../../../credentials/certificates.js";
 import {
   type AttachRequest,
@@ -18,7 +18,7 @@ import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { cancelUnlessConnected } from "../../grpc/peers/dialer.js";
 import { SAME_VERSION } from "../../grpc/peers/same-version.js";
-import { CALL_HEADER, type GatewayEvent, linkFramesOf } from "../link-protocol.js";
+import { CALL_HEADER, linkFramesOf } from "../link-protocol.js";
 import type { Replying } from "./answer-call.js";
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -32,7 +32,7 @@ const OPTIONS = {
 };
 
 export interface UplinkEvents {
-  onEvent(event: GatewayEvent): void;
+  onMessage(message: GatewayMessage): void;
   onCall(call: LinkCall, reply: Replying): Promise<void>;
   /** Called once, unless the link is closed from this end. */
   onLost(error: ServiceError | null): void;
@@ -57,7 +57,7 @@ export class Uplink {
     });
     const onMessage = ({ event }: AttachResponse): void => {
       if (event?.$case === "call") this.#receive(event.value, events);
-      else if (event !== undefined) events.onEvent(event);
+      else if (event !== undefined) events.onMessage(decodeJson(event.value) as GatewayMessage);
     };
     readStream(this.#stream, this.#lifetime.guard(onMessage), this.#lifetime.endWith(events.onLost));
   }

@@ -15,7 +15,6 @@ import { processClock, processRandom } from "../../../../runtime/clock.js";
 import { grpcCandidates } from "../../../../transport/grpc/node-address.js";
 import { type Contact, type UplinkHandlers, UplinksDriver, type UplinksPorts } from "../../../driver/uplinks-driver.js";
 import type { Enrollment } from "../../../security/enrollment.js";
-import { gatewayMessageOf } from "../link-protocol.js";
 import { Uplink, type UplinkEvents } from "./uplink.js";
 
 interface UplinksOptions {
@@ -89,9 +88,9 @@ export class Uplinks {
     let hasResponded = false;
     return new Uplink(address, this.#credential, {
       onCall: this.#options.onCall,
-      onEvent: (event) => {
+      onMessage: (message) => {
         hasResponded = true;
-        onMessage(gatewayMessageOf(event));
+        onMessage(message);
       },
       onLost: (error) =>
         onLost(
