@@ -1,19 +1,11 @@
-/**
- * Machine-readable error details: a `google.rpc.ErrorInfo` inside a `google.rpc.Status`, in the standard trailer. Both
- * messages are small, so they are encoded by hand. See status.proto and error_details.proto in
- * https://github.com/googleapis/googleapis/tree/master/google/rpc.
- */
+/** Machine-readable error details: a `google.rpc.ErrorInfo` inside a `google.rpc.Status`, in the standard trailer. */
 
-import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Metadata, type status } from "@grpc/grpc-js";
+import { RpcErrorInfo, RpcStatus } from "../generated/logmr/v1/errors.js";
 
 const TRAILER = "grpc-status-details-bin";
 const ERROR_INFO = "type.googleapis.com/google.rpc.ErrorInfo";
 const DOMAIN = "logmr";
-/** Protobuf wire types. */
-const LENGTH_DELIMITED = 2;
-const VARINT = 0;
-
 /**
  * Maximum size of an error message. It appears in the headers twice, once percent-encoded. Many libraries accept only 8
  * KiB of headers, and above 64 KiB Node sends none, which would leave the call hanging.
@@ -53,45 +45,16 @@ export function errorInfoOf(metadata: Metadata | undefined): ErrorInfo | undefin
   const [trailer] = metadata?.get(TRAILER) ?? [];
   if (!(trailer instanceof Buffer)) return undefined;
   try {
-    const any = fieldsOf(trailer).get(3)?.[0];
-    const fields = any === undefined ? undefined : fieldsOf(any);
-    const info = fields?.get(2)?.[0];
-    if (info === undefined || textOf(fields?.get(1)) !== ERROR_INFO) return undefined;
-    const inner = fieldsOf(info);
-    if (textOf(inner.get(2)) !== DOMAIN) return undefined;
-    const entries = (inner.get(3) ?? []).map((entry) => {
-      const pair = fieldsOf(entry);
-      return [textOf(pair.get(1)), textOf(pair.get(2))] as const;
-    });
-    return { reason: textOf(inner.get(1)), metadata: Object.fromEntries(entries) };
+    const [detail] = RpcStatus.decode(trailer).details;
+    if (detail?.typeUrl !== ERROR_INFO) return undefined;
+    const { domain, ...info } = RpcErrorInfo.decode(detail.value);
+    return domain === DOMAIN ? info : undefined;
   } catch {
     return undefined;
   }
 }
 
 function encodeStatus(code: status, details: string, { reason, metadata = {} }: ErrorInfo): Uint8Array {
-  const info = new BinaryWriter();
-  info.tag(1, LENGTH_DELIMITED).string(reason).tag(2, LENGTH_DELIMITED).string(DOMAIN);
-  for (const [key, value] of Object.entries(metadata)) {
-    const entry = new BinaryWriter().tag(1, LENGTH_DELIMITED).string(key).tag(2, LENGTH_DELIMITED).string(value);
-    info.tag(3, LENGTH_DELIMITED).bytes(entry.finish());
-  }
-  const any = new BinaryWriter().tag(1, LENGTH_DELIMITED).string(ERROR_INFO).tag(2, LENGTH_DELIMITED);
-  any.bytes(info.finish());
-  const outer = new BinaryWriter().tag(1, VARINT).int32(code).tag(2, LENGTH_DELIMITED).string(details);
-  return outer.tag(3, LENGTH_DELIMITED).bytes(any.finish()).finish();
+  const value = Buffer.from(RpcErrorInfo.encode({ reason, domain: DOMAIN, metadata }).finish());
+  return RpcStatus.encode({ code, message: details, details: [{ typeUrl: ERROR_INFO, value }] }).finish();
 }
-
-/** Returns the length-delimited fields by number. Throws for a malformed message. */
-function fieldsOf(message: Uint8Array): ReadonlyMap<number, readonly Uint8Array[]> {
-  const reader = new BinaryReader(message);
-  const fields = new Map<number, Uint8Array[]>();
-  while (reader.pos < reader.len) {
-    const [field, wireType] = reader.tag();
-    if (wireType !== LENGTH_DELIMITED) reader.skip(wireType);
-    else fields.set(field, [...(fields.get(field) ?? []), reader.bytes()]);
-  }
-  return fields;
-}
-
-const textOf = (values: readonly Uint8Array[] | undefined): string => new TextDecoder().decode(values?.[0]);

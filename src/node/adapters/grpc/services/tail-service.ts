@@ -31,6 +31,7 @@ import type { NodeService } from "../../../node-service.js";
 import type { Trust } from "../../../security/trust.js";
 import type { Dialer } from "../peers/dialer.js";
 import type { Gate } from "./gate.js";
+import { invalid } from "./job-refusals.js";
 import { hidePositions, restorePositions } from "./opaque-positions.js";
 
 export interface ServedTails {
@@ -217,8 +218,6 @@ function searchProblem({ search }: TailQuery): string | undefined {
     return messageOf(error);
   }
 }
-
-const invalid = (problem: string): Refusal => refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" });
 
 const forbidden = (submitter: Submitter, source: string): Refusal =>
   refusal(status.PERMISSION_DENIED, forbiddenMessage(submitter, source), { reason: "FORBIDDEN" });
