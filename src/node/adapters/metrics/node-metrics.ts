@@ -35,6 +35,9 @@ export interface DiskFigures extends DiskSpace {
   readonly storeBytes: Readonly<Record<"records" | "vertices", number>>;
 }
 
+/** The value of a metric, or its value for each value of its label. */
+type Samples = number | readonly (readonly [label: string, value: number])[];
+
 const WORK = ["scan", "merge", "finish"] as const;
 export type Work = (typeof WORK)[number];
 
@@ -133,11 +136,12 @@ export class NodeMetrics {
     this.#disk = disk;
     this.#kept = kept;
     collectProcessMetrics(this.#registry);
-    const info = this.#gauge("logmr_build_info", "Always 1; the versions are labels.", [
-      "version",
-      "protocol_version",
-      "semantics_version",
-    ]);
+    const info = new Gauge({
+      name: "logmr_build_info",
+      help: "Always 1; the versions are labels.",
+      labelNames: ["version", "protocol_version", "semantics_version"],
+      registers: this.#registers,
+    });
     info.set({ version, protocol_version: PROTOCOL_VERSION, semantics_version: SEMANTICS_VERSION }, 1);
     this.#collectMembersAndJobs();
     this.#collectLoad();
@@ -204,94 +208,56 @@ export class NodeMetrics {
   }
 
   #collectMembersAndJobs(): void {
-    const members = "Cluster members as seen by this node, by state.";
-    this.#gauge("logmr_members", members, ["state"], (node, gauge) => {
+    this.#ofNode("logmr_members{state}", "Cluster members as seen by this node, by state.", (node) => {
       const seen = node.view().members.filter((member) => !isRetired(member));
-      for (const state of MEMBER_STATES) gauge.set({ state }, seen.filter((member) => member.state === state).length);
+      return MEMBER_STATES.map((state) => [state, seen.filter((member) => member.state === state).length]);
     });
-    const blocked = "Ports of this node that other members cannot connect to.";
-    this.#gauge("logmr_blocked_ports", blocked, [], (node, gauge) => {
-      const { self, members: seen } = node.view();
-      gauge.set(seen.find(({ id }) => id === self)?.blocked?.length ?? 0);
+    this.#ofNode("logmr_blocked_ports", "Ports of this node that other members cannot connect to.", (node) => {
+      const { self, members } = node.view();
+      return members.find(({ id }) => id === self)?.blocked?.length ?? 0;
     });
     const skew = "Largest difference between this node's clock and that of another member.";
-    this.#gauge("logmr_clock_skew_seconds", skew, [], (_node, gauge) =>
-      gauge.set((this.#clocks?.maxOffsetMs ?? 0) / 1000),
-    );
-    this.#gauge("logmr_jobs", "Jobs on this node, by state.", ["state"], (node, gauge) => {
+    this.#ofNode("logmr_clock_skew_seconds", skew, () => (this.#clocks?.maxOffsetMs ?? 0) / 1000);
+    this.#ofNode("logmr_jobs{state}", "Jobs on this node, by state.", (node) => {
       const counts = node.jobCounts();
-      for (const state of JOB_STATES) gauge.set({ state }, counts.get(state) ?? 0);
+      return JOB_STATES.map((state) => [state, counts.get(state) ?? 0]);
     });
-    this.#gauge(
-      "logmr_oldest_running_job_seconds",
-      "Time since the oldest running job was submitted, or 0 if none is running.",
-      [],
-      (node, gauge) => {
-        const { oldestSubmitMs = Date.now() } = node.backlog();
-        gauge.set(Math.max(0, Date.now() - oldestSubmitMs) / 1000);
-      },
-    );
-    this.#gauge(
-      "logmr_jobs_lacking_copies",
-      "Jobs stored on this node that have too few replicas.",
-      [],
-      (node, gauge) => gauge.set(node.backlog().underReplicatedJobs),
-    );
+    const oldest = "Time since the oldest running job was submitted, or 0 if none is running.";
+    this.#ofNode("logmr_oldest_running_job_seconds", oldest, (node) => {
+      const { oldestSubmitMs = Date.now() } = node.backlog();
+      return Math.max(0, Date.now() - oldestSubmitMs) / 1000;
+    });
+    const lacking = "Jobs stored on this node that have too few replicas.";
+    this.#ofNode("logmr_jobs_lacking_copies", lacking, (node) => node.backlog().underReplicatedJobs);
     const expiry = "Time until a user certificate presented to this node expires, if less than 14 days.";
-    this.#gauge("logmr_certificate_seconds", expiry, ["name"], (_node, gauge) => {
-      gauge.reset();
-      for (const [name, expiresAtMs] of this.#callers?.expirations ?? []) {
-        const leftMs = expiresAtMs - Date.now();
-        if (leftMs < EXPIRY_WARNING_MS) gauge.set({ name }, leftMs / 1000);
-      }
-    });
-    this.#gauge("logmr_queued_bytes", "Bytes of input waiting for a thread.", [], (node, gauge) =>
-      gauge.set(node.backlog().queuedBytes),
+    this.#ofNode("logmr_certificate_seconds{name}", expiry, () =>
+      [...(this.#callers?.expirations ?? [])]
+        .filter(([, expiresAtMs]) => expiresAtMs - Date.now() < EXPIRY_WARNING_MS)
+        .map(([name, expiresAtMs]) => [name, (expiresAtMs - Date.now()) / 1000]),
     );
-    new Counter({
-      name: "logmr_scanned_bytes_total",
-      help: "Bytes of input scanned by this node.",
-      registers: this.#registers,
-      collect: this.#whenServing((node, counter: Counter) => {
-        counter.reset();
-        counter.inc(Math.round(node.scannedBytes()));
-      }),
-    });
-    new Counter({
-      name: "logmr_skipped_bytes_total",
-      help: "Bytes of input that this node did not have to scan or parse, by the step that skipped them.",
-      labelNames: ["step"],
-      registers: this.#registers,
-      collect: this.#whenServing((_node, counter: Counter) => {
-        counter.reset();
-        for (const step of SKIP_STEP_NAMES) counter.inc({ step }, skippedBytesOf(step));
-      }),
-    });
+    this.#ofNode("logmr_queued_bytes", "Bytes of input waiting for a thread.", (node) => node.backlog().queuedBytes);
+    const scanned = "Bytes of input scanned by this node.";
+    this.#ofNode("logmr_scanned_bytes_total", scanned, (node) => Math.round(node.scannedBytes()));
+    const skipped = "Bytes of input that this node did not have to scan or parse, by the step that skipped them.";
+    this.#ofNode("logmr_skipped_bytes_total{step}", skipped, () =>
+      SKIP_STEP_NAMES.map((step) => [step, skippedBytesOf(step)]),
+    );
   }
 
   #collectLoad(): void {
     const waiting =
       "Work that waits for a slot, by kind: the queries of clients, or the tasks of searches on this holder.";
-    this.#gauge("logmr_waiting_work", waiting, ["kind"], (_node, gauge) => {
-      for (const kind of ["queries", "tasks"] as const) gauge.set({ kind }, this.#queries?.load().waiting[kind] ?? 0);
-    });
-    const degraded = "Members that are running but report lag, as seen by this node.";
-    this.#gauge("logmr_degraded_members", degraded, [], (node, gauge) =>
-      gauge.set(
-        node.view().members.filter(({ state, demoted }) => demoted && state !== "dead" && state !== "left").length,
-      ),
+    this.#ofNode("logmr_waiting_work{kind}", waiting, () =>
+      (["queries", "tasks"] as const).map((kind) => [kind, this.#queries?.load().waiting[kind] ?? 0]),
     );
-    const totals = [
-      ["logmr_refused_queries_total", "Queries that this node refused for overload.", "refusedTotal"],
-      ["logmr_late_holders_total", "Holders that the queries of this node omitted for being late.", "omittedTotal"],
-    ] as const;
-    for (const [name, help, total] of totals) {
-      const collect = this.#whenServing((_node, counter: Counter) => {
-        counter.reset();
-        counter.inc(this.#queries?.load()[total] ?? 0);
-      });
-      new Counter({ name, help, registers: this.#registers, collect });
-    }
+    this.#ofNode("logmr_degraded_members", "Members that are running but report lag, as seen by this node.", (node) => {
+      const running = node.view().members.filter(({ state }) => state !== "dead" && state !== "left");
+      return running.filter(({ demoted }) => demoted).length;
+    });
+    const refused = "Queries that this node refused for overload.";
+    this.#ofNode("logmr_refused_queries_total", refused, () => this.#queries?.load().refusedTotal ?? 0);
+    const late = "Holders that the queries of this node omitted for being late.";
+    this.#ofNode("logmr_late_holders_total", late, () => this.#queries?.load().omittedTotal ?? 0);
   }
 
   #collectCaches(): void {
@@ -299,51 +265,21 @@ export class NodeMetrics {
     const refresh = async (): Promise<void> => {
       ofThreads = await this.#threadCaches();
     };
-    new Gauge({
-      name: "logmr_cache_bytes",
-      help: "Estimated memory of each in-memory cache.",
-      labelNames: ["cache"],
-      registers: this.#registers,
-      async collect() {
-        await Promise.race([refresh(), sleep(THREAD_REPLY_MS, undefined, { ref: false })]);
-        this.reset();
-        for (const [cache, bytes] of Object.entries(addCacheSizes([cacheSizes(), ofThreads])))
-          this.set({ cache }, bytes);
-      },
+    this.#scraped("logmr_cache_bytes{cache}", "Estimated memory of each in-memory cache.", async () => {
+      await Promise.race([refresh(), sleep(THREAD_REPLY_MS, undefined, { ref: false })]);
+      return Object.entries(addCacheSizes([cacheSizes(), ofThreads]));
     });
   }
 
   #collectDisk(): void {
-    const disk = this.#disk;
-    new Gauge({
-      name: "logmr_disk_bytes",
-      help: "Free and total space on the disk that holds the data directory.",
-      labelNames: ["kind"],
-      registers: this.#registers,
-      collect() {
-        const { freeBytes, totalBytes } = disk();
-        this.set({ kind: "free" }, freeBytes);
-        this.set({ kind: "total" }, totalBytes);
-      },
+    this.#scraped("logmr_disk_bytes{kind}", "Free and total space on the disk that holds the data directory.", () => {
+      const { freeBytes, totalBytes } = this.#disk();
+      return Object.entries({ free: freeBytes, total: totalBytes });
     });
-    new Gauge({
-      name: "logmr_disk_free_ratio",
-      help: "Free share of the data directory's disk, as in df and --keep-min-free.",
-      registers: this.#registers,
-      collect() {
-        this.set(freeShareOf(disk()));
-      },
-    });
-    new Gauge({
-      name: "logmr_store_bytes",
-      help: "Size of the job store (records) and the query cache (vertices).",
-      labelNames: ["content"],
-      registers: this.#registers,
-      collect() {
-        const { storeBytes } = disk();
-        for (const [content, bytes] of Object.entries(storeBytes)) this.set({ content }, bytes);
-      },
-    });
+    const free = "Free share of the data directory's disk, as in df and --keep-min-free.";
+    this.#scraped("logmr_disk_free_ratio", free, () => freeShareOf(this.#disk()));
+    const stored = "Size of the job store (records) and the query cache (vertices).";
+    this.#scraped("logmr_store_bytes{content}", stored, () => Object.entries(this.#disk().storeBytes));
   }
 
   #counter<Label extends string = never>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
@@ -354,22 +290,22 @@ export class NodeMetrics {
     return new Histogram({ name, help, labelNames, buckets: WORK_BUCKETS, registers: this.#registers });
   }
 
-  #gauge<Label extends string>(
-    name: string,
-    help: string,
-    labelNames: Label[],
-    collect?: (node: ObservedNode, gauge: Gauge<Label>) => void,
-  ): Gauge<Label> {
-    const follow = collect === undefined ? {} : { collect: this.#whenServing(collect) };
-    return new Gauge({ name, help, labelNames, registers: this.#registers, ...follow });
+  /** Like {@link #scraped}, once the node is running. */
+  #ofNode(selector: string, help: string, read: (node: ObservedNode) => Samples): void {
+    this.#scraped(selector, help, () => this.#node && read(this.#node));
   }
 
-  /** Adapts `collect` to prom-client, which passes the metric as `this`. */
-  #whenServing<Metric>(collect: (node: ObservedNode, metric: Metric) => void): (this: Metric) => void {
-    const nodeOf = (): ObservedNode | undefined => this.#node;
-    return function (this: Metric): void {
-      const node = nodeOf();
-      if (node !== undefined) collect(node, this);
+  /** Defines a metric that each scrape reads, such as `logmr_jobs{state}`. It is a counter if its name ends in `_total`. */
+  #scraped(selector: string, help: string, read: () => Samples | Promise<Samples> | undefined): void {
+    const [name = "", ...labelNames] = selector.match(/\w+/g) ?? [];
+    const collect = async (): Promise<void> => {
+      const samples = await read();
+      if (samples === undefined) return;
+      metric.reset();
+      if (typeof samples === "number") metric.inc(samples);
+      else for (const [value, sample] of samples) metric.labels(value).inc(sample);
     };
+    const options = { name, help, labelNames, registers: this.#registers, collect };
+    const metric = name.endsWith("_total") ? new Counter(options) : new Gauge(options);
   }
 }
