@@ -13,6 +13,7 @@ import * as adminMessages from "../../src/generated/logmr/v1/admin.js";
 import * as alertMessages from "../../src/generated/logmr/v1/alerts.js";
 import * as clusterMessages from "../../src/generated/logmr/v1/cluster.js";
 import * as dashboardMessages from "../../src/generated/logmr/v1/dashboards.js";
+import * as errorMessages from "../../src/generated/logmr/v1/errors.js";
 import * as exchangeMessages from "../../src/generated/logmr/v1/exchange.js";
 import * as jobMessages from "../../src/generated/logmr/v1/jobs.js";
 import * as linkMessages from "../../src/generated/logmr/v1/link.js";
@@ -37,6 +38,7 @@ const isCodec = (value: unknown): value is Codec =>
 const CODECS = [
   adminMessages,
   clusterMessages,
+  errorMessages,
   exchangeMessages,
   jobMessages,
   linkMessages,
