@@ -23,16 +23,8 @@ function settingsTable(): readonly string[] {
 }
 
 const IDLE_KEEPER: KeeperStatus = {
-  ...{
-    source: "",
-    location: "",
-    ageMs: 0,
-    maxBytes: undefined,
-    delayMs: 0,
-    oldestMs: undefined,
-    watermarkMs: undefined,
-  },
-  ...{ segments: 0, storedBytes: 0, textBytes: 0, spoolBytes: 0, pause: undefined, problems: [], rules: [], gaps: [] },
+  ...{ source: "", delayMs: 0, oldestMs: undefined, watermarkMs: undefined },
+  ...{ storedBytes: 0, spoolBytes: 0, pause: undefined, problems: [], rules: [], gaps: [] },
 };
 
 /** Lists logmr's own metrics with their labels. */

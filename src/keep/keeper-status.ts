@@ -1,7 +1,11 @@
 import type { Gap } from "../job/gaps.js";
 
-export interface RuleStatus extends Pick<KeeperStatus, "ageMs" | "maxBytes" | "storedBytes"> {
+export interface RuleStatus {
   readonly glob: string;
+  /** The retention that is in effect. `maxBytes` is undefined for no limit. */
+  readonly ageMs: number;
+  readonly maxBytes: number | undefined;
+  readonly storedBytes: number;
   /** Whether the glob has neither files nor stored lines on this node. */
   readonly isUnmatched: boolean;
 }
@@ -9,21 +13,14 @@ export interface RuleStatus extends Pick<KeeperStatus, "ageMs" | "maxBytes" | "s
 /** The state of one kept source on one node. Times are Unix milliseconds. */
 export interface KeeperStatus {
   readonly source: string;
-  /** The directory or URL with this node's segments. */
-  readonly location: string;
-  /** The retention that is in effect. `maxBytes` is undefined for no limit. */
-  readonly ageMs: number;
-  readonly maxBytes: number | undefined;
-  /** The rule of the source, whose glob is empty, and then those of its globs. `maxBytes` above is their sum. */
+  /** The rule of the source, whose glob is empty, and then those of its globs. */
   readonly rules: readonly RuleStatus[];
   /** New lines are committed at least this often. */
   readonly delayMs: number;
   /** The earliest time of a kept record. Undefined if nothing is kept. */
   readonly oldestMs: number | undefined;
-  readonly segments: number;
-  /** The size of the segments, and of the text in them. */
+  /** The size of the segments. */
   readonly storedBytes: number;
-  readonly textBytes: number;
   /** Everything that was written before this time is at the destination, or in a gap. Undefined before the first commit. */
   readonly watermarkMs: number | undefined;
   /** The size of the segments that await their upload. */

@@ -13,7 +13,6 @@ import type { KeeperOptions } from "./keeper-options.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { Pause } from "./pause.js";
 import { Problems } from "./problems.js";
-import { totalBytesOf } from "./retention.js";
 import { joinSpans } from "./sameness/forgotten-text.js";
 import { DamageCheck } from "./segments/damage-check.js";
 import { renumberProvisional } from "./segments/provisional-segments.js";
@@ -143,22 +142,16 @@ export class Keeper<Input extends Copier = Copier> {
   }
 
   get status(): KeeperStatus {
-    const { source, archive, local } = this.options;
+    const { source, archive } = this.options;
     const { limits, rules } = this.#commits;
-    const maxBytes = totalBytesOf(limits);
-    const { segments, oldestMs, storedBytes } = archive.set;
+    const { oldestMs, storedBytes } = archive.set;
     return {
       source,
-      location: (archive.stores.remote ?? local).location,
-      ageMs: limits.ageMs,
       rules: rules.statusesOf(limits),
-      maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,
       delayMs: this.options.delayMs,
       oldestMs: Number.isFinite(oldestMs) ? oldestMs : undefined,
-      segments: segments.length,
       storedBytes,
       spoolBytes: archive.spoolBytes,
-      textBytes: segments.reduce((sum, { textBytes }) => sum + textBytes, 0),
       watermarkMs: archive.newestStored?.watermarkMs,
       pause: this.#pause.reason,
       problems: this.#problems.failures,

@@ -35,10 +35,6 @@ export class Lookups {
     this.#protocol = protocol;
   }
 
-  isOpen(id: JobId): boolean {
-    return this.#open.has(id);
-  }
-
   /** Starts a lookup, or widens one in progress. If there are no peers, the next {@link advance} ends it. `hint` is a member that has announced the job. */
   start(id: JobId, scope: LookupScope, view: View, nowMs: number, hint?: NodeId): JobEffect[] {
     const open = this.#open.get(id);

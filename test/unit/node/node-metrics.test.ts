@@ -93,7 +93,7 @@ describe("The metrics of a node", () => {
 
 describe("The metrics of a keeper", () => {
   const status: KeeperStatus = {
-    ...{ source: "web", location: "", ageMs: 1, maxBytes: undefined, delayMs: 10_000, segments: 1, textBytes: 9 },
+    ...{ source: "web", delayMs: 10_000 },
     ...{
       oldestMs: 20_000,
       watermarkMs: 90_000,
