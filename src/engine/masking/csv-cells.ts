@@ -86,8 +86,10 @@ export class CsvCells {
    * may be in any of the previous cells.
    */
   #nameCells(log: Buffer, bounds: readonly number[], cuts: ColumnCuts): void {
-    const surplus = Math.max(0, bounds.length / 2 - this.#expected);
-    const missing = Math.max(0, this.#fewest - bounds.length / 2);
+    const count = bounds.length / 2;
+    const surplus = Math.max(0, count - this.#expected);
+    // A damaged record need not have omitted the optional cells at its end.
+    const missing = count < this.#fewest ? this.#expected - count : 0;
     for (const [column, test] of this.#tests.entries()) {
       if (test === undefined) continue;
       const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);

@@ -160,6 +160,11 @@ test.each([
     "id,city,secret\n1,Rome,«a»\n2,«b»",
   ],
   [
+    'csv:{"columns":[["id","string"],["user","string"],["city","string"],["secret","string"],["state","string"]],"delimiter":",","fewest":4,"header":"id,user,city,secret,state"}',
+    "secrets",
+    "id,user,city,secret,state\n1,ann,Rome,«a»,ok\n2,bob,Rome,«a»\n3,«b»,«ok»",
+  ],
+  [
     'csv:{"columns":[["token=****","string"],["secret","string"]],"delimiter":",","header":"token=****,secret"}',
     "secrets",
     "token=«a1b2»,secret\nann,«a»",
