@@ -1,7 +1,10 @@
 /** The `--memory` budget: its syntax, its default, and how it is divided among threads. */
 
+import { statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { parseByteSize } from "../base/byte-size.js";
 import { lazy } from "../base/lazy.js";
+import { orElse } from "../base/or-else.js";
 import { availableMemoryBytes } from "./cgroup-limits.js";
 
 const MIB = 2 ** 20;
@@ -22,7 +25,7 @@ const MAX_DEFAULT_BYTES = 4 * GIB;
 const MAX_THREAD_BYTES = 3 * GIB;
 
 /** Without `--memory`, a thread spills the rows of a long result at this size, so that memory does not grow with the logs. */
-export const DEFAULT_LISTED_BYTES = 208 * MIB;
+const LISTED_BYTES = 208 * MIB;
 
 /** For error messages about a size that {@link parseMemorySize} rejects. */
 export const MEMORY_SIZE_HINT = "expected a size of 64MiB or more, such as 512MB or 4GiB";
@@ -39,6 +42,15 @@ const ownLimit = lazy(() => ({ bytes: availableMemoryBytes() }));
 /** Returns half of the memory of the machine or cgroup, between 64 MiB and 4 GiB. */
 export function defaultMemoryBytes(limitBytes = ownLimit().bytes): number {
   return Math.max(MIN_BYTES, Math.min(MAX_DEFAULT_BYTES, Math.floor(limitBytes / 2), limitBytes - PROCESS_BYTES));
+}
+
+/**
+ * Returns the size at which a thread spills the rows of a long result, or undefined if `directory` has less free space than the
+ * budget. A full disk would then fail a query that fits in memory.
+ */
+export function defaultListedBytes(memoryBytes: number, directory = tmpdir()): number | undefined {
+  const { bavail = 0, bsize = 0 } = orElse(() => statfsSync(directory), undefined) ?? {};
+  return bavail * bsize >= memoryBytes ? LISTED_BYTES : undefined;
 }
 
 /** Returns `threads`, or fewer if the budget is too small for that many. `sharedQueries` run in the same scan as the first. */

@@ -22,7 +22,7 @@ import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/loc
 import { seekInputs } from "../../planner/seek-offsets.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
-import { DEFAULT_LISTED_BYTES, defaultMemoryBytes, threadsWithin } from "../../runtime/memory-size.js";
+import { defaultListedBytes, defaultMemoryBytes, threadsWithin } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
@@ -94,7 +94,7 @@ export async function streamLocalQuery<Output>(
   for (;;) {
     const hasSteps = options.code !== undefined || hasStages(options.sql);
     const pool = new LocalPool(scanThreads, memoryBytes, hasSteps, undefined, options.spare?.take());
-    if (options.memoryBytes === undefined && !hasSteps) pool.listedBytes = DEFAULT_LISTED_BYTES;
+    if (options.memoryBytes === undefined && !hasSteps) pool.listedBytes = defaultListedBytes(memoryBytes);
     let pass: Pass;
     try {
       pass = await runPass(options, attempt, pool).catch((error: unknown) => classify(error, options, attempt));

@@ -3,6 +3,7 @@ import { afterAll, expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { defaultListedBytes } from "../../../src/runtime/memory-size.js";
 import { SpillFile } from "../../../src/runtime/spill-file.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { bytesOf, field, memoryReader, plan, wholeRange } from "./plans.js";
@@ -27,4 +28,10 @@ test.each([
   const spilled = accumulator.spilledGroups();
   expect([spilled !== undefined, spilled?.count() ?? accumulator.groupCount]).toEqual([isSpilled, LINES]);
   space.close();
+});
+
+test("the lower limit applies only if the directory has room for the whole budget", () => {
+  expect(defaultListedBytes(1, directory)).toBe(208 * 2 ** 20);
+  expect(defaultListedBytes(Number.MAX_SAFE_INTEGER, directory)).toBeUndefined();
+  expect(defaultListedBytes(1, join(directory, "missing"))).toBeUndefined();
 });
