@@ -2,6 +2,7 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import type { ColumnBatch, ColumnValues, LazyResultTable, ResultColumn, Value } from "../../job/result.js";
+import { overflowError } from "../errors/scalar-error.js";
 import { rowsOfBatches, withStrings } from "./column-batches.js";
 
 /** Rows are converted until their values have about this size. */
@@ -9,7 +10,7 @@ const BATCH_BYTES = 256 * 1024;
 const CELL_BYTES = 8;
 
 /**
- * Yields batches whose strings are valid UTF-8, with U+FFFD for invalid bytes. Each is valid until the next. Throws a RangeError
+ * Yields batches whose strings are valid UTF-8, with U+FFFD for invalid bytes. Each is valid until the next. Throws a ScalarError
  * for an integer of more than 64 bits.
  */
 export function* validBatches({ columns, rows }: Pick<LazyResultTable, "columns" | "rows">): Iterable<ColumnBatch> {
@@ -48,9 +49,13 @@ function* batchesOfRows(columns: readonly ResultColumn[], rows: Iterable<readonl
 
 function batchOf(columns: readonly ResultColumn[], rows: readonly (readonly Value[])[]): ColumnBatch {
   const valuesAt = (index: number): readonly Value[] => rows.map((row) => row[index] ?? null);
-  const cells = columns.map(({ type }, index): ColumnValues => {
+  const cells = columns.map(({ name, type }, index): ColumnValues => {
     const values = type === "string" ? [] : valuesAt(index);
-    return { type, values: cellsOf(type, values), nulls: Uint8Array.from(values, (value) => Number(value === null)) };
+    return {
+      type,
+      values: cellsOf({ name, type }, values),
+      nulls: Uint8Array.from(values, (value) => Number(value === null)),
+    };
   });
   let batch: ColumnBatch = { length: rows.length, columns: cells, texts: Buffer.alloc(0) };
   for (const [index, { type }] of columns.entries()) {
@@ -64,12 +69,12 @@ function batchOf(columns: readonly ResultColumn[], rows: readonly (readonly Valu
 
 const LONE_SURROGATE = /\p{Surrogate}/gu;
 
-function cellsOf(type: ResultColumn["type"], values: readonly Value[]): ArrayBuffer {
+function cellsOf({ name, type }: Pick<ResultColumn, "name" | "type">, values: readonly Value[]): ArrayBuffer {
   if (type === "bool") return Uint8Array.from(values, Number).buffer;
   if (type === "f64") return Float64Array.from(values, Number).buffer;
   return BigInt64Array.from(values, (value) => {
     const integer = BigInt(value ?? 0);
-    if (BigInt.asIntN(64, integer) !== integer) throw new RangeError(`${integer} does not fit in 64 bits`);
+    if (BigInt.asIntN(64, integer) !== integer) throw overflowError(integer, name);
     return integer;
   }).buffer;
 }

@@ -89,7 +89,8 @@ export class CsvCells {
     const count = bounds.length / 2;
     const surplus = Math.max(0, count - this.#expected);
     // A damaged record need not have omitted the optional cells at its end.
-    const missing = count < this.#fewest ? this.#expected - count : 0;
+    // A line without a delimiter is a comment or a total.
+    const missing = count > 1 && count < this.#fewest ? this.#expected - count : 0;
     for (const [column, test] of this.#tests.entries()) {
       if (test === undefined) continue;
       const previous = column === 0 ? "" : log.toString("utf8", bounds[2 * column - 2], bounds[2 * column - 1]);

@@ -61,5 +61,5 @@ test("a character that is split between two strings is replaced in both", async 
 });
 
 test("an integer of more than 64 bits is refused", async () => {
-  await expect(written("i64", [[2n ** 63n]])).rejects.toThrow(RangeError);
+  await expect(written("i64", [[2n ** 63n]])).rejects.toThrow("does not fit in a 64-bit integer; cast it to DOUBLE");
 });

@@ -157,7 +157,7 @@ test.each([
   [
     'csv:{"columns":[["id","string"],["city","string"],["secret","string"]],"delimiter":",","header":"id,city,secret"}',
     "secrets",
-    "id,city,secret\n1,Rome,«a»\n2,«b»",
+    "id,city,secret\n1,Rome,«a»\n2,«b»\n# the end",
   ],
   [
     'csv:{"columns":[["id","string"],["user","string"],["city","string"],["secret","string"],["state","string"]],"delimiter":",","fewest":4,"header":"id,user,city,secret,state"}',
