@@ -198,10 +198,12 @@ export interface KernelExports {
   rankInOrder(order: number, table: number, from: number, end: number, entries: number): number;
   selectInOrder(order: number, table: number, entries: number, count: number, limit: number): void;
   sortInOrder(order: number, table: number, entries: number, count: number, scratch: number): void;
+  maskMessage(start: number, end: number, pattern: number): number;
   maskPatterns(message: number, method: number, status: number, target: number, out: number, rows: number): void;
   maskText(settings: number, text: number, length: number, workspace: number, writes: number): number;
   findSensitive(column: number, settings: number, names: number, workspace: number, pieceBytes: number, out: number, rows: number): void;
   findWrappers(text: number, length: number): number;
+  writeTemplate(start: number, end: number, target: number): number;
   writeTemplates(text: number, live: number, target: number, out: number, fallback: number, rows: number): number;
   mapDoubles(operator: number, column: number, out: number, rows: number): void;
   roundDoubles(column: number, factor: number, divisor: number, out: number, rows: number): void;
@@ -356,6 +358,7 @@ export interface KernelExports {
   takeHasRepeatedTime(): number;
   useLogZone(zone: number, count: number, name: number): void;
   findTimes(text: number, layout: number, parameter: bigint, reach: number, out: number, rows: number): void;
+  readTime(start: number, end: number, layout: number, parameter: bigint, reach: number, name: number, out: number): bigint;
   twoDigits(at: number): number;
   monthOf(at: number): number;
   daysInMonth(year: bigint, month: number): number;

@@ -1,4 +1,4 @@
-/** Reference implementation of `useLogZone` in the kernels: the zone of timestamps that have none. */
+/** The zone of timestamps that have none, for values that are parsed one at a time. Batches use `useLogZone` in the kernels. */
 
 import { momentOf, offsetsOf, type TimeZone } from "./time-zone.js";
 
@@ -19,5 +19,6 @@ export function inLogZone<Result>(zone: TimeZone | undefined, parse: () => Resul
 export const fromLogZone = (local: bigint): bigint =>
   current === undefined ? local : momentOf(offsetsOf(current.rules), local);
 
-/** Whether a name after a timestamp means the zone of the log. See `TimeZone.abbreviation`. */
-export const isLogZoneName = (name: string): boolean => current?.abbreviation === name;
+/** Returns the three letters of the zone's `abbreviation` as a little-endian number, or 0. */
+export const logZoneName = (zone: TimeZone | undefined = current): number =>
+  zone?.abbreviation === undefined ? 0 : Buffer.from(zone.abbreviation).readUIntLE(0, 3);

@@ -1,4 +1,4 @@
-/** A timestamp layout. See `time-layouts.ts`. */
+/** A timestamp layout. See assembly/time-layouts.ts. */
 export type TimeLayout =
   | "clf"
   | "clf-local"

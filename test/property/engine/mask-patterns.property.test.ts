@@ -36,7 +36,7 @@ test.each([
   expect(patternsOf([message])).toEqual([pattern]);
 });
 
-test("the kernel masks messages like the reference implementation", () => {
+test("a message has the same pattern in a batch as on its own", () => {
   const PARTS = [
     ..." \t\n\"'.,:/\\@?=<>(-_é7aZ",
     ", ",
@@ -58,10 +58,10 @@ test("the kernel masks messages like the reference implementation", () => {
     { arbitrary: fc.string(), weight: 1 },
   );
   const message = fc.array(part, { maxLength: 30, size: "max" }).map((parts) => `${parts.join("")}!`);
-  const reference = (text: string): string =>
+  const alone = (text: string): string =>
     Buffer.from(maskMessage(Buffer.from(text).toString("latin1")), "latin1").toString();
   const property = fc.property(fc.array(message, { maxLength: 60, size: "max" }), (messages) => {
-    expect(patternsOf(messages)).toEqual(messages.map(reference));
+    expect(patternsOf(messages)).toEqual(messages.map(alone));
   });
   fc.assert(property, { numRuns: 200, seed: 7 });
 });

@@ -18,7 +18,7 @@ function templatesOf(messages: readonly (string | null)[]): readonly unknown[] {
   return rows.map(([, template]) => template);
 }
 
-const reference = (message: string | null) =>
+const alone = (message: string | null) =>
   scalarFunction("message_template")?.evaluate([message], { arguments: ["string"], result: "string" });
 
 const PARTS = [
@@ -28,7 +28,19 @@ const PARTS = [
   ...["Jun ", "Fri, ", "Fri ", "Jun 17", "ssh2", "word ".repeat(40), "1 ".repeat(125)],
 ];
 
-test("the kernel writes the templates of the reference implementation", () => {
+test.each([
+  ["job 0b5c7c1e-8f0e-4c3c-9d0e-3a1f2b4c5d6e at 0x7f3a", "job <*> at <*>"],
+  ["from aa:0b:cc:dd:ee:ff and fe80:0:0:1 with deadbee1", "from <*> and <*> with <*>"],
+  ["[02/Mar/2026:10:15:30] Fri Jul 1 10:15:30 2005", "[<*>] <*>"],
+  ["took -1.5 ms on web-2, ssh2 and pod12345", "took <*> ms on web-<*>, ssh2 and pod<*>"],
+  ['{"user":"ada"}\n  at frame', '{"user":<*>}'],
+  ["用户123登录失败\u00a0", "用户<*>登录失败"],
+  ["é".repeat(600), "é".repeat(500)],
+])("the template of %j is %j", (message, template) => {
+  expect(templatesOf([message])).toEqual([template]);
+});
+
+test("a message has the same template in a batch as on its own", () => {
   const part = fc.oneof(
     { arbitrary: fc.constantFrom(...PARTS), weight: 200 },
     { arbitrary: fc.string(), weight: 5 },
@@ -36,7 +48,7 @@ test("the kernel writes the templates of the reference implementation", () => {
   );
   const message = fc.array(part, { maxLength: 30, size: "max" }).map((parts) => parts.join(""));
   const property = fc.property(fc.array(fc.option(message), { maxLength: 200, size: "max" }), (messages) => {
-    expect(templatesOf(messages)).toEqual(messages.map(reference));
+    expect(templatesOf(messages)).toEqual(messages.map(alone));
   });
   fc.assert(property, { numRuns: 100, seed: 7 });
 });

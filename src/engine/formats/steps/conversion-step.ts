@@ -5,8 +5,9 @@ import type { Column } from "../../batches/batch.js";
 import { quantityOf } from "../../functions/scalar/quantity.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { VECTOR } from "../../kernels/layout.js";
+import { layoutArguments } from "../../time/time-layouts.js";
 import type { Conversion } from "../model/format.js";
-import { type FieldContext, layoutArguments } from "./field-context.js";
+import type { FieldContext } from "./field-context.js";
 
 export interface Tokens {
   readonly tokens: Column;

@@ -2,11 +2,12 @@
 
 import type { Column } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
+import { layoutArguments } from "../../time/time-layouts.js";
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
 import { conversionStep } from "./conversion-step.js";
 import { exceptionStep } from "./exception-step.js";
-import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
+import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
 import { hostDerivationStep } from "./host-derivation-step.js";
 import { maskStep } from "./mask-step.js";
 import { messageStep } from "./message-prefix-steps.js";

@@ -9,7 +9,7 @@ import type { Batch, Column } from "../../batches/batch.js";
 import type { ScanFailures, Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { ValueType } from "../../plan.js";
-import { inLogZone } from "../../time/log-zone.js";
+import { inLogZone, logZoneName } from "../../time/log-zone.js";
 import { RECORD_OFFSET, RECORD_TIME, RECORD_ZONE, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { exceptionFieldsOf } from "../canonical/exception-columns.js";
 import { readsSingleQuotes, recordOperationOf } from "../canonical/sampled-keys.js";
@@ -58,8 +58,6 @@ export class FieldColumns {
   /** Spans of the raw lines, if the plan reads `_raw` or the format parses nested values. Otherwise 0. */
   readonly raw: Address;
   readonly #zone: StoredZone | undefined;
-  /** The three letters of `TimeZone.abbreviation` as a little-endian number, or 0. */
-  readonly #zoneName: number;
   #origin = "";
   readonly #readsOrigin: boolean;
   /** Whether the plan reads `_file` or a pod field, which are constant within a batch. */
@@ -108,7 +106,6 @@ export class FieldColumns {
     const isNested = format.required.some(({ kind }) => kind === "enter");
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;
     this.#zone = format.zone && storeZone(batch, format.zone.rules);
-    this.#zoneName = Buffer.from(format.zone?.abbreviation ?? "\0\0\0").readUIntLE(0, 3);
     this.#addCleanup(names.has("_raw"));
     if (needed.has(RECORD_TEXT) && !isNested) this.#addRecordText(format.startShapes !== undefined);
     const lateSteps = this.#addRequired();
@@ -187,7 +184,7 @@ export class FieldColumns {
       return;
     }
     const { call } = this.#batch.kernels;
-    call.useLogZone(this.#zone.address, this.#zone.count, this.#zoneName);
+    call.useLogZone(this.#zone.address, this.#zone.count, logZoneName(this.format.zone));
     try {
       // Steps fall back to JavaScript for unusual timestamps.
       inLogZone(this.format.zone, () => {

@@ -5,10 +5,8 @@ import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { ScanFailures } from "../../batches/step.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
-import { TIME_LAYOUT } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
-import { patternBytes } from "../../time/strptime.js";
-import type { RecordOperation, TimeLayout } from "../model/format.js";
+import type { RecordOperation } from "../model/format.js";
 import { DroppedFields } from "./dropped-fields.js";
 
 const NOT_NEEDED = 0;
@@ -107,18 +105,4 @@ export function asciiCodes(text: string): readonly number[] {
     `the field program literal "${text}" has 1 to 8 Latin-1 characters`,
   );
   return codes;
-}
-
-/** Encodes a time layout as kernel arguments. */
-export function layoutArguments(
-  batch: Batch,
-  layout: TimeLayout,
-): { readonly code: number; readonly parameter: bigint } {
-  if (typeof layout === "string") return { code: TIME_LAYOUT[layout], parameter: 0n };
-  if ("strptime" in layout) {
-    const pattern = batch.storeBytes(patternBytes(layout.strptime));
-    return { code: TIME_LAYOUT.written, parameter: (BigInt(layout.lastMonth ?? 0) << 32n) | BigInt(pattern) };
-  }
-  if ("syslog" in layout) return { code: TIME_LAYOUT.syslog, parameter: BigInt(layout.syslog.lastMonth) };
-  return { code: TIME_LAYOUT.epoch, parameter: BigInt(layout.epoch) };
 }

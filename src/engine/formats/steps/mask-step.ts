@@ -3,7 +3,7 @@
 import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import type { Step } from "../../batches/step.js";
-import { MAX_PATTERN_BYTES } from "../../functions/scalar/pattern-of.js";
+import { MAX_PATTERN_BYTES } from "../../kernels/kernel-constants.js";
 
 /** `request` has the method and the status, if the format has them. */
 export function maskStep(batch: Batch, message: Column, out: Column, request: readonly Column[] = []): Step {

@@ -4,10 +4,11 @@ import { unreachable } from "../../../base/assert.js";
 import type { Batch } from "../../batches/batch.js";
 import type { Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
+import { layoutArguments } from "../../time/time-layouts.js";
 import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../model/levels.js";
 import { LEVEL_SEARCHES, type MessageDerivation } from "../model/message-derivations.js";
 import type { WordOperation } from "../model/word-operations.js";
-import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
+import { asciiCodes, type FieldContext } from "./field-context.js";
 
 /** `isOptional` is the kernels' flag: 1 for operations after the required prefix, and otherwise 0. */
 export function messagePrefixStep(

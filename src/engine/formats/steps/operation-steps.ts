@@ -4,8 +4,9 @@ import { assert } from "../../../base/assert.js";
 import type { OperationSteps, Step } from "../../batches/step.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { ValueType } from "../../plan.js";
+import { layoutArguments } from "../../time/time-layouts.js";
 import type { FieldOperation } from "../model/format.js";
-import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
+import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
 import {
   type AccessLine,
   type FusedDelimited,

@@ -4,7 +4,8 @@
  * not accepted.
  */
 
-import { parseStrptime, STRPTIME_LETTERS } from "../../time/strptime.js";
+import { STRPTIME_LETTERS } from "../../time/strptime.js";
+import { parseTime } from "../../time/time-layouts.js";
 
 /** strftime formats. `%z` accepts an optional offset, and `%T` an optional fraction. */
 const PATTERNS = [
@@ -28,10 +29,19 @@ const SPELLED = /^(?:\d{4}-\d\d-\d\d|\d{1,2}\.\d{1,2}\.\d{4}|\d{1,2}([/ -])[A-Z]
 export function parseSpelledTime(text: string): bigint | undefined {
   if (!SPELLED.test(text)) return undefined;
   for (const pattern of PATTERNS) {
-    const time = parseStrptime(pattern, 0, text);
-    if (time?.length === text.length) return time.micros;
+    const micros = parseWhole(text, pattern);
+    if (micros !== undefined) return micros;
   }
   return undefined;
+}
+
+/** Returns UTF-8 with one character per byte. */
+const asBytes = (text: string): string => (/[^\0-\x7f]/.test(text) ? Buffer.from(text).toString("latin1") : text);
+
+function parseWhole(text: string, pattern: string): bigint | undefined {
+  const bytes = asBytes(text);
+  const time = parseTime({ strptime: asBytes(pattern) }, bytes);
+  return time?.length === bytes.length ? time.micros : undefined;
 }
 
 /** The format specifiers of `strptime`. */
@@ -50,6 +60,5 @@ const asRead = (pattern: string): string =>
 /** Parses a whole string with a strftime format. Returns null if it does not match. */
 export function timeByPattern(text: string, pattern: string): bigint | null {
   const written = /%[AB]/.test(pattern) ? text.replace(LONG_NAMES, (name) => name.slice(0, 3)) : text;
-  const time = parseStrptime(asRead(pattern), 0, written);
-  return time?.length === written.length ? time.micros : null;
+  return parseWhole(written, asRead(pattern)) ?? null;
 }

@@ -1,4 +1,4 @@
-/** Computes `_pattern`. The reference implementation is functions/scalar/pattern-of.ts. */
+/** Computes `_pattern`: the first line of a message, with its variables replaced by `<*>`. docs/investigate.md summarizes the rules. */
 
 import { copyBytes } from "./bytes";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";

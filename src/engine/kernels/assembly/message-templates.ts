@@ -1,4 +1,4 @@
-/** Computes `message_template` for ASCII text. The reference implementation is functions/scalar/message-template.ts. */
+/** Computes `message_template`. */
 
 import { isDigit } from "./ascii";
 import { copyBytes } from "./bytes";
@@ -40,7 +40,7 @@ function followsSign(at: usize): bool {
   return !isWordByte(before) && before != 0x29 && before != 0x5d && before != 0x3e;
 }
 
-/** Replaces each run of three or more digits in a word. */
+/** Replaces each run of three or more digits in a word. One or two are part of a name, as in `ssh2`. */
 function replaceLongNumbers(word: usize, end: usize): void {
   for (let at = word; at < end; at++) {
     const first = at;
@@ -106,6 +106,13 @@ function tidy(template: usize, untrimmed: usize): usize {
   return written;
 }
 
+/** Writes the template of the line [start, end), and returns the address after it. */
+export function writeTemplate(start: usize, end: usize, target: usize): usize {
+  top = target;
+  replaceValues(start, end);
+  return tidy(target, top);
+}
+
 /** Returns the end of the first line, or 0 if that line is not ASCII. */
 @inline
 function endOfAsciiLine(start: usize, end: usize): usize {
@@ -144,8 +151,7 @@ export function writeTemplates(text: Vector, live: usize, target: usize, out: Ve
       continue;
     }
     const template = top;
-    replaceValues(spanAddress(span), end);
-    top = tidy(template, top);
+    top = writeTemplate(spanAddress(span), end, template);
     setI64(out, row, spanOf(template, u32(top - template)));
   }
   return fallbackCount;

@@ -9,6 +9,8 @@ import { logZoneName, offsetOfZone } from "./zone-names";
 
 const NO_TIME = i64.MIN_VALUE;
 const NO_NUMBER: u32 = 0xffffffff;
+/** The next byte of the pattern is a literal. @shared */
+const PATTERN_ESCAPE: u32 = 0x80;
 
 /** End address of the last timestamp that {@link parseStrptime} read. */
 export let strptimeEnd: usize = 0;
@@ -43,24 +45,23 @@ export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
   zoneMinutes = 0;
   strptimeHasZone = false;
   for (let part = usize(u32(parameter)); load<u8>(part) != 0; part++) {
-    if (!takePart(part, end)) return NO_TIME;
+    if (!(load<u8>(part) == PATTERN_ESCAPE ? takeLiteral(++part, end) : takePart(part, end))) return NO_TIME;
   }
   if (year == NO_NUMBER) {
     const lastMonth = u32(parameter >> 32);
     const lastYear = lastMonth / 12;
     year = month - 1 <= lastMonth - lastYear * 12 ? lastYear : lastYear - 1;
   }
-  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return NO_TIME;
+  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(i32(year), month)) return NO_TIME;
   if (hour > 23 || minute > 59 || second > 60) return NO_TIME;
   strptimeEnd = cursor;
   const seconds = i64((hour * 60 + minute) * 60 + second) - zoneMinutes * 60;
-  return daysOfDate(year, month, day) * MICROS_PER_DAY + seconds * MICROS_PER_SECOND + micros;
+  return daysOfDate(i32(year), month, day) * MICROS_PER_DAY + seconds * MICROS_PER_SECOND + micros;
 }
 
 /** Consumes one element of the pattern. A directive is its strftime letter with the high bit set. */
 function takePart(at: usize, end: usize): bool {
-  const part = u32(load<u8>(at));
-  switch (part) {
+  switch (u32(load<u8>(at))) {
     case 0xd9: // Y
       year = takeNumber(end, 4, 4);
       return year != NO_NUMBER;
@@ -101,7 +102,7 @@ function takePart(at: usize, end: usize): bool {
       if (cursor >= end || u32(load<u8>(cursor)) - 0x30 > 9) return false;
       micros = takeMicros(end);
       return true;
-    case 0xe7: // g
+    case 0xe7: // g, the groups of a fraction after its milliseconds, as in `.104.221`
       return takeGroups(end);
     case 0xe9: // i
       second = takeNumber(end, 2, 2);
@@ -118,10 +119,13 @@ function takePart(at: usize, end: usize): bool {
       strptimeHasZone = true;
       return takeZone(end);
     default:
-      if (cursor >= end || load<u8>(cursor) != u8(part)) return false;
-      cursor++;
-      return true;
+      return takeLiteral(at, end);
   }
+}
+
+@inline
+function takeLiteral(at: usize, end: usize): bool {
+  return cursor < end && load<u8>(cursor++) == load<u8>(at);
 }
 
 /** Consumes a word and an optional period. Returns its month in the list after the pattern, or 0. */
@@ -253,7 +257,7 @@ function takeOffset(end: usize): bool {
   return false;
 }
 
-/** Consumes ` --0500` or ` --03-30`. Otherwise consumes nothing and returns false. */
+/** Consumes ` --0500` or ` --03-30`, as ModSecurity 2 writes a negative offset. Otherwise consumes nothing and returns false. */
 function takeDoubledSign(end: usize): bool {
   if (cursor + 3 > end || (load<u32>(cursor) & 0xffffff) != 0x2d2d20) return false;
   const start = cursor;

@@ -1,6 +1,6 @@
 /**
- * Recognizes the values that `message_template` replaces. Each function returns the address after the value that starts at
- * `at` in a line that ends at `end`, or 0. They follow the patterns in functions/scalar/message-template.ts.
+ * Recognizes the values that `message_template` replaces: UUIDs, MAC, memory and IPv6 addresses, digests, numbers, times and dates.
+ * Each function returns the address after the value that starts at `at` in a line that ends at `end`, or 0.
  */
 
 import { isDigit } from "./ascii";

@@ -37,6 +37,7 @@ let logZonePeriods: u32 = 0;
 /** The period of the previous timestamp, which usually still applies. */
 let logZonePeriod: u32 = 0;
 let hasRepeatedTime = false;
+let hasLocalTime = false;
 
 /** Returns whether a timestamp without a zone has been one that occurs twice in the log's zone, and clears that flag. */
 export function takeHasRepeatedTime(): u32 {
@@ -60,6 +61,7 @@ function fromLogZone(time: i64): i64 {
 }
 
 function convertFromLogZone(time: i64): i64 {
+  hasLocalTime = true;
   logZonePeriod = periodOf(time, logZone, logZonePeriods, logZonePeriod);
   if (isRepeated(time, logZone, logZonePeriods, logZonePeriod)) hasRepeatedTime = true;
   return utcTime(time, logZone, logZonePeriod);
@@ -91,6 +93,36 @@ export function findTime(start: usize, end: usize, layout: u32, parameter: i64, 
     if (time != NO_TIME) return time;
   }
   return NO_TIME;
+}
+
+/** Where {@link readTime} found a timestamp. @shared TIME_READING */
+@unmanaged
+export class TimeReading {
+  /** The offset in the text. */
+  start: u32;
+  length: u32;
+  /** 1 if the timestamp has no zone, or the name of the log's zone. */
+  isLocal: u32;
+}
+
+/** A zone that is always UTC. */
+const UTC_ZONE = memory.data<i64>([0, 0]);
+
+/**
+ * {@link findTime} for the host, or {@link parseTime} if `reach` is negative. The host converts a local time itself. A step of a
+ * batch may be the caller, so the zone of that batch is restored.
+ */
+export function readTime(start: usize, end: usize, layout: u32, parameter: i64, reach: i32, name: u32, out: TimeReading): i64 {
+  const zone = logZone, count = logZonePeriods, outerName = u32(logZoneName);
+  useLogZone(UTC_ZONE, 1, name);
+  hasLocalTime = false;
+  timeStart = start;
+  const time = reach < 0 ? parseTime(layout, start, end, parameter) : findTime(start, end, layout, parameter, reach);
+  useLogZone(zone, count, outerName);
+  out.start = u32(timeStart - start);
+  out.length = u32(timeEnd - timeStart);
+  out.isLocal = u32(hasLocalTime);
+  return time;
 }
 
 /**

@@ -4,8 +4,9 @@ import type { Batch, Column } from "../../batches/batch.js";
 import { ScratchBuffer } from "../../batches/scratch-buffer.js";
 import { PlanError } from "../../errors/plan-error.js";
 import { maskStep } from "../../formats/steps/mask-step.js";
-import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
+import { TEMPLATE_GROWTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
+import { MAX_TEMPLATED_LENGTH } from "../../kernels/kernel-constants.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { Expression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
@@ -156,9 +157,6 @@ const compilePattern: CallCompiler = (compiler, call) => {
   compiler.addStep(maskStep(compiler.batch, compiler.compile(argumentOf(call, 0)), out));
   return out;
 };
-
-/** A template can be three times as long as its message, because `<*>` replaces a single digit. */
-const TEMPLATE_GROWTH = 3;
 
 const compileTemplate: CallCompiler = (compiler, call) => {
   if (argumentOf(call, 0).kind === "literal") return compileMemoized(compiler, call);

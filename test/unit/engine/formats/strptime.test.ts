@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { timeByPattern } from "../../../../src/engine/functions/scalar/spelled-times.js";
 import { ZONE_MINUTES } from "../../../../src/engine/time/zone-names.js";
 import { plan, run, TIME } from "../plans.js";
 
@@ -8,7 +9,7 @@ function timeOf(line: string, format: string): string | undefined {
   return typeof micros === "bigint" ? new Date(Number(micros / 1000n)).toISOString() : undefined;
 }
 
-test("each zone has the same offset as in the reference implementation", () => {
+test("each zone has the same offset in the kernel as in the table of the host", () => {
   for (const [name, minutes] of Object.entries(ZONE_MINUTES)) {
     const expected = new Date(Date.UTC(2026, 2, 2, 10, 15, 30) - minutes * 60_000).toISOString();
     expect([name, timeOf(`[02-Mar-2026 10:15:30 ${name}] x`, "php-error")]).toEqual([name, expected]);
@@ -47,4 +48,13 @@ describe("a timestamp parsed with a pattern", () => {
   ])("%s", (_case, line, format, expected) => {
     expect(timeOf(line, format)).toBe(expected);
   });
+});
+
+test.each([
+  ["2026年03月02日", "%Y年%m月%d日", BigInt(Date.UTC(2026, 2, 2)) * 1000n],
+  ["2026年03月02曰", "%Y年%m月%d日", null],
+  ["ı026", "%Y", null],
+  ["Mar 02", "%b %d", BigInt(Date.UTC(-1, 2, 2)) * 1000n],
+])("strptime(%j, %j) is %s", (text, pattern, micros) => {
+  expect(timeByPattern(text, pattern)).toBe(micros);
 });
