@@ -2,7 +2,7 @@
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { SORT_ENTRY_BYTES } from "../kernels/layout.js";
+import { LOAD_SLACK_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { ascending } from "../plan.js";
 import { storeOrder } from "./kernel-order.js";
@@ -32,7 +32,7 @@ export class ListWriter {
     this.#sorted = memory.enlarge(this.#sorted, 2 * count * SORT_ENTRY_BYTES);
     const maxBytes = call.sortListEntries(order, table, entries, count, this.#sorted.address);
     if (maxBytes === 0 || maxBytes > MAX_JSON_BYTES) return undefined;
-    this.#json = memory.enlarge(this.#json, maxBytes);
+    this.#json = memory.enlarge(this.#json, maxBytes + LOAD_SLACK_BYTES);
     const { address } = this.#json;
     const end = call.writeListJson(order, table, this.#sorted.address, count, Number(isQuoted), address) >>> 0;
     return memory.texts.toString("utf8", address, end);

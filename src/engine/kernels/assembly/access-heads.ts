@@ -11,8 +11,10 @@
  * wrong client address would go unnoticed, whereas an unparsed line is reported.
  */
 
+import { COLON, COMMA, DASH, isDigit, isLetter, SPACE } from "./ascii";
+import { bitsOfBlock } from "./bytes";
 import { findEnd } from "./delimited-fields";
-import { setNoToken, setNull, setToken, Vector } from "./vector";
+import { isWordByte, setNoToken, setNull, setToken, Vector } from "./vector";
 
 /** Output columns. A field that is not needed has address 0. */
 @unmanaged
@@ -32,11 +34,7 @@ export class AccessLine {
 }
 
 const FAILED: u32 = 0xffffffff;
-const DASH: u32 = 0x2d;
-const COMMA: u32 = 0x2c;
-const COLON: u32 = 0x3a;
 const OPEN: u32 = 0x5b;
-const SPACE: u32 = 0x20;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const SPLATS = memory.data<u8>([0x20, 0x3a]);
 
@@ -52,7 +50,7 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     if (start >= end) break;
-    const hostEnds = hitsAt(start, space);
+    const hostEnds = bitsOfBlock(start, space);
     const clientEnds = hostEnds & (hostEnds - 1);
     const identEnds = clientEnds & (clientEnds - 1);
     if (identEnds == 0) break;
@@ -62,10 +60,10 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
     if (user >= end || user - ident != 2 || u32(load<u8>(ident)) != DASH || u32(load<u8>(user)) == OPEN) break;
     // A single byte cannot be an address, and may be a dash.
     if (ident - client < 3 || u32(load<u8>(ident - 2)) == COMMA) break;
-    const colons = hitsAt(start, colon) & (hostEnds ^ (hostEnds - 1));
+    const colons = bitsOfBlock(start, colon) & (hostEnds ^ (hostEnds - 1));
     if ((colons & (colons - 1)) != 0) break;
     const hostEnd = colons == 0 ? client - 1 : start + usize(ctz(colons));
-    if (!isLetter(load<u8>(start)) || !isWord(load<u8>(hostEnd - 1)) || !areDigits(hostEnd + 1, client - 1)) break;
+    if (!isLetter(load<u8>(start)) || !isWordByte(load<u8>(hostEnd - 1)) || !areDigits(hostEnd + 1, client - 1)) break;
     if (access.host != 0) setToken(changetype<Vector>(access.host), u32(line - lines) >> 3, start, hostEnd);
     store<u32>(line, u32(client));
   }
@@ -227,39 +225,12 @@ function looksLikeHost(start: usize, end: usize): bool {
   return findEnd(start, end, i8x16.splat(0x2e), 0) < end || findEnd(start, end, i8x16.splat(0x3a), 0) < end;
 }
 
-@inline
-function isDigit(byte: u8): bool {
-  return u32(byte) - 0x30 <= 9;
-}
-
-@inline
-function isLetter(byte: u8): bool {
-  return (u32(byte) | 0x20) - 0x61 <= 25;
-}
-
-@inline
-function isWord(byte: u8): bool {
-  return isLetter(byte) || isDigit(byte);
-}
-
 function mayEndHost(byte: u8): bool {
-  return isWord(byte) || byte >= 0x80 || byte == 0x5f || byte == 0x2a || byte == 0x2e || u32(byte) == DASH;
+  return isWordByte(byte) || byte >= 0x80 || byte == 0x5f || byte == 0x2a || byte == 0x2e || u32(byte) == DASH;
 }
 
 @inline
 function areDigits(start: usize, end: usize): bool {
   for (let at = start; at < end; at++) if (!isDigit(load<u8>(at))) return false;
   return true;
-}
-
-/** Returns a bitmask of the next 64 bytes that equal `needle`. */
-@inline
-function hitsAt(at: usize, needle: v128): u64 {
-  const low = bitsAt(at, needle) | (bitsAt(at + 16, needle) << 16);
-  return u64(low) | (u64(bitsAt(at + 32, needle) | (bitsAt(at + 48, needle) << 16)) << 32);
-}
-
-@inline
-function bitsAt(at: usize, needle: v128): u32 {
-  return u32(i8x16.bitmask(i8x16.eq(v128.load(at), needle)));
 }

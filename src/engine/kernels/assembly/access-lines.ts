@@ -5,11 +5,12 @@
  */
 
 import { AccessLine, takeHeadSlow, takeHostsFast } from "./access-heads";
+import { SPACE } from "./ascii";
 import { bitsOf } from "./bytes";
 import { CLF_TIME_BYTES, microsFromCached, storeCachedText, takeClfTimeSlow } from "./clf-time";
+import { storeFields, takeDelimitedSlow } from "./delimited-fields";
 import { parseDigitWord, takeIntegerSlow } from "./integers";
 import { quotesAt, takeQuotedSlow } from "./tokenizer";
-import { storeFields, takeDelimitedSlow } from "./delimited-fields";
 import { spanOf, Vector } from "./vector";
 
 const FIELDS: u32 = 3;
@@ -21,7 +22,6 @@ const KEEPS_REQUEST: u32 = 8;
 const KEEPS_STATUS: u32 = 16;
 const KEEPS_BYTES: u32 = 32;
 
-const SPACE: u32 = 0x20;
 const BRACKET: u32 = 0x5b;
 /** `] "` as a little-endian word. */
 const AFTER_TIME: u64 = 0x22205d;

@@ -1,6 +1,8 @@
 /** Looks up the words of formats/model/actor-words.ts, in the table that formats/steps/actor-step.ts stores. */
 
-import { DOT, NEWLINE, useText } from "./field-text";
+import { DOT, NEWLINE } from "./ascii";
+import { findByte } from "./bytes";
+import { useText } from "./field-text";
 import { i64At, isNull, isWordByte, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** What a word says about the text around it. This one means that the next address is the client. @sharedGroup WORD */
@@ -51,12 +53,8 @@ export function useFirstLine(text: Vector, live: usize, row: u32, words: usize):
 @inline
 export function useLine(span: u64, words: usize): void {
   table = words;
-  let length = spanLength(span);
-  for (let offset: u32 = 0; offset < length; offset += 16) {
-    const bits = i8x16.bitmask(i8x16.eq(v128.load(spanAddress(span) + offset), i8x16.splat(i8(NEWLINE))));
-    if (bits != 0) length = min(length, offset + u32(ctz(bits)));
-  }
-  useText(spanOf(spanAddress(span), length));
+  const start = spanAddress(span);
+  useText(spanOf(start, u32(findByte(start, start + spanLength(span), NEWLINE) - start)));
 }
 
 @inline

@@ -3,6 +3,7 @@
  * error. Dividing an integer by zero yields NULL. Doubles follow IEEE 754.
  */
 
+import { isDigit, isSpace } from "./ascii";
 import { boolAt, copyNulls, f64At, i64At, isNull, joinNulls, pairAt, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 const ADD: u32 = 0;
@@ -122,10 +123,6 @@ export function doublesToIntegers(column: Vector, live: usize, out: Vector, rows
   return failures;
 }
 
-function isSpace(byte: u8): bool {
-  return byte == 0x20 || (byte >= 0x09 && byte <= 0x0d);
-}
-
 /**
  * Parses numbers such as `12`, `-3.50` and `1e5`, ignoring surrounding whitespace. Rounds half away from zero, like
  * DuckDB. Invalid and out-of-range values become NULL. Returns the number of live rows that failed.
@@ -172,10 +169,6 @@ function readInteger(start: usize, stop: usize): bool {
     exponent = 0;
   }
   return roundDigits(integer, point, fraction, digitsEnd, isNegative);
-}
-
-function isDigit(byte: u8): bool {
-  return byte - 0x30 <= 9;
 }
 
 /** With a larger exponent, every nonzero number either overflows or rounds to 0. */

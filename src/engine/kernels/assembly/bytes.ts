@@ -1,4 +1,4 @@
-/** Compares and copies byte ranges. Loads may read up to 16 bytes past a range; the host keeps that memory valid. */
+/** Compares, searches and copies byte ranges. Loads may read up to 16 bytes past a range; the host keeps that memory valid. */
 
 import { partialWord } from "./hash";
 
@@ -133,6 +133,12 @@ export function bitsOf(at: usize, needle: v128): u32 {
   );
 }
 
+/** Like {@link bitsOf}, for 64 bytes. */
+@inline
+export function bitsOfBlock(at: usize, needle: v128): u64 {
+  return u64(bitsOf(at, needle)) | (u64(bitsOf(at + 32, needle)) << 32);
+}
+
 /** Like {@link bitsOf}, for two needles. */
 @inline
 export function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
@@ -149,4 +155,43 @@ export function nextCharacter(at: usize, end: usize): usize {
   let next = at + 1;
   while (next < end && (load<u8>(next) & 0xc0) == 0x80) next++;
   return next;
+}
+
+/** Returns the address of the first such byte in [from, end), or `end`. */
+@inline
+export function findByte(from: usize, end: usize, byte: u32): usize {
+  const wanted = i8x16.splat(i8(byte));
+  for (let at = from; at < end; at += 16) {
+    const hits = i8x16.bitmask(i8x16.eq(v128.load(at), wanted));
+    if (hits != 0) return min(at + usize(ctz(hits)), end);
+  }
+  return end;
+}
+
+/** Returns the address of the first of two bytes in [from, end), or `end`. */
+@inline
+export function findEither(from: usize, end: usize, one: u32, other: u32): usize {
+  for (let at = from; at < end; at += 16) {
+    const bytes = v128.load(at);
+    const bits = i8x16.bitmask(v128.or(i8x16.eq(bytes, i8x16.splat(i8(one))), i8x16.eq(bytes, i8x16.splat(i8(other)))));
+    if (bits != 0) return min(at + ctz(bits), end);
+  }
+  return end;
+}
+
+/** Sets each lane to all ones if its byte is in [first, first + count). */
+@inline
+export function within(bytes: v128, first: i8, count: i8): v128 {
+  return i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count));
+}
+
+export function hasByte(from: usize, end: usize, byte: u32): bool {
+  return findByte(from, end, byte) < end;
+}
+
+/** Returns the address after the last occurrence of `byte`, or else `start`. */
+export function afterLast(start: usize, end: usize, byte: u32): usize {
+  let at = end;
+  while (at > start && load<u8>(at - 1) != byte) at--;
+  return at;
 }

@@ -3,8 +3,11 @@
  * sources/decoding/parquet-values.ts. The cell of a NULL is 0.
  */
 
+import { DOT } from "./ascii";
 import { isIllFormed } from "./utf8";
 import { spanAddress, spanLength, Vector } from "./vector";
+import { escapeOf, writeEscaped } from "./write-strings";
+import { digitsOf, powerOfTen, writeByte, writeDigits, writeInteger, writePadded, writeSecond } from "./write-values";
 
 /** A plain string is UTF-8 that needs no escapes. A printed cell is the span of its JSON. @sharedGroup CELL_KINDS */
 const I64: u32 = 0;
@@ -18,23 +21,6 @@ const PRINTED: u32 = 6;
 /** The kernels handle the timestamps from 1970 to this Unix time. @shared MAX_CELL_SECONDS */
 const MAX_SECONDS: u64 = 9000000000;
 
-const POWERS = memory.data<u64>([
-  1, 10, 100, 1000, 10000, 100000, 1000000, 10000000, 100000000, 1000000000, 10000000000, 100000000000, 1000000000000,
-  10000000000000, 100000000000000, 1000000000000000, 10000000000000000, 100000000000000000, 1000000000000000000, 0x8ac7230489e80000,
-]);
-
-@inline
-function powerOfTen(exponent: u32): u64 {
-  return load<u64>(POWERS + (exponent << 3));
-}
-
-@inline
-function digitsOf(value: u64): u32 {
-  // 1233 / 4096 approximates log10(2).
-  const estimate = ((64 - u32(clz(value | 1))) * 1233) >> 12;
-  return estimate + u32((value | 1) >= powerOfTen(estimate));
-}
-
 /** Returns the fewest decimals, at least 1, that identify a double within 15 digits and without an exponent. Otherwise 0. */
 function decimalsOf(cell: u64): u32 {
   const value = abs(reinterpret<f64>(cell));
@@ -46,13 +32,6 @@ function decimalsOf(cell: u64): u32 {
     if (scaled / scale == value) return decimals;
   }
   return 0;
-}
-
-/** Returns the letter that follows the backslash in the escape of a byte, or 0 if it needs none. */
-@inline
-function escapeOf(byte: u32): u32 {
-  if (byte >= 0x20) return byte == 0x22 || byte == 0x5c ? byte : 0;
-  return byte - 8 < 6 ? u32((u64(0x7266756e7462) >> ((byte - 8) << 3)) & 0xff) : 0x75; // btnufr, u
 }
 
 /** The quote, the backslash and the space. Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
@@ -158,69 +137,27 @@ function printBytes(out: usize, start: usize, length: usize): usize {
   return out + length;
 }
 
-@inline
-function printByte(out: usize, byte: u32): usize {
-  store<u8>(out, byte);
-  return out + 1;
-}
-
-function printDigits(out: usize, value: u64, digits: u32): usize {
-  let at = out + digits;
-  let rest = value;
-  for (; rest > u32.MAX_VALUE; rest /= 10) store<u8>(--at, 0x30 + u32(rest % 10));
-  for (let low = u32(rest); at > out; low /= 10) store<u8>(--at, 0x30 + (low % 10));
-  return out + digits;
-}
-
-function printString(target: usize, span: u64): usize {
-  const end = spanAddress(span) + spanLength(span);
-  let out = target;
-  for (let at = spanAddress(span); at < end; at++) {
-    const special = min(findSpecial(at, end), end);
-    out = printBytes(out, at, special - at);
-    at = special;
-    if (at == end) break;
-    const byte = u32(load<u8>(at));
-    const letter = escapeOf(byte);
-    out = letter == 0 ? printByte(out, byte) : printByte(printByte(out, 0x5c), letter);
-    if (letter == 0x75) out = printByte(printDigits(out, byte >> 4, 3), (byte & 15) + ((byte & 15) < 10 ? 0x30 : 0x57));
-  }
-  return out;
-}
-
-/** The date follows H. Hinnant, "chrono-Compatible Low-Level Date Algorithms". Its years start in March. */
 function printTimestamp(target: usize, ticks: u64, digits: u32): usize {
   const seconds = ticks / powerOfTen(digits);
-  const clock = u32(seconds % 86400);
-  const days = u32(seconds / 86400) + 719468;
-  const ofEra = days % 146097;
-  const year = (ofEra - ofEra / 1460 + ofEra / 36524 - ofEra / 146096) / 365;
-  const ofYear = ofEra - (365 * year + year / 4 - year / 100);
-  const month = (5 * ofYear + 2) / 153;
-  let out = printByte(printDigits(target, year + (days / 146097) * 400 + u32(month >= 10), 4), 0x2d);
-  out = printByte(printDigits(out, ((month + 2) % 12) + 1, 2), 0x2d);
-  out = printByte(printDigits(out, ofYear - (153 * month + 2) / 5 + 1, 2), 0x54);
-  out = printByte(printDigits(out, clock / 3600, 2), 0x3a);
-  out = printByte(printDigits(out, (clock / 60) % 60, 2), 0x3a);
-  out = printByte(printDigits(out, clock % 60, 2), 0x2e);
-  return printByte(printDigits(out, ticks - seconds * powerOfTen(digits), digits), 0x5a);
+  const out = writeByte(writeSecond(target, seconds), DOT);
+  return writeByte(writePadded(out, ticks - seconds * powerOfTen(digits), digits), 0x5a);
 }
 
 function printCell(out: usize, kind: u32, digits: u32, cell: u64): usize {
   if (kind == PRINTED) return printBytes(out, spanAddress(cell), spanLength(cell));
-  if (kind == PLAIN_STRING) return printByte(printBytes(printByte(out, 0x22), spanAddress(cell), spanLength(cell)), 0x22);
-  if (kind == STRING) return printByte(printString(printByte(out, 0x22), cell), 0x22);
-  if (kind == TIMESTAMP) return printByte(printTimestamp(printByte(out, 0x22), cell, digits), 0x22);
+  if (kind == PLAIN_STRING) return writeByte(printBytes(writeByte(out, 0x22), spanAddress(cell), spanLength(cell)), 0x22);
+  if (kind == STRING) return writeByte(writeEscaped(writeByte(out, 0x22), spanAddress(cell), spanAddress(cell) + spanLength(cell)), 0x22);
+  if (kind == TIMESTAMP) return writeByte(printTimestamp(writeByte(out, 0x22), cell, digits), 0x22);
   if (kind == BOOL) {
     store<u64>(out, cell != 0 ? 0x65757274 : 0x65736c6166); // true, false
     return out + 5 - usize(cell);
   }
-  const start = i64(cell) < 0 ? printByte(out, 0x2d) : out;
-  if (kind == I64) return printDigits(start, u64(abs(i64(cell))), digitsOf(u64(abs(i64(cell)))));
+  if (kind == I64) return writeInteger(out, cell);
+  const start = i64(cell) < 0 ? writeByte(out, 0x2d) : out;
   const decimals = decimalsOf(cell);
   const scale = powerOfTen(decimals);
   const scaled = u64(nearest(abs(reinterpret<f64>(cell)) * f64(scale)));
-  return printDigits(printByte(printDigits(start, scaled / scale, digitsOf(scaled / scale)), 0x2e), scaled % scale, decimals);
+  return writePadded(writeByte(writeDigits(start, scaled / scale), 0x2e), scaled % scale, decimals);
 }
 
 @unmanaged
@@ -244,7 +181,7 @@ export function printCells(columns: usize, count: u32, rows: u32, target: usize)
       store<u32>(out, 0x6c6c756e); // null
       out = load<u8>(column.nulls + row) != 0 ? out + 4 : printCell(out, column.kind, column.digits, load<u64>(column.cells + (row << 3)));
     }
-    out = printByte(printByte(out, 0x7d), 0x0a);
+    out = writeByte(writeByte(out, 0x7d), 0x0a);
   }
   return out;
 }

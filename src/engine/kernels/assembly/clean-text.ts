@@ -2,7 +2,7 @@
 
 import { copyBytes } from "./bytes";
 import { requote } from "./single-quotes";
-import { isIllFormed, pointLength, takePoint } from "./utf8";
+import { isIllFormed, pointLength, takePoint, writePoint } from "./utf8";
 import { spanAddress, spanLength, spanOf } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -55,11 +55,7 @@ function nextSpecial(from: usize, end: usize): usize {
 
 function writeWindows1252(byte: u32, target: usize): usize {
   const point = byte < 0xa0 ? u32(load<u16>(HIGH_POINTS + ((byte - 0x80) << 1))) : byte;
-  let top = target;
-  if (point >= 0x800) store<u8>(top++, 0xe0 | (point >> 12));
-  store<u8>(top++, point >= 0x800 ? 0x80 | ((point >> 6) & 0x3f) : 0xc0 | (point >> 6));
-  store<u8>(top++, 0x80 | (point & 0x3f));
-  return top;
+  return writePoint(target, point);
 }
 
 /** Writes the cleaned text of [from, end) to `target`, and returns the address after it. Valid UTF-8 is kept. */

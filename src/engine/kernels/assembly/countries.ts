@@ -1,6 +1,7 @@
 /** Looks up the countries of IP addresses in common notations. Other notations fall back to the host. */
 
 import { COLON, networkOfV6, NO_ADDRESS, parseV4 } from "./addresses";
+import { hasByte } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 @unmanaged
@@ -70,13 +71,6 @@ function codeOfV6(table: Countries, network: u64): u64 {
   return load<u64>(table.codes + (country << 3));
 }
 
-function hasColon(start: usize, length: u32): bool {
-  for (let index: u32 = 0; index < length; index++) {
-    if (load<u8>(start + index) == COLON) return true;
-  }
-  return false;
-}
-
 /** Returns the code of the last range that starts at or before `address`. */
 function codeOf(table: Countries, address: u32): u64 {
   const prefix = table.prefixes + (usize(address >> 16) << 2);
@@ -104,7 +98,7 @@ export function findCountries(address: Vector, table: Countries, out: Vector, fa
       const parsed = parseV4(spanAddress(span), spanLength(span));
       if (parsed != NO_ADDRESS) {
         code = codeOf(table, u32(parsed));
-      } else if (hasColon(spanAddress(span), spanLength(span))) {
+      } else if (hasByte(spanAddress(span), spanAddress(span) + spanLength(span), COLON)) {
         const network = networkOfV6(spanAddress(span), spanLength(span));
         // An address with leading zeros may be IPv4-mapped.
         if (network != NO_ADDRESS && network >> 32 != 0) code = codeOfV6(table, network);

@@ -21,15 +21,19 @@
  * Every loop consumes what it has scanned, so the time is linear even if a quote or a bracket is never closed.
  */
 
-import { findNewline } from "./lines";
-import { startsWith } from "./traces/text";
-import { APOSTROPHE, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, hasPrefix, isCloser, isInLine, isKeyByte, isKeyStart, isName, isOpener, isSeparator } from "./field-text";
-import { foundKind, foundSpan, keep, nameEnd, nameStart, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText } from "./field-text";
-import { findName, setFound } from "./field-text";
+import {
+  APOSTROPHE, BACKSLASH, CLOSE_BRACE, COLON, COMMA, DOT, EQUALS, isCloser, isOpener, NEWLINE, OPEN_BRACE, QUOTE, SPACE, TAB,
+} from "./ascii";
+import { hasByte } from "./bytes";
+import {
+  byteAt, endOfKey, findName, foundKind, foundSpan, hasPrefix, isInLine, isKeyByte, isKeyStart, isName, isSeparator, keep, nameEnd,
+  nameStart, setFound, skipWhitespace, startsPair, textEnd, textStart, trimEnd, useName, useText,
+} from "./field-text";
 import { isFailedStatement, keepLabeledValue, precedesStatement, startsClause } from "./labeled-values";
+import { findNewline } from "./lines";
 import { endOfString } from "./record-values";
 import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
+import { startsWith } from "./traces/text";
 import { i64At, isNull, isWordByte, setI64, spanLength, spanOf, Vector } from "./vector";
 import { scanXml } from "./xml-fields";
 import { decodeXml, IN_ATTRIBUTE } from "./xml-text";
@@ -44,7 +48,6 @@ const OWN_XML: u32 = 3;
 const SPACED_SEMICOLON: u32 = 0x100;
 /** The kind of a CEF value until `decodeFieldValues` has run. Those of XML precede it. */
 const IN_CEF: u32 = 0xff;
-const BACKSLASH: u32 = 0x5c;
 
 let readsAllLines = false;
 let readsClauses: bool = false;
@@ -300,11 +303,6 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
     keep(TEXT, value + isAngled, last - (isAngled | closesText));
   }
   return end;
-}
-
-function hasByte(start: usize, end: usize, byte: u32): bool {
-  for (let at = start; at < end; at++) if (byteAt(at) == byte) return true;
-  return false;
 }
 
 function isLabeledNumber(value: usize, end: usize): bool {

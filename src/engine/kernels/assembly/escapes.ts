@@ -1,7 +1,9 @@
 /** Decodes and finds backslash escapes. functions/scalar/escapes.ts is the reference implementation. */
 
+import { hexAt } from "./ascii";
 import { copyBytes } from "./bytes";
-import { ESCAPE } from "./clean-text";
+import { endOfSequence, ESCAPE } from "./clean-text";
+import { writePoint } from "./utf8";
 import { i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const BACKSLASH: u8 = 0x5c;
@@ -19,19 +21,6 @@ export class NeedleAlphabet {
   hasShortEscapes: u32;
 }
 
-/** Returns a negative number unless there are `count` hexadecimal digits before `end`. */
-function hexAt(at: usize, count: usize, end: usize): i32 {
-  if (at + count > end) return -1;
-  let value: u32 = 0;
-  for (let offset: usize = 0; offset < count; offset++) {
-    const byte = u32(load<u8>(at + offset));
-    const letter = (byte | 0x20) - 0x61;
-    if (byte - 0x30 >= 10 && letter >= 6) return -1;
-    value = (value << 4) | (letter < 6 ? letter + 10 : byte - 0x30);
-  }
-  return value;
-}
-
 /** Returns the length of the escape at a backslash in the high byte, and its value in the others. 0 if it is none. */
 function takeEscape(at: usize, end: usize): u32 {
   if (at + 1 >= end) return 0;
@@ -46,20 +35,14 @@ function takeEscape(at: usize, end: usize): u32 {
   return control == 0 ? 0 : (2 << 24) | control;
 }
 
-function takeUnicodeEscape(at: usize, end: usize): u32 {
+/** Like {@link takeEscape}, for a `\u` escape or a surrogate pair. A lone surrogate becomes U+FFFD. */
+export function takeUnicodeEscape(at: usize, end: usize): u32 {
   const unit = hexAt(at + 2, 4, end);
   if (unit < 0) return 0;
   if ((unit & 0xf800) != 0xd800) return (6 << 24) | unit;
   const low = unit < 0xdc00 && load<u16>(at, 6) == 0x755c ? hexAt(at + 8, 4, end) : -1;
   if (low < 0xdc00 || low > 0xdfff) return (6 << 24) | 0xfffd;
   return (12 << 24) | (0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00));
-}
-
-function writePoint(target: usize, point: u32): usize {
-  const tails: u32 = point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-  store<u8>(target, (0xff80 >> tails) | (point >> (6 * tails)));
-  for (let tail: u32 = 1; tail <= tails; tail++) store<u8>(target + tail, 0x80 | ((point >> (6 * (tails - tail))) & 0x3f));
-  return target + tails + 1;
 }
 
 @inline
@@ -88,15 +71,9 @@ function nextMark(from: usize, end: usize): usize {
 function removeColors(from: usize, end: usize): usize {
   let top = from;
   for (let at = from; at < end; at++) {
-    if (load<u8>(at) == ESCAPE && load<u8>(at, 1) == 0x5b) {
-      let last = at + 2;
-      while (last < end && u32(load<u8>(last)) - 0x30 < 16) last++;
-      if (last < end && u32(load<u8>(last) | 0x20) - 0x61 < 26) {
-        at = last;
-        continue;
-      }
-    }
-    store<u8>(top++, load<u8>(at));
+    const after = load<u8>(at) == ESCAPE && load<u8>(at, 1) == 0x5b ? endOfSequence(at + 2, end) : 0;
+    if (after == 0) store<u8>(top++, load<u8>(at));
+    else at = after - 1;
   }
   return top;
 }

@@ -1,19 +1,8 @@
 /** The text that a kernel searches for a value, and the classes of its bytes. */
 
+import { APOSTROPHE, COLON, COMMA, DOT, EQUALS, NEWLINE, QUOTE, SPACE } from "./ascii";
 import { ABSENT, ESCAPED } from "./records";
 import { isWordByte, lowBytes, spanAddress, spanLength, spanOf } from "./vector";
-
-export const TAB: u32 = 0x09;
-export const NEWLINE: u32 = 0x0a;
-export const SPACE: u32 = 0x20;
-export const QUOTE: u32 = 0x22;
-export const APOSTROPHE: u32 = 0x27;
-export const COMMA: u32 = 0x2c;
-export const DOT: u32 = 0x2e;
-export const COLON: u32 = 0x3a;
-export const EQUALS: u32 = 0x3d;
-export const OPEN_BRACE: u32 = 0x7b;
-export const CLOSE_BRACE: u32 = 0x7d;
 
 /** The bounds of the current text, and of the name in lowercase. */
 export let textStart: usize = 0;
@@ -104,16 +93,6 @@ export function isKeyStart(byte: u32): bool {
 @inline
 export function isKeyByte(byte: u32): bool {
   return isWordByte(byte) || byte == 0x5f || byte == 0x40 || byte == DOT || byte == 0x2d;
-}
-
-@inline
-export function isOpener(byte: u32): bool {
-  return byte == 0x28 || byte == 0x5b || byte == OPEN_BRACE;
-}
-
-@inline
-export function isCloser(byte: u32): bool {
-  return byte == 0x29 || byte == 0x5d || byte == CLOSE_BRACE;
 }
 
 @inline

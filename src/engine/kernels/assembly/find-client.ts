@@ -3,13 +3,12 @@
  * `from`, or else the only address that may be a client's. An IPv4-mapped address becomes IPv4.
  */
 
-import { isDigit, isHex, isLetter } from "./ascii";
 import { CLIENT, isInWord, NEUTRAL, ORIGIN, rolesOf, TARGET, TOPIC, useFirstLine, useLine } from "./actor-words";
-import { APOSTROPHE, byteAt, COLON, COMMA, DOT, EQUALS, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
+import { APOSTROPHE, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isHex, isLetter, QUOTE, SLASH, SPACE, TAB } from "./ascii";
+import { findEither } from "./bytes";
+import { byteAt, textEnd, textStart } from "./field-text";
 import { isWordByte, lowBytes, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const DASH: u32 = 0x2d;
-const SLASH: u32 = 0x2f;
 const MAX_WORD_BYTES: usize = 100;
 const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
@@ -28,17 +27,6 @@ export function findClients(text: Vector, live: usize, words: usize, out: Vector
 function isIdentifierAt(at: usize): bool {
   const byte = byteAt(at);
   return isWordByte(byte) || byte == 0x5f;
-}
-
-/** Returns the address of the next dot or colon, or one at or after the end of the text. */
-@inline
-function nextMark(from: usize): usize {
-  for (let at = from; at < textEnd; at += 16) {
-    const bytes = v128.load(at);
-    const bits = i8x16.bitmask(v128.or(i8x16.eq(bytes, i8x16.splat(i8(DOT))), i8x16.eq(bytes, i8x16.splat(i8(COLON)))));
-    if (bits != 0) return at + ctz(bits);
-  }
-  return textEnd;
 }
 
 /** Returns 0 if no IPv4 address starts here. */
@@ -271,7 +259,7 @@ function startsSuffix(at: usize): bool {
 export function listPossibleClients(from: usize, to: usize, words: usize, out: usize): u32 {
   useLine(spanOf(from, u32(to - from)), words);
   let count: u32 = 0;
-  for (let mark = nextMark(textStart); mark < textEnd; mark = nextMark(mark + 1)) {
+  for (let mark = findEither(textStart, textEnd, DOT, COLON); mark < textEnd; mark = findEither(mark + 1, textEnd, DOT, COLON)) {
     const address = addressAround(mark);
     if (address == 0) continue;
     const start = spanAddress(address);
@@ -293,7 +281,7 @@ function findClient(): u64 {
   let hasSeveral = false;
   let hasSuffix = false;
   let isOutgoing = false;
-  for (let mark = nextMark(textStart); mark < textEnd; mark = nextMark(mark + 1)) {
+  for (let mark = findEither(textStart, textEnd, DOT, COLON); mark < textEnd; mark = findEither(mark + 1, textEnd, DOT, COLON)) {
     const address = addressAround(mark);
     if (address == 0) continue;
     const start = spanAddress(address);

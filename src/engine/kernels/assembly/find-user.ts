@@ -1,16 +1,12 @@
 /** Finds the name of the user in a message. */
 
-import { isDigit, isLetter } from "./ascii";
 import { ACCOUNT, AFTER_NAME, ATTRIBUTE, BEFORE_USER, COMMAND, isInWord, ORDINARY, PLACEHOLDER, PREPOSITION, REJECTED, rolesOf, SIGN_IN, useFirstLine, USER } from "./actor-words";
-import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, has, QUOTE, SPACE, textEnd, textStart, useText } from "./field-text";
+import { APOSTROPHE, BACKSLASH, COLON, DOT, EQUALS, isDigit, isLetter, OPEN_BRACKET, QUESTION, QUOTE, SLASH, SPACE } from "./ascii";
+import { byteAt, has, textEnd, textStart, useText } from "./field-text";
 import { setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const REACH: usize = 160;
-const SLASH: u32 = 0x2f;
-const QUESTION: u32 = 0x3f;
 const AT_SIGN: u32 = 0x40;
-const OPEN_BRACKET: u32 = 0x5b;
-const BACKSLASH: u32 = 0x5c;
 const FROM: u64 = 0x206d6f7266; // "from "
 
 /** Writes the user of each live row, or NULL. `words` is the table of actor-words.ts. */

@@ -6,6 +6,9 @@
  * written text and continue through the fully decoded text. `addJoinedGrams` adds these.
  */
 
+import { BACKSLASH, ESCAPE, hexValue } from "./ascii";
+import { within } from "./bytes";
+
 /** A column under construction has one byte per bit, so that setting one needs no load. */
 const COLUMN_BITS: usize = 1 << 18;
 const HASH_SHIFT: u32 = 32 - 18;
@@ -14,8 +17,6 @@ const LONGEST_GRAM: usize = 10;
 const STRIDE: usize = 48;
 const FOLD: u32 = 0x20202020;
 
-const BACKSLASH: u32 = 0x5c;
-const ESCAPE: u32 = 0x1b;
 const BRACKET: u32 = 0x5b;
 /** The escapes and color codes within one gram may take this many bytes. */
 const MAX_JOIN_BYTES: usize = 1024;
@@ -35,11 +36,6 @@ function setTwice(column: usize, hash: u32): void {
   store<u8>(column + (mix(hash, 1) >> HASH_SHIFT), 0xff);
 }
 
-@inline
-function inRange(bytes: v128, first: u8, count: u8): v128 {
-  return i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count));
-}
-
 /** Reads up to 64 bytes past `end`. */
 function addWrittenGrams(from: usize, end: usize, column: usize): void {
   for (let block = from; block < end; block += STRIDE) {
@@ -48,9 +44,9 @@ function addWrittenGrams(from: usize, end: usize, column: usize): void {
     let others: u64 = 0;
     for (let offset: usize = 0; offset < 64; offset += 16) {
       const bytes = v128.load(block + offset);
-      const isNumeric = v128.or(inRange(bytes, 0x30, 10), i8x16.eq(bytes, i8x16.splat(0x2e)));
+      const isNumeric = v128.or(within(bytes, 0x30, 10), i8x16.eq(bytes, i8x16.splat(0x2e)));
       const isSign = v128.or(i8x16.eq(bytes, i8x16.splat(0x2d)), i8x16.eq(bytes, i8x16.splat(0x40)));
-      letters |= u64(i8x16.bitmask(inRange(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26))) << offset;
+      letters |= u64(i8x16.bitmask(within(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26))) << offset;
       numeric |= u64(i8x16.bitmask(isNumeric)) << offset;
       others |= u64(i8x16.bitmask(v128.or(isSign, i8x16.eq(bytes, i8x16.splat(0x5f))))) << offset;
     }
@@ -93,12 +89,6 @@ function isMark(byte: u32): bool {
 @inline
 function digitsAfter(letter: u32): usize {
   return letter == 0x75 ? 4 : letter == 0x78 ? 2 : 0;
-}
-
-/** Returns 16 for a byte that is not a hexadecimal digit. */
-@inline
-function hexValue(byte: u32): u32 {
-  return byte - 0x30 < 10 ? byte - 0x30 : (byte | 0x20) - 0x61 < 6 ? (byte | 0x20) - 0x57 : 16;
 }
 
 /**

@@ -1,10 +1,9 @@
 /** Validates JSON (RFC 8259, with Python's NaN and Infinity), and moves through text that is known to be valid. */
 
+import { afterDigits, COMMA, hexAt, QUOTE } from "./ascii";
 import { bitsOfEither } from "./bytes";
 import { endOfArray, endOfString } from "./record-values";
 
-export const QUOTE: u32 = 0x22;
-export const COMMA: u32 = 0x2c;
 export const OPEN_ARRAY: u32 = 0x5b;
 export const CLOSE_ARRAY: u32 = 0x5d;
 export const OPEN_OBJECT: u32 = 0x7b;
@@ -24,21 +23,14 @@ export function skipSpace(start: usize, end: usize): usize {
   return at;
 }
 
-@inline
-export function skipDigits(start: usize, end: usize): usize {
-  let at = start;
-  while (byteAt(at, end) - 0x30 < 10) at++;
-  return at;
-}
-
 /** Returns the address after a valid number, or 0. */
 export function takeNumber(start: usize, end: usize): usize {
   let digits = start + usize(byteAt(start, end) == 0x2d);
-  let at = byteAt(digits, end) == 0x30 ? digits + 1 : skipDigits(digits, end);
-  if (at > digits && byteAt(at, end) == 0x2e) at = skipDigits((digits = at + 1), end);
+  let at = byteAt(digits, end) == 0x30 ? digits + 1 : afterDigits(digits, end);
+  if (at > digits && byteAt(at, end) == 0x2e) at = afterDigits((digits = at + 1), end);
   if (at > digits && (byteAt(at, end) | 0x20) == 0x65) {
     const sign = byteAt(at + 1, end);
-    at = skipDigits((digits = at + 1 + usize(sign == 0x2b || sign == 0x2d)), end);
+    at = afterDigits((digits = at + 1 + usize(sign == 0x2b || sign == 0x2d)), end);
   }
   return at > digits ? at : 0;
 }
@@ -55,7 +47,7 @@ function takeString(start: usize, end: usize): usize {
 
 /** Returns a bit for each quote, backslash or control character among 16 bytes. */
 @inline
-function stopsAt(at: usize): u32 {
+export function stopsAt(at: usize): u32 {
   const bytes = v128.load(at);
   const marks = v128.or(i8x16.eq(bytes, v128.load_splat<u8>(STOPS)), i8x16.eq(bytes, v128.load_splat<u8>(STOPS, 1)));
   return i8x16.bitmask(v128.or(marks, i8x16.lt_u(bytes, v128.load_splat<u8>(STOPS, 2))));
@@ -78,17 +70,13 @@ function takeEscape(at: usize, end: usize): usize {
   const letter = byteAt(at, end) == 0x5c ? byteAt(at + 1, end) : 0;
   if (letter == QUOTE || letter == 0x5c || letter == 0x2f) return at + 2;
   if (letter == 0x62 || letter == 0x66 || letter == 0x6e || letter == 0x72 || letter == 0x74) return at + 2;
-  if (letter != 0x75) return end;
-  for (let digit = at + 2; digit < at + 6; digit++) {
-    if (byteAt(digit, end) - 0x30 >= 10 && (byteAt(digit, end) | 0x20) - 0x61 >= 6) return end;
-  }
-  return at + 6;
+  return letter == 0x75 && hexAt(at + 2, 4, end) >= 0 ? at + 6 : end;
 }
 
 /** Returns the address after a number, `true`, `null`, `false`, `NaN` or `Infinity`, or 0. */
 @inline
 function takeBare(start: usize, end: usize): usize {
-  const after = skipDigits(start, end);
+  const after = afterDigits(start, end);
   const next = byteAt(after, end);
   return byteAt(start, end) - 0x31 < 9 && next != 0x2e && (next | 0x20) != 0x65 ? after : takeOtherBare(start, end);
 }

@@ -1,5 +1,6 @@
 /** Applies one edge of the key graph (key-graph.ts) to a set of lines: matches its text, and then its value. */
 
+import { QUOTE } from "./ascii";
 import { bitsOf, MASKS } from "./bytes";
 import { BLOCK_LINES, CLOSE, Edge, END, OPEN, SCALAR, STRING, textOf, WORD } from "./key-graph";
 import { STRING_ENDS, takeJsonValue, takeLogfmtValue, takeString, WORD_ENDS } from "./record-values";
@@ -17,7 +18,6 @@ export const SIGNATURE_BYTES: u32 = 5;
 
 /** The minus sign, the slash, and the distance from `-` to `9`. That range also contains the dot and the slash. */
 const NUMBER_RANGE = memory.data<u8>([0x2d, 0x2f, 0x39 - 0x2d]);
-const QUOTE: u32 = 0x22;
 const ESCAPED_QUOTE: u32 = 0x225c;
 /** An edge's window doubles once its `overflow` reaches this value. */
 const MAX_OVERFLOW: i32 = 256;

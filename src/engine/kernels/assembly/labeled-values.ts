@@ -1,16 +1,11 @@
 /** Finds the clauses in which `key: value` is a field. */
 
-import { isDigit } from "./ascii";
-import { APOSTROPHE, COLON, COMMA, DOT, QUOTE, SPACE, TAB } from "./field-text";
-import { byteAt, endOfKey, has, isCloser, isInLine, isKeyStart, isOpener, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
+import { APOSTROPHE, BAR, COLON, COMMA, DASH, DOLLAR, DOT, EXCLAMATION, isCloser, isDigit, isOpener, QUOTE, SPACE, TAB } from "./ascii";
+import { byteAt, endOfKey, has, isInLine, isKeyStart, isSeparator, keep, startsPair, textEnd, textStart, trimEnd } from "./field-text";
 import { TEXT } from "./records";
 import { isListed } from "./token-classes";
 import { isWordByte } from "./vector";
 
-const EXCLAMATION: u32 = 0x21;
-const DASH: u32 = 0x2d;
-const DOLLAR: u32 = 0x24;
-const BAR: u32 = 0x7c;
 const MAX_LOOKAHEAD: usize = 512;
 const MAX_UNIT_BYTES: usize = 3;
 /** No word of the lists below is longer. */

@@ -1,6 +1,7 @@
 /** Skips the words that cannot be a level, 16 bytes at a time. Most words in a message are not levels. */
 
 import { isLetter } from "./ascii";
+import { within } from "./bytes";
 import { isWordByte, spanAddress } from "./vector";
 
 const HASH_BITS: u32 = 12;
@@ -28,12 +29,6 @@ function isCandidate(at: usize): bool {
   return ((u32(load<u8>(PREFIXES + (hash >> 3))) >> (hash & 7)) & 1) != 0;
 }
 
-/** Returns a bitmask of the bytes in the range [first, first + count). */
-@inline
-function maskWithin(bytes: v128, first: i8, count: i8): u32 {
-  return u32(i8x16.bitmask(i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count))));
-}
-
 /**
  * Returns the first line break, lone capital letter or word that may be a name, at or after `at`. `start` is the start of the
  * text. The result is at least `limit` if there is none before it.
@@ -41,9 +36,9 @@ function maskWithin(bytes: v128, first: i8, count: i8): u32 {
 export function nextCandidate(start: usize, at: usize, limit: usize): usize {
   for (; at < limit; at += 16) {
     const bytes = v128.load(at);
-    const letters = maskWithin(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26);
-    const inWord = ((letters | maskWithin(bytes, 0x30, 10)) << 1) | u32(at > start && isWordByte(load<u8>(at - 1)));
-    for (let starts = (letters & ~inWord) | maskWithin(bytes, 0x0a, 1); starts != 0; starts &= starts - 1) {
+    const letters = u32(i8x16.bitmask(within(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26)));
+    const inWord = ((letters | u32(i8x16.bitmask(within(bytes, 0x30, 10)))) << 1) | u32(at > start && isWordByte(load<u8>(at - 1)));
+    for (let starts = (letters & ~inWord) | u32(i8x16.bitmask(within(bytes, 0x0a, 1))); starts != 0; starts &= starts - 1) {
       if (isCandidate(at + ctz(starts))) return at + ctz(starts);
     }
   }

@@ -1,5 +1,6 @@
 /** Splits text into lines. This is the only pass that reads every byte. */
 
+import { bitsOfBlock, findByte } from "./bytes";
 import { setI64, setNull, Vector } from "./vector";
 
 const BLOCK_BYTES: usize = 64;
@@ -58,9 +59,9 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
   }
   let at = split.searchFrom;
   while (at < textEnd) {
-    const nuls = matchesAt(at, i8x16.splat(0));
+    const nuls = bitsOfBlock(at, i8x16.splat(0));
     if (nuls != 0 && at + usize(ctz(nuls)) < textEnd) split.mayHaveNuls = 1;
-    let hits = matchesAt(at, newline);
+    let hits = bitsOfBlock(at, newline);
     while (hits != 0) {
       const newlineAt = at + usize(ctz(hits));
       if (newlineAt >= textEnd) break;
@@ -154,12 +155,6 @@ export function findNewlines(split: LineSplit, stop: usize, lines: usize, limit:
   return out;
 }
 
-/** Returns a bitmask of the next 64 bytes that equal `byte`. */
-@inline
-function matchesAt(at: usize, byte: v128): u64 {
-  return matchesIn(v128.load(at), v128.load(at, 16), byte) | (matchesIn(v128.load(at, 32), v128.load(at, 48), byte) << 32);
-}
-
 @inline
 function matchesIn(low: v128, high: v128, byte: v128): u64 {
   return u64(u32(i8x16.bitmask(i8x16.eq(low, byte))) | (u32(i8x16.bitmask(i8x16.eq(high, byte))) << 16));
@@ -173,17 +168,7 @@ export function storeLine(out: usize, start: usize, end: usize): void {
 
 /** Returns the address of the first newline in [from, end), or `end`. */
 export function findNewline(from: usize, end: usize): usize {
-  const newline = i8x16.splat(0x0a);
-  let at = from;
-  while (at < end) {
-    const hits = i8x16.bitmask(i8x16.eq(v128.load(at), newline));
-    if (hits != 0) {
-      const hit = at + ctz(hits);
-      return hit < end ? hit : end;
-    }
-    at += 16;
-  }
-  return end;
+  return findByte(from, end, 0x0a);
 }
 
 /** Copies the lines' spans for the `_raw` field. Call it before the tokenizer advances the cursors. */

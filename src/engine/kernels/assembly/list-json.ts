@@ -1,19 +1,17 @@
 /** Writes the value of the aggregate `list` from the side-table rows of a group, whose keys list-entries.ts describes. */
 
+import { QUOTE } from "./ascii";
 import { GroupTable } from "./group-table";
 import { IS_NULL, LOCATION_BYTES } from "./list-entries";
 import { rankOf, RowOrder, sortInOrder, stringOf } from "./order-rows";
 import { prefetchEntries } from "./partitions";
 import { spanAddress, spanLength } from "./vector";
+import { writeEscaped } from "./write-strings";
 
 /** The size of `\u001f`. */
 const MAX_ESCAPE_BYTES: u32 = 6;
 /** Quotes and a comma, or `null` and a comma. */
 const ELEMENT_BYTES: u32 = 5;
-const QUOTE: u32 = 0x22;
-const BACKSLASH: u32 = 0x5c;
-/** The letters of `\b`, `\t`, `\n`, `\f` and `\r`, from byte 8 on. */
-const SHORT_ESCAPES = memory.data<u8>([0x62, 0x74, 0x6e, 0, 0x66, 0x72]);
 
 @inline
 function entryOf(order: RowOrder, table: GroupTable, sorted: usize, index: u32): u64 {
@@ -40,7 +38,7 @@ export function sortListEntries(order: RowOrder, table: GroupTable, entries: usi
   return f64(bytes);
 }
 
-/** Writes at least one sorted entry as a JSON array, spelled as by `JSON.stringify`. Returns the address after it. */
+/** Writes at least one sorted entry as a JSON array, spelled as by `JSON.stringify`. Returns its end, and may overwrite 16 more bytes. */
 export function writeListJson(order: RowOrder, table: GroupTable, sorted: usize, count: u32, isQuoted: bool, target: usize): usize {
   let top = target;
   for (let index: u32 = 0; index < count; index++) {
@@ -52,36 +50,9 @@ export function writeListJson(order: RowOrder, table: GroupTable, sorted: usize,
       continue;
     }
     if (isQuoted) store<u8>(top++, QUOTE);
-    const end = spanAddress(entry) + spanLength(entry);
-    let at = spanAddress(entry) + LOCATION_BYTES + 1;
-    for (; end - at >= 16 && !hasEscapes(v128.load(at)); at += 16, top += 16) v128.store(top, v128.load(at));
-    for (; at < end; at++) {
-      const byte = u32(load<u8>(at));
-      if (byte >= 0x20 && byte != QUOTE && byte != BACKSLASH) store<u8>(top++, byte);
-      else top = writeEscape(top, byte);
-    }
+    top = writeEscaped(top, spanAddress(entry) + LOCATION_BYTES + 1, spanAddress(entry) + spanLength(entry));
     if (isQuoted) store<u8>(top++, QUOTE);
   }
   store<u8>(top, 0x5d);
   return top + 1;
-}
-
-@inline
-function hasEscapes(bytes: v128): bool {
-  const marks = v128.or(i8x16.eq(bytes, i8x16.splat(i8(QUOTE))), i8x16.eq(bytes, i8x16.splat(i8(BACKSLASH))));
-  return v128.any_true(v128.or(marks, i8x16.lt_u(bytes, i8x16.splat(0x20))));
-}
-
-function writeEscape(at: usize, byte: u32): usize {
-  const letter = byte >= 0x20 ? byte : byte - 8 < 6 ? u32(load<u8>(SHORT_ESCAPES + byte - 8)) : 0;
-  store<u8>(at, BACKSLASH);
-  if (letter != 0) {
-    store<u8>(at, letter, 1);
-    return at + 2;
-  }
-  const digit = byte & 15;
-  // The characters `u000` or `u001`.
-  store<u32>(at, 0x30303075 + ((byte >> 4) << 24), 1);
-  store<u8>(at, digit < 10 ? 0x30 + digit : 0x57 + digit, 5);
-  return at + MAX_ESCAPE_BYTES;
 }

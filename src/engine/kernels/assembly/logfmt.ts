@@ -2,10 +2,10 @@
  * Parses logfmt: space-separated `key=value` pairs. A value may be enclosed in double quotes, with backslash escapes.
  */
 
+import { isCloser, isOpener } from "./ascii";
 import { hashKey } from "./hash";
 import { isRecording, recordValue, stopRecording, STRING, WORD } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
-import { isCloser, isOpener } from "./field-text";
 import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { isWhitespace, takeLogfmtValue } from "./record-values";
 import { ABSENT, findEntry, NONE, NULL_VALUE, RecordProgram, setSlot, slotAt, takeOtherSlot } from "./records";

@@ -1,5 +1,6 @@
 /** Computes `_pattern`: the first line of a message, with its variables replaced by `<*>`. docs/investigate.md summarizes the rules. */
 
+import { COLON, COMMA, isHex, SLASH, SPACE } from "./ascii";
 import { copyBytes } from "./bytes";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -10,10 +11,6 @@ const MAX_PATTERN_BYTES: usize = 400;
 const MAX_QUOTED_BYTES: usize = 200;
 const MAX_METHOD_BYTES: u32 = 32;
 
-const SPACE: u32 = 0x20;
-const SLASH: u32 = 0x2f;
-const COLON: u32 = 0x3a;
-const COMMA: u32 = 0x2c;
 /** `<*>`, ` <path> ` and `://` as little-endian words. */
 const ANY: u32 = 0x3e2a3c;
 const ANY_PATH: u64 = 0x203e687461703c20;
@@ -76,13 +73,13 @@ function isPath(start: usize, end: usize): bool {
 /** Tests for a name such as `ssh2`, which cannot be a hexadecimal number. */
 function isNumberedName(start: usize, end: usize): bool {
   if (end - start > 6 || u32(load<u8>(end - 1)) - 0x30 >= 10) return false;
-  let isHex = true;
+  let mayBeHex = true;
   for (let at = start; at < end - 1; at++) {
     const letter = (u32(load<u8>(at)) | 0x20) - 0x61;
     if (letter >= 26) return false;
-    isHex = isHex && letter < 6;
+    mayBeHex = mayBeHex && letter < 6;
   }
-  return !isHex;
+  return !mayBeHex;
 }
 
 function isVariable(start: usize, end: usize): bool {
@@ -94,17 +91,12 @@ function isVariable(start: usize, end: usize): bool {
   return isPath(start, end);
 }
 
-@inline
-function isHexDigit(at: usize): bool {
-  return (u32(load<u8>(at)) | 0x20) - 0x61 < 6 || u32(load<u8>(at)) - 0x30 < 10;
-}
-
 /** Tests whether a word without digits continues an IPv6 or MAC address, or starts a MAC address. */
 function isHexGroup(start: usize, after: usize, end: usize, pattern: usize, top: usize): bool {
   if (after - start > 4) return false;
-  for (let at = start; at < after; at++) if (!isHexDigit(at)) return false;
+  for (let at = start; at < after; at++) if (!isHex(load<u8>(at))) return false;
   if (after - start == 2 && after + 4 <= end && load<u8>(after) == COLON && load<u8>(after, 3) == COLON) {
-    if (isHexDigit(after + 1) && isHexDigit(after + 2)) return true;
+    if (isHex(load<u8>(after + 1)) && isHex(load<u8>(after + 2))) return true;
   }
   if (top < pattern + 4 || load<u8>(top - 1) != COLON) return false;
   const variable = top - 4 - usize(load<u8>(top - 2) == COLON);

@@ -1,6 +1,6 @@
 /** Computes `message_template`. */
 
-import { isDigit } from "./ascii";
+import { COLON, DASH, isDigit, QUOTE, SPACE } from "./ascii";
 import { copyBytes } from "./bytes";
 import { endOfDate, endOfValue } from "./template-values";
 import { copyNulls, i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -8,10 +8,6 @@ import { copyNulls, i64At, isNull, isWordByte, setI64, setNull, spanAddress, spa
 /** Messages differ near their start, so the rest, such as a stack trace, is dropped. @shared MAX_TEMPLATED_LENGTH */
 const MAX_LENGTH: u32 = 500;
 
-const QUOTE: u32 = 0x22;
-const COLON: u32 = 0x3a;
-const DASH: u32 = 0x2d;
-const SPACE: u32 = 0x20;
 /** `<*>` as a little-endian word. */
 const ANY: u32 = 0x3e2a3c;
 

@@ -1,7 +1,7 @@
 /** Finds the strings that almost equal one of a few constants. `constants` is an array of `count` spans. */
 
 import { isLetter } from "./ascii";
-import { equalBytes } from "./bytes";
+import { equalBytes, findByte } from "./bytes";
 import { spanAddress, spanLength, Vector } from "./vector";
 
 const COMMA: u8 = 0x2c;
@@ -54,17 +54,6 @@ function isOtherCase(start: usize, length: u32, constants: usize, count: u32): b
   return !isConstant(start, length, constants, count, false) && isConstant(start, length, constants, count, true);
 }
 
-@inline
-function findComma(from: usize, end: usize): usize {
-  let at = from;
-  let bits = 0;
-  for (; at < end; at += 16) {
-    bits = i8x16.bitmask(i8x16.eq(v128.load(at), i8x16.splat(i8(COMMA))));
-    if (bits != 0) break;
-  }
-  return bits == 0 ? end : min(at + ctz(bits), end);
-}
-
 /** Whether a byte may surround an element: a space, a quote or a bracket. */
 function isPadding(byte: u32): bool {
   return byte == SPACE || byte == 0x22 || byte == 0x5b || byte == 0x5d;
@@ -74,7 +63,7 @@ function isPadding(byte: u32): bool {
 function listsConstant(start: usize, end: usize, constants: usize, count: u32): bool {
   let isFound = false;
   for (let from = start; from < end; ) {
-    const comma = findComma(from, end);
+    const comma = findByte(from, end, COMMA);
     let to = comma;
     while (from < to && isPadding(load<u8>(from))) from++;
     while (from < to && isPadding(load<u8>(to - 1))) to--;
@@ -100,7 +89,7 @@ export function keepListing(column: Vector, constants: usize, count: u32, live: 
     if (spanLength(span) < shortest + 2 || load<u8>(nulls + row * nullStride) != 0) continue;
     const start = spanAddress(span);
     const end = start + spanLength(span);
-    if (load<u8>(start) != 0x5b && findComma(start, end) == end) continue; // [
+    if (load<u8>(start) != 0x5b && findByte(start, end, COMMA) == end) continue; // [
     if (listsConstant(start, end, constants, count)) store<u8>(live + row, 1);
   }
 }

@@ -3,11 +3,16 @@
  * the rows that are not live. `target` must hold the strings and 4 bytes per row; for `jsonLists`, six times the strings.
  */
 
+import { afterDigits, COMMA, QUOTE } from "./ascii";
 import { bitsOf, copyRun } from "./bytes";
-import { byteAt, CLOSE_ARRAY, COMMA, endOfValue, isValidJson, nextItem, OPEN_ARRAY, OPEN_OBJECT, QUOTE, skipDigits, skipSpace, takeNumber, valueAfter } from "./json-syntax";
+import {
+  byteAt, CLOSE_ARRAY, endOfValue, isValidJson, nextItem, OPEN_ARRAY, OPEN_OBJECT, skipSpace, takeNumber, valueAfter,
+} from "./json-syntax";
 import { BRACKETS, prefixXor, STRING_ENDS } from "./record-values";
 import { unescapeJson } from "./values";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { writeEscaped } from "./write-strings";
+import { writeByte } from "./write-values";
 
 @inline
 function isPresent(text: Vector, live: usize, row: u32): bool {
@@ -57,7 +62,7 @@ export function jsonLists(text: Vector, live: usize, target: usize, out: Vector,
     const list = top;
     store<u8>(top++, OPEN_ARRAY);
     const isJson = isNested || (end > start && takeNumber(start, end) == end);
-    top = isJson ? append(top, start, end) : appendQuoted(top, start, end);
+    top = isJson ? append(top, start, end) : writeByte(writeEscaped(writeByte(top, QUOTE), start, end), QUOTE);
     store<u8>(top++, CLOSE_ARRAY);
     setText(out, row, list, top);
   }
@@ -67,25 +72,6 @@ export function jsonLists(text: Vector, live: usize, target: usize, out: Vector,
 function append(top: usize, start: usize, end: usize): usize {
   copyRun(top, start, u32(end - start));
   return top + (end - start);
-}
-
-/** Unlike the writer of results, it passes invalid UTF-8 through. */
-function appendQuoted(target: usize, start: usize, end: usize): usize {
-  let top = target;
-  store<u8>(top++, QUOTE);
-  for (let at = start; at < end; at++) {
-    let byte = u32(load<u8>(at));
-    if (byte < 0x20 || byte == QUOTE || byte == 0x5c) store<u8>(top++, 0x5c);
-    if (byte - 8 < 6 && byte != 11) byte = u32(u64(0x7266006e7462) >> (8 * u64(byte - 8)));
-    else if (byte < 0x20) {
-      store<u32>(top, 0x30303075 + ((byte >> 4) << 24));
-      top += 4;
-      byte = (byte & 15) + ((byte & 15) < 10 ? 0x30 : 0x57);
-    }
-    store<u8>(top++, byte);
-  }
-  store<u8>(top, QUOTE);
-  return top + 1;
 }
 
 function lengthOf(start: usize, end: usize): i64 {
@@ -286,7 +272,7 @@ export function jsonKinds(json: Vector, live: usize, out: Vector, rows: u32): vo
     let kind = byte == 0x74 || byte == 0x66 ? 1 : byte == OPEN_ARRAY ? 6 : 2;
     if (byte - 0x30 < 10) {
       const digits = end - start + usize(byte == 0x39);
-      kind = skipDigits(start, end) < end ? 5 : digits <= 16 ? 4 : digits <= 19 ? 3 : 2;
+      kind = afterDigits(start, end) < end ? 5 : digits <= 16 ? 4 : digits <= 19 ? 3 : 2;
     }
     setI64(out, row, kind);
     setNull(out, row, 0);
@@ -337,7 +323,7 @@ export function extractJsonStrings(text: Vector, steps: usize, stepCount: u32, l
       }
       if (at == 0) continue;
       const after = endOfValue(at, end);
-      if (byteAt(at, end) == QUOTE || byteAt(at, end) - 0x61 < 26 || skipDigits(at, end) == after) {
+      if (byteAt(at, end) == QUOTE || byteAt(at, end) - 0x61 < 26 || afterDigits(at, end) == after) {
         top = setValue(out, row, at, after, top);
         continue;
       }

@@ -1,18 +1,11 @@
 /** Derives normalized fields from raw ones. See formats/model/text-derivation.ts. */
 
-import { isDigit } from "./ascii";
+import { COLON, COMMA, DASH, hexAt, isDigit, PERCENT, PLUS, QUOTE, SPACE } from "./ascii";
 import { copyBytes, equalBytes } from "./bytes";
 import { parseTime, timeEnd } from "./time-layouts";
 import { f64At, i64At, isNull, setF64, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const SPACE: u32 = 0x20;
-const QUOTE: u32 = 0x22;
-const PERCENT: u32 = 0x25;
-const PLUS: u32 = 0x2b;
-const COMMA: u32 = 0x2c;
-const DASH: u32 = 0x2d;
 const POINT: u32 = 0x2e;
-const COLON: u32 = 0x3a;
 const OPEN: u32 = 0x5b;
 const CLOSE: u32 = 0x5d;
 
@@ -228,15 +221,8 @@ export function decodeSpaces(text: Vector, hasPlus: u32, target: usize, out: Vec
 
 /** Decodes two hexadecimal digits. Returns 0 if they are invalid or encode a control character. */
 function codeAt(at: usize): u32 {
-  const high = hexOf(load<u8>(at));
-  const low = hexOf(load<u8>(at, 1));
-  return high < 2 || high > 15 || low > 15 ? 0 : (high << 4) | low;
-}
-
-function hexOf(byte: u32): u32 {
-  if (isDigit(byte)) return byte - 0x30;
-  const letter = (byte | 0x20) - 0x61;
-  return letter < 6 ? letter + 10 : 16;
+  const code = hexAt(at, 2);
+  return code < 0x20 ? 0 : code;
 }
 
 const MICROS: i64 = 1000000;

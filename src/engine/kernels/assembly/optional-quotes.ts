@@ -1,10 +1,10 @@
 /** Operations for fields that are quoted in only some lines. They follow the contract in tokenizer.ts. */
 
+import { BACKSLASH, QUOTE } from "./ascii";
+import { findByte, findEither } from "./bytes";
 import { failLine } from "./tokens";
 import { lowBytes, setToken, Vector } from "./vector";
 
-const QUOTE: u32 = 0x22;
-const BACKSLASH: u32 = 0x5c;
 const NOT_FOUND: usize = 0;
 
 /**
@@ -19,7 +19,7 @@ export function takeValue(lines: usize, rows: u32, delimiter: u32, mayEnd: u32, 
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     const isQuoted = start < end && load<u8>(start) == QUOTE;
-    let at = isQuoted ? closingQuote(start + 1, end, delimiter) : nextOf(start, end, delimiter, delimiter);
+    let at = isQuoted ? closingQuote(start + 1, end, delimiter) : findByte(start, end, delimiter);
     if (at > end) at = end;
     const valueEnd = at + usize(isQuoted);
     if (start >= end || at == NOT_FOUND || (valueEnd == end && mayEnd == 0)) {
@@ -35,26 +35,13 @@ export function takeValue(lines: usize, rows: u32, delimiter: u32, mayEnd: u32, 
 function closingQuote(from: usize, end: usize, delimiter: u32): usize {
   let at = from;
   while (true) {
-    at = nextOf(at, end, QUOTE, BACKSLASH);
+    at = findEither(at, end, QUOTE, BACKSLASH);
     if (at >= end) return NOT_FOUND;
     if (load<u8>(at) == BACKSLASH) at++;
     else if (at + 1 == end || load<u8>(at, 1) == u8(delimiter)) return at;
     else if (load<u8>(at, 1) == QUOTE) at++;
     at++;
   }
-}
-
-/** Returns the address of the first occurrence of either byte, or an address at or after `end`. */
-@inline
-function nextOf(from: usize, end: usize, byte: u32, other: u32): usize {
-  const firstByte = i8x16.splat(u8(byte));
-  const secondByte = i8x16.splat(u8(other));
-  for (let at = from; at < end; at += 16) {
-    const bytes = v128.load(at);
-    const hits = i8x16.bitmask(v128.or(i8x16.eq(bytes, firstByte), i8x16.eq(bytes, secondByte)));
-    if (hits != 0) return at + ctz(hits);
-  }
-  return end;
 }
 
 /** ` HTTP/` as a little-endian word. */

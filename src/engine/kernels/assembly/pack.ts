@@ -1,8 +1,9 @@
 /** Encodes several columns as one string per row. See functions/scalar/packing.ts for the encoding. */
 
+import { QUOTE } from "./ascii";
 import { boolAt, f64At, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 import { writeJson } from "./write-strings";
-import { BOOL, DOUBLE, TEXT, writeFixed, writeInteger, writeWord } from "./write-values";
+import { BOOL, DOUBLE, TEXT, writeByte, writeFixed, writeInteger, writeWord } from "./write-values";
 
 /**
  * `columns` holds {u32 vector, u32 type} for each column. Strings must be valid UTF-8. `target` must hold 23 bytes per
@@ -31,8 +32,5 @@ function writeCell(top: usize, column: Vector, type: u32, row: u32): usize {
   let value = i64At(column, row);
   if (type == TEXT) return writeJson(top, spanAddress(u64(value)), spanLength(u64(value)));
   if (type == DOUBLE) value = reinterpret<i64>(isNaN(f64At(column, row)) ? NaN : f64At(column, row) + 0.0);
-  store<u8>(top, 0x22);
-  const end = writeInteger(top + 1, value);
-  store<u8>(end, 0x22);
-  return end + 1;
+  return writeByte(writeInteger(writeByte(top, QUOTE), value), QUOTE);
 }

@@ -1,6 +1,7 @@
 /** Tests whether a line starts a record. formats/lines/record-shapes.ts has the shapes and the rules. */
 
-import { isLetter } from "./ascii";
+import { isDigitAt, isLetter } from "./ascii";
+import { findByte } from "./bytes";
 import { cleanText, COLORS, ESCAPE } from "./clean-text";
 import { monthOf } from "./timestamps";
 import { isHeader } from "./unread-values";
@@ -116,17 +117,6 @@ export function hasUncoloredShape(start: usize, end: usize, shapes: RecordShapes
   return hasShape(UNCOLORED, cleanText(start, min(end, start + START_BYTES), COLORS, UNCOLORED), shapes);
 }
 
-/** Returns the address of the first such byte in [from, end), or `end`. */
-@inline
-function findByte(from: usize, end: usize, byte: u8): usize {
-  const wanted = i8x16.splat(i8(byte));
-  for (let at = from; at < end; at += 16) {
-    const hits = i8x16.bitmask(i8x16.eq(v128.load(at), wanted));
-    if (hits != 0) return min(at + usize(ctz(hits)), end);
-  }
-  return end;
-}
-
 /** Whether the text has a frame of Ruby, as in `7:in `. */
 function hasRubyFrame(start: usize, end: usize): bool {
   for (let block = start; block + 5 <= end; block += 16) {
@@ -145,11 +135,6 @@ function isPaddedHeader(start: usize, end: usize): bool {
   let at = start;
   while (at < end && load<u8>(at) == 0x20) at++;
   return startsTimestamp(at, end) || startsTimestamp(findByte(at, end, 0x20) + 1, end);
-}
-
-@inline
-function isDigitAt(at: usize): bool {
-  return u32(load<u8>(at)) - 0x30 < 10;
 }
 
 /** Matches `2026-03-02 10:15` and `[02.03.2026T10:15`. */

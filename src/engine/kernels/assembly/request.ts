@@ -1,5 +1,7 @@
 /** Splits HTTP request lines into `METHOD URL PROTOCOL`, and URLs into path and query. */
 
+import { QUESTION, SPACE } from "./ascii";
+import { afterLast, findByte } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** `HTTP/` as a little-endian word. */
@@ -102,7 +104,7 @@ export function splitRequestSlow(
   let urlEnd = urlStart;
   let protocolStart = end;
   if (methodEnd > start) {
-    const lastSpace = lastSpaceOf(urlStart, end);
+    const lastSpace = afterLast(urlStart, end, SPACE) - 1;
     if (lastSpace > urlStart && end - lastSpace > 6 && (load<u64>(lastSpace, 1) & FIVE_BYTES) == HTTP_PREFIX) {
       urlEnd = lastSpace;
       protocolStart = lastSpace + 1;
@@ -137,34 +139,14 @@ function endOfMethod(start: usize, end: usize): usize {
   return start;
 }
 
-/** Returns the address of the last space in [start, end), or `start - 1`. */
-function lastSpaceOf(start: usize, end: usize): usize {
-  let at = end;
-  while (at > start) {
-    at--;
-    if (load<u8>(at) == 0x20) return at;
-  }
-  return start - 1;
-}
-
 /** Splits URLs at the first `?`. If there is none, the query is NULL. */
 export function splitUrls(url: Vector, path: Vector, query: Vector, rows: u32): void {
-  const questionMark = i8x16.splat(0x3f);
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
     const start = spanAddress(span);
     const end = start + spanLength(span);
-    let at = start;
-    while (at < end) {
-      const hits = i8x16.bitmask(i8x16.eq(v128.load(at), questionMark));
-      if (hits != 0) {
-        at += ctz(hits);
-        break;
-      }
-      at += 16;
-    }
-    if (at > end) at = end;
+    const at = findByte(start, end, QUESTION);
     setString(path, row, start, at, missing == 0);
     setString(query, row, at + 1, end, at < end);
   }

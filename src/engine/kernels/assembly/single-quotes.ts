@@ -1,13 +1,7 @@
 /** Rewrites `key='value'` with double quotes, for the logfmt parser. See formats/model/cleanup.ts. */
 
+import { APOSTROPHE, BACKSLASH, EQUALS, NEWLINE, QUOTE, SPACE } from "./ascii";
 import { isWordByte } from "./vector";
-
-const NEWLINE: u32 = 0x0a;
-const SPACE: u32 = 0x20;
-const QUOTE: u32 = 0x22;
-const APOSTROPHE: u32 = 0x27;
-const EQUALS: u32 = 0x3d;
-const BACKSLASH: u32 = 0x5c;
 
 /** The end of the text counts as a newline. */
 @inline

@@ -1,6 +1,6 @@
 /** Compresses and decompresses raw Snappy blocks, as specified in `format_description.txt` of google/snappy. */
 
-import { copyRun } from "./bytes";
+import { copyRun, sharedBytes } from "./bytes";
 
 /** Returns whether [start, end) is a valid block of exactly `bytes` bytes. May overwrite 32 bytes after the output. */
 export function unsnappy(start: usize, end: usize, target: usize, bytes: u32): bool {
@@ -66,7 +66,7 @@ export function snappy(text: usize, length: u32, table: usize, target: usize): u
       at += at == written ? 1 : misses++ >> 5;
       continue;
     }
-    const matched = commonLength(text + at, text + earlier, length - at);
+    const matched = sharedBytes(text + at, text + earlier, length - at);
     out = writeCopies(writeLiteral(out, text + written, at - written), at - earlier, matched);
     at += matched;
     written = at;
@@ -84,17 +84,6 @@ function exchangeOffset(text: usize, at: u32, table: usize, shift: u32): u32 {
   const earlier = load<u32>(slot);
   store<u32>(slot, at);
   return earlier;
-}
-
-@inline
-function commonLength(left: usize, right: usize, maxLength: u32): u32 {
-  let length: u32 = 0;
-  let same: u32 = 16;
-  while (same == 16 && length < maxLength) {
-    same = ctz(~i8x16.bitmask(i8x16.eq(v128.load(left + length), v128.load(right + length))));
-    length += same;
-  }
-  return min(length, maxLength);
 }
 
 function writeLiteral(out: usize, text: usize, length: u32): usize {

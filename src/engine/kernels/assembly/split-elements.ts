@@ -3,9 +3,10 @@
  * break or a tag. Such records are the same wherever the anchors of formats/lines/xml-elements.ts are. The host divides the rest.
  */
 
+import { GREATER, isSpace, LESS, NEWLINE, RETURN, SLASH } from "./ascii";
 import { has, textEnd, useRange } from "./field-text";
 import { countNewlines } from "./prefilter-lines";
-import { findWord, GREATER, LESS, skipSection, skipTag } from "./xml-text";
+import { findWord, skipSection, skipTag } from "./xml-text";
 
 /** Keep these in sync with formats/lines/xml-elements.ts. */
 const MAX_RECORD_BYTES: usize = 16 * 1024;
@@ -13,9 +14,6 @@ const MAX_INDENTATION: usize = 250;
 
 const MAX_USUAL_NAME_BYTES: u32 = 16;
 
-const NEWLINE: u32 = 0x0a;
-const RETURN: u32 = 0x0d;
-const SLASH: u32 = 0x2f;
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const MARKS = memory.data<u8>([0x0a, 0x21, 0x22, 0x27, 0x3e, 0x02]);
 
@@ -25,11 +23,6 @@ let lineBreaks: u32 = 0;
 let openingEnd: usize = 0;
 /** Where {@link splitLineRecords} has stopped. */
 let nextLine: usize = 0;
-
-@inline
-function isSpace(byte: u32): bool {
-  return byte == 0x20 || byte - 0x09 < 5;
-}
 
 @inline
 function endsName(byte: u32): bool {

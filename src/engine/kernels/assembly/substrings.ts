@@ -4,8 +4,8 @@
  */
 
 import { copyBytes } from "./bytes";
-import { isIllFormed, pointLength, pointOf, takePoint } from "./utf8";
 import { findBytes } from "./strings";
+import { isIllFormed, pointLength, pointOf, takePoint, writePoint } from "./utf8";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const AT_START: u32 = 1;
@@ -201,12 +201,7 @@ export function repairStrings(text: Vector, target: usize, out: Vector, rows: u3
 
 /** Copies one decoded code point, and returns the address after it. */
 function copyPoint(target: usize, at: usize, taken: u32): usize {
-  if (pointOf(taken) == REPLACEMENT) {
-    store<u8>(target, 0xef);
-    store<u8>(target, 0xbf, 1);
-    store<u8>(target, 0xbd, 2);
-    return target + 3;
-  }
+  if (pointOf(taken) == REPLACEMENT) return writePoint(target, REPLACEMENT);
   copyBytes(target, at, pointLength(taken));
   return target + pointLength(taken);
 }

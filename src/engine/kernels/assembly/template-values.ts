@@ -3,28 +3,15 @@
  * Each function returns the address after the value that starts at `at` in a line that ends at `end`, or 0.
  */
 
-import { isDigit } from "./ascii";
+import { afterDigits, COLON, COMMA, DASH, isDigit, SLASH, SPACE } from "./ascii";
 import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { byteAt } from "./json-syntax";
 import { isWordByte } from "./vector";
-
-const COLON: u32 = 0x3a;
-const DASH: u32 = 0x2d;
-const SLASH: u32 = 0x2f;
-const SPACE: u32 = 0x20;
-const COMMA: u32 = 0x2c;
 
 /** `\w` in a regular expression. */
 @inline
 function isWordAt(at: usize, end: usize): bool {
   return isWordByte(byteAt(at, end)) || byteAt(at, end) == 0x5f;
-}
-
-@inline
-function afterDigits(start: usize, end: usize): usize {
-  let at = start;
-  while (isDigit(byteAt(at, end))) at++;
-  return at;
 }
 
 function afterHex(start: usize, end: usize): usize {

@@ -3,6 +3,7 @@
  * widen the type.
  */
 
+import { isDigitAt } from "./ascii";
 import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";
 import { BARE, ESCAPED, NESTED, NULL_VALUE, TEXT, BOOLEAN, ABSENT } from "./records";
 import { parseTime, timeEnd } from "./time-layouts";
@@ -92,17 +93,12 @@ export function classOf(kind: u32, start: usize, end: usize): u32 {
 
 function classOfNumber(kind: u32, start: usize, end: usize): u32 {
   const digits = start + usize(load<u8>(start) == 0x2d);
-  if (load<u8>(digits) == 0x30 && end - digits > 1 && isDigit(digits + 1)) return CODE;
+  if (load<u8>(digits) == 0x30 && end - digits > 1 && isDigitAt(digits + 1)) return CODE;
   const isWhole = isIntegerSyntax;
   if (isWhole && !parseInteger(start, end)) return HUGE;
   if (kind == TEXT) return QUANTITY;
   if (!isWhole) return FRACTION;
   return parsedInteger > MAX_EXACT || parsedInteger < -MAX_EXACT ? LARGE : WHOLE;
-}
-
-@inline
-function isDigit(at: usize): bool {
-  return u32(load<u8>(at)) - 0x30 < 10;
 }
 
 function isBoolean(start: usize, end: usize): bool {
@@ -134,12 +130,12 @@ function isDuration(start: usize, end: usize): bool {
   if (at == end) return false;
   while (at < end) {
     const digits = at;
-    while (at < end && isDigit(at)) at++;
+    while (at < end && isDigitAt(at)) at++;
     if (at == digits) return false;
     if (at < end && load<u8>(at) == 0x2e) {
       const point = at;
       at++;
-      while (at < end && isDigit(at)) at++;
+      while (at < end && isDigitAt(at)) at++;
       if (at == point + 1) return false;
     }
     const length = unitLength(at, end);
@@ -171,10 +167,10 @@ const UNITS_IN_ANY_CASE = "b byte bytes kb mb gb tb pb kib mib gib tib pib ki mi
 function hasNamedUnit(start: usize, end: usize): bool {
   const digits = start + usize(load<u8>(start) == 0x2d);
   let at = digits;
-  while (at < end && isDigit(at)) at++;
+  while (at < end && isDigitAt(at)) at++;
   if (at == digits) return false;
-  if (at + 1 < end && load<u8>(at) == 0x2e && isDigit(at + 1)) at++;
-  while (at < end && isDigit(at)) at++;
+  if (at + 1 < end && load<u8>(at) == 0x2e && isDigitAt(at + 1)) at++;
+  while (at < end && isDigitAt(at)) at++;
   if (at < end && load<u8>(at) == 0x20) at++;
   for (let letter = at; letter < end; letter++) if ((u32(load<u8>(letter)) | 0x20) - 0x61 >= 26) return false;
   return isListed(at, end, UNITS, 0) || isListed(at, end, UNITS_IN_ANY_CASE, 0x20);
@@ -202,10 +198,10 @@ export function isListed(start: usize, end: usize, words: string, caseBit: i32):
 function isGrouped(start: usize, end: usize): bool {
   const digits = start + usize(load<u8>(start) == 0x2d);
   let at = digits;
-  while (at < end && isDigit(at)) at++;
+  while (at < end && isDigitAt(at)) at++;
   if (at == digits || at - digits > 3 || load<u8>(digits) == 0x30) return false;
   let groups = 0;
-  for (; at + 4 <= end && load<u8>(at) == 0x2c && isDigit(at + 1) && isDigit(at + 2) && isDigit(at + 3); at += 4) groups++;
+  for (; at + 4 <= end && load<u8>(at) == 0x2c && isDigitAt(at + 1) && isDigitAt(at + 2) && isDigitAt(at + 3); at += 4) groups++;
   if (groups == 0 || at == end || load<u8>(at) != 0x2e) return false;
   return parseDouble(at - 3, end) || isDuration(at - 3, end) || hasNamedUnit(at - 3, end);
 }
@@ -214,11 +210,11 @@ function isGrouped(start: usize, end: usize): bool {
 function hasComma(start: usize, end: usize): bool {
   let at = start;
   if (at < end && load<u8>(at) == 0x2d) at++;
-  if (at >= end || !isDigit(at)) return false;
-  while (at < end && (isDigit(at) || load<u8>(at) == 0x2e)) at++;
+  if (at >= end || !isDigitAt(at)) return false;
+  while (at < end && (isDigitAt(at) || load<u8>(at) == 0x2e)) at++;
   if (at >= end || load<u8>(at) != 0x2c) return false;
   const fraction = at + 1;
   at = fraction;
-  while (at < end && isDigit(at)) at++;
+  while (at < end && isDigitAt(at)) at++;
   return at == end && at > fraction;
 }

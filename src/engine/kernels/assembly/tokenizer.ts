@@ -11,6 +11,8 @@
  *   and lines that ended before an optional operation.
  */
 
+import { BACKSLASH, QUOTE } from "./ascii";
+import { bitsOfEither, findEither } from "./bytes";
 import { lowBytes, setNoToken, setToken, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -104,16 +106,7 @@ export function takeQuotedFast(
 /** Returns a bitmask of the double quotes and backslashes in the next 64 bytes. */
 @inline
 export function quotesAt(at: usize, quote: v128, backslash: v128): u64 {
-  const low =
-    quotesIn(v128.load(at), quote, backslash) | (quotesIn(v128.load(at, 16), quote, backslash) << 16);
-  const high =
-    quotesIn(v128.load(at, 32), quote, backslash) | (quotesIn(v128.load(at, 48), quote, backslash) << 16);
-  return u64(low) | (u64(high) << 32);
-}
-
-@inline
-function quotesIn(bytes: v128, quote: v128, backslash: v128): u32 {
-  return u32(i8x16.bitmask(v128.or(i8x16.eq(bytes, quote), i8x16.eq(bytes, backslash))));
+  return u64(bitsOfEither(at, quote, backslash)) | (u64(bitsOfEither(at + 32, quote, backslash)) << 32);
 }
 
 /**
@@ -132,17 +125,8 @@ export function takeQuotedSlow(
   const end = usize(load<u32>(line, 4));
   let at = end;
   if (start < end && load<u8>(start) == 0x22) {
-    at = start + 1;
-    while (at < end) {
-      const hits = quotesIn(v128.load(at), i8x16.splat(0x22), i8x16.splat(0x5c));
-      if (hits == 0) {
-        at += 16;
-      } else {
-        at += ctz(hits);
-        if (load<u8>(at) == 0x22) break;
-        at += 2;
-      }
-    }
+    at = findEither(start + 1, end, QUOTE, BACKSLASH);
+    while (at < end && load<u8>(at) == BACKSLASH) at = findEither(at + 2, end, QUOTE, BACKSLASH);
   }
   if (at < end) {
     if (out != 0) setToken(changetype<Vector>(out), row, start + 1, at);

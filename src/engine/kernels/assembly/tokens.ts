@@ -3,7 +3,7 @@
  * consumes nothing and does not fail.
  */
 
-import { bitsOf, equalBytes } from "./bytes";
+import { bitsOfBlock, equalBytes } from "./bytes";
 import { ISO, parseTimeInline, SYSLOG, timeEnd, UTC_MILLIS_BYTES, utcMillisAt } from "./time-layouts";
 import { i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 
@@ -93,7 +93,7 @@ function takeUntilTextFast(lines: usize, from: u32, rows: u32, text: u64, length
     const line = lines + (row << 3);
     const start = load<u32>(line);
     if (start == FAILED) break;
-    const found = start + u32(ctz(u64(bitsOf(start, firstByte)) | (u64(bitsOf(start + 32, firstByte)) << 32)));
+    const found = start + u32(ctz(bitsOfBlock(start, firstByte)));
     if (found + length > load<u32>(line, 4)) break;
     if ((load<u64>(found) & mask) != text) break;
     store<u32>(line, found + length);

@@ -1,5 +1,7 @@
 /** Finds rows whose text has something that their columns lack. Each kernel returns the first such row, or `rows`. */
 
+import { isDigitAt } from "./ascii";
+import { findEither } from "./bytes";
 import { findNewline } from "./lines";
 import { ABSENT, NULL_VALUE } from "./records";
 import { i64At, isNull, isWordByte, lowBytes, Vector } from "./vector";
@@ -10,21 +12,6 @@ const ESCAPE: u8 = 0x1b;
 const LOWERCASE: u32 = 0x20202020;
 /** A header has its time of day within this many bytes, and its level within as many more. */
 const HEADER_BYTES: usize = 64;
-
-@inline
-function isDigitAt(at: usize): bool {
-  return u32(load<u8>(at)) - 0x30 < 10;
-}
-
-/** Returns the address of the first of two bytes in [from, end), or `end`. */
-function findEither(from: usize, end: usize, one: u8, other: u8): usize {
-  for (let at = from; at < end; at += 16) {
-    const bytes = v128.load(at);
-    const bits = i8x16.bitmask(v128.or(i8x16.eq(bytes, i8x16.splat(i8(one))), i8x16.eq(bytes, i8x16.splat(i8(other)))));
-    if (bits != 0) return min(at + ctz(bits), end);
-  }
-  return end;
-}
 
 /** Returns the address after a time of day that follows a date, as in `2026 10:15` and `03T10:15`, or 0. */
 function endOfClock(start: usize, end: usize): usize {

@@ -1,51 +1,23 @@
 /** Extracts URL paths and query parameters, and decodes percent-encoding. Input must be valid UTF-8. */
 
+import { AMPERSAND, EQUALS, HASH, hexValue, PERCENT, PLUS, QUESTION, SPACE } from "./ascii";
 import { copyBytes, equalBytes } from "./bytes";
 import { authorityStart, isTerminator } from "./urls";
+import { isIllFormed } from "./utf8";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const PERCENT: u32 = 0x25;
-const PLUS: u32 = 0x2b;
-const SPACE: u32 = 0x20;
-const AMPERSAND: u32 = 0x26;
-const EQUALS: u32 = 0x3d;
-const QUESTION: u32 = 0x3f;
-const HASH: u32 = 0x23;
 const ROOT = memory.data<u8>([0x2f]);
 
 /** Sentinel outside the range of a byte. */
 const NONE: u32 = 0x100;
 
-@inline
-function digitOf(byte: u32): u32 {
-  if (byte - 0x30 < 10) return byte - 0x30;
-  const letter = (byte | 0x20) - 0x61;
-  return letter < 6 ? letter + 10 : NONE;
-}
-
 /** Decodes an escape such as `%41` at `at`. Returns NONE if there is none. */
 @inline
 function encodedAt(at: usize, end: usize): u32 {
   if (at + 3 > end || load<u8>(at) != PERCENT) return NONE;
-  const high = digitOf(load<u8>(at, 1));
-  const low = digitOf(load<u8>(at, 2));
-  return high == NONE || low == NONE ? NONE : (high << 4) | low;
-}
-
-/** Returns the length of the UTF-8 sequence with this lead byte, or 0 if the byte is not a valid lead. */
-@inline
-function characterBytes(lead: u32): u32 {
-  if (lead < 0x80) return 1;
-  if (lead < 0xc2 || lead > 0xf4) return 0;
-  return lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-}
-
-/** Rejects overlong forms, surrogates and values above U+10FFFF. */
-@inline
-function isValidSecondByte(lead: u32, byte: u32): bool {
-  const lowest: u32 = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
-  const highest: u32 = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
-  return byte >= lowest && byte <= highest;
+  const high = hexValue(load<u8>(at, 1));
+  const low = hexValue(load<u8>(at, 2));
+  return (high | low) >= 16 ? NONE : (high << 4) | low;
 }
 
 /** Returns the address after the run of escapes that starts at `at`. */
@@ -59,20 +31,8 @@ function endOfRun(at: usize, end: usize): usize {
  */
 function decodeRun(from: usize, end: usize, target: usize): usize {
   let top = target;
-  for (let at = from; at < end; ) {
-    const lead = encodedAt(at, end);
-    const length = characterBytes(lead);
-    if (length == 0 || at + length * 3 > end) return 0;
-    store<u8>(top, lead);
-    for (let index: u32 = 1; index < length; index++) {
-      const byte = encodedAt(at + index * 3, end);
-      if (index == 1 ? !isValidSecondByte(lead, byte) : (byte & 0xc0) != 0x80) return 0;
-      store<u8>(top + index, byte);
-    }
-    top += length;
-    at += length * 3;
-  }
-  return top;
+  for (let at = from; at < end; at += 3) store<u8>(top++, encodedAt(at, end));
+  return isIllFormed(target, top) ? 0 : top;
 }
 
 /** Decodes percent escapes, except for runs that are not valid UTF-8. `target` must be as large as the input. */

@@ -2,14 +2,10 @@
  * Extracts hosts and routes from URLs. A route is a path in which numbers, UUIDs and other IDs are replaced with `:id`.
  */
 
-import { isDigit, isHex, isLetter } from "./ascii";
-import { copyBytes, copyRun } from "./bytes";
+import { DOT, HASH, isDigit, isHex, isLetter, QUESTION, SLASH } from "./ascii";
+import { copyBytes, copyRun, findEither, within } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-const SLASH: u32 = 0x2f;
-const QUESTION: u32 = 0x3f;
-const HASH: u32 = 0x23;
-const DOT: u32 = 0x2e;
 /** `:id` as a little-endian word. */
 const ID: u32 = 0x64693a;
 const MAX_EXTENSION_BYTES: usize = 6;
@@ -21,22 +17,6 @@ const UUID_LENGTH: usize = 36;
 @inline
 function bitsOf(bytes: v128, byte: u32): u32 {
   return u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(byte)))));
-}
-
-/** Returns the address of the first occurrence of either byte in [start, end), or `end`. */
-@inline
-function findEither(start: usize, end: usize, one: u32, other: u32): usize {
-  for (let at = start; at < end; at += 16) {
-    const found = bitsOf(v128.load(at), one) | bitsOf(v128.load(at), other);
-    if (found != 0) return min(at + ctz(found), end);
-  }
-  return end;
-}
-
-/** Sets each lane to all ones if its byte is in [first, first + count). */
-@inline
-function within(bytes: v128, first: i8, count: i8): v128 {
-  return i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count));
 }
 
 /** Returns the address after `scheme://` or `//`, or `start` if there is neither. */

@@ -1,4 +1,4 @@
-/** Decodes possibly ill-formed UTF-8. As in the WHATWG Encoding Standard, each invalid sequence becomes U+FFFD. */
+/** Encodes UTF-8, and decodes it even if it is ill-formed. As in the WHATWG Encoding Standard, each invalid sequence becomes U+FFFD. */
 
 const REPLACEMENT: u32 = 0xfffd;
 const POINT_BITS: u32 = 24;
@@ -36,6 +36,15 @@ export function pointLength(decoded: u32): u32 {
   return decoded >> POINT_BITS;
 }
 
+/** Returns the address after the character at `at`, or 0 if it is invalid. */
+@inline
+export function skipCharacter(at: usize, end: usize): usize {
+  const decoded = takePoint(at, end);
+  // A literal U+FFFD in the input is valid.
+  const isLiteral = pointLength(decoded) == 3 && load<u8>(at) == 0xef && load<u8>(at, 2) == 0xbd;
+  return pointOf(decoded) == REPLACEMENT && !isLiteral ? 0 : at + pointLength(decoded);
+}
+
 /** Whether [start, end) contains invalid UTF-8. */
 export function isIllFormed(start: usize, end: usize): bool {
   let at = start;
@@ -47,11 +56,16 @@ export function isIllFormed(start: usize, end: usize): bool {
     }
     at += ctz(high);
     if (at >= end) return false;
-    const decoded = takePoint(at, end);
-    // A literal U+FFFD in the input is valid.
-    const isLiteral = pointLength(decoded) == 3 && load<u8>(at) == 0xef && load<u8>(at, 2) == 0xbd;
-    if (pointOf(decoded) == REPLACEMENT && !isLiteral) return true;
-    at += pointLength(decoded);
+    at = skipCharacter(at, end);
+    if (at == 0) return true;
   }
   return false;
+}
+
+/** Encodes a code point, and returns the address after it. */
+export function writePoint(target: usize, point: u32): usize {
+  const tails = u32(point >= 0x80) + u32(point >= 0x800) + u32(point >= 0x10000);
+  store<u8>(target, tails == 0 ? point : (0xff80 >> tails) | (point >> (6 * tails)));
+  for (let tail: u32 = 1; tail <= tails; tail++) store<u8>(target + tail, 0x80 | ((point >> (6 * (tails - tail))) & 0x3f));
+  return target + tails + 1;
 }

@@ -4,13 +4,15 @@
  * number of live rows that failed. Pass 0 for `live` to skip counting.
  */
 
-import { bitsOf } from "./bytes";
+import { bitsOfBlock } from "./bytes";
 import { takeDecimals } from "./decimals";
+import { takeUnicodeEscape } from "./escapes";
 import { takeShortIntegers } from "./integers";
 import { isExact, isIntegerSyntax, parsedDouble, parsedInteger, parseDouble, parseInteger } from "./numbers";
-import { parseTimeInline, timeEnd } from "./time-layouts";
 import { ABSENT, BARE, ESCAPED, NULL_VALUE, TEXT, BOOLEAN } from "./records";
+import { parseTimeInline, timeEnd } from "./time-layouts";
 import { recordClass } from "./token-classes";
+import { pointLength, pointOf, writePoint } from "./utf8";
 import {
   i64At,
   isNull,
@@ -242,7 +244,7 @@ export function unescapeJson(start: usize, end: usize, target: usize): usize {
   while (at < end) {
     const block = at;
     const blockEnd = min(block + 64, end);
-    let hits = u64(bitsOf(block, backslash)) | (u64(bitsOf(block + 32, backslash)) << 32);
+    let hits = bitsOfBlock(block, backslash);
     // Each round copies the text before the next backslash, and unescapes one byte.
     while (true) {
       v128.store(out, v128.load(at));
@@ -262,61 +264,15 @@ export function unescapeJson(start: usize, end: usize, target: usize): usize {
       hits &= ~(lowest | (lowest << 1));
     }
     if (at >= blockEnd) continue;
-    const point = load<u8>(at, 1) == 0x75 ? codePointAt(at, end) : 0xffffffff;
-    if (point == 0xffffffff) {
+    const escape = load<u8>(at, 1) == 0x75 ? takeUnicodeEscape(at, end) : 0;
+    if (escape == 0) {
       // The backslash is already copied, and the next byte is not another one.
       at++;
       out++;
     } else {
-      at += point > 0xffff ? 12 : 6;
-      out = storePoint(out, point >= 0xd800 && point <= 0xdfff ? 0xfffd : point);
+      at += pointLength(escape);
+      out = writePoint(out, pointOf(escape));
     }
   }
   return out;
-}
-
-/** Decodes a `\u` escape or a surrogate pair. Returns 0xffffffff unless four hexadecimal digits follow. */
-function codePointAt(at: usize, end: usize): u32 {
-  const first = hexAt(at, end);
-  if (first == 0xffffffff || first < 0xd800 || first > 0xdbff) return first;
-  if (at + 8 > end || load<u8>(at, 6) != 0x5c || load<u8>(at, 7) != 0x75) return first;
-  const second = hexAt(at + 6, end);
-  if (second < 0xdc00 || second > 0xdfff) return first;
-  return 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
-}
-
-function hexAt(escape: usize, end: usize): u32 {
-  if (escape + 6 > end) return 0xffffffff;
-  let value: u32 = 0;
-  for (let at = escape + 2; at < escape + 6; at++) {
-    const byte = u32(load<u8>(at));
-    const letter = (byte | 0x20) - 0x61;
-    if (byte - 0x30 < 10) value = (value << 4) | (byte - 0x30);
-    else if (letter < 6) value = (value << 4) | (letter + 10);
-    else return 0xffffffff;
-  }
-  return value;
-}
-
-function storePoint(out: usize, point: u32): usize {
-  if (point < 0x80) {
-    store<u8>(out, u8(point));
-    return out + 1;
-  }
-  if (point < 0x800) {
-    store<u8>(out, u8(0xc0 | (point >> 6)));
-    store<u8>(out, u8(0x80 | (point & 63)), 1);
-    return out + 2;
-  }
-  if (point < 0x10000) {
-    store<u8>(out, u8(0xe0 | (point >> 12)));
-    store<u8>(out, u8(0x80 | ((point >> 6) & 63)), 1);
-    store<u8>(out, u8(0x80 | (point & 63)), 2);
-    return out + 3;
-  }
-  store<u8>(out, u8(0xf0 | (point >> 18)));
-  store<u8>(out, u8(0x80 | ((point >> 12) & 63)), 1);
-  store<u8>(out, u8(0x80 | ((point >> 6) & 63)), 2);
-  store<u8>(out, u8(0x80 | (point & 63)), 3);
-  return out + 4;
 }

@@ -1,26 +1,10 @@
 /** Escapes strings for the output formats. Each function returns the address after its output, or 0 if the host must escape the string. */
 
+import { BACKSLASH, hexDigit, QUOTE } from "./ascii";
 import { copyBytes } from "./bytes";
-import { isIllFormed } from "./utf8";
-
-const QUOTE: u32 = 0x22;
-const BACKSLASH: u32 = 0x5c;
-
-/** Validates one multibyte UTF-8 character. Returns the address after it, or 0 if it is invalid. */
-function skipCharacter(at: usize, end: usize): usize {
-  const lead = u32(load<u8>(at));
-  const length: usize = lead < 0xc2 ? 0 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 0;
-  if (length == 0 || at + length > end) return 0;
-  for (let next = at + 1; next < at + length; next++) if ((load<u8>(next) & 0xc0) != 0x80) return 0;
-  const second = u32(load<u8>(at, 1));
-  // Overlong forms, surrogates and values above U+10FFFF.
-  const isInvalid =
-    (lead == 0xe0 && second < 0xa0) ||
-    (lead == 0xed && second >= 0xa0) ||
-    (lead == 0xf0 && second < 0x90) ||
-    (lead == 0xf4 && second >= 0x90);
-  return isInvalid ? 0 : at + length;
-}
+import { stopsAt } from "./json-syntax";
+import { isIllFormed, skipCharacter } from "./utf8";
+import { writeByte, writeWord } from "./write-values";
 
 /** Whether a spreadsheet could treat a cell that starts with this byte as a formula. */
 @inline
@@ -81,53 +65,50 @@ export function writeCsv(top: usize, text: usize, length: u32): usize {
   return out;
 }
 
-/** May overwrite 16 bytes after its output. */
+/** Returns the letter that follows the backslash in the escape of a byte, or 0 if it needs none. */
+@inline
+export function escapeOf(byte: u32): u32 {
+  if (byte >= 0x20) return byte == 0x22 || byte == 0x5c ? byte : 0;
+  return byte - 8 < 6 ? u32((u64(0x7266756e7462) >> ((byte - 8) << 3)) & 0xff) : 0x75; // btnufr, u
+}
+
+/** Writes a JSON string with its quotes. May overwrite 16 bytes after its output. */
 export function writeJson(top: usize, text: usize, length: u32): usize {
-  const end = text + length;
+  const end = escapeJson(writeByte(top, QUOTE), text, text + length, true);
+  return end == 0 ? 0 : writeByte(end, QUOTE);
+}
+
+/** Like {@link writeJson}, without quotes. It passes invalid UTF-8 through. */
+export function writeEscaped(top: usize, start: usize, end: usize): usize {
+  return escapeJson(top, start, end, false);
+}
+
+/** Spells a string as `JSON.stringify` does. */
+@inline
+function escapeJson(top: usize, start: usize, end: usize, checksUtf8: bool): usize {
   let out = top;
-  store<u8>(out++, QUOTE);
-  for (let at = text; at < end; ) {
+  for (let at = start; at < end; ) {
     const bytes = v128.load(at);
-    const plain = min<usize>(ctz(specialBits(bytes, BACKSLASH) | 0x10000), end - at);
+    const plain = min<usize>(ctz(stopsAt(at) | (checksUtf8 ? i8x16.bitmask(bytes) : 0) | 0x10000), end - at);
     v128.store(out, bytes);
     at += plain;
     out += plain;
     if (plain == 16 || at == end) continue;
     const byte = u32(load<u8>(at));
-    if (byte >= 0x80) {
+    if (checksUtf8 && byte >= 0x80) {
       const next = skipCharacter(at, end);
       if (next == 0) return 0;
-      copyBytes(out, at, u32(next - at));
+      store<u32>(out, load<u32>(at));
       out += next - at;
       at = next;
       continue;
     }
     at++;
-    store<u8>(out++, BACKSLASH);
-    const short = shortEscape(byte);
-    if (short != 0) {
-      store<u8>(out++, short);
-      continue;
-    }
-    store<u32>(out, 0x30303075);
-    const low = byte & 15;
-    store<u8>(out, 0x30 + (byte >> 4), 3);
-    store<u8>(out, low < 10 ? 0x30 + low : 0x57 + low, 4);
-    out += 5;
+    const letter = escapeOf(byte);
+    out = writeByte(writeByte(out, BACKSLASH), letter);
+    if (letter == 0x75) out = writeByte(writeWord(out, 0x303030 + ((byte >> 4) << 16), 3), hexDigit(byte & 15));
   }
-  store<u8>(out++, QUOTE);
   return out;
-}
-
-/** Returns the letter of a two-character JSON escape, or 0 if there is none. */
-@inline
-function shortEscape(byte: u32): u32 {
-  if (byte == QUOTE || byte == BACKSLASH) return byte;
-  if (byte == 8) return 0x62;
-  if (byte == 9) return 0x74;
-  if (byte == 10) return 0x6e;
-  if (byte == 12) return 0x66;
-  return byte == 13 ? 0x72 : 0;
 }
 
 export function writeVerbatim(top: usize, text: usize, length: u32): usize {

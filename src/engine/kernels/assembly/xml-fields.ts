@@ -8,13 +8,15 @@
  * | an entry, which an attribute names | `<Data Name="user">ada</Data>`, `<item key="user" value="ada"/>` |
  */
 
-import { APOSTROPHE, byteAt, COLON, DOT, EQUALS, findName, foundSpan, has, isKeyByte, isKeyStart, isName, keep } from "./field-text";
-import { nameEnd, nameStart, QUOTE, skipWhitespace, textEnd, textStart, useName, useRange } from "./field-text";
+import { APOSTROPHE, COLON, DOT, EQUALS, GREATER, LESS, QUOTE, SLASH } from "./ascii";
+import {
+  byteAt, findName, foundSpan, has, isKeyByte, isKeyStart, isName, keep, nameEnd, nameStart, skipWhitespace, textEnd, textStart,
+  useName, useRange,
+} from "./field-text";
 import { spanAddress, spanOf } from "./vector";
-import { CDATA_BYTES, findWord, GREATER, IN_ATTRIBUTE, IN_CONTENT, LESS, skipSection, skipTag, startsCdata } from "./xml-text";
+import { CDATA_BYTES, findWord, IN_ATTRIBUTE, IN_CONTENT, skipSection, skipTag, startsCdata } from "./xml-text";
 
 const MAX_INNER_TAGS: u32 = 64;
-const SLASH: u32 = 0x2f;
 const LOWERCASE: u64 = 0x2020202020202020;
 
 /** Whether an entry yields to a later attribute or element. */

@@ -1,18 +1,15 @@
 /** The markup of XML, and the decoding of its values. See xml-fields.ts. */
 
-import { isDigit } from "./ascii";
-import { APOSTROPHE, byteAt, has, NEWLINE, QUOTE, SPACE, TAB, textEnd, textStart } from "./field-text";
+import { AMPERSAND, APOSTROPHE, GREATER, isDigit, LESS, NEWLINE, QUOTE, RETURN, SPACE, TAB } from "./ascii";
+import { byteAt, has, textEnd, textStart } from "./field-text";
+import { writePoint } from "./utf8";
 
 /** The kinds of a value until `decodeXml` has run. */
 export const IN_CONTENT: u32 = 0xfe;
 export const IN_ATTRIBUTE: u32 = 0xfd;
 
-export const LESS: u32 = 0x3c;
-export const GREATER: u32 = 0x3e;
 export const CDATA_BYTES: usize = 9;
 const CDATA_END: u64 = 0x3e5d5d; // ]]>
-const AMPERSAND: u32 = 0x26;
-const RETURN: u32 = 0x0d;
 
 /** Returns the address of a word of up to 7 bytes, or the end of the text. */
 export function findWord(from: usize, word: u64, length: u32): usize {
@@ -71,14 +68,6 @@ function pointOfEntity(name: usize): u32 {
   return point > 0x10ffff || point - 0xd800 < 0x800 ? 0 : point;
 }
 
-function writePoint(point: u32, target: usize): usize {
-  let top = target;
-  let trailing = u32(point >= 0x80) + u32(point >= 0x800) + u32(point >= 0x10000);
-  store<u8>(top++, trailing == 0 ? point : (u32(0xff80) >> trailing) | (point >> (6 * trailing)));
-  while (trailing-- > 0) store<u8>(top++, 0x80 | ((point >> (6 * trailing)) & 0x3f));
-  return top;
-}
-
 /** Copies the text of a CDATA section, with LF for each line break. */
 function copyCdata(from: usize, end: usize, target: usize): usize {
   let top = target;
@@ -99,7 +88,7 @@ export function decodeXml(kind: u32, target: usize): usize {
     let byte = u32(load<u8>(at));
     const point: u32 = byte == AMPERSAND ? pointOfEntity(at + 1) : 0;
     if (point != 0) {
-      end = top = writePoint(point, top);
+      end = top = writePoint(top, point);
       at = findWord(at, 0x3b, 1) + 1;
     } else if (byte == LESS) {
       const next = skipSection(at);

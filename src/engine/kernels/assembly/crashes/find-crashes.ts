@@ -12,10 +12,10 @@
  * windows of a frame, so a scan that starts anywhere finds the same crashes.
  */
 
-import { isDigit, isLetter } from "../ascii";
+import { isDigit, isLetter, isUpper } from "../ascii";
 import { MESSAGES } from "../record-shapes";
 import { shellReportIn } from "../traces/abort-lines";
-import { byteAt, find, isUpper, startsWith } from "../traces/text";
+import { byteAt, find, startsWith } from "../traces/text";
 import { crashShapes, kindAt, nextLine, positionOf, previousLine, windowBytes } from "./crash-text";
 import { AT, BLANK, EXCEPTION, GOROUTINE, HEADER, isBoundary, isFrame, isNameByte, LINK, mentionsProblem, NO_KIND, OPENER, FATAL, PYTHON, RAISED, SOURCE, STRUCTURED, TEXT, textBody, textEnd, textStart, TRACE, TRAILER } from "./line-kinds";
 

@@ -21,7 +21,8 @@
  * Each needs the exact syntax of its runtime, since addresses, settings and rankings look similar.
  */
 
-import { isDigit, isLetter } from "../ascii";
+import { afterDigits, isDigit, isLetter } from "../ascii";
+import { findByte } from "../bytes";
 import { cleanText, COLORS, ESCAPE } from "../clean-text";
 import { hasShape, hasShapeOf, isException, isTraceLine, LINKS, OPENERS, RecordShapes, START_BYTES, TRAILERS } from "../record-shapes";
 import { abortIn, afterSourcePosition, mayBeAbort, shellReportIn } from "../traces/abort-lines";
@@ -125,20 +126,6 @@ export function evidentKind(start: usize, lineEnd: usize, shapes: RecordShapes):
   return isFalse ? NO_KIND : HEADER;
 }
 
-function hasEscape(start: usize, end: usize): bool {
-  for (let at = start; at < end; at += 16) {
-    const hits = i8x16.bitmask(i8x16.eq(v128.load(at), i8x16.splat(ESCAPE)));
-    if (hits != 0) return at + usize(ctz(hits)) < end;
-  }
-  return false;
-}
-
-function skipDigits(from: usize, end: usize): usize {
-  let at = from;
-  while (at < end && isDigit(byteAt(at))) at++;
-  return at;
-}
-
 function isAtFrame(call: usize, end: usize): bool {
   let hasDot = false;
   let at = call;
@@ -146,7 +133,7 @@ function isAtFrame(call: usize, end: usize): bool {
   if (hasDot && at < end && byteAt(at) == 0x28) return true;
   for (at = call + 1; at + 1 < end; at++) {
     if (byteAt(at) != 0x3a || isDigit(byteAt(at - 1)) || byteAt(at - 1) == 0x20) continue;
-    const colon = skipDigits(at + 1, end);
+    const colon = afterDigits(at + 1, end);
     if (colon > at + 1 && colon + 1 < end && byteAt(colon) == 0x3a && isDigit(byteAt(colon + 1))) return true;
   }
   return false;
@@ -159,7 +146,7 @@ function isPythonFrame(start: usize, end: usize): bool {
   while (at != 0) {
     at = findEnd(at, end, '", line ');
     if (at == 0) break;
-    const rest = skipDigits(at, end);
+    const rest = afterDigits(at, end);
     if (rest > at && (rest == end || startsWith(rest, end, ", in ") || startsWith(rest, end, " in "))) return true;
   }
   return false;
@@ -167,7 +154,7 @@ function isPythonFrame(start: usize, end: usize): bool {
 
 function isNumberedFrame(start: usize, end: usize): bool {
   if (byteAt(start) != 0x23) return false;
-  const at = skipDigits(start + 1, end);
+  const at = afterDigits(start + 1, end);
   if (at == start + 1) return false;
   if (startsWith(at, end, " /")) return find(at, end, "): ") != 0;
   if (startsWith(at, end, "   ")) return find(at, end, ".dart") != 0;
@@ -177,7 +164,7 @@ function isNumberedFrame(start: usize, end: usize): bool {
 function isGoroutine(start: usize, end: usize): bool {
   const id = after(start, end, "goroutine ");
   if (id == 0) return false;
-  const rest = skipDigits(id, end);
+  const rest = afterDigits(id, end);
   return rest > id && (startsWith(rest, end, " [") || startsWith(rest, end, " gp="));
 }
 
@@ -206,7 +193,7 @@ function endsInRubyPosition(start: usize, end: usize): bool {
 function isGoPosition(start: usize, end: usize): bool {
   for (let at = start; at < end && byteAt(at) != 0x20 && byteAt(at) != 0x09; at++) {
     if (!startsWith(at, end, ".go:")) continue;
-    const rest = skipDigits(at + 4, end);
+    const rest = afterDigits(at + 4, end);
     if (rest > at + 4 && (rest == end || startsWith(rest, end, " +0x") || startsWith(rest, end, " fp="))) return true;
   }
   return false;
@@ -215,8 +202,8 @@ function isGoPosition(start: usize, end: usize): bool {
 function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
   if (startsWith(body, end, "at ") && isAtFrame(body + 3, end)) return AT;
   if (isPythonFrame(body, end)) return PYTHON;
-  const afterDigits = skipDigits(body, end);
-  if (isNumberedFrame(body, end) || (isIndented && afterDigits > body && startsWith(afterDigits, end, ": 0x"))) return NUMBERED;
+  const digitsEnd = afterDigits(body, end);
+  if (isNumberedFrame(body, end) || (isIndented && digitsEnd > body && startsWith(digitsEnd, end, ": 0x"))) return NUMBERED;
   if (isIndented) return isGoPosition(body, end) || hasRubyPosition(body, end) ? SOURCE : NO_KIND;
   if (isPathStart(byteAt(body)) && endsInRubyPosition(body, end) && hasRubyPosition(body + 1, find(body, end, " ") + 1)) return SOURCE;
   if (isGoroutine(body, end)) return GOROUTINE;
@@ -228,7 +215,7 @@ function frameKindOf(body: usize, end: usize, isIndented: bool): u32 {
 /** Tests for `.go:7 (0x`. */
 function hasAddress(start: usize, end: usize, extension: string): bool {
   for (let at = findEnd(start, end, extension); at != 0; at = findEnd(at, end, extension)) {
-    if (skipDigits(at, end) > at && startsWith(skipDigits(at, end), end, " (0x")) return true;
+    if (afterDigits(at, end) > at && startsWith(afterDigits(at, end), end, " (0x")) return true;
   }
   return false;
 }
@@ -267,7 +254,7 @@ function hasClock(start: usize, end: usize): bool {
     const byte = byteAt(at);
     if (byte == 0x22 || byte == 0x27 || load<u16>(at) == 0x203a) return false;
     if (!isDigit(byte) || byteAt(at + 1) != 0x3a || byteAt(at + 4) != 0x3a) continue;
-    if (skipDigits(at + 2, end) == at + 4 && skipDigits(at + 5, end) >= at + 7) return true;
+    if (afterDigits(at + 2, end) == at + 4 && afterDigits(at + 5, end) >= at + 7) return true;
   }
   return false;
 }
@@ -276,7 +263,7 @@ function hasClock(start: usize, end: usize): bool {
 export function kindOf(lineStart: usize, lineEnd: usize, shapes: RecordShapes): u32 {
   let start = lineStart;
   let end = min(lineEnd, start + START_BYTES);
-  if (hasEscape(start, end)) {
+  if (findByte(start, end, ESCAPE) < end) {
     end = cleanText(start, end, COLORS, UNCOLORED);
     start = UNCOLORED;
   }

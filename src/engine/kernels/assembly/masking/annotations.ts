@@ -1,11 +1,10 @@
 /** Skips what dumps and source code put between a key and its value. */
 
-import { isDigit, isHex } from "../ascii";
 import {
-  AMPERSAND, BAR, byteAt, CLOSE_BRACKET, DASH, GREATER, hasWord, isNameByte, isQuote, NEWLINE, OPEN_BRACKET, PLUS, QUOTE, RETURN, SPACE,
-} from "./characters";
+  AMPERSAND, BAR, CLOSE_BRACKET, DASH, EXCLAMATION, GREATER, isDigit, isHex, NEWLINE, OPEN_BRACKET, PLUS, QUOTE, RETURN, SPACE,
+} from "../ascii";
+import { byteAt, hasWord, isNameByte, isQuote } from "./characters";
 
-const EXCLAMATION: u32 = 0x21;
 const MAX_CLASS_BYTES: usize = 128;
 const MAX_INDENT_BYTES: usize = 64;
 

@@ -9,7 +9,8 @@
  *     └──────┴──────────┘      └──────────┴──────────┘
  */
 
-import { byteAt, DOT, isNameByte, NEWLINE, SPACE, splat } from "./characters";
+import { DOT, NEWLINE, SPACE } from "../ascii";
+import { byteAt, isNameByte, splat } from "./characters";
 import { depthAt, textStart, URL_DEPTH } from "./decoded-text";
 import { CLASSES, classOfColumn, MAX_COLUMNS, maskCell } from "./printed-tables";
 import { MaskSettings } from "./settings";

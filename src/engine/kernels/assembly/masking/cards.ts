@@ -1,10 +1,10 @@
 /** Masks payment card numbers (ISO/IEC 7812), which have an issuer's prefix and a Luhn check digit. */
 
-import { isDigit, isLetter } from "../ascii";
 import {
-  byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, digitsEnd, DOT, hasWord, inRange, isAlphanumeric, isLower, isUpper,
-  NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, slide, SPACE, splat, STAR, UNDERSCORE, ZERO,
-} from "./characters";
+  CLOSE_BRACKET, COLON, COMMA, DASH, DOT, isDigit, isLetter, isLower, isUpper, NEWLINE, ONE, OPEN_BRACKET, PLUS, QUOTE, SPACE, STAR,
+  UNDERSCORE, ZERO,
+} from "../ascii";
+import { byteAt, digitsEnd, hasWord, inRange, isAlphanumeric, slide, splat } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 
 const MIN_DIGITS: u32 = 12;

@@ -1,10 +1,7 @@
 /** Masks the arguments of options, in a command line or in a list of arguments. */
 
-import { isLetter } from "../ascii";
-import {
-  BAR, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, EQUALS, hasWord, isNameByte, isQuote, OPEN_BRACKET, PERCENT,
-  QUOTE, SEMICOLON, SPACE, STAR,
-} from "./characters";
+import { BAR, CLOSE_BRACKET, COLON, COMMA, DASH, EQUALS, isLetter, OPEN_BRACKET, PERCENT, QUOTE, SEMICOLON, SPACE, STAR } from "../ascii";
+import { byteAt, hasWord, isNameByte, isQuote } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfKey, HARMLESS, INDIRECT, isUncertain, looksSecret, NAMED, STRONG } from "./key-names";
 import { looksRandom } from "./random-words";

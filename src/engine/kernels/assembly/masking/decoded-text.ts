@@ -3,12 +3,12 @@
  * file, which replaces each escape in the original as a whole, so the original keeps its length and its syntax.
  */
 
-import { isHex } from "../ascii";
-import { endOfSequence } from "../clean-text";
 import {
-  AMPERSAND, APOSTROPHE, BACKSLASH, byteAt, COLON, EQUALS, ESCAPE, GREATER, HASH, hasWord, hexValue, inRange, isQuote, LESS, NEWLINE,
-  OPEN_BRACKET, PERCENT, QUOTE, RETURN, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, ZERO,
-} from "./characters";
+  AMPERSAND, APOSTROPHE, BACKSLASH, COLON, EQUALS, ESCAPE, GREATER, HASH, hexAt, hexDigit, hexValue, isHex, LESS, NEWLINE, OPEN_BRACKET,
+  PERCENT, QUOTE, RETURN, SEMICOLON, SLASH, SPACE, STAR, TAB,
+} from "../ascii";
+import { endOfSequence } from "../clean-text";
+import { byteAt, hasWord, inRange, isQuote, splat } from "./characters";
 
 /** The copy has this many newlines on each side, so detectors need no bounds checks. */
 const PADDING: usize = 128;
@@ -65,16 +65,6 @@ function found(code: u32, depth: u32, end: usize): usize {
 
 function byteOfCodePoint(code: u32): u32 {
   return code < 0x80 ? code : CODE_POINT + (code > 0xffff ? REPLACEMENT : code);
-}
-
-/** Returns -1 unless there are `count` hexadecimal digits. */
-function hexAt(at: usize, count: usize): i32 {
-  let value: u32 = 0;
-  for (const end = at + count; at < end; at++) {
-    if (!isHex(byteAt(at))) return -1;
-    value = (value << 4) | hexValue(byteAt(at));
-  }
-  return value;
 }
 
 /** Each level of JSON doubles the backslashes, and adds one before a quote. Any others before an escape are a literal backslash. */
@@ -260,10 +250,6 @@ export function fill(start: usize, end: usize, byte: u32): void {
     depthAt(at);
     for (let to = sourceStart; to < sourceEnd; to++) store<u8>(to, byte);
   }
-}
-
-export function hexDigit(value: u32): u32 {
-  return value + (value < 10 ? ZERO : 0x57);
 }
 
 /** Replaces a letter or digit. An escape keeps its form, except for an entity, whose length depends on the character. */

@@ -1,7 +1,7 @@
 /** Replaces email addresses with pseudonyms that keep their length, case, punctuation and top-level domain. */
 
-import { isDigit, isLetter } from "../ascii";
-import { APOSTROPHE, AT, byteAt, DASH, DOT, isAlphanumeric, isNameByte, PLUS, splat, STAR, ZERO } from "./characters";
+import { APOSTROPHE, AT, DASH, DOT, isDigit, isLetter, PLUS, STAR, ZERO } from "../ascii";
+import { byteAt, isAlphanumeric, isNameByte, splat } from "./characters";
 import { depthAt, fill, replace, textEnd, textStart, URL_DEPTH } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
 import { classOfWord, FILE_SUFFIX, MaskSettings } from "./settings";

@@ -8,9 +8,9 @@
  *       user: ***
  */
 
-import { isLetter } from "../ascii";
+import { BAR, COLON, COMMA, DASH, DOT, HASH, isLetter, NEWLINE, QUOTE, SPACE, STAR, TAB } from "../ascii";
 import { afterProperties, isBlockIndicator, isRestEmpty } from "./annotations";
-import { BAR, byteAt, COLON, COMMA, DASH, DOT, HASH, hasWord, isNameByte, isQuote, NEWLINE, QUOTE, SPACE, STAR, TAB } from "./characters";
+import { byteAt, hasWord, isNameByte, isQuote } from "./characters";
 import { depthAt, fill, URL_DEPTH } from "./decoded-text";
 import { nameStart } from "./key-names";
 import { classOfWord, LITERAL, MaskSettings } from "./settings";

@@ -1,11 +1,10 @@
 /** Replaces public IP addresses with other public addresses of the same length. */
 
-import { isDigit, isHex, isLetter } from "../ascii";
 import {
-  byteAt, COLON, DASH, digitsEnd, DOT, EQUALS, GREATER, hasWord, hexValue, inRange, isAlphanumeric, isLower, isNameByte, isQuote,
-  isUpper, OPEN_PAREN, SLASH, slide, SPACE, splat, ZERO,
-} from "./characters";
-import { directTarget, endsLine, hexDigit, replace, textEnd, textStart } from "./decoded-text";
+  COLON, DASH, DOT, EQUALS, GREATER, hexDigit, hexValue, isDigit, isHex, isLetter, isLower, isUpper, OPEN_PAREN, SLASH, SPACE, ZERO,
+} from "../ascii";
+import { byteAt, digitsEnd, hasWord, inRange, isAlphanumeric, isNameByte, isQuote, slide, splat } from "./characters";
+import { directTarget, endsLine, replace, textEnd, textStart } from "./decoded-text";
 import { permute, setSymbol, symbolAt } from "./pseudonyms";
 import { CACHE_BITS, classOfWord, FILE_SUFFIX, INTERFACE, MaskSettings, VERSION_LABEL } from "./settings";
 

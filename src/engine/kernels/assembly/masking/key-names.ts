@@ -1,10 +1,7 @@
 /** Decides from the name of a key whether its value is a secret. A trie reads the name from its end. */
 
-import { isDigit, isLetter } from "../ascii";
-import {
-  AMPERSAND, byteAt, DASH, DOT, EQUALS, hasWord, isAlphanumeric, isBase64, isLower, isNameByte, isUpper, QUESTION, SEMICOLON,
-  SPACE, UNDERSCORE,
-} from "./characters";
+import { AMPERSAND, DASH, DOT, EQUALS, isDigit, isLetter, isLower, isUpper, QUESTION, SEMICOLON, SPACE, UNDERSCORE } from "../ascii";
+import { byteAt, hasWord, isAlphanumeric, isBase64, isNameByte } from "./characters";
 import { isUuid, looksRandom } from "./random-words";
 import { classOfWord, DESCRIPTIVE, MaskSettings, nextState, ROOT, stateValue } from "./settings";
 

@@ -1,14 +1,13 @@
 /** Masks the values of credential keys and of `key:NAME`. SIMD finds the separators, and a trie reads the key before each. */
 
-import { isLetter } from "../ascii";
+import {
+  AMPERSAND, APOSTROPHE, AT, BACKTICK, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, isLetter, isLower, isUpper, LESS,
+  OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, STAR, TAB, UNDERSCORE, ZERO,
+} from "../ascii";
 import { afterTypeOrAddress, afterVisibility, isBlockIndicator } from "./annotations";
 import { maskBoxTables } from "./box-tables";
 import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
-import {
-  AMPERSAND, APOSTROPHE, AT, BACKTICK, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, GREATER, hasWord,
-  isAlphanumeric, isLower, isQuote, isUpper, LESS, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, PLUS,
-  QUESTION, QUOTE, SEMICOLON, SLASH, SPACE, splat, STAR, TAB, UNDERSCORE, ZERO,
-} from "./characters";
+import { byteAt, hasWord, isAlphanumeric, isQuote, splat } from "./characters";
 import { maskOption } from "./command-options";
 import { delimits, depthAt, endsLine, fill, textEnd, textStart, URL_DEPTH } from "./decoded-text";
 import { maskBlock, maskFoldedLines, maskRestOfLine } from "./indented-values";

@@ -3,11 +3,11 @@
  * `["secret"]=> string(24) "X"`. The search starts at the word, so the names cost no time elsewhere.
  */
 
-import { isDigit } from "../ascii";
 import {
-  BAR, byteAt, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, hasWord, inRange, isAlphanumeric, isNameByte, isQuote, isUpper, LESS,
-  OPEN_BRACKET, SLASH, SPACE, splat, STAR, ZERO,
-} from "./characters";
+  BAR, CLOSE_BRACKET, COLON, COMMA, DASH, DOT, EQUALS, isDigit, isUpper, LESS, OPEN_BRACKET, SLASH, SPACE, STAR, ZERO,
+} from "../ascii";
+import { hasByte } from "../bytes";
+import { byteAt, hasWord, inRange, isAlphanumeric, isNameByte, isQuote, splat } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfInnerWords, classOfKey, isUncertain, isUppercaseName, looksSecret, nameStart, RANDOM, STRONG, VAGUE, WEAK } from "./key-names";
 import { isUuid, looksRandom, UUID_BYTES } from "./random-words";
@@ -82,16 +82,11 @@ function classBeforeOwner(settings: MaskSettings, owner: usize, isAssigned: bool
   return isCommand && (marks & HAS_SIGN) == 0 && (isQuoted || isUppercaseName(start, end)) ? RANDOM : 0;
 }
 
-function hasDot(start: usize, end: usize): bool {
-  while (start < end && byteAt(start) != DOT) start++;
-  return start < end;
-}
-
 function classOfLabel(settings: MaskSettings, start: usize, end: usize, isAssigned: bool): u32 {
   if (byteAt(start - 1) == SLASH && byteAt(start - 2) != LESS) return 0;
   const kind = classOfKey(settings, end);
   // The name of a logger may end with `token`, and precede the ID of a request.
-  if ((kind != STRONG || hasWord(end - 5, "token")) && marks == 0 && hasDot(start, end)) return 0;
+  if ((kind != STRONG || hasWord(end - 5, "token")) && marks == 0 && hasByte(start, end, DOT)) return 0;
   if ((marks & (HAS_COMMA | HAS_QUOTE)) == HAS_COMMA && kind != STRONG) return 0;
   if (kind == STRONG || kind == WEAK) return kind;
   if (kind == VAGUE) return isUppercaseName(start, end) || isQuote(byteAt(end)) || byteAt(end) == COLON ? RANDOM : 0;

@@ -1,6 +1,7 @@
 /** Counts quotes and brackets from the start of a line. Each count resumes from the previous one, so a long line is read once. */
 
-import { byteAt, QUOTE } from "./characters";
+import { QUOTE } from "../ascii";
+import { byteAt } from "./characters";
 import { depthAt, endsLine, textNumber } from "./decoded-text";
 
 /** Depths with the same remainder share an entry. */

@@ -1,10 +1,10 @@
 /** Masks the values in an array or an object, as JSON and the dumps of programming languages write them. */
 
-import { isDigit, isLetter } from "../ascii";
 import {
-  AMPERSAND, byteAt, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DASH, digitsEnd, DOT, EQUALS, GREATER, hasWord,
-  isNameByte, isQuote, ONE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUOTE, SPACE, STAR,
-} from "./characters";
+  AMPERSAND, CLOSE_PAREN, COLON, COMMA, DASH, DOT, EQUALS, GREATER, isCloser, isDigit, isLetter, isOpener, ONE, OPEN_BRACKET,
+  OPEN_PAREN, QUOTE, SPACE, STAR,
+} from "../ascii";
+import { byteAt, digitsEnd, hasWord, isNameByte, isQuote } from "./characters";
 import { depthAt, endsLine, fill, textEnd } from "./decoded-text";
 import { enclosingStrings } from "./line-counts";
 import { classOfWord, LITERAL, MaskSettings } from "./settings";
@@ -13,16 +13,6 @@ import { endsJsonValue, quotedEnd, startsPair } from "./value-ends";
 /** A bracket that is still open after this many bytes is taken to start a structure. */
 const MAX_EXAMINED_BYTES: usize = 4096;
 const MAX_TYPE_BYTES: usize = 96;
-
-@inline
-function isOpener(byte: u32): bool {
-  return byte == OPEN_BRACKET || byte == OPEN_BRACE || byte == OPEN_PAREN;
-}
-
-@inline
-function isCloser(byte: u32): bool {
-  return byte == CLOSE_BRACKET || byte == CLOSE_BRACE || byte == CLOSE_PAREN;
-}
 
 /** Masks an unquoted value of JSON, which must stay valid. */
 export function maskScalar(settings: MaskSettings, start: usize, end: usize): void {

@@ -6,7 +6,8 @@
  *       7 | ********
  */
 
-import { BAR, byteAt, COLON, DASH, isAlphanumeric, NEWLINE, PLUS, RETURN, SPACE, splat, STAR } from "./characters";
+import { BAR, COLON, DASH, NEWLINE, PLUS, RETURN, SPACE, STAR } from "../ascii";
+import { byteAt, isAlphanumeric, splat } from "./characters";
 import { depthAt, fill, textStart, URL_DEPTH } from "./decoded-text";
 import { classOfKey, HARMLESS, INDIRECT, isUncertain, looksSecret, nameStart } from "./key-names";
 import { classOfWord, LITERAL, MaskSettings } from "./settings";

@@ -1,7 +1,7 @@
 /** Masks the body of a private key (RFC 7468), whose lines may each have the header of a log, with other records between them. */
 
-import { isDigit, isLetter } from "../ascii";
-import { byteAt, DASH, EQUALS, hasWord, isBase64, isLower, isUpper, NEWLINE, PLUS, RETURN, SPACE, STAR } from "./characters";
+import { DASH, EQUALS, isDigit, isLetter, isLower, isUpper, NEWLINE, PLUS, RETURN, SPACE, STAR } from "../ascii";
+import { byteAt, hasWord, isBase64 } from "./characters";
 import { endsLine, fill, textEnd } from "./decoded-text";
 
 /** A key of 4096 bits has 52 lines, and a journal adds about 1 KiB to each. */

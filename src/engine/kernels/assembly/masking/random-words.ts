@@ -1,7 +1,7 @@
 /** Distinguishes generated values from words, for keys that do not always name a secret. */
 
-import { isDigit, isLetter } from "../ascii";
-import { byteAt, COLON, DASH, DOT, hasWord, isAlphanumeric, isBase64, isLower, isUpper, SLASH, SPACE } from "./characters";
+import { COLON, DASH, DOT, isDigit, isLetter, isLower, isUpper, SLASH, SPACE } from "../ascii";
+import { byteAt, hasWord, isAlphanumeric, isBase64 } from "./characters";
 
 /** The start of a value decides. */
 const MAX_READ_BYTES: usize = 64;

@@ -1,9 +1,7 @@
 /** Finds the name that belongs to a `value`, wherever it is in the same object or element: `{"value":"…","name":"DB_PASSWORD"}`. */
 
-import {
-  byteAt, CLOSE_BRACE, COLON, DASH, DOT, EQUALS, GREATER, hasWord, isNameByte, isQuote, LESS, NEWLINE, OPEN_BRACE, OPEN_BRACKET, QUOTE,
-  RETURN, SPACE,
-} from "./characters";
+import { CLOSE_BRACE, COLON, DASH, DOT, EQUALS, GREATER, LESS, NEWLINE, OPEN_BRACE, OPEN_BRACKET, QUOTE, RETURN, SPACE } from "../ascii";
+import { byteAt, hasWord, isNameByte, isQuote } from "./characters";
 import { textEnd, textStart } from "./decoded-text";
 import { classOfKey, nameStart } from "./key-names";
 import { MaskSettings } from "./settings";

@@ -1,9 +1,7 @@
 /** Masks the passwords in SQL, where no sign separates them from their keyword or column. */
 
-import { isLetter } from "../ascii";
-import {
-  byteAt, CLOSE_PAREN, COMMA, DOLLAR, hasWord, isAlphanumeric, isQuote, OPEN_PAREN, QUOTE, SPACE, STAR,
-} from "./characters";
+import { CLOSE_PAREN, COMMA, DOLLAR, isLetter, OPEN_PAREN, QUOTE, SPACE, STAR } from "../ascii";
+import { byteAt, hasWord, isAlphanumeric, isQuote } from "./characters";
 import { depthAt, endsLine, fill } from "./decoded-text";
 import { classOfKey, NAMED, STRONG, WEAK } from "./key-names";
 import { enclosingStrings } from "./line-counts";

@@ -3,7 +3,8 @@
  * is that of their line breaks.
  */
 
-import { byteAt, NEWLINE, QUOTE, RETURN, SPACE, TAB } from "./characters";
+import { NEWLINE, QUOTE, RETURN, SPACE, TAB } from "../ascii";
+import { byteAt } from "./characters";
 import { depthAt, textEnd } from "./decoded-text";
 
 export function endsLineAt(at: usize, depth: u32): bool {

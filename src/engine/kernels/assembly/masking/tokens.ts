@@ -1,8 +1,8 @@
 /** Secrets that are recognized by their own text: tokens with a vendor's prefix, and long random words after a label. */
 
-import { isDigit } from "../ascii";
+import { DASH, DOT, isDigit, isLower, isUpper, PLUS, SLASH, STAR, TILDE, UNDERSCORE, ZERO } from "../ascii";
 import { addCandidates, BATCH_BYTES, CANDIDATES } from "./candidates";
-import { bitsOf, byteAt, DASH, DOT, inRange, isAlphanumeric, isBase64, isLower, isUpper, PLUS, SLASH, splat, STAR, TILDE, UNDERSCORE, ZERO } from "./characters";
+import { bitsOf, byteAt, inRange, isAlphanumeric, isBase64, splat } from "./characters";
 import { fill, textEnd, textStart } from "./decoded-text";
 import { maskLongWord, maskWordAfterSlash } from "./labeled-words";
 import { MaskSettings, nextState, ROOT, stateValue } from "./settings";

@@ -1,7 +1,7 @@
 /** Masks the credentials before the `@` of a URL or a data source name. */
 
-import { isDigit } from "../ascii";
-import { AT, byteAt, COLON, COMMA, digitsEnd, DOT, hasWord, isNameByte, OPEN_BRACKET, OPEN_PAREN, QUESTION, SLASH, STAR } from "./characters";
+import { AT, COLON, COMMA, DOT, isDigit, OPEN_BRACKET, OPEN_PAREN, QUESTION, SLASH, STAR } from "../ascii";
+import { byteAt, digitsEnd, hasWord, isNameByte } from "./characters";
 import { classOfOption } from "./command-options";
 import { delimits, depthAt, endsWord, fill } from "./decoded-text";
 import { isUuid, looksRandom } from "./random-words";

@@ -1,9 +1,10 @@
 /** Finds where the value of a key ends. Text has no grammar, so the surroundings decide which characters are delimiters. */
 
 import {
-  AMPERSAND, APOSTROPHE, BACKSLASH, BACKTICK, BAR, byteAt, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DOT, EQUALS, GREATER,
-  hasWord, isAlphanumeric, isNameByte, isQuote, LESS, NEWLINE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE,
-} from "./characters";
+  AMPERSAND, APOSTROPHE, BACKSLASH, BACKTICK, BAR, CLOSE_BRACE, CLOSE_BRACKET, CLOSE_PAREN, COLON, COMMA, DOT, EQUALS, GREATER, LESS,
+  NEWLINE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, QUESTION, QUOTE, SEMICOLON, SLASH, SPACE,
+} from "../ascii";
+import { byteAt, hasWord, isAlphanumeric, isNameByte, isQuote } from "./characters";
 import { delimits, depthAt, endsLine, endsWord, URL_DEPTH } from "./decoded-text";
 import { countBefore, enclosingStrings } from "./line-counts";
 

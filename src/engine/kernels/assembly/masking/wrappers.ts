@@ -1,6 +1,7 @@
 /** Finds the lines whose text may be split or encoded. `masking/hidden-texts.ts` handles them, and has the same constants. */
 
-import { hasWord, OPEN_BRACE, QUOTE, splat } from "./characters";
+import { OPEN_BRACE, QUOTE } from "../ascii";
+import { hasWord, splat } from "./characters";
 
 const CONTAINER_LINES: u32 = 1;
 const JOURNAL_ENTRIES: u32 = 2;

@@ -1,7 +1,8 @@
 /** Finds the class that heads a stack trace of Node.js or PHP, whatever its name ends in. The result is in `PARSED`. */
 
+import { isUpper } from "../ascii";
 import { afterName, isCapitalized, isNamedAsException, isQualified, thrownAt } from "./exception-lines";
-import { byteAt, endsWith, find, isUpper } from "./text";
+import { byteAt, endsWith, find } from "./text";
 import { PEEK, TraceLine } from "./trace-line";
 import { PARSED, Thrown } from "./trace-model";
 

@@ -1,8 +1,8 @@
 /** Finds `Type: message` in a line, and the line that heads a list of frames. The results are in `PARSED`. */
 
-import { isLetter } from "../ascii";
+import { isLetter, isUpper } from "../ascii";
 import { isWordByte } from "../vector";
-import { after, byteAt, endsWith, equals, findEnd, isUpper, startsWith } from "./text";
+import { after, byteAt, endsWith, equals, findEnd, startsWith } from "./text";
 import { PEEK, TraceLine } from "./trace-line";
 import { PARSED, Thrown } from "./trace-model";
 

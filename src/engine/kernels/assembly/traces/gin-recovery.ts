@@ -7,9 +7,10 @@
  *         (*Cart).Item: return c.items[i]
  */
 
+import { afterDigits } from "../ascii";
 import { equalBytes } from "../bytes";
 import { isOwnGoFunction, isOwnPath } from "./library-code";
-import { afterDigits, find, findEnd, startsWith } from "./text";
+import { find, findEnd, startsWith } from "./text";
 import { CURSOR, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 

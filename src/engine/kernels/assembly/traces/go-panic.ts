@@ -1,7 +1,8 @@
 /** Reads Go's panics, which have no type. Only the first goroutine counts. */
 
+import { afterLast } from "../bytes";
 import { isOwnGoFunction, isOwnPath } from "./library-code";
-import { afterLast, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
+import { endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
 import { CURSOR, TraceLine } from "./trace-line";
 import { FRAME, PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 

@@ -4,16 +4,16 @@
  *     "throwable":{"className":"java.io.IOException","message":"full","stepArray":[{"className":"a.B","methodName":"c",…}],"cause":{…}}
  */
 
+import { isUpper, QUOTE } from "../ascii";
 import { isCapitalized, isNamedAsException, isQualified } from "./exception-lines";
 import { isOwnMethod, isOwnPath } from "./library-code";
-import { byteAt, endsWith, equals, find, findLast, isUpper, startsWith } from "./text";
+import { byteAt, endsWith, equals, find, findLast, startsWith } from "./text";
 import { PEEK } from "./trace-line";
 import { FRAME, Frame, ROOT } from "./trace-model";
 import { unescapeLines } from "./unescape-lines";
 
 /** Deeper values are ignored. */
 const MAX_DEPTH: usize = 64;
-const QUOTE: u32 = 0x22;
 
 /** The key of the next value. It is empty in an array. */
 let key: usize = 0;

@@ -1,9 +1,10 @@
 /** Reads PHP's stack traces, which start with the root cause, and those of Monolog's line format, which end with it. */
 
+import { afterDigits } from "../ascii";
 import { customClassBefore, customClassIn } from "./custom-classes";
 import { afterName, headingOf, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { after, afterDigits, equals, find, findEnd, findLast, startsWith } from "./text";
+import { after, equals, find, findEnd, findLast, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 

@@ -1,9 +1,9 @@
 /** Reads Python's tracebacks, which start with the root cause, and print each exception after its frames. */
 
-import { isLetter } from "../ascii";
+import { afterDigits, isLetter } from "../ascii";
 import { isNamedAsException, isParsedType, thrownAt } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { after, afterDigits, byteAt, endsWith, equals, find, startsWith } from "./text";
+import { after, byteAt, endsWith, equals, find, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, ROOT, takeCause, takeFrame, takeWrapper, wantsFrame } from "./trace-model";
 

@@ -3,7 +3,7 @@
  * docs/reference/parsing.md#exceptions summarizes the rules. A first pass lists the few records that may have a stack trace.
  */
 
-import { isDigit } from "../ascii";
+import { afterDigits, isDigit } from "../ascii";
 import { maskMessage } from "../mask-patterns";
 import { i64At, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "../vector";
 import { mayBeAbort } from "./abort-lines";
@@ -18,7 +18,7 @@ import { isMonologObject, isPhpTitle, readMonologObjects, readPhpTrace } from ".
 import { pythonPathEnd, readTraceback } from "./python-traceback";
 import { isRubyFrame, readBacktrace } from "./ruby-backtrace";
 import { isRustErrorTitle, isRustPanic, readRustError, readRustPanic } from "./rust-backtrace";
-import { afterDigits, byteAt, endsWith, find } from "./text";
+import { byteAt, endsWith, find } from "./text";
 import { RECOGNIZED, TraceLine } from "./trace-line";
 import { FRAME, ROOT, startTrace, takeCause } from "./trace-model";
 import { mayHaveEscapedTrace, unescapeLines } from "./unescape-lines";

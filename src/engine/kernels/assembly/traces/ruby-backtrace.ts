@@ -1,12 +1,12 @@
 /** Reads the backtraces of Ruby, as the interpreter, `Logger`, Rails, Sinatra and Sidekiq print them. Causes come last. */
 
+import { COLON, isUpper } from "../ascii";
+import { afterLast } from "../bytes";
 import { isCapitalized, isIdentifierByte, isNamedAsException } from "./exception-lines";
 import { isOwnPath } from "./library-code";
-import { after, afterLast, beforeDigits, byteAt, endsWith, find, findEnd, isUpper, startsWith } from "./text";
+import { after, beforeDigits, byteAt, endsWith, find, findEnd, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
-
-const COLON: u32 = 0x3a;
 
 /** The parts of the latest frame that `isRubyFrame` has accepted. */
 let pathEnd: usize = 0;

@@ -8,8 +8,8 @@
  *                  at ./src/main.rs:2:59                   1: No such file or directory
  */
 
-import { isDigit } from "../ascii";
-import { after, afterDigits, byteAt, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
+import { afterDigits, isDigit } from "../ascii";
+import { after, byteAt, endsWith, equals, find, findEnd, findLast, startsWith } from "./text";
 import { CURSOR, PEEK, TraceLine } from "./trace-line";
 import { PARSED, takeCause, takeFrame, wantsFrame } from "./trace-model";
 

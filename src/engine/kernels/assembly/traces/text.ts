@@ -67,26 +67,8 @@ export function findLast(start: usize, end: usize, word: string): usize {
   return 0;
 }
 
-/** Returns the address after the last occurrence of `byte`, or else `start`. */
-export function afterLast(start: usize, end: usize, byte: u32): usize {
-  let at = end;
-  while (at > start && byteAt(at - 1) != byte) at--;
-  return at;
-}
-
-export function afterDigits(start: usize, end: usize): usize {
-  let at = start;
-  while (at < end && isDigit(byteAt(at))) at++;
-  return at;
-}
-
 export function beforeDigits(start: usize, end: usize): usize {
   let at = end;
   while (at > start && isDigit(byteAt(at - 1))) at--;
   return at;
-}
-
-@inline
-export function isUpper(byte: u32): bool {
-  return byte - 0x41 < 26;
 }

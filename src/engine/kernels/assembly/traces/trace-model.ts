@@ -3,7 +3,7 @@
  * A crash without a type has the runtime's word, such as `panic`. A message is only its first line.
  */
 
-import { afterLast } from "./text";
+import { afterLast } from "../bytes";
 
 @unmanaged
 export class Thrown {

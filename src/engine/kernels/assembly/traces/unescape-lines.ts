@@ -1,12 +1,8 @@
 /** Restores the lines of a stack trace that was written on one line, as in JSON, logfmt and syslog. */
 
-import { isDigit, isHex } from "../ascii";
+import { BACKSLASH, hexAt, NEWLINE, QUOTE, RETURN } from "../ascii";
+import { writePoint } from "../utf8";
 import { byteAt, endsWith, find, startsWith } from "./text";
-
-const QUOTE: u32 = 0x22;
-const BACKSLASH: u32 = 0x5c;
-const NEWLINE: u32 = 0x0a;
-const RETURN: u32 = 0x0d;
 
 /** Tests for a crash on one line, or a JSON object within a string. */
 function hasQuotedTrace(at: usize, end: usize): bool {
@@ -37,24 +33,6 @@ function followsSpace(start: usize, at: usize): bool {
 
 function isAtLineEnd(at: usize, end: usize): bool {
   return at == end || byteAt(at) == NEWLINE || startsWith(at, end, "\\n") || startsWith(at, end, "#012");
-}
-
-/** Returns the value of four hexadecimal digits, or -1 if they are missing or a surrogate. */
-function codePointAt(at: usize, end: usize): i32 {
-  let code: u32 = 0;
-  for (let digit = at; digit < at + 4; digit++) {
-    if (digit >= end || !isHex(byteAt(digit))) return -1;
-    code = (code << 4) | ((byteAt(digit) & 15) + (isDigit(byteAt(digit)) ? 0 : 9));
-  }
-  return (code & 0xf800) == 0xd800 ? -1 : i32(code);
-}
-
-function writeCodePoint(code: u32, target: usize): usize {
-  let top = target;
-  if (code >= 0x800) store<u8>(top++, 0xe0 | (code >> 12));
-  if (code >= 0x80) store<u8>(top++, code >= 0x800 ? 0x80 | ((code >> 6) & 0x3f) : 0xc0 | (code >> 6));
-  store<u8>(top++, code >= 0x80 ? 0x80 | (code & 0x3f) : code);
-  return top;
 }
 
 /**
@@ -91,9 +69,11 @@ export function unescapeLines(start: usize, end: usize, target: usize): usize {
       byte = NEWLINE;
     } else if (byte == BACKSLASH && at + 1 < end) {
       const escaped = byteAt(at + 1);
-      const code = escaped == 0x75 ? codePointAt(at + 2, end) : -1;
+      const unit = escaped == 0x75 ? hexAt(at + 2, 4, end) : -1;
+      // A surrogate stays escaped.
+      const code = (unit & 0xf800) == 0xd800 ? -1 : unit;
       if (code >= 0 || escaped == 0x72) {
-        if (code >= 0) top = writeCodePoint(u32(code), top);
+        if (code >= 0) top = writePoint(top, code);
         at += code >= 0 ? 6 : 2;
         continue;
       }
